@@ -19,13 +19,13 @@ const mainEntries = {
   console: source('main/console/utility.ts'),
   serve: source('main/serve/main.ts'),
   cli: source('main/cli/main.ts'),
-  'check-worker': source('main/cli/check/worker.ts'),
+  'check-worker': source('main/cli/managed/check/worker.ts'),
   'integrity-worker': source('main/console/doctor/integrity-worker.ts'),
-  'sim-worker': source('main/cli/sim/worker.ts'),
+  'sim-worker': source('main/cli/managed/sim/worker.ts'),
 }
 /** Each is one file without imports of packages, because it is copied to other hosts as it is. */
 const singleFiles = {
-  agent: source('runtime/agent/main.ts'),
+  agent: source('managed/runtime/agent/main.ts'),
   keeper: source('main/console/hosts/remote/main.ts'),
   entrance: source('main/console/hosts/remote/bootstrap.ts'),
   function: source('main/console/functions/module-main.ts'),

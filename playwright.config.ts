@@ -12,6 +12,7 @@ const IN_WINDOW =
   /\/(desktop|everyday|guide|hosts|life|navigation|night|passwords|functions|security|sandbox|sandbox-protocols|sites|stack|theory-link)\.spec\.ts$/
 
 export default defineConfig<Options>({
+  tsconfig: './tsconfig.base.json',
   testDir: 'test/e2e',
   outputDir: path.join(output, 'tests'),
   // Members in Electron share its part of the processor with the page. Beside a second story on two cores, the page

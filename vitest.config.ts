@@ -8,7 +8,7 @@ import { preferCurrentEngines } from './scripts/setup/engines.mjs'
 preferCurrentEngines()
 
 const UNIT = [
-  'src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts',
+  'src/{core,contract,wire,trust,managed,main,preload}/**/*.test.ts',
   'test/{scenarios,bed,scripts}/**/*.test.ts',
 ]
 const unitTestsWith = (pattern: RegExp): string[] =>

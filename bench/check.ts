@@ -4,7 +4,7 @@
  * Options: --seconds 60 (for each history), --sizes 1000,10000, --only <workload>
  */
 import { parseArgs } from 'node:util'
-import { seededRandom, type Random } from '../src/core/base'
+import { seededRandom, type Random } from '#core/base'
 import {
   HistoryRecorder,
   linearizabilityCheck,
@@ -12,7 +12,7 @@ import {
   type ModelName,
   type Operation,
   type Value,
-} from '../src/core/checker'
+} from '#managed/core/checker'
 
 const { values: options } = parseArgs({
   options: {

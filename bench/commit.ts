@@ -6,7 +6,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { parseArgs } from 'node:util'
-import { clientCredentialsFile } from '../test/integration/support/agent-process'
+import { clientCredentialsFile } from '#test/integration/support/agent-process'
 import { measureChain } from './commit/chain'
 import { middle, ratio, rounded, runClients, say, VALUE_BYTES } from './commit/clients'
 import { measureFdatasync } from './commit/fdatasync'

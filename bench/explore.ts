@@ -2,7 +2,7 @@
 // breadth|progress]: explores small clusters state by state and prints JSON: states, steps, depth, whether that was all
 // of them, CPU time. How far it is goes to standard error.
 import { parseArgs } from 'node:util'
-import { explore, paxosSubject, pbftSubject, raftSubject, type Explored, type ExploreScope } from '../src/sim/explore'
+import { explore, paxosSubject, pbftSubject, raftSubject, type Explored, type ExploreScope } from '#managed/sim/explore'
 
 const MIB = 1024 * 1024
 

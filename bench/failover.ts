@@ -3,7 +3,7 @@
  * it. Options: --times 50
  */
 import { parseArgs } from 'node:util'
-import type { ProtocolName } from '../src/core/machine'
+import type { ProtocolName } from '#managed/core/machine'
 import { rounded } from './commit/clients'
 import { failovers, withCluster } from './commit/failovers'
 

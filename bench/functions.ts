@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { Functions } from '../src/main/console/functions'
-import { storagePorts } from '../src/main/console/functions/ports.fixture'
+import { Functions } from '#console/functions'
+import { storagePorts } from '#console/functions/ports.fixture'
 import { atEnd, judgeParts, millisecondsOf, percentile, type Figure } from './fleet/stage'
 
 const [ROUNDS, UNWANTED, OVERHEAD_MS_MAX] = [200, 10_000, 50]

@@ -5,8 +5,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import type { ProtocolName } from '../src/core/machine'
-import type { ProcessCluster } from '../test/integration/support/agent-process'
+import type { ProtocolName } from '#managed/core/machine'
+import type { ProcessCluster } from '#test/integration/support/agent-process'
 import { rounded } from './commit/clients'
 import { failovers, withCluster } from './commit/failovers'
 import { usedBy } from './commit/used'

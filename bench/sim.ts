@@ -1,8 +1,8 @@
 // npm run bench -- sim [--seconds N]: virtual seconds that the simulator runs for each second of one core, five Raft
 // nodes under load, all faults and all checks on; then the kinds without consensus beside Raft. Prints JSON.
 import { parseArgs } from 'node:util'
-import type { ProtocolName } from '../src/core/machine'
-import { drawPlan, Simulation, type SimulationPlan } from '../src/sim'
+import type { ProtocolName } from '#managed/core/machine'
+import { drawPlan, Simulation, type SimulationPlan } from '#managed/sim'
 
 const BUDGET_RATIO = 1000
 const OF_RAFT_MIN = 0.5

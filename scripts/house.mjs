@@ -2,6 +2,7 @@
 // code is 1.
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
+import { targetOf } from '../tools/specifiers.js'
 import { inRoot } from './setup/places.mjs'
 
 const isProduct = (file) => /\.(ts|vue)$/.test(file) && !/\.(test|fixture)\.ts$/.test(file)
@@ -15,7 +16,7 @@ const NAMES = "'(raft|paxos|pbft|sandbox|etcd)'"
 const COMPARISON = new RegExp(`[!=]==? ?${NAMES}|${NAMES} ?[!=]==?|case ${NAMES}|includes\\(${NAMES}\\)`, 'g')
 
 /** A protocol or engine may name itself in its own folder; the simulator aims faults at the protocol it runs. */
-const isAtHome = (file, name) => file.startsWith('src/sim/') || file.split('/').includes(name)
+const isAtHome = (file, name) => file.startsWith('src/managed/sim/') || file.split('/').includes(name)
 
 function matches(pattern, isCounted = () => true) {
   return files.flatMap((file) =>
@@ -31,8 +32,8 @@ function matches(pattern, isCounted = () => true) {
 }
 
 function importsOf(file) {
-  const given = Array.from(texts.get(file).matchAll(/(?:from|import)\s*\(?\s*'(\.[^'?]*)'/g), ([, specifier]) =>
-    path.posix.join(path.posix.dirname(file), specifier),
+  const given = Array.from(texts.get(file).matchAll(/(?:from|import)\s*\(?\s*'([.#][^'?]*)'/g), ([, specifier]) =>
+    targetOf(file, specifier),
   )
   return given.flatMap((target) => [target, `${target}.ts`, `${target}/index.ts`].find((each) => texts.has(each)) ?? [])
 }

@@ -2,9 +2,10 @@
 // A '*' segment makes every match its own island: siblings may not import each other.
 export const TEST_PACKAGES = ['vitest', 'fast-check', '@vue/test-utils', 'happy-dom']
 const WORDS = ['src/core/base', 'src/core/observation']
+const CORES = ['src/core', 'src/managed/core']
 const VUE = ['vue', 'vue-router', 'pinia', 'vue-i18n', 'lucide-vue-next']
 const R = 'src/renderer/src'
-const FEATURE_MAY = ['src/contract', 'src/core', `${R}/ui`, `${R}/components`, `${R}/composables`, `${R}/bridge`]
+const FEATURE_MAY = ['src/contract', ...CORES, `${R}/ui`, `${R}/components`, `${R}/composables`, `${R}/bridge`]
 /** The libraries that speak to engines. */
 const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'bson', 'kafka-ts', 'mysql2', 'pg', 'yaml']
 const row = (dir, may, node = false, pkg = []) => ({ dir, may, node, pkg })
@@ -33,66 +34,82 @@ export const JOINTS = [
   },
   { files: /^src\/main\/console\/.*(handlers|resource)(\.test)?\.ts$/, may: [CONSOLE, 'src/main/config'] },
 ]
+/** Quorate's own clusters. Whatever is no insider imports only the entry; an insider's row says what else it may. */
+export const WING = {
+  dir: 'src/managed',
+  entry: 'src/managed/index.ts',
+  insiders: [
+    'src/managed',
+    'src/main/cli/managed',
+    `${CONSOLE}/managed`,
+    `${CONSOLE}/foresight/tuning`,
+    `${R}/components/simulation`,
+    `${R}/composables/simulation`,
+    ...['lab', 'shards', 'simulator', 'theory', 'transactions'].map((page) => `${R}/features/${page}`),
+  ],
+}
+/** Pairs of folders of which neither imports the other. */
+export const APART = [['mariadb', 'mysql'].map((id) => `${CONSOLE}/engines/drivers/${id}`)]
 export const LAYERS = [
   row('src/core/base', []),
   row('src/core/observation', ['src/core/base']),
   row('src/core/quorum', ['src/core/base']),
-  row('src/core/machine', ['src/core/base', 'src/core/observation']),
-  row('src/core/*', [...WORDS, 'src/core/machine', 'src/core/quorum']),
-  row('src/core/raft', [...WORDS, 'src/core/log', 'src/core/machine', 'src/core/quorum']),
-  row('src/core/replication/ordered', [...WORDS, 'src/core/log', 'src/core/machine']),
-  row('src/core/checker', ['src/core/base']),
-  row('src/core/clock', ['src/core/base']),
-  row('src/core/statemachine', ['src/core/base', 'src/core/clock']),
-  row('src/core/shards', [...WORDS, 'src/core/machine', 'src/core/statemachine']),
-  row(
-    'src/core/client',
-    ['base', 'machine', 'pbft', 'shards', 'statemachine', 'wire'].map((name) => `src/core/${name}`),
-  ),
-  row('src/core/observe', [...WORDS, 'src/core/machine', 'src/core/quorum', 'src/core/shards']),
-  // The state of keys is what both stores share.
-  row('src/core/replication/*', [
+  row('src/core/*', [...WORDS, 'src/core/quorum']),
+  // Certificates and key exchange, for the console's listeners and for members.
+  row('src/trust', WORDS, true),
+  row('src/managed', ['src/managed/core']),
+  row('src/managed/core/machine', ['src/core/base', 'src/core/observation']),
+  row('src/managed/core/*', [...WORDS, 'src/managed/core/machine', 'src/core/quorum']),
+  row('src/managed/core/raft', [...WORDS, 'src/managed/core/log', 'src/managed/core/machine', 'src/core/quorum']),
+  row('src/managed/core/replication/ordered', [...WORDS, 'src/managed/core/log', 'src/managed/core/machine']),
+  row('src/managed/core/checker', ['src/core/base']),
+  row('src/managed/core/clock', ['src/core/base']),
+  row('src/managed/core/statemachine', ['src/core/base', 'src/managed/core/clock']),
+  row('src/managed/core/shards', [...WORDS, 'src/managed/core/machine', 'src/managed/core/statemachine']),
+  row('src/managed/core/client', [
     ...WORDS,
-    'src/core/clock',
-    'src/core/machine',
-    'src/core/quorum',
-    'src/core/replication/keys',
-    'src/core/statemachine',
+    ...['machine', 'pbft', 'shards', 'statemachine', 'wire'].map((name) => `src/managed/core/${name}`),
   ]),
-  row('src/core/protocols', [
+  // The state of keys is what both stores share.
+  row('src/managed/core/replication/*', [
+    ...WORDS,
+    'src/managed/core/clock',
+    'src/managed/core/machine',
+    'src/core/quorum',
+    'src/managed/core/replication/keys',
+    'src/managed/core/statemachine',
+  ]),
+  row('src/managed/core/protocols', [
     'src/core/base',
-    'src/core/machine',
+    'src/managed/core/machine',
     ...['raft', 'paxos', 'pbft', 'replication/ordered', 'replication/quorum', 'replication/multi-primary'].map(
-      (name) => `src/core/${name}/description`,
+      (name) => `src/managed/core/${name}/description`,
     ),
   ]),
-  row(
-    'src/contract',
-    [
-      ...WORDS,
-      'src/core/foresight',
-      'src/core/host',
-      'src/core/machine',
-      'src/core/mesh',
-      'src/core/observe',
-      'src/core/protocols',
-      'src/core/shards',
-    ],
-    false,
-    ['valibot'],
-  ),
+  row('src/contract', [...WORDS, 'src/core/foresight', 'src/core/host', 'src/core/mesh', 'src/core/observe'], false, [
+    'valibot',
+  ]),
   // Both ends of the contract, for every transport.
   row('src/wire', ['src/contract', 'src/core/base'], false, ['valibot']),
-  row('src/runtime/ports', ['src/core']),
-  row('src/runtime/driver', ['src/core', 'src/runtime/ports']),
-  row('src/runtime/shards', ['src/core', 'src/runtime/ports', 'src/runtime/driver']),
-  row('src/runtime/trust', ['src/core', 'src/runtime/ports'], true),
-  row('src/runtime/*', ['src/core', 'src/runtime/ports', 'src/runtime/trust'], true),
-  row('src/runtime/wal', ['src/core', 'src/runtime/ports']),
-  row('src/runtime/disk', ['src/core', 'src/runtime/ports', 'src/runtime/wal'], true),
-  row('src/runtime/agent', ['src/core', 'src/runtime', 'src/contract'], true),
-  row('src/sim', ['src/core', 'src/runtime/ports', 'src/runtime/driver', 'src/runtime/shards', 'src/runtime/wal']),
-  row('src/theory', ['src/core', 'src/sim']),
+  row('src/managed/runtime/ports', [...CORES]),
+  row('src/managed/runtime/driver', [...CORES, 'src/managed/runtime/ports']),
+  row('src/managed/runtime/shards', [...CORES, 'src/managed/runtime/ports', 'src/managed/runtime/driver']),
+  row(
+    'src/managed/runtime/*',
+    [...CORES, 'src/managed/runtime/ports', 'src/managed/runtime/handshake', 'src/trust'],
+    true,
+  ),
+  row('src/managed/runtime/wal', [...CORES, 'src/managed/runtime/ports']),
+  row('src/managed/runtime/disk', [...CORES, 'src/managed/runtime/ports', 'src/managed/runtime/wal'], true),
+  row('src/managed/runtime/agent', [...CORES, 'src/managed/runtime', 'src/contract', 'src/trust'], true),
+  row('src/managed/sim', [
+    ...CORES,
+    'src/managed/runtime/ports',
+    'src/managed/runtime/driver',
+    'src/managed/runtime/shards',
+    'src/managed/runtime/wal',
+  ]),
+  row('src/managed/theory', [...CORES, 'src/managed/sim']),
   row(
     'src/main',
     ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed', 'src/main/terminal'],
@@ -107,12 +124,11 @@ export const LAYERS = [
   // The one reader of users' files.
   row('src/main/text-file', ['src/core/base'], true, ['yaml']),
   // The configuration file. A section may use the parsers and types of the domain that it configures.
-  row(
-    'src/main/config',
-    ['src/contract', 'src/core', 'src/runtime/trust', 'src/main/console', 'src/main/text-file'],
-    true,
-    ['@valibot/to-json-schema', 'valibot', 'yaml'],
-  ),
+  row('src/main/config', ['src/contract', 'src/core', 'src/trust', 'src/main/console', 'src/main/text-file'], true, [
+    '@valibot/to-json-schema',
+    'valibot',
+    'yaml',
+  ]),
   // The JSON that the command line and the HTTP API share.
   row('src/main/public-json', ['src/contract', 'src/core', 'src/main/console/platform/messages']),
   row('src/main/static-files', ['src/contract'], true),
@@ -134,7 +150,7 @@ export const LAYERS = [
   ),
   // The modules. Beyond these rows, a module declares the interface that it needs, and its module.ts passes it in.
   // Engines bring messages of their own, and high availability reaches etcd through that driver's channel.
-  moduleRow('platform', ['engines', 'resources'], ['src/runtime/trust', 'src/main/listening', 'src/main/text-file']),
+  moduleRow('platform', ['engines', 'resources'], ['src/trust', 'src/main/listening', 'src/main/text-file']),
   // It hands each module its part of the configuration file, and collects them for an export.
   moduleRow('platform/config', [], [CONSOLE, 'src/main/config', 'src/main/kubernetes']),
   moduleRow('platform/resources', ['module', 'resources'], ['src/main/config']),
@@ -168,16 +184,23 @@ export const LAYERS = [
   moduleRow(
     'managed',
     ['hosts', 'operations'],
-    ['src/runtime/client', 'src/runtime/signer', 'src/runtime/trust', 'src/theory'],
+    [
+      'src/managed/core',
+      'src/managed/runtime/client',
+      'src/managed/runtime/handshake',
+      'src/managed/runtime/signer',
+      'src/trust',
+      'src/managed/theory',
+    ],
     ['shamir-secret-sharing'],
   ),
   moduleRow(
     'engines',
     ['operations'],
-    ['src/main/kubernetes', 'src/main/ssh/reset', 'src/main/ssh/shell', 'src/main/text-file', 'src/runtime/trust'],
+    ['src/main/kubernetes', 'src/main/ssh/reset', 'src/main/ssh/shell', 'src/main/text-file', 'src/trust'],
     CLIENTS,
   ),
-  moduleRow('traffic', ['operations'], ['src/runtime/trust', 'src/main/listening', 'src/main/ssh'], ['dns-packet']),
+  moduleRow('traffic', ['operations'], ['src/trust', 'src/main/listening', 'src/main/ssh'], ['dns-packet']),
   moduleRow(
     'functions',
     ['clusters/happenings', 'clusters/history/database', 'operations'],
@@ -188,15 +211,15 @@ export const LAYERS = [
   moduleRow('diagnosis', ['engines', 'hosts'], ['src/main/kubernetes', 'src/main/ssh']),
   moduleRow('readiness', ['clusters/events', 'engines', 'operations'], ['src/main/ssh']),
   // It tries its advice in the simulator.
-  moduleRow('foresight', [], ['src/sim']),
+  moduleRow('foresight', [], ['src/managed/core', 'src/managed/sim']),
   // The one client for outgoing HTTP and WebSockets.
   row('src/main/outgoing', ['src/contract/loopback', 'src/main/text-file'], true, ['ws']),
   // What every HTTP port has.
-  row('src/main/listening', ['src/runtime/trust'], true),
+  row('src/main/listening', ['src/trust'], true),
   // The one client of a server. The command line and sites use it.
   row(
     'src/main/remote',
-    ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/outgoing', 'src/main/text-file'],
+    ['src/contract', 'src/core', 'src/trust', 'src/wire', 'src/main/outgoing', 'src/main/text-file'],
     true,
     ['ws'],
   ),
@@ -215,7 +238,7 @@ export const LAYERS = [
       'src/main/programs',
       'src/main/ssh/tunnels',
       'src/main/text-file',
-      'src/runtime/trust',
+      'src/trust',
     ],
     true,
     ['valibot', 'ws'],
@@ -241,7 +264,7 @@ export const LAYERS = [
     [
       'src/contract',
       'src/core',
-      'src/runtime/trust',
+      'src/trust',
       'src/wire',
       'src/main/config',
       'src/main/console',
@@ -262,17 +285,18 @@ export const LAYERS = [
       'src/contract',
       'src/core',
       'src/wire',
-      'src/sim',
-      'src/theory',
+      'src/managed/core',
+      'src/managed/sim',
+      'src/managed/theory',
       'src/main/kubernetes',
       'src/main/programs',
       'src/main/ssh',
       'src/main/terminal',
-      'src/runtime/client',
-      'src/runtime/driver',
-      'src/runtime/ports',
-      'src/runtime/signer',
-      'src/runtime/trust',
+      'src/managed/runtime/client',
+      'src/managed/runtime/driver',
+      'src/managed/runtime/ports',
+      'src/managed/runtime/signer',
+      'src/trust',
       'src/main/config',
       'src/main/console',
       'src/main/remote',
@@ -300,16 +324,16 @@ export const LAYERS = [
   ]),
   // Parts of pages that several features show.
   row(`${R}/components`, FEATURE_MAY, false, VUE),
-  row(`${R}/components/simulation`, [...FEATURE_MAY, 'src/sim'], false, VUE),
+  row(`${R}/components/simulation`, [...FEATURE_MAY, 'src/managed/sim'], false, VUE),
   // The simulator runs in a worker of the window.
   row(
     `${R}/composables/simulation`,
-    ['src/contract', 'src/core', 'src/sim', 'src/theory', `${R}/composables`, `${R}/ui`],
+    ['src/contract', ...CORES, 'src/managed/sim', 'src/managed/theory', `${R}/composables`, `${R}/ui`],
     false,
     VUE,
   ),
-  row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),
-  row(`${R}/features/theory`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
+  row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/managed/sim'], false, VUE),
+  row(`${R}/features/theory`, [...FEATURE_MAY, 'src/managed/sim', 'src/managed/theory'], false, VUE),
   row(`${R}/features/guide`, FEATURE_MAY, false, [...VUE, 'marked']),
   row(`${R}/features/*`, FEATURE_MAY, false, [...VUE, 'chart.js', '@tanstack/vue-virtual', 'reka-ui']),
   row(`${R}/app`, ['src/contract', 'src/core', 'src/wire', R], false, [

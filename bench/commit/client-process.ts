@@ -1,8 +1,8 @@
 /** Clients in a process of their own: each writes, waits for the answer, and writes again. Prints what it measured. */
 import { randomFillSync } from 'node:crypto'
 import { cpus } from 'node:os'
-import { connectCluster, openSession, type OperationClient, type Session } from '../../src/runtime/client'
-import { credentialsIn } from '../../test/integration/support/agent-process'
+import { connectCluster, openSession, type OperationClient, type Session } from '#managed/runtime/client'
+import { credentialsIn } from '#test/integration/support/agent-process'
 import { connectEtcd } from './etcd-client'
 import type { ClientTask, Measured } from './task'
 

@@ -5,11 +5,11 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { utf8Encode } from '../../src/core/base'
-import type { ProtocolName } from '../../src/core/machine'
-import { createClient, write } from '../../src/runtime/client'
-import { clientCredentials, type ProcessCluster } from '../../test/integration/support/agent-process'
-import { until } from '../../test/integration/support/until'
+import { utf8Encode } from '#core/base'
+import type { ProtocolName } from '#managed/core/machine'
+import { createClient, write } from '#managed/runtime/client'
+import { clientCredentials, type ProcessCluster } from '#test/integration/support/agent-process'
+import { until } from '#test/integration/support/until'
 import { startQuorate } from './servers'
 
 const TIMEOUT_MS = 10_000

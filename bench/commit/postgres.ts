@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
-import { currentPrograms } from '../../scripts/setup/engines.mjs'
+import { currentPrograms } from '#scripts/setup/engines.mjs'
 import type { Measured } from './task'
 
 const NOBODY = 65_534

@@ -1,9 +1,9 @@
 /** The two clusters under comparison: three processes each, on loopback, their data on the same disk. */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import path from 'node:path'
-import type { ProtocolName } from '../../src/core/machine'
-import { makeClusterFolders, ProcessCluster } from '../../test/integration/support/agent-process'
-import { freePorts } from '../../test/integration/support/ports'
+import type { ProtocolName } from '#managed/core/machine'
+import { makeClusterFolders, ProcessCluster } from '#test/integration/support/agent-process'
+import { freePorts } from '#test/integration/support/ports'
 import { etcdStatus } from './etcd-client'
 
 const MEMBERS = 3

@@ -1,4 +1,4 @@
-import type { PeerAddress } from '../../src/contract/agent'
+import type { PeerAddress } from '#contract/agent'
 
 /** What one client process is to do, given to it as JSON. */
 export interface ClientTask {

@@ -5,15 +5,15 @@
  */
 import { readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
-import type { ClusterInfo } from '../../src/contract/clusters'
-import { hostsContract } from '../../src/contract/hosts'
-import { hostHandlers } from '../../src/main/console/hosts/handlers'
-import type { PromptBroker } from '../../src/main/console/hosts/prompts'
-import { UsedHosts } from '../../src/main/console/hosts/used-hosts'
-import { createConnectionTraces } from '../../src/main/console/hosts/connection-traces'
-import { NON_INTERACTIVE, openConnectionPool } from '../../src/main/ssh'
-import { socketChannel } from '../../src/wire/channel'
-import { serveChannel } from '../../src/wire/serve'
+import type { ClusterInfo } from '#contract/clusters'
+import { hostsContract } from '#contract/hosts'
+import { hostHandlers } from '#console/hosts/handlers'
+import type { PromptBroker } from '#console/hosts/prompts'
+import { UsedHosts } from '#console/hosts/used-hosts'
+import { createConnectionTraces } from '#console/hosts/connection-traces'
+import { NON_INTERACTIVE, openConnectionPool } from '#main/ssh'
+import { socketChannel } from '#wire/channel'
+import { serveChannel } from '#wire/serve'
 
 export interface Usage {
   readonly cpuMs: number

@@ -1,7 +1,7 @@
 /** The console's own call to a member of etcd, in turn directly and through a host that is two jumps away. */
-import { EtcdEndpoint } from '../../src/main/console/engines/drivers/etcd/endpoint'
-import { splitEndpoint } from '../../src/main/console/engines/connection/transport'
-import { NON_INTERACTIVE, openConnectionPool, Tunnels } from '../../src/main/ssh'
+import { EtcdEndpoint } from '#console/engines/drivers/etcd/endpoint'
+import { splitEndpoint } from '#console/engines/connection/transport'
+import { NON_INTERACTIVE, openConnectionPool, Tunnels } from '#main/ssh'
 import { startEtcd } from '../commit/servers'
 import { atEnd, millisecondsOf, percentile, startServers, TIMEOUT_MS, type Figure } from './stage'
 

@@ -1,9 +1,9 @@
 /** A console in the benchmark's own process, for attached clusters. */
-import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
-import { fail } from '../../src/core/base'
-import { createConsole } from '../../src/main/console/service'
-import { channelPair } from '../../src/wire/channel'
-import { clientOver } from '../../src/wire/client'
+import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
+import { fail } from '#core/base'
+import { createConsole } from '#console/service'
+import { channelPair } from '#wire/channel'
+import { clientOver } from '#wire/client'
 import { say } from '../commit/clients'
 import { atEnd, value } from './stage'
 

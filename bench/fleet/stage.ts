@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import type { Result } from '../../src/core/base'
+import type { Result } from '#core/base'
 import { rounded, say } from '../commit/clients'
 
 export interface Figure {

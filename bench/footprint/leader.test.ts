@@ -2,10 +2,10 @@
 import { appendFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { test } from 'vitest'
-import { present } from '../../src/core/base'
-import { canMakeBed, deploy, type Host } from '../../test/bed'
-import { Recorder } from '../../test/bed/progress/recorder'
-import { chosenSetups } from '../../test/bed/progress/setups'
+import { present } from '#core/base'
+import { canMakeBed, deploy, type Host } from '#test/bed'
+import { Recorder } from '#test/bed/progress/recorder'
+import { chosenSetups } from '#test/bed/progress/setups'
 
 const WINDOW_MS = 30_000
 /** Engines do work of their own after a start. */

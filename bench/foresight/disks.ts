@@ -1,6 +1,6 @@
 /** "Full in" on generated disks. No answer counts as a miss, and as an infinite error. */
-import { forecast, median } from '../../src/core/foresight'
-import { DISK_KINDS, generateDisk } from '../../src/core/foresight/disks.fixture'
+import { forecast, median } from '#core/foresight'
+import { DISK_KINDS, generateDisk } from '#core/foresight/disks.fixture'
 
 const DISKS = 500
 const percent = (share: number): number => Math.round(100 * share)

@@ -1,6 +1,6 @@
 /** The console's detectors on simulated runs with and without a fault. Labels come from the fault plan. */
-import { changedFirst, median } from '../../src/core/foresight'
-import { HIDDEN_FAULT_KINDS, runHiddenFault, type HiddenFaultRecord } from '../../src/theory/anomalies/hidden-fault'
+import { changedFirst, median } from '#core/foresight'
+import { HIDDEN_FAULT_KINDS, runHiddenFault, type HiddenFaultRecord } from '#managed/theory/anomalies/hidden-fault'
 
 /** The detectors of a single series learn for 100 s. */
 const DURATION_MS = 120_000

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { findAnomalies, type DetectorParameters } from '../../src/core/foresight/anomalies'
+import { findAnomalies, type DetectorParameters } from '#core/foresight/anomalies'
 
 interface Scorer {
   utc(time: string): number

@@ -1,6 +1,6 @@
 /** False suspicions in modelled days, each from a cold start, beside the fixed timeout that applies at first. */
-import { median, TIMEOUT_BOUNDS_MS } from '../../src/core/foresight'
-import { modelledDay } from '../../src/core/foresight/links.fixture'
+import { median, TIMEOUT_BOUNDS_MS } from '#core/foresight'
+import { modelledDay } from '#core/foresight/links.fixture'
 
 const DAYS = 50
 

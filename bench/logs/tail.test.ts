@@ -2,8 +2,8 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import { CLUSTER, DATA, deploy, MEMBERS, postgres } from '../../test/bed'
-import { built } from '../../test/integration/support/built'
+import { CLUSTER, DATA, deploy, MEMBERS, postgres } from '#test/bed'
+import { built } from '#test/integration/support/built'
 
 const [SPAN_S, LINES_PER_S, LINE_BYTES, RUNS] = [864_000, 8, 145, 3]
 const TARGET = { ms: 2_000, bytes: 5e6 }

@@ -4,11 +4,11 @@
  */
 import { Socket } from 'node:net'
 import { getHeapSpaceStatistics } from 'node:v8'
-import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
-import { fail } from '../../src/core/base'
-import { Anomalies } from '../../src/main/console/foresight/anomalies'
-import { createConsole } from '../../src/main/console/service'
-import { socketChannel } from '../../src/wire/channel'
+import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
+import { fail } from '#core/base'
+import { Anomalies } from '#console/foresight/anomalies'
+import { createConsole } from '#console/service'
+import { socketChannel } from '#wire/channel'
 
 export interface Usage {
   readonly cpuMs: number

@@ -6,9 +6,9 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { Decoder } from 'kafka-ts/dist/utils/decoder.js'
 import { Encoder } from 'kafka-ts/dist/utils/encoder.js'
-import { API, type ApiName } from '../../src/main/console/engines/drivers/kafka/codec'
-import { LOOPBACK } from '../../src/main/console/hosts/local/ports'
-import { freePorts } from '../../test/integration/support/ports'
+import { API, type ApiName } from '#console/engines/drivers/kafka/codec'
+import { LOOPBACK } from '#console/hosts/local/ports'
+import { freePorts } from '#test/integration/support/ports'
 import { atEnd } from '../fleet/stage'
 
 const RACKS = 3

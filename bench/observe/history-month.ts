@@ -1,8 +1,8 @@
 /** The size of 30 days of one Redis cluster of three under writes, extrapolated from three days on a virtual clock. */
 import fs from 'node:fs'
-import { seededRandom, UNIT_MS } from '../../src/core/base'
-import type { NodeObservation } from '../../src/core/observation'
-import type { History } from '../../src/main/console/clusters/history'
+import { seededRandom, UNIT_MS } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import type { History } from '#console/clusters/history'
 import {
   at,
   attached,
@@ -13,7 +13,7 @@ import {
   replication,
   server,
   withFields,
-} from '../../src/main/console/engines/drivers/redis/recorded.fixture'
+} from '#console/engines/drivers/redis/recorded.fixture'
 
 /** A prime, so that no downsampled hour has the same round twice. */
 const ROUNDS = 1_201

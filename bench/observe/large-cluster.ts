@@ -2,8 +2,8 @@
  * What a console derives each time that members have spoken: the whole of a large cluster with 3 links for each member,
  * every answer new. Times are of the processor: other work on this machine then changes little.
  */
-import { diff } from '../../src/core/base'
-import { unknown, type ClusterMoment, type NodeObservation } from '../../src/core/observation'
+import { diff } from '#core/base'
+import { unknown, type ClusterMoment, type NodeObservation } from '#core/observation'
 import {
   applyChange,
   derive,
@@ -11,7 +11,7 @@ import {
   INITIAL_DERIVATION_STATE,
   advanceDerivationState,
   type ClusterDerivation,
-} from '../../src/core/observe'
+} from '#core/observe'
 
 const ROUNDS = 20
 const LINKS = 3

@@ -1,8 +1,8 @@
 /** `quorate serve` observes 30 brokers with 50,000 partitions. Then a browser opens its pages, and a broker stops. */
 import { setTimeout as pause } from 'node:timers/promises'
 import { chromium } from 'playwright'
-import { LOOPBACK } from '../../src/main/console/hosts/local/ports'
-import { until } from '../../test/integration/support/until'
+import { LOOPBACK } from '#console/hosts/local/ports'
+import { until } from '#test/integration/support/until'
 import { say } from '../commit/clients'
 import { atEnd, millisecondsOf, percentile, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import { ask } from './clusters'

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { freePorts } from '../../test/integration/support/ports'
+import { freePorts } from '#test/integration/support/ports'
 import { atEnd, percentile, type Figure } from '../fleet/stage'
 import { REAL, startProgram } from './real'
 import { profileFlags, startServe, temporaryFolder, usageOf } from './serve-process'

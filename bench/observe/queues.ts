@@ -5,9 +5,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { viewChanges, type ClusterView } from '../../src/contract/clusters'
-import { deriveView } from '../../src/contract/groups'
-import { fromJson, present, toJson } from '../../src/core/base'
+import { viewChanges, type ClusterView } from '#contract/clusters'
+import { deriveView } from '#contract/groups'
+import { fromJson, present, toJson } from '#core/base'
 import {
   DEFAULT_THRESHOLDS,
   listGroups,
@@ -15,12 +15,12 @@ import {
   advanceDerivationState,
   withShownGroups,
   type GroupQuery,
-} from '../../src/core/observe'
-import { expectedMembers, unreachable } from '../../src/core/observe/cluster.fixture'
-import { broker, BROKERS, brokers, queueReport } from '../../src/core/observe/groups.fixture'
-import { groupsWithMetrics, openHistory } from '../../src/main/console/clusters/history'
-import { createReplay } from '../../src/main/console/clusters/live'
-import type { NodeObservation } from '../../src/core/observation'
+} from '#core/observe'
+import { expectedMembers, unreachable } from '#core/observe/cluster.fixture'
+import { broker, BROKERS, brokers, queueReport } from '#core/observe/groups.fixture'
+import { groupsWithMetrics, openHistory } from '#console/clusters/history'
+import { createReplay } from '#console/clusters/live'
+import type { NodeObservation } from '#core/observation'
 
 const ROUNDS = 9
 const ROUND_MS = 500

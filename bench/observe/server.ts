@@ -2,12 +2,12 @@
  * `quorate serve` observes the clusters of its configuration file, while 20 viewers follow them all. Then it restarts.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ClusterView } from '../../src/contract/clusters'
-import { applyPatch } from '../../src/core/base'
-import { isFree, LOOPBACK } from '../../src/main/console/hosts/local/ports'
-import { formatInEnglish } from '../../src/main/console/platform/messages'
-import { WIRE_LIMITS } from '../../src/wire/messages'
-import { until } from '../../test/integration/support/until'
+import type { ClusterView } from '#contract/clusters'
+import { applyPatch } from '#core/base'
+import { isFree, LOOPBACK } from '#console/hosts/local/ports'
+import { formatInEnglish } from '#console/platform/messages'
+import { WIRE_LIMITS } from '#wire/messages'
+import { until } from '#test/integration/support/until'
 import { say } from '../commit/clients'
 import { atEnd, cleanUp, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import { ask, ENGINES, INTERVAL_MS, startReal } from './clusters'

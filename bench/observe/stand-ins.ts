@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs'
 import { createServer, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import { gzipSync } from 'node:zlib'
-import { METHODS } from '../../src/main/console/engines/drivers/etcd/protocol'
+import { METHODS } from '#console/engines/drivers/etcd/protocol'
 
 export interface Seat {
   /** Of the cluster, and of the member in it. */

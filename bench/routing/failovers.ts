@@ -1,13 +1,13 @@
 /** Fails an engine over again and again, with a route before it. */
 import { appendFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import { waitUntil } from '../../src/main/console/platform/time/wait'
-import type { OperatedConsole } from '../../test/integration/engines/support/operations'
-import type { Store } from '../../test/integration/engines/support/operations-writer'
-import { PATIENCE_MS, type Servers } from '../../test/integration/engines/support/servers'
-import { value } from '../../test/integration/support/console'
-import { untilRoute } from '../../test/integration/support/proxies'
-import { addRoute, clientOf, writeOnce } from '../../test/nightly/routing/clients'
+import { waitUntil } from '#console/platform/time/wait'
+import type { OperatedConsole } from '#test/integration/engines/support/operations'
+import type { Store } from '#test/integration/engines/support/operations-writer'
+import { PATIENCE_MS, type Servers } from '#test/integration/engines/support/servers'
+import { value } from '#test/integration/support/console'
+import { untilRoute } from '#test/integration/support/proxies'
+import { addRoute, clientOf, writeOnce } from '#test/nightly/routing/clients'
 
 const ROUNDS = Number(process.env['ROUTING_ROUNDS'] ?? 3)
 const POLL_INTERVAL_MS = 5_000

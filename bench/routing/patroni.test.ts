@@ -1,10 +1,10 @@
 import { test } from 'vitest'
-import { patroniInstalled } from '../../test/integration/engines/support/patroni'
-import { MEMBERS, operatedPatroni } from '../../test/integration/engines/support/patroni-operated'
-import { PATIENCE_MS } from '../../test/integration/engines/support/servers'
-import { haproxyInstalled } from '../../test/integration/support/proxies'
-import { until } from '../../test/integration/support/until'
-import { postgresStore } from '../../test/nightly/routing/clients'
+import { patroniInstalled } from '#test/integration/engines/support/patroni'
+import { MEMBERS, operatedPatroni } from '#test/integration/engines/support/patroni-operated'
+import { PATIENCE_MS } from '#test/integration/engines/support/servers'
+import { haproxyInstalled } from '#test/integration/support/proxies'
+import { until } from '#test/integration/support/until'
+import { postgresStore } from '#test/nightly/routing/clients'
 import { measureFailovers } from './failovers'
 
 test.skipIf(!patroniInstalled() || !haproxyInstalled())('Patroni', async () => {

@@ -1,8 +1,8 @@
 import { test } from 'vitest'
-import { operatedSentinel } from '../../test/integration/engines/support/redis-operated'
-import { ADMIN_PASSWORD, redisInstalled } from '../../test/integration/engines/support/redis-servers'
-import { ask, redisStore } from '../../test/integration/engines/support/redis-store'
-import { haproxyInstalled } from '../../test/integration/support/proxies'
+import { operatedSentinel } from '#test/integration/engines/support/redis-operated'
+import { ADMIN_PASSWORD, redisInstalled } from '#test/integration/engines/support/redis-servers'
+import { ask, redisStore } from '#test/integration/engines/support/redis-store'
+import { haproxyInstalled } from '#test/integration/support/proxies'
 import { measureFailovers } from './failovers'
 
 const DOWN_AFTER_MS = 2_000

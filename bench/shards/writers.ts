@@ -1,8 +1,8 @@
 /** Clients that write, wait for the answer, and write again. The same loop drives every side of a comparison. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { present } from '../../src/core/base'
-import { write, type Client } from '../../src/runtime/client'
+import { present } from '#core/base'
+import { write, type Client } from '#managed/runtime/client'
 import { rounded, say, VALUE_BYTES } from '../commit/clients'
 import { usedBy } from '../commit/used'
 import { TIMEOUT_MS, value } from '../fleet/stage'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { operatedEtcd } from '../../test/integration/engines/support/etcd-operated'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
-import { etcdInstalled } from '../../test/integration/support/etcd-cluster'
+import { operatedEtcd } from '#test/integration/engines/support/etcd-operated'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
+import { etcdInstalled } from '#test/integration/support/etcd-cluster'
 import { record } from './record'
 
 test.skipIf(!etcdInstalled())('etcd', async () => {

@@ -1,6 +1,6 @@
 import { test } from 'vitest'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
-import { operatedManagedCluster } from '../../test/integration/support/operated-cluster'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
+import { operatedManagedCluster } from '#test/integration/support/operated-cluster'
 import { record } from './record'
 
 test.each(['raft', 'paxos', 'primary-backup', 'chain'])('a managed cluster: %s', async (protocol) => {

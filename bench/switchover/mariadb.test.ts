@@ -1,7 +1,7 @@
 import { test } from 'vitest'
-import { hasMariadb } from '../../test/integration/engines/support/mariadb'
-import { operatedMariadb } from '../../test/integration/engines/support/mariadb-operated'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
+import { hasMariadb } from '#test/integration/engines/support/mariadb'
+import { operatedMariadb } from '#test/integration/engines/support/mariadb-operated'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
 import { record } from './record'
 
 // The server comes with no tool for a switchover.

@@ -1,7 +1,7 @@
 import { test } from 'vitest'
-import { hasMongodb, OPERATOR, ReplicaSet } from '../../test/integration/engines/support/mongodb'
-import { OperatedConsole } from '../../test/integration/engines/support/operations'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
+import { hasMongodb, OPERATOR, ReplicaSet } from '#test/integration/engines/support/mongodb'
+import { OperatedConsole } from '#test/integration/engines/support/operations'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
 import { record } from './record'
 
 test.skipIf(!hasMongodb())('MongoDB', async () => {

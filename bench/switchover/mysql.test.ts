@@ -1,7 +1,7 @@
 import { describe, test } from 'vitest'
-import { hasMysql, MysqlCluster, OPERATOR, REPLICATION } from '../../test/integration/engines/support/mysql'
-import { OperatedConsole } from '../../test/integration/engines/support/operations'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
+import { hasMysql, MysqlCluster, OPERATOR, REPLICATION } from '#test/integration/engines/support/mysql'
+import { OperatedConsole } from '#test/integration/engines/support/operations'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
 import { record } from './record'
 
 describe.skipIf(!hasMysql())('MySQL', () => {

@@ -1,8 +1,8 @@
 import { test } from 'vitest'
-import { hasNats, OPERATORS } from '../../test/integration/engines/support/nats'
-import { operatedNats, STREAM } from '../../test/integration/engines/support/nats-operated'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
-import { until } from '../../test/integration/support/until'
+import { hasNats, OPERATORS } from '#test/integration/engines/support/nats'
+import { operatedNats, STREAM } from '#test/integration/engines/support/nats-operated'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
+import { until } from '#test/integration/support/until'
 import { record } from './record'
 
 test.skipIf(!hasNats())('NATS', async () => {

@@ -1,7 +1,7 @@
 import { test } from 'vitest'
-import { isInstalled } from '../../test/integration/engines/support/hashicorp'
-import { operated, setOperator } from '../../test/integration/engines/support/hashicorp-stories'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
+import { isInstalled } from '#test/integration/engines/support/hashicorp'
+import { operated, setOperator } from '#test/integration/engines/support/hashicorp-stories'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
 import { record } from './record'
 
 test.skipIf(!isInstalled('nomad'))('Nomad', async () => {

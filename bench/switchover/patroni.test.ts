@@ -1,7 +1,7 @@
 import { test } from 'vitest'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
-import { patroniInstalled } from '../../test/integration/engines/support/patroni'
-import { operatedPatroni } from '../../test/integration/engines/support/patroni-operated'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
+import { patroniInstalled } from '#test/integration/engines/support/patroni'
+import { operatedPatroni } from '#test/integration/engines/support/patroni-operated'
 import { record } from './record'
 
 test.skipIf(!patroniInstalled())('Patroni', async () => {

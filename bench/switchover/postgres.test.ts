@@ -1,6 +1,6 @@
 import { describe, test } from 'vitest'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
-import { operatedPostgres, postgresInstalled } from '../../test/integration/engines/support/postgres-operated'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
+import { operatedPostgres, postgresInstalled } from '#test/integration/engines/support/postgres-operated'
 import { record } from './record'
 
 // PostgreSQL has no tool for a switchover.

@@ -1,7 +1,7 @@
 /** Each `ENGINE.test.ts` here records its rows, which `../switchover.mjs` prints and judges. */
 import { appendFileSync } from 'node:fs'
-import { present } from '../../src/core/base'
-import type { WriteReport } from '../../test/integration/engines/support/operations-writer'
+import { present } from '#core/base'
+import type { WriteReport } from '#test/integration/engines/support/operations-writer'
 
 export interface Row {
   /** The engine and its topology. */

@@ -1,11 +1,11 @@
 import { describe, test } from 'vitest'
-import { underWriter } from '../../test/integration/engines/support/operations-writer'
+import { underWriter } from '#test/integration/engines/support/operations-writer'
 import {
   operatedCluster,
   operatedReplication,
   operatedSentinel,
-} from '../../test/integration/engines/support/redis-operated'
-import { portOf, redisInstalled } from '../../test/integration/engines/support/redis-servers'
+} from '#test/integration/engines/support/redis-operated'
+import { portOf, redisInstalled } from '#test/integration/engines/support/redis-servers'
 import { record } from './record'
 
 describe.skipIf(!redisInstalled())('Redis', () => {

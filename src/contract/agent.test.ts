@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { responding } from '../core/observe/cluster.fixture'
+import { responding } from '#core/observe/cluster.fixture'
 import { parseFromAgent, parseToAgent, type ToAgent } from './agent'
 
 const START = {

@@ -5,9 +5,8 @@
  * schema.
  */
 import * as v from 'valibot'
-import { MEMBER_KINDS, type Control, type ControlOutcome } from '../core/machine'
-import { MEMBER_METRIC_NAMES, type NodeObservation } from '../core/observation'
-import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
+import { MEMBER_KINDS, PROTOCOL_NAMES, PROTOCOLS, type Control, type ControlOutcome } from '#managed'
+import { MEMBER_METRIC_NAMES, type NodeObservation } from '#core/observation'
 import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
 import { consistencyTestEventSchema, consistencyTestPlanSchema } from './consistency-test'
@@ -94,7 +93,7 @@ const startNode = v.pipe(
     /** The node's data folder, with the log and an identity file. A folder of another cluster or node is rejected. */
     directory: name,
     /**
-     * The credentials with which the node authenticates to members and clients (runtime/trust). Only the owner can read
+     * The credentials with which the node authenticates to members and clients (src/trust). Only the owner can read
      * the file.
      */
     credentialsFile: name,

@@ -4,7 +4,7 @@ import type { ClusterInfo } from './clusters'
 import { ACCESS_LEVELS, call, stream, visibleEntries } from './define'
 import { clusterId, timeMs } from './fields'
 import { planId } from './plans'
-import { nameKey } from '../core/base'
+import { nameKey } from '#core/base'
 
 export const needsApproval = ({ critical, approval }: Pick<ClusterInfo, 'critical' | 'approval'>): boolean =>
   critical && approval === true

@@ -1,5 +1,5 @@
 /** Write availability: for how much of the observed time a cluster accepted writes. Pure. */
-import { conditionOf, type Status } from '../core/observe/condition'
+import { conditionOf, type Status } from '#core/observe/condition'
 
 export interface Span {
   readonly fromMs: number

@@ -1,6 +1,6 @@
 /** The canary: a periodic test write by the console, with its own login. Off by default. */
 import * as v from 'valibot'
-import type { CanaryResult } from '../core/observation'
+import type { CanaryResult } from '#core/observation'
 import { call, WRITES_DATA } from './define'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId } from './fields'

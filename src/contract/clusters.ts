@@ -1,8 +1,8 @@
 /** The clusters known to the console, and their live state. */
 import * as v from 'valibot'
-import { diff, piecesOf, type Patch } from '../core/base'
-import type { ClusterMoment } from '../core/observation'
-import type { ClusterDerivation, Condition, Thresholds } from '../core/observe'
+import { diff, piecesOf, type Patch } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
+import type { ClusterDerivation, Condition, Thresholds } from '#core/observe'
 import type { Role } from './access'
 import { call, stream, visibleItem, type Sees } from './define'
 import { clusterId, clusterName } from './fields'

@@ -1,6 +1,6 @@
 /** A consistency test: load and faults on a running cluster, and a verdict on the history that its clients saw. */
 import * as v from 'valibot'
-import { LEVELS, type Level } from '../core/machine'
+import { LEVELS, type Level } from '#managed'
 import { call, INJECTS_FAULTS, stream } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'

@@ -1,5 +1,5 @@
 /** What the configuration file declares can be changed only there. */
-import { fail, type Result } from '../core/base'
+import { fail, type Result } from '#core/base'
 
 /** The failure of a change. `what` is the subject of its sentence, such as "The receiver pager". */
 export const declaredError = (what: string, file: string): Result<never, 'declared'> =>

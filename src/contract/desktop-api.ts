@@ -2,7 +2,7 @@
  * The API that the preload script exposes as `window[DESKTOP_API]`: a frozen object with exactly these functions.
  * Absent in a browser. Separate from desktop.ts so that the preload script bundles no schemas.
  */
-import type { Result } from '../core/base'
+import type { Result } from '#core/base'
 
 /** The name under which the preload script exposes the desktop to the page. */
 export const DESKTOP_API = 'quorateDesktop'

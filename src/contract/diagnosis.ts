@@ -1,7 +1,7 @@
 /** Why an incident happened. A `Diagnosis` quotes nothing, so viewers and receivers get it. `Evidence` quotes. */
 import * as v from 'valibot'
-import type { MemberHostState, Space } from '../core/host'
-import type { LocalizedMessage } from '../core/observe'
+import type { MemberHostState, Space } from '#core/host'
+import type { LocalizedMessage } from '#core/observe'
 import type { Sees } from './define'
 import type { LogEntry } from './logs'
 import type { MemberSessions } from './sessions'

@@ -1,7 +1,7 @@
 /** Service discovery: the names of clusters and services, their answers, and how those are published. */
 import * as v from 'valibot'
-import { fail, ok, parseDuration, type Result } from '../core/base'
-import { SERVICE_ROLES, type Answer, type LagLimit, type ServiceRole } from '../core/observe'
+import { fail, ok, parseDuration, type Result } from '#core/base'
+import { SERVICE_ROLES, type Answer, type LagLimit, type ServiceRole } from '#core/observe'
 import { call, stream, visibleEntries } from './define'
 import { clusterId, groupId, PORT_MAX, timeMs } from './fields'
 import { formatAddress } from './loopback'

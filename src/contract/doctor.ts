@@ -1,6 +1,6 @@
 /** The check of an installation. It changes nothing, and sends nothing to receivers. */
 import * as v from 'valibot'
-import type { LocalizedMessage } from '../core/observe'
+import type { LocalizedMessage } from '#core/observe'
 import { ADMIN_VIEW, call, notForwarded } from './define'
 
 export const CHECKS = [

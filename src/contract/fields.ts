@@ -1,7 +1,6 @@
 /** Fields that several contracts share, each with its limits. */
 import * as v from 'valibot'
-import type { OptionDescription, OptionValue } from '../core/machine'
-import { OPTIONS, type ProtocolOptions } from '../core/protocols'
+import { OPTIONS, type OptionDescription, type OptionValue, type ProtocolOptions } from '#managed'
 import { marked } from './marks'
 
 /** The pattern of a site's name. Ids from a site start with it and a tilde. */

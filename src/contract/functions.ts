@@ -1,6 +1,6 @@
 /** Functions: the user's programs and modules, which run on events (docs/reference/functions.md). */
 import * as v from 'valibot'
-import { formatExactly } from '../core/base'
+import { formatExactly } from '#core/base'
 import { ADMIN_VIEW, call, stream } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'

@@ -1,7 +1,7 @@
 /** The groups of a multi-group cluster. A view holds only the worst ones; these calls return the others. */
 import * as v from 'valibot'
-import { fail, ok, type Result } from '../core/base'
-import type { ClusterMoment } from '../core/observation'
+import { fail, ok, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
 import {
   derive,
   deriveGroupById,
@@ -11,7 +11,7 @@ import {
   type DerivationState,
   type GroupPage,
   type Thresholds,
-} from '../core/observe'
+} from '#core/observe'
 import type { ClusterView } from './clusters'
 import { call } from './define'
 import { clusterId, groupId, timeMs } from './fields'

@@ -1,6 +1,6 @@
 /** High availability: several servers with one configuration file, which elect an active one through etcd. */
 import type * as v from 'valibot'
-import type { Result } from '../core/base'
+import type { Result } from '#core/base'
 
 /**
  * - `active`: it holds the lease, notifies and runs operations.

@@ -1,6 +1,6 @@
 /** Alerts: health issues that have persisted, with their acknowledgements. */
 import * as v from 'valibot'
-import type { LimitUnit } from '../core/observe'
+import type { LimitUnit } from '#core/observe'
 import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'

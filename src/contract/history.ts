@@ -1,7 +1,7 @@
 /** Recorded history: samples for charts, events, and every change of every observation. */
 import * as v from 'valibot'
-import type { ClusterMoment, EngineMetricName, NodeObservation } from '../core/observation'
-import { METRICS, type MetricName } from '../core/observe'
+import type { ClusterMoment, EngineMetricName, NodeObservation } from '#core/observation'
+import { METRICS, type MetricName } from '#core/observe'
 import { DAYS_MAX, type DailyAvailability } from './availability'
 import { call, stream, visibleEntries, visibleItem } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'

@@ -1,4 +1,4 @@
-import type { Condition } from '../core/observe'
+import type { Condition } from '#core/observe'
 import type { Settings } from './system'
 
 /** The status for the tray and the dock badge. */

@@ -1,9 +1,9 @@
 /** SSH hosts: their list, the connection trace of each, and the prompts that a connection shows to the user. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import type { HostFigures } from '../core/host'
-import type { ExpectedMember, MemberLocation } from '../core/observation'
-import { addressHostOf, isLeaderless, leads, type ClusterDerivation } from '../core/observe'
+import type { Failure } from '#core/base'
+import type { HostFigures } from '#core/host'
+import type { ExpectedMember, MemberLocation } from '#core/observation'
+import { addressHostOf, isLeaderless, leads, type ClusterDerivation } from '#core/observe'
 import { ADMIN_VIEW, call, notForwarded, stream, visibleEntries, type Sees } from './define'
 import { clusterId, nodeId } from './fields'
 import { marked } from './marks'

@@ -1,7 +1,7 @@
 /** Incidents: one per disruption, with all of its consequences. */
 import * as v from 'valibot'
-import type { MetricAnomaly } from '../core/foresight'
-import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
+import type { MetricAnomaly } from '#core/foresight'
+import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '#core/observe'
 import { call, stream, type Sees, visibleItem } from './define'
 import { CAUSE_MESSAGES } from './cause-messages'
 import { visibleDiagnosis, visibleEvidence, type Diagnosis, type Evidence } from './diagnosis'

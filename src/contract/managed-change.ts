@@ -1,7 +1,7 @@
 /** A rolling change of a cluster, as the UI and the CLI show it. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import type { MoveProgress } from '../core/observation'
+import type { Failure } from '#core/base'
+import type { MoveProgress } from '#core/observation'
 import { nodeId, timeMs } from './fields'
 
 /**

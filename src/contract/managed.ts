@@ -1,9 +1,16 @@
 /** Managed clusters of real processes: their lifecycle and active faults. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import { MEMBER_KINDS, type MemberKind, type ProtocolName } from '../core/machine'
-import type { ShardTable } from '../core/observation'
-import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../core/protocols'
+import type { Failure } from '#core/base'
+import {
+  MEMBER_KINDS,
+  PROTOCOL_NAMES,
+  PROTOCOLS,
+  type MemberKind,
+  type OptionChange,
+  type ProtocolName,
+  type ProtocolOptions,
+} from '#managed'
+import type { ShardTable } from '#core/observation'
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
 import { asOperation, call, INJECTS_FAULTS, NEEDS_NO_APPROVAL, stream, withoutOperation } from './define'

@@ -1,6 +1,6 @@
 /** The service mesh: mutual TLS between routes, and the rules for who may call whom. */
 import * as v from 'valibot'
-import { ANY_IDENTITY, type MeshRule, type Verdict } from '../core/mesh'
+import { ANY_IDENTITY, type MeshRule, type Verdict } from '#core/mesh'
 import { call, notForwarded } from './define'
 import { LABEL_RULE, serviceName } from './discovery'
 import { marked } from './marks'

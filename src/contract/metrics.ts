@@ -1,6 +1,6 @@
 /** The console's own metrics, for Prometheus to scrape. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
+import type { Failure } from '#core/base'
 import { call } from './define'
 import { directoryOf } from './loopback'
 

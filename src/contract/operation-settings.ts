@@ -1,6 +1,6 @@
 /** What the user allows operations to do on a cluster: its mode, the logins for changes, and the host commands. */
 import * as v from 'valibot'
-import type { Manager } from '../core/observation'
+import type { Manager } from '#core/observation'
 import { call } from './define'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId, nodeId } from './fields'

@@ -1,8 +1,15 @@
 /** The values of protocol options, as the user types them. */
 import * as v from 'valibot'
-import { fail, nameKey, ok, type Result } from '../core/base'
-import type { OptionDescription, OptionValue } from '../core/machine'
-import { countsMembers, OPTION_NAMES, OPTIONS, type OptionName, type ProtocolOptions } from '../core/protocols'
+import { fail, nameKey, ok, type Result } from '#core/base'
+import {
+  countsMembers,
+  OPTION_NAMES,
+  OPTIONS,
+  type OptionDescription,
+  type OptionName,
+  type OptionValue,
+  type ProtocolOptions,
+} from '#managed'
 import { optionSchema } from './fields'
 
 export function parseInteger(text: string, low: number, high: number, what: string): Result<number, 'usage'> {

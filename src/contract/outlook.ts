@@ -1,7 +1,7 @@
 /** The outlook: forecasts of what will need attention. */
 import * as v from 'valibot'
-import type { Forecast } from '../core/foresight'
-import type { LocalizedMessage } from '../core/observe'
+import type { Forecast } from '#core/foresight'
+import type { LocalizedMessage } from '#core/observe'
 import { call, visibleEntries } from './define'
 import { clusterId, timeMs } from './fields'
 import type { SeriesKey } from './history'

@@ -1,7 +1,7 @@
 /** Where members run, and what the loss of a failure domain would do. */
 import * as v from 'valibot'
-import { DOMAIN_CHARACTERS_MAX, type MemberLocation } from '../core/observation'
-import type { ClusterDomain, ClusterImpact } from '../core/observe'
+import { DOMAIN_CHARACTERS_MAX, type MemberLocation } from '#core/observation'
+import type { ClusterDomain, ClusterImpact } from '#core/observe'
 import { call, visibleEntries } from './define'
 import { clusterId, nodeId } from './fields'
 import { marked } from './marks'

@@ -3,7 +3,7 @@
  * recorded.
  */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
+import type { Failure } from '#core/base'
 import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { seriesQuerySchema, type Metric, type SeriesPoints } from './history'

@@ -1,6 +1,6 @@
 /** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
-import type { AttentionLevel } from '../core/observe'
-import { compareConditions, conditionOf, type Condition, type Status } from '../core/observe/condition'
+import type { AttentionLevel } from '#core/observe'
+import { compareConditions, conditionOf, type Condition, type Status } from '#core/observe/condition'
 import { SECTIONS, type ClusterInfo, type Section } from './clusters'
 import { awaitsAcknowledgement, type AlertState } from './health'
 import type { Incident } from './incidents'

@@ -1,6 +1,6 @@
 /** Readiness: what the next failover or restart would do, and the members' parameters. */
 import * as v from 'valibot'
-import type { Severity } from '../core/observe'
+import type { Severity } from '#core/observe'
 import { call, visibleEntries } from './define'
 import type { Translations } from './engines'
 import { clusterId } from './fields'

@@ -1,7 +1,7 @@
 /** Routes: ports of HAProxy that lead to the members of a cluster, or the instances of a service, that qualify. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import { SERVICE_ROLES, type LocalizedMessage } from '../core/observe'
+import type { Failure } from '#core/base'
+import { SERVICE_ROLES, type LocalizedMessage } from '#core/observe'
 import { call, notForwarded, visibleEntries, visibleItem } from './define'
 import { LISTEN_RULE, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
 import { clusterId, groupId, timeMs } from './fields'

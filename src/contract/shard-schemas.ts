@@ -5,8 +5,8 @@ import {
   type PlacementObservation,
   type ShardObservation,
   type ShardTable,
-} from '../core/observation'
-import { SLOTS } from '../core/shards'
+} from '#core/observation'
+import { SLOTS } from '#core/observation/slots'
 
 /** Listing every second slot, each with a comma, takes half of this. */
 const RANGES_CHARACTERS_MAX = 5 * SLOTS

@@ -1,10 +1,16 @@
 /** The groups of a sharded cluster: their contents, and resharding. */
 import * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '../core/base'
-import type { ProtocolName } from '../core/machine'
-import type { Move, MoveProgress, ShardTable, SlotRanges } from '../core/observation'
-import { optionNames, PROTOCOLS, type OptionName, type ProtocolOptions } from '../core/protocols'
-import { GROUPS_MAX, REPLICAS } from '../core/shards'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import {
+  GROUPS_MAX,
+  optionNames,
+  PROTOCOLS,
+  REPLICAS,
+  type OptionName,
+  type ProtocolName,
+  type ProtocolOptions,
+} from '#managed'
+import type { Move, MoveProgress, ShardTable, SlotRanges } from '#core/observation'
 import { asOperation, call } from './define'
 import { clusterId } from './fields'
 import { CHANGE_CALL } from './managed-change'

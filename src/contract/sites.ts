@@ -1,7 +1,7 @@
 /** Sites: servers whose clusters this console shows beside its own. Their ids are qualified, as `SITE~ID`. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import type { KeyExchange } from '../core/observation'
+import type { Failure } from '#core/base'
+import type { KeyExchange } from '#core/observation'
 import type { Role } from './access'
 import type { ClusterInfo } from './clusters'
 import { call, notForwarded, stream } from './define'

@@ -1,4 +1,4 @@
-import type { Failure } from '../core/base'
+import type { Failure } from '#core/base'
 
 /** Why an SSH connection to a host failed. */
 export const SSH_ERROR_CODES = [

@@ -11,7 +11,7 @@ import {
   type Condition,
   type LocalizedMessage,
   type TopologyNode,
-} from '../core/observe'
+} from '#core/observe'
 import type { EngineTerms } from './engines'
 
 export interface Words {

@@ -8,8 +8,8 @@ import {
   type EngineMetricName,
   type Measured,
   type MemberMetricName,
-} from '../core/observation'
-import { leaderOf, type ClusterDerivation } from '../core/observe'
+} from '#core/observation'
+import { leaderOf, type ClusterDerivation } from '#core/observe'
 import type { ViewChange } from './clusters'
 import { stream, visibleEntries } from './define'
 import { clusterId } from './fields'

@@ -3,8 +3,8 @@
  * alert of this one.
  */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import type { ClusterMoment } from '../core/observation'
+import type { Failure } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
 import { notForwarded, stream } from './define'
 import { marked } from './marks'
 
@@ -20,7 +20,7 @@ const runInput = v.object({
 export type TheoryRunInput = v.InferOutput<typeof runInput>
 
 /**
- * `Verdict` is that of src/theory. The final state has a verdict or a failure, and is published after the processes and
+ * `Verdict` is that of the theory. The final state has a verdict or a failure, and is published after the processes and
  * their folder are removed.
  */
 export interface TheoryRun<Verdict = unknown> {

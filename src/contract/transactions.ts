@@ -3,7 +3,7 @@
  * never recorded.
  */
 import * as v from 'valibot'
-import { REQUEST_CHARACTERS_MAX } from '../core/shards'
+import { REQUEST_CHARACTERS_MAX } from '#managed'
 import { call, NEEDS_NO_APPROVAL, WRITES_DATA } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'

@@ -1,6 +1,6 @@
 /** Tuning advice, and the automatic rebalancing of sharded managed clusters. */
 import * as v from 'valibot'
-import type { TimeoutRange } from '../core/foresight'
+import type { TimeoutRange } from '#core/foresight'
 import { call } from './define'
 import type { Translations } from './engines'
 import { clusterId } from './fields'

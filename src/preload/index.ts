@@ -1,6 +1,6 @@
 import { contextBridge, ipcRenderer } from 'electron'
-import { DESKTOP_API, DESKTOP_CHANNELS, PORT_MESSAGE } from '../contract/desktop-api'
-import type { DesktopApi } from '../contract/desktop-api'
+import { DESKTOP_API, DESKTOP_CHANNELS, PORT_MESSAGE } from '#contract/desktop-api'
+import type { DesktopApi } from '#contract/desktop-api'
 
 // A port cannot pass the context bridge; a window message of the page to itself carries it.
 ipcRenderer.on(DESKTOP_CHANNELS.port, (event) => {

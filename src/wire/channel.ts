@@ -1,5 +1,5 @@
 /** Connections to a console, one kind for each transport. They import no transport: each names what it uses of one. */
-import { fromJson, lineReader, toJson } from '../core/base'
+import { fromJson, lineReader, toJson } from '#core/base'
 import { WIRE_LIMITS } from './messages'
 
 /** One end of a connection. `post` never throws; after `close` it does nothing. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { fail, ok, type Result } from '../core/base'
+import { fail, ok, type Result } from '#core/base'
 import { channelPair, type Channel } from './channel'
 import { createConsoleClient, type ConsoleClient } from './client'
 import type { ClientMessage, ServerMessage } from './messages'

@@ -3,9 +3,9 @@
  * its time. After a lost connection streams are opened again.
  */
 import * as v from 'valibot'
-import { backoff, fail, ok, type Failure, type Result } from '../core/base'
-import type { ConsoleContract } from '../contract/console'
-import type { CallName, CodeOf, Contract, InputOf, OutputOf, PayloadOf, StreamName } from '../contract/define'
+import { backoff, fail, ok, type Failure, type Result } from '#core/base'
+import type { ConsoleContract } from '#contract/console'
+import type { CallName, CodeOf, Contract, InputOf, OutputOf, PayloadOf, StreamName } from '#contract/define'
 import type { Channel } from './channel'
 import { serverMessageSchema, WIRE_LIMITS, type ClientMessage, type ServerMessage } from './messages'
 

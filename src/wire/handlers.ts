@@ -1,5 +1,5 @@
 /** Callers, and the types that handlers of a contract must have. */
-import type { Failure, Result } from '../core/base'
+import type { Failure, Result } from '#core/base'
 import type {
   Access,
   CallDefinition,
@@ -10,7 +10,7 @@ import type {
   OutputOf,
   PayloadOf,
   StreamDefinition,
-} from '../contract/define'
+} from '#contract/define'
 
 export interface Caller {
   /** As the audit log and the journal record it. */

@@ -1,7 +1,7 @@
 /** The console's end: serves a contract on one channel until it closes. */
 import * as v from 'valibot'
-import { fail, type Failure, type Result } from '../core/base'
-import type { CallDefinition, CommonErrorCode, Contract, StreamDefinition } from '../contract/define'
+import { fail, type Failure, type Result } from '#core/base'
+import type { CallDefinition, CommonErrorCode, Contract, StreamDefinition } from '#contract/define'
 import type { Channel } from './channel'
 import type { CallContext, Caller, Guard, Handlers, Narrowing, Request, StreamSink } from './handlers'
 import { fitsWithin } from './measure'

@@ -7,9 +7,10 @@ const ROOT = path.join(import.meta.dirname, '../../src')
 const SOURCES = [
   'main/config/{fields,issue-message,keys,placeholders}.ts',
   'main/{console,desktop,kubernetes,listening,outgoing,remote,ssh,text-file,serve/auth}/**/*.ts',
-  '{contract,wire,runtime/agent,runtime/wal,runtime/disk,runtime/client}/**/*.ts',
+  '{contract,wire,managed/runtime/{agent,wal,disk,client}}/**/*.ts',
   'core/base/{durations,text,times}.ts',
-  'core/shards/{table-changes,placement,slots}.ts',
+  'core/observation/slots.ts',
+  'managed/core/shards/{table-changes,placement}.ts',
   'renderer/src/bridge/*.ts',
 ]
 /** Tests, catalogues that have a translation, the help of metrics, a script, and what needs a stopped console. */

@@ -1,7 +1,7 @@
 /** Every Markdown file leads only to what exists, and the README stays short. */
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { anchorOf } from '../../src/renderer/src/features/guide/manual'
+import { anchorOf } from '#renderer/features/guide/manual'
 import { GUIDE_PAGES, tokensOf } from '../docs/markdown'
 import { files, read } from './project'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ENGINES } from '../../src/main/console/engines/driver-table'
+import { ENGINES } from '#console/engines/driver-table'
 import { read, under } from './project'
 
 const FOLDER = 'src/main/console/engines/drivers'
@@ -31,7 +31,9 @@ const placeholders = (text: string): string[] =>
 
 it('no file outside the folders of the engines names one', () => {
   const others = under('src', /\.(ts|vue)$/).filter(
-    ({ name }) => !MAY_NAME.test(name) && !ENGINES.some(({ id }) => name.startsWith(`${FOLDER}/${id}/`)),
+    ({ name }) =>
+      !MAY_NAME.test(name) &&
+      ![...ENGINES, { id: 'mysql-family' }].some(({ id }) => name.startsWith(`${FOLDER}/${id}/`)),
   )
   const textOf = (name: string): string =>
     HIGH_AVAILABILITY.test(name)

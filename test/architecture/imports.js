@@ -1,7 +1,7 @@
 // Checks every import against the table in tools/layers.js: the path of a file says what it may touch.
 import { builtinModules } from 'node:module'
-import path from 'node:path'
-import { JOINTS, LAYERS, TEST_PACKAGES } from '../../tools/layers.js'
+import { APART, JOINTS, LAYERS, TEST_PACKAGES, WING } from '../../tools/layers.js'
+import { targetOf } from '../../tools/specifiers.js'
 
 const BUILTIN = new Set(builtinModules)
 const segmentsOf = (file) => file.split('/')
@@ -32,8 +32,13 @@ export function importProblem(file, specifier) {
   if (!layer) return 'it is in no layer'
   const { row, island } = layer
   const isTest = /\.test\.ts$/.test(file)
-  if (specifier.startsWith('.')) {
-    const target = path.posix.join(path.posix.dirname(file), specifier.replace(/\?.*$/, ''))
+  const target = targetOf(file, specifier)
+  if (target !== undefined) {
+    if (target === WING.entry) return isUnder(file, 'src/core') ? 'src/core knows nothing of the wing' : undefined
+    if (isUnder(target, WING.dir) && !WING.insiders.some((directory) => isUnder(file, directory)))
+      return "import the wing through its entry, '#managed'"
+    if (APART.some((pair) => pair.some((one, at) => isUnder(file, one) && isUnder(target, pair[1 - at]))))
+      return 'what these two share belongs to their family'
     // Tests may plant the bugs that stand beside them.
     if (isTest && isUnder(target, 'test')) return
     if (JOINTS.some(({ files, may }) => files.test(file) && may.some((directory) => isUnder(target, directory)))) return

@@ -1,5 +1,6 @@
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { targetOf } from '../../tools/specifiers.js'
 import { importProblem, layerOf } from './imports.js'
 import { files, importsOf, read, under } from './project'
 
@@ -25,22 +26,32 @@ describe('layers', () => {
     expect(problems).toEqual([])
   })
 
+  it('no import climbs more than two folders, where a subpath import serves', () => {
+    const climbing = sources.filter(({ name }) => importsOf(read(name)).some((each) => /^(\.\.\/){3}[^?]*$/.test(each)))
+    expect(climbing.map(({ name }) => name)).toEqual([])
+  })
+
   // Lint forbids the other ways to a clock.
   it('pure code does not read the clock with new Date()', () => {
     const pure = sources.filter(({ name }) =>
-      /^src\/(core|sim|theory|runtime\/(ports|driver|wal))\/.*(?<!\.test)\.ts$/.test(name),
+      /^src\/(core|managed\/(core|sim|theory|runtime\/(ports|driver|wal)))\/.*(?<!\.test)\.ts$/.test(name),
     )
     expect(pure.map(({ name }) => name).filter((name) => read(name).includes('new Date()'))).toEqual([])
   })
 
   it.each([
     ['src/core/base/x.ts', '../observation'],
-    ['src/core/raft/x.ts', '../observe'],
-    ['src/core/raft/x.ts', 'node:fs'],
-    ['src/core/raft/x.ts', 'valibot'],
-    ['src/runtime/driver/x.ts', '../wal'],
-    ['src/runtime/driver/x.ts', 'node:fs'],
-    ['src/runtime/tcp/x.ts', '../wal/log'],
+    ['src/managed/core/raft/x.ts', '#core/observe'],
+    ['src/core/observe/x.ts', '#managed'],
+    ['src/main/cli/x.ts', '#managed/sim/replay'],
+    ['src/contract/x.ts', '#managed/core/protocols'],
+    ['src/main/console/engines/drivers/mysql/x.ts', '../mariadb/galera'],
+    ['src/main/console/engines/drivers/mariadb/x.ts', '../mysql/replication'],
+    ['src/managed/core/raft/x.ts', 'node:fs'],
+    ['src/managed/core/raft/x.ts', 'valibot'],
+    ['src/managed/runtime/driver/x.ts', '../wal'],
+    ['src/managed/runtime/driver/x.ts', 'node:fs'],
+    ['src/managed/runtime/tcp/x.ts', '../wal/log'],
     ['src/contract/x.ts', '../main/index'],
     ['src/main/console/alerting/health/x.ts', '../../clusters/history/store'],
     ['src/main/console/clusters/history/x.ts', 'electron'],
@@ -58,21 +69,22 @@ describe('layers', () => {
   ])('%s may not import %s', (file, specifier) => expect(importProblem(file, specifier)).toBeDefined())
 
   it.each([
-    ['src/core/raft/x.ts', '../quorum/majority'],
+    ['src/managed/core/raft/x.ts', '#core/quorum/majority'],
+    ['src/contract/x.ts', '#managed'],
     ['src/main/desktop/x.ts', 'electron'],
     ['src/main/desktop/x.ts', '../../contract/host'],
-    ['src/runtime/agent/x.ts', '../wal/log'],
+    ['src/managed/runtime/agent/x.ts', '../wal/log'],
     ['src/renderer/src/features/topology/x.ts', '../../ui/Button.vue'],
   ])('%s may import %s', (file, specifier) => expect(importProblem(file, specifier)).toBeUndefined())
 })
 
 /** Where a program, a benchmark or a test that is not beside its subject begins. */
 const STARTS =
-  /^(src\/main\/index\.ts|src\/main\/console\/utility\.ts|src\/main\/(serve|cli)\/main\.ts|src\/runtime\/agent\/main\.ts|src\/main\/console\/hosts\/remote\/(main|bootstrap)\.ts|src\/main\/console\/functions\/module-main\.ts|src\/main\/cli\/(sim|check)\/worker\.ts|src\/preload\/index\.ts|src\/renderer\/src\/(app\/main|bridge\/fake\/worker|env\.d)\.ts|bench\/.*|test\/.*|.*\.test\.ts)$/
+  /^(src\/main\/index\.ts|src\/main\/console\/utility\.ts|src\/main\/(serve|cli)\/main\.ts|src\/managed\/runtime\/agent\/main\.ts|src\/main\/console\/hosts\/remote\/(main|bootstrap)\.ts|src\/main\/console\/functions\/module-main\.ts|src\/main\/cli\/managed\/(sim|check)\/worker\.ts|src\/preload\/index\.ts|src\/renderer\/src\/(app\/main|bridge\/fake\/worker|env\.d)\.ts|bench\/.*|test\/.*|.*\.test\.ts)$/
 
 function resolve(from: string, specifier: string): string[] {
-  const base = path.posix.join(path.posix.dirname(from), specifier.replace(/\?.*$/, ''))
-  return [base, `${base}.ts`, `${base}.vue`, `${base}.js`, `${base}/index.ts`]
+  const base = targetOf(from, specifier)
+  return base === undefined ? [] : [base, `${base}.ts`, `${base}.vue`, `${base}.js`, `${base}/index.ts`]
 }
 
 /** Modules that the bundler is asked for by a pattern: `import.meta.glob('../features/*\/Page.vue')`. */
@@ -91,9 +103,7 @@ function reachable(all: ReadonlyMap<string, string>, starts: readonly string[]):
   for (const name of reached) {
     const text = all.get(name)
     if (text === undefined) continue
-    const targets = importsOf(text)
-      .filter((specifier) => specifier.startsWith('.'))
-      .flatMap((specifier) => resolve(name, specifier))
+    const targets = importsOf(text).flatMap((specifier) => resolve(name, specifier))
     for (const target of [...targets, ...globbed(name, text, all)]) if (all.has(target)) reached.add(target)
   }
   return reached

@@ -1,7 +1,7 @@
 /** The docs agree with the real program. `npm run docs` rewrites the generated pages. */
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { configJsonSchema } from '../../src/main/config/json-schema'
+import { configJsonSchema } from '#main/config/json-schema'
 import { openApiFile, withRoutes } from '../docs/api-pages'
 import { commandsOf } from '../docs/markdown'
 import { inertProgram } from '../docs/program'

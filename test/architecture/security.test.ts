@@ -1,7 +1,7 @@
 /** What can be said of the security policy by reading the sources. The rest is shown by test/e2e/security.spec.ts. */
 import { describe, expect, it } from 'vitest'
-import { DESKTOP_CHANNELS } from '../../src/contract/desktop-api'
-import { desktopContract } from '../../src/contract/desktop'
+import { DESKTOP_CHANNELS } from '#contract/desktop-api'
+import { desktopContract } from '#contract/desktop'
 import { read, under } from './project'
 
 const sources = under('src', /\.(ts|vue|html)$/).filter(({ name }) => !name.endsWith('.test.ts'))

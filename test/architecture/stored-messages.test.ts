@@ -3,11 +3,11 @@
  * `*.messages.txt` lists the keys of a release, with the parameters that it stored. Never remove a line.
  */
 import { expect, it } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../src/contract/console-messages'
-import { messagesOfRules } from '../../src/contract/engines'
-import { CHINESE } from '../../src/contract/zh-CN'
-import { ENGLISH_MESSAGES } from '../../src/core/observe'
-import { ENGINES } from '../../src/main/console/engines/driver-table'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { messagesOfRules } from '#contract/engines'
+import { CHINESE } from '#contract/zh-CN'
+import { ENGLISH_MESSAGES } from '#core/observe'
+import { ENGINES } from '#console/engines/driver-table'
 import { read, under } from './project'
 
 const RULES = ENGINES.flatMap(({ rules }) => rules)

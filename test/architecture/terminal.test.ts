@@ -17,6 +17,6 @@ it('nothing else writes to standard output or standard error', () => {
     'src/main/console/functions/module-main.ts',
     'src/main/console/hosts/remote/bootstrap.ts',
     'src/main/ssh/transport/system/process-stream.ts',
-    'src/runtime/agent/console-channel.ts',
+    'src/managed/runtime/agent/console-channel.ts',
   ])
 })

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { SCENARIOS } from '../../src/theory'
+import { SCENARIOS } from '#managed/theory'
 
 const DOCS = path.join(import.meta.dirname, '../../docs/internals')
 const text = readFileSync(path.join(DOCS, 'theory.md'), 'utf8')
@@ -32,7 +32,7 @@ describe('docs/internals/theory.md', () => {
   it('links each scenario in the row of its number, and says "not yet" in the others', () => {
     const linked = (number: number): string =>
       SCENARIOS.filter((each) => each.number === number)
-        .map(({ id }) => `[${id}](../../src/theory/scenarios/${id}.ts)`)
+        .map(({ id }) => `[${id}](../../src/managed/theory/scenarios/${id}.ts)`)
         .join(', ')
     expect(rows.map((row) => row.at(-1))).toEqual(rows.map(([number]) => linked(Number(number)) || '*not yet*'))
   })

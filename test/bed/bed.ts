@@ -8,7 +8,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from '
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { present } from '../../src/core/base'
+import { present } from '#core/base'
 import { installed } from '../integration/engines/support/servers'
 import { HOME, Host, type Heal } from './host'
 

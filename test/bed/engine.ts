@@ -2,7 +2,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import path from 'node:path'
-import type { Service } from '../../src/contract/operation-settings'
+import type { Service } from '#contract/operation-settings'
 import { built } from '../integration/support/built'
 import type { Database } from './database'
 import type { Host } from './host'

@@ -1,8 +1,8 @@
 /** A whole deployment on a bed: a cluster, its consoles, a route on the application's host, and writers there. */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
-import type { ControlledService } from '../../src/contract/operation-settings'
-import { present } from '../../src/core/base'
+import type { ControlledService } from '#contract/operation-settings'
+import { present } from '#core/base'
 import { serviceFlags } from '../integration/engines/support/host-commands'
 import { Writer, type WriteReport } from '../integration/engines/support/operations-writer'
 import { haproxyInstalled } from '../integration/support/proxies'

@@ -1,7 +1,7 @@
 /** The generated parts of the HTTP API's reference. */
-import { roleOf } from '../../src/contract/access'
-import { openApiDocument } from '../../src/main/serve/api/openapi'
-import { accessOfRoute, ROUTES } from '../../src/main/serve/api/routes'
+import { roleOf } from '#contract/access'
+import { openApiDocument } from '#main/serve/api/openapi'
+import { accessOfRoute, ROUTES } from '#main/serve/api/routes'
 
 /** One line for each operation and schema. Indented throughout, the file would be three times as large. */
 function outlined(value: unknown, indent = ''): string {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { createProgram } from '../../src/main/cli/program'
+import { createProgram } from '#main/cli/program'
 
 const unused = (): never => {
   throw new Error('The docs only inspect the commands.')

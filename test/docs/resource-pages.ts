@@ -1,8 +1,8 @@
 /** The generated parts of the pages on resources. */
-import { roleOf } from '../../src/contract/access'
-import { ANY_REQUEST } from '../../src/main/config/fields'
-import { sectionOf } from '../../src/main/console/platform/resources'
-import { RESOURCES } from '../../src/main/console/resources'
+import { roleOf } from '#contract/access'
+import { ANY_REQUEST } from '#main/config/fields'
+import { sectionOf } from '#console/platform/resources'
+import { RESOURCES } from '#console/resources'
 
 const ON_DETACH = { keep: 'Stays', 'with-history': 'Stays with the history', remove: 'Is removed' }
 

@@ -1,5 +1,5 @@
 /** A real Redis server as the pod of a mock API server: from a kubeconfig to two attached clusters. */
-import { MockApiServer, nodeOf, podOf } from '../../src/main/kubernetes/mock.fixture'
+import { MockApiServer, nodeOf, podOf } from '#main/kubernetes/mock.fixture'
 import { installed, Servers } from '../integration/engines/support/servers'
 import { freePorts } from '../integration/support/ports'
 import { expect, screenshotPath, test } from './support'

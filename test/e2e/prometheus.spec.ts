@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { connectToConsole } from '../../src/main/console/command-socket'
+import { connectToConsole } from '#console/command-socket'
 import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-cluster'
 import { expect, screenshotPath, test } from './support'
 import { goToSection, goTo } from './support/story'

@@ -1,6 +1,6 @@
 /** The security policy as the running app keeps it. Each test names the rule it holds the app to. */
 import { readFileSync } from 'node:fs'
-import type { DesktopApi } from '../../src/contract/desktop-api'
+import type { DesktopApi } from '#contract/desktop-api'
 import { expect, openQuorate, processTree, test } from './support'
 import { goToSection, startLocalCluster } from './support/story'
 

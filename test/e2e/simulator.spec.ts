@@ -1,6 +1,6 @@
 /** The simulator as a person uses it: watched, stepped, scrubbed, forked; and a broken assumption explained. */
 import type { Page } from '@playwright/test'
-import { PROTOCOL_NAMES } from '../../src/core/protocols'
+import { PROTOCOL_NAMES } from '#managed/core/protocols'
 import { expect, screenshotPath, test } from './support'
 import { accessibilityOf, chooseTheme, goToLearn } from './support/story'
 

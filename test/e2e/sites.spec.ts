@@ -1,5 +1,5 @@
 /** A server's cluster in the window of another console. */
-import { connectToConsole } from '../../src/main/console/command-socket'
+import { connectToConsole } from '#console/command-socket'
 import { expect, launchServe, test } from './support'
 import {
   accessibilityOf,

@@ -3,7 +3,7 @@
  * takes only those, and `--grep "every scenario"` leaves out the cards.
  */
 import type { Page } from '@playwright/test'
-import { needsProcesses, SCENARIOS } from '../../src/theory'
+import { needsProcesses, SCENARIOS } from '#managed/theory'
 import { expect, screenshotPath, test } from './support'
 import { chooseLanguage } from './support/story'
 

@@ -2,7 +2,7 @@
  * A group of members of any protocol, for tests: the real machines under the real driver, with disks and a network in
  * memory. Nothing moves unless the test moves it.
  */
-import { assert, present, seededRandom, utf8Decode, utf8Encode, type Random } from '../../src/core/base'
+import { assert, present, seededRandom, utf8Decode, utf8Encode, type Random } from '#core/base'
 import type {
   Control,
   ControlOutcome,
@@ -11,11 +11,11 @@ import type {
   ProtocolMachine,
   Reconfiguration,
   Timing,
-} from '../../src/core/machine'
-import type { ReportedMember } from '../../src/core/observation'
-import type { StateMachine } from '../../src/core/statemachine'
-import { Driver, type DriverLimits, type ProposalOutcome, type ReadOutcome } from '../../src/runtime/driver'
-import type { Invariant, InvariantCheck, NodeView } from '../../src/sim/invariant'
+} from '#managed/core/machine'
+import type { ReportedMember } from '#core/observation'
+import type { StateMachine } from '#managed/core/statemachine'
+import { Driver, type DriverLimits, type ProposalOutcome, type ReadOutcome } from '#managed/runtime/driver'
+import type { Invariant, InvariantCheck, NodeView } from '#managed/sim/invariant'
 import { ListMachine } from './list-machine'
 import { MemoryDisk } from './memory-disk'
 

@@ -1,6 +1,6 @@
 /** The smallest state machine that shows what was executed, in which order and how often: the list of its commands. */
-import { fail, ok, toHex, utf8Decode, utf8Encode, type Result } from '../../src/core/base'
-import type { StateMachine } from '../../src/core/statemachine'
+import { fail, ok, toHex, utf8Decode, utf8Encode, type Result } from '#core/base'
+import type { StateMachine } from '#managed/core/statemachine'
 
 export class ListMachine implements StateMachine {
   commands: string[] = []

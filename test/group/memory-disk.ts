@@ -1,6 +1,6 @@
 /** Storage in memory whose writes become durable when the test says so, and that loses the others in a crash. */
-import { assert, fail, ok, present, type Result } from '../../src/core/base'
-import type { LogRecord, RecordLocation, RecoveredRecord, Storage, StorageFailureCode } from '../../src/runtime/ports'
+import { assert, fail, ok, present, type Result } from '#core/base'
+import type { LogRecord, RecordLocation, RecoveredRecord, Storage, StorageFailureCode } from '#managed/runtime/ports'
 
 interface Write {
   readonly end: RecordLocation

@@ -1,8 +1,8 @@
 /** Paxos groups for tests. */
-import { seededRandom } from '../../src/core/base'
-import type { MachineLimits } from '../../src/core/machine'
-import { paxosProtocol, type PaxosMachine, type PaxosOptions } from '../../src/core/paxos'
-import type { DriverLimits } from '../../src/runtime/driver'
+import { seededRandom } from '#core/base'
+import type { MachineLimits } from '#managed/core/machine'
+import { paxosProtocol, type PaxosMachine, type PaxosOptions } from '#managed/core/paxos'
+import type { DriverLimits } from '#managed/runtime/driver'
 import { Group } from './group'
 
 /** Small, so that windows fill, logs leave memory and snapshots have many chunks. */

@@ -1,6 +1,6 @@
 /** PBFT groups for tests, some of whose replicas may lie. Every invariant is asked at every step. */
-import { seededRandom, utf8Encode } from '../../src/core/base'
-import type { Protocol, Signer } from '../../src/core/machine'
+import { seededRandom, utf8Encode } from '#core/base'
+import type { Protocol, Signer } from '#managed/core/machine'
 import {
   liarProtocol,
   pbftProtocol,
@@ -8,11 +8,11 @@ import {
   type LiarMachine,
   type PbftMachine,
   type PbftOptions,
-} from '../../src/core/pbft'
-import { Revocable } from '../../src/core/statemachine'
-import type { DriverLimits, OnTentative, ProposalOutcome } from '../../src/runtime/driver'
-import { PBFT_INVARIANTS } from '../../src/sim/invariants/pbft'
-import { SimulatedKeys } from '../../src/sim/signer'
+} from '#managed/core/pbft'
+import { Revocable } from '#managed/core/statemachine'
+import type { DriverLimits, OnTentative, ProposalOutcome } from '#managed/runtime/driver'
+import { PBFT_INVARIANTS } from '#managed/sim/invariants/pbft'
+import { SimulatedKeys } from '#managed/sim/signer'
 import { Group, type GroupNode } from './group'
 import { ListMachine } from './list-machine'
 import { MemoryDisk } from './memory-disk'

@@ -2,8 +2,8 @@
  * Raft groups for tests. Snapshots are taken when the test says so, and what is asked of the group is carried out at
  * once.
  */
-import { seededRandom } from '../../src/core/base'
-import { raftProtocol, type RaftMachine, type RaftOptions } from '../../src/core/raft'
+import { seededRandom } from '#core/base'
+import { raftProtocol, type RaftMachine, type RaftOptions } from '#managed/core/raft'
 import { Group } from './group'
 
 /** Small, so that windows fill, logs leave memory and snapshots have many chunks. */

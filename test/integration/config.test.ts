@@ -6,11 +6,11 @@ import type { AddressInfo } from 'node:net'
 import path from 'node:path'
 import { text as bodyOf } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { ClusterInfo } from '../../src/contract/clusters'
-import type { Target } from '../../src/contract/engines'
-import { loadConfig, parseConfig } from '../../src/main/config'
-import { connectToConsole } from '../../src/main/console/command-socket'
-import type { ConsoleClient } from '../../src/wire/client'
+import type { ClusterInfo } from '#contract/clusters'
+import type { Target } from '#contract/engines'
+import { loadConfig, parseConfig } from '#main/config'
+import { connectToConsole } from '#console/command-socket'
+import type { ConsoleClient } from '#wire/client'
 import {
   ADMIN_PASSWORD,
   freeNames,

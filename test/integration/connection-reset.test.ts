@@ -4,8 +4,8 @@ import { createSecureServer, createServer as createHttp2Server } from 'node:http
 import { connect, createServer, type AddressInfo, type Server } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { MemberConnection } from '../../src/main/console/engines/connection/member-connection'
-import { EtcdControl } from '../../src/main/console/engines/drivers/etcd/operations/control'
+import { MemberConnection } from '#console/engines/connection/member-connection'
+import { EtcdControl } from '#console/engines/drivers/etcd/operations/control'
 import { localhostCertificate } from './support/certificate'
 
 async function listen(server: Server): Promise<number> {

@@ -3,7 +3,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
-import { present } from '../../src/core/base'
+import { present } from '#core/base'
 import { ALL_VARIANTS } from '../variants'
 import type { ProcessCluster } from './support/agent-process'
 import { reignOf, testCluster, waitForLeader } from './support/cluster'

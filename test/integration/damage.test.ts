@@ -6,7 +6,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { seededRandom, type Random } from '../../src/core/base'
+import { seededRandom, type Random } from '#core/base'
 import { testCluster } from './support/cluster'
 import { damageLog } from './support/damage'
 import { copyLiveFolder, temporaryFolder } from './support/folders'

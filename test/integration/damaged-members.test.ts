@@ -5,7 +5,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import type { ConsoleClient } from '../../src/wire/client'
+import type { ConsoleClient } from '#wire/client'
 import { variants } from '../variants'
 import {
   clientOn,

@@ -1,6 +1,6 @@
 /** A real etcd attached to a real console: what a window sees when its leader is killed. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { Target } from '../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { derivationOf, eventsOf, leaderOf, startConsole, untilState, value } from './support/console'
 import { EtcdTestCluster, etcdInstalled, etcdVersion } from './support/etcd-cluster'
 import { temporaryFolder } from './support/folders'

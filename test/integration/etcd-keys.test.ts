@@ -1,7 +1,7 @@
 /** The canary's write and the read of one key, at a real etcd with users. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { ConnectionConfig } from '../../src/main/console/engines/engine'
-import { openCanary, readKey } from '../../src/main/console/engines/drivers/etcd'
+import type { ConnectionConfig } from '#console/engines/engine'
+import { openCanary, readKey } from '#console/engines/drivers/etcd'
 import { canStallDisks, stallDisk } from './engines/support/hanging'
 import { Servers } from './engines/support/servers'
 import { runHere } from './support/command-here'

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { isUnknown, type NodeObservation } from '../../src/core/observation'
-import { derive } from '../../src/core/observe'
-import { engineOf, ObservedCluster } from '../../src/main/console/engines'
-import { present } from '../../src/core/base'
+import { isUnknown, type NodeObservation } from '#core/observation'
+import { derive } from '#core/observe'
+import { engineOf, ObservedCluster } from '#console/engines'
+import { present } from '#core/base'
 import { EtcdTestCluster, etcdInstalled, etcdVersion } from './support/etcd-cluster'
 import { until } from './support/until'
 

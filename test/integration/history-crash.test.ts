@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs'
 import path from 'node:path'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { seededRandom } from '../../src/core/base'
-import { openHistory, type History } from '../../src/main/console/clusters/history'
+import { seededRandom } from '#core/base'
+import { openHistory, type History } from '#console/clusters/history'
 import { temporaryFolder } from './support/folders'
 
 /** `npm run nightly -- kills` asks for more. */
@@ -17,7 +17,7 @@ beforeAll(async () => {
   await build({
     input,
     platform: 'node',
-    external: (id) => !id.startsWith('.') && !path.isAbsolute(id),
+    external: (id) => !/^[.#]/.test(id) && !path.isAbsolute(id),
     output: { file: writer, format: 'es' },
   })
 })

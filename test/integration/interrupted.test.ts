@@ -1,6 +1,6 @@
 /** A console is killed in the middle of a change, with real processes: the next one goes on with it. */
 import { expect, test } from 'vitest'
-import type { ConsoleClient } from '../../src/wire/client'
+import type { ConsoleClient } from '#wire/client'
 import { clientOf, createCluster, stateOf, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { startServe } from './support/serve-process'

@@ -5,12 +5,12 @@
 import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import type { NewCluster, ManagedMemberChange } from '../../src/contract/managed'
-import { present, utf8Encode } from '../../src/core/base'
-import { SessionPositions } from '../../src/core/machine'
-import { hasConfigurationGroup, supported } from '../../src/core/protocols'
-import { waitForOperation } from '../../src/main/cli/managed-clusters'
-import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
+import type { NewCluster, ManagedMemberChange } from '#contract/managed'
+import { present, utf8Encode } from '#core/base'
+import { SessionPositions } from '#managed/core/machine'
+import { hasConfigurationGroup, supported } from '#managed/core/protocols'
+import { waitForOperation } from '#main/cli/managed/managed-clusters'
+import { atLevel, operate, operateOnce, query } from '#managed/runtime/client'
 import { ALL_VARIANTS, variants } from '../variants'
 import {
   CALM,

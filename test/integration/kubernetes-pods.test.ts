@@ -1,6 +1,6 @@
 /** Real Redis servers as the pods of a mock API server, from the command line. */
 import { expect, onTestFinished, test } from 'vitest'
-import { MockApiServer, nodeOf, podOf } from '../../src/main/kubernetes/mock.fixture'
+import { MockApiServer, nodeOf, podOf } from '#main/kubernetes/mock.fixture'
 import { installed, Servers } from './engines/support/servers'
 import { runHere } from './support/command-here'
 import { momentOf, startConsole, value } from './support/console'

@@ -1,7 +1,7 @@
 /** Clients that ask for more than can be answered at once, or do not read what they asked for. */
 import { constants, getPriority, setPriority } from 'node:os'
 import { expect, onTestFinished, test } from 'vitest'
-import { write } from '../../src/runtime/client'
+import { write } from '#managed/runtime/client'
 import { leaderAmong, testCluster, waitForLeader } from './support/cluster'
 import { clientOf } from './support/soundness'
 import { until } from './support/until'

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { inRoot } from '../../scripts/setup/places.mjs'
+import { inRoot } from '#scripts/setup/places.mjs'
 import { built } from './support/built'
 import { temporaryFolder } from './support/folders'
 

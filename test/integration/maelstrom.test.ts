@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { seededRandom } from '../../src/core/base'
-import { checkLinearizable, HistoryRecorder, type Value } from '../../src/core/checker'
+import { seededRandom } from '#core/base'
+import { checkLinearizable, HistoryRecorder, type Value } from '#managed/core/checker'
 import { variants } from '../variants'
 import { built } from './support/built'
 import { until } from './support/until'

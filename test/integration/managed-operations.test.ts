@@ -1,6 +1,6 @@
 /** The verbs of a managed cluster through the command line. The nightly part `verbs` has the rest. */
 import { expect, test } from 'vitest'
-import type { AuditEntry } from '../../src/contract/audit'
+import type { AuditEntry } from '#contract/audit'
 import { blockersOf, CLUSTER } from './engines/support/operations'
 import { Writer } from './engines/support/operations-writer'
 import { operatedManagedCluster } from './support/operated-cluster'

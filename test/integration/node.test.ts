@@ -3,8 +3,8 @@ import fs from 'node:fs'
 import net from 'node:net'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { utf8Encode } from '../../src/core/base'
-import { createClient, write, type Client } from '../../src/runtime/client'
+import { utf8Encode } from '#core/base'
+import { createClient, write, type Client } from '#managed/runtime/client'
 import { built } from './support/built'
 import {
   AgentProcess,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { toJson } from '../../src/core/base'
+import { toJson } from '#core/base'
 import { startConsole, value } from './support/console'
 import { unpackDataDirectory } from './support/data-directories'
 

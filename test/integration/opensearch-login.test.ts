@@ -1,13 +1,8 @@
 import { createServer as createSecureServer } from 'node:https'
 import { afterEach, expect, test } from 'vitest'
-import { TOKEN_USER } from '../../src/contract/engines'
-import {
-  closeMocks,
-  failureAt,
-  listen,
-  mockCluster,
-} from '../../src/main/console/engines/drivers/opensearch/mock.fixture'
-import { issueCertificate, newKeyPair } from '../../src/runtime/trust/certificate'
+import { TOKEN_USER } from '#contract/engines'
+import { closeMocks, failureAt, listen, mockCluster } from '#console/engines/drivers/opensearch/mock.fixture'
+import { issueCertificate, newKeyPair } from '#trust/certificate'
 
 afterEach(closeMocks)
 

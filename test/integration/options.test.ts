@@ -3,9 +3,9 @@
  * acknowledged is lost, and they stay.
  */
 import { expect, test } from 'vitest'
-import { isOperationInProgress, type Operation } from '../../src/contract/managed-change'
-import type { ClusterState } from '../../src/core/observe'
-import type { ConsoleClient } from '../../src/wire/client'
+import { isOperationInProgress, type Operation } from '#contract/managed-change'
+import type { ClusterState } from '#core/observe'
+import type { ConsoleClient } from '#wire/client'
 import { variants } from '../variants'
 import {
   clientOn,

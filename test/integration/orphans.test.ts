@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { LOAD_DEFAULTS } from '../../src/contract/load'
+import { LOAD_DEFAULTS } from '#contract/load'
 import { clientOf, createCluster, isAlive, stateOf, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { startServe } from './support/serve-process'

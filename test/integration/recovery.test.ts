@@ -2,7 +2,7 @@
  * Clusters whose majority is lost for good go on with the members that are left: real processes, through the console.
  */
 import { expect, test } from 'vitest'
-import type { ConsoleClient } from '../../src/wire/client'
+import type { ConsoleClient } from '#wire/client'
 import { variants } from '../variants'
 import {
   clientOn,

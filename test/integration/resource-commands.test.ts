@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { RESOURCES } from '../../src/main/console/resources'
+import { RESOURCES } from '#console/resources'
 import { run } from './support/quorate'
 
 const folder = mkdtempSync(path.join(tmpdir(), 'quorate-resources-'))

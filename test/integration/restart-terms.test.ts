@@ -3,11 +3,11 @@
  * them be, comes back with all its data.
  */
 import { expect, test } from 'vitest'
-import { ByteWriter } from '../../src/core/base'
-import type { LogRecord } from '../../src/core/machine'
-import { RECORD_TYPES as PAXOS_RECORDS } from '../../src/core/paxos'
-import { decodeHardState, encodeHardState, RECORD_TYPES } from '../../src/core/raft'
-import { openWal } from '../../src/runtime/disk'
+import { ByteWriter } from '#core/base'
+import type { LogRecord } from '#managed/core/machine'
+import { RECORD_TYPES as PAXOS_RECORDS } from '#managed/core/paxos'
+import { decodeHardState, encodeHardState, RECORD_TYPES } from '#managed/core/raft'
+import { openWal } from '#managed/runtime/disk'
 import { variants } from '../variants'
 import { clientOn, createCluster, momentOf, startConsole, stateOf, untilState, value } from './support/console'
 import { written } from './support/soundness'

@@ -5,11 +5,11 @@ import { createServer, type Server, type Socket } from 'node:net'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { present } from '../../src/core/base'
-import { loadConfig, type Config } from '../../src/main/config'
-import { runServe } from '../../src/main/serve/run-serve'
-import { channelPair } from '../../src/wire/channel'
-import { clientOver, type ConsoleClient } from '../../src/wire/client'
+import { present } from '#core/base'
+import { loadConfig, type Config } from '#main/config'
+import { runServe } from '#main/serve/run-serve'
+import { channelPair } from '#wire/channel'
+import { clientOver, type ConsoleClient } from '#wire/client'
 import {
   ADMIN_PASSWORD,
   freeNames,

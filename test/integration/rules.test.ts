@@ -1,7 +1,7 @@
 /** Rules and silences from the command line, against a real server. */
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import type { ResourceItem } from '../../src/contract/resources'
+import type { ResourceItem } from '#contract/resources'
 import { runHere } from './support/command-here'
 import { etcdInstalled } from './support/etcd-cluster'
 import { HaServer, startEtcd } from './support/ha-servers'

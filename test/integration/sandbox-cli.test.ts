@@ -1,7 +1,7 @@
 /** `quorate cluster` on clusters of all protocols: made, lied to, changed and looked at from a terminal. */
 import { expect, test } from 'vitest'
-import { present } from '../../src/core/base'
-import { readPrivateKey } from '../../src/runtime/signer'
+import { present } from '#core/base'
+import { readPrivateKey } from '#managed/runtime/signer'
 import { runHere } from './support/command-here'
 import { startCalmConsole } from './support/console'
 import { temporaryFolder } from './support/folders'

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { LOAD_DEFAULTS, type LoadState } from '../../src/contract/load'
+import { LOAD_DEFAULTS, type LoadState } from '#contract/load'
 import { variants } from '../variants'
 import {
   CALM,

@@ -4,13 +4,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { WebSocket } from 'ws'
 import { describe, expect, it } from 'vitest'
-import {
-  LOOPBACK_PROTOCOL,
-  LOOPBACK_SOCKET_PATH,
-  loopbackProtocols,
-  tokenInFragment,
-} from '../../src/contract/loopback'
-import { WIRE_LIMITS } from '../../src/wire/messages'
+import { LOOPBACK_PROTOCOL, LOOPBACK_SOCKET_PATH, loopbackProtocols, tokenInFragment } from '#contract/loopback'
+import { WIRE_LIMITS } from '#wire/messages'
 import { clientOf, createCluster, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { spawnServe, startServe, type ServeProcess } from './support/serve-process'

@@ -5,18 +5,11 @@
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import type { ShardsState } from '../../src/contract/shards'
-import { present, utf8Encode } from '../../src/core/base'
-import {
-  decodeLedgerRequest,
-  run,
-  slotOf,
-  slotsIn,
-  waitFor,
-  type Reach,
-  type TransactionOutcome,
-} from '../../src/core/shards'
-import { transact, type Client } from '../../src/runtime/client'
+import type { ShardsState } from '#contract/shards'
+import { present, utf8Encode } from '#core/base'
+import { decodeLedgerRequest, run, waitFor, type Reach, type TransactionOutcome } from '#managed/core/shards'
+import { slotOf, slotsIn } from '#core/observation/slots'
+import { transact, type Client } from '#managed/runtime/client'
 import { runHere } from './support/command-here'
 import { clientOn, startConsole, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'

@@ -4,8 +4,8 @@
  */
 import net, { type AddressInfo } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { isUnknown } from '../../src/core/observation'
-import { createClient, operateOnce, type Client } from '../../src/runtime/client'
+import { isUnknown } from '#core/observation'
+import { createClient, operateOnce, type Client } from '#managed/runtime/client'
 import { clientCredentials, type ProcessCluster } from './support/agent-process'
 import { testCluster } from './support/cluster'
 import { until } from './support/until'

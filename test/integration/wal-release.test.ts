@@ -4,10 +4,10 @@ import path from 'node:path'
 import fc from 'fast-check'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { seededRandom } from '../../src/core/base'
-import type { LogRecord, RecordLocation } from '../../src/runtime/ports'
-import { openWal } from '../../src/runtime/disk'
-import type { OpenedWal, Wal } from '../../src/runtime/wal'
+import { seededRandom } from '#core/base'
+import type { LogRecord, RecordLocation } from '#managed/runtime/ports'
+import { openWal } from '#managed/runtime/disk'
+import type { OpenedWal, Wal } from '#managed/runtime/wal'
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
@@ -311,7 +311,7 @@ describe('a process that is killed with -9 while it appends and releases', () =>
     await build({
       input,
       platform: 'node',
-      external: (id) => !id.startsWith('.') && !path.isAbsolute(id),
+      external: (id) => !/^[.#]/.test(id) && !path.isAbsolute(id),
       output: { file: writer, format: 'es' },
     })
   })

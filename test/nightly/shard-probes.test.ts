@@ -5,7 +5,7 @@
 import { mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import { LEVELS } from '../../src/core/machine'
+import { LEVELS } from '#managed/core/machine'
 import { startConsole, untilState, value } from '../integration/support/console'
 import { probed } from '../integration/support/probe'
 import { run } from '../integration/support/quorate'

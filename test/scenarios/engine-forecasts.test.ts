@@ -1,8 +1,8 @@
 /** What drivers declare for the outlook to forecast. */
 import { expect, it } from 'vitest'
-import { unknown } from '../../src/core/observation'
-import { ENGINES } from '../../src/main/console/engines/driver-table'
-import { targetsOf, type TargetSources } from '../../src/main/console/foresight/outlook/targets'
+import { unknown } from '#core/observation'
+import { ENGINES } from '#console/engines/driver-table'
+import { targetsOf, type TargetSources } from '#console/foresight/outlook/targets'
 
 const NONE = unknown('not-reported')
 

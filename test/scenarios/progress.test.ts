@@ -1,9 +1,9 @@
 /** From facts to claims, with no engine's rules. */
 import { describe, expect, test } from 'vitest'
-import { advanceDerivationState, DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE } from '../../src/core/observe'
-import { leader, momentOf, NOW, responding, unreachable } from '../../src/core/observe/cluster.fixture'
-import { renderMessage } from '../../src/core/observe/messages'
-import { ProgressTracker } from '../../src/core/progress'
+import { advanceDerivationState, DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE } from '#core/observe'
+import { leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
+import { renderMessage } from '#core/observe/messages'
+import { ProgressTracker } from '#core/progress'
 
 /** n2 leads. A script returns each member's facts at a second, or why its poll fails. */
 function watch(thresholds = DEFAULT_THRESHOLDS) {

@@ -2,8 +2,8 @@
  * Runs a transcript: lines that start in the first column are commands, the indented lines under each are what must
  * happen. See cases/README.md for the commands.
  */
-import { ByteReader, present, seededRandom, utf8Decode, utf8Encode } from '../../src/core/base'
-import type { Control, MachineEvent, MemberChange } from '../../src/core/machine'
+import { ByteReader, present, seededRandom, utf8Decode, utf8Encode } from '#core/base'
+import type { Control, MachineEvent, MemberChange } from '#managed/core/machine'
 import {
   decodeEntries,
   decodeHardState,
@@ -14,10 +14,10 @@ import {
   type Entry,
   type Message,
   type RaftMachine,
-} from '../../src/core/raft'
-import { decodeReply, encodeCommand, encodeQuery, ReplicatedMachine, type Operation } from '../../src/core/statemachine'
-import { decodeChunk, decodeEnd, SNAPSHOT_RECORD_TYPES } from '../../src/runtime/driver'
-import type { LogRecord } from '../../src/runtime/ports'
+} from '#managed/core/raft'
+import { decodeReply, encodeCommand, encodeQuery, ReplicatedMachine, type Operation } from '#managed/core/statemachine'
+import { decodeChunk, decodeEnd, SNAPSHOT_RECORD_TYPES } from '#managed/runtime/driver'
+import type { LogRecord } from '#managed/runtime/ports'
 import { Group, type GroupNode, type Packet } from '../group/group'
 
 const CAMPAIGN_TICKS_MAX = 100

@@ -1,9 +1,9 @@
 /** What quorum and multi-primary do with the numbers in the position of a session. A client may have invented them. */
 import { describe, expect, test } from 'vitest'
-import { POSITION_STAMP } from '../../src/core/machine'
-import { IDS, StoreGroup } from '../../src/core/replication/keys/group.fixture'
-import { MultiPrimaryMachine } from '../../src/core/replication/multi-primary'
-import { Group } from '../../src/core/replication/quorum/group.fixture'
+import { POSITION_STAMP } from '#managed/core/machine'
+import { IDS, StoreGroup } from '#managed/core/replication/keys/group.fixture'
+import { MultiPrimaryMachine } from '#managed/core/replication/multi-primary'
+import { Group } from '#managed/core/replication/quorum/group.fixture'
 
 const DAY_MS = 86_400_000
 const LEVEL = 'read-your-writes'

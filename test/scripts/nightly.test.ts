@@ -3,10 +3,10 @@ import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { formatLedger, readLedger, recordRun } from '../../scripts/nightly/ledger.mjs'
-import { parseOptions } from '../../scripts/nightly/options.mjs'
-import { ENTRIES } from '../../scripts/nightly/parts.mjs'
-import { LEDGER, runEntries } from '../../scripts/nightly/run.mjs'
+import { formatLedger, readLedger, recordRun } from '#scripts/nightly/ledger.mjs'
+import { parseOptions } from '#scripts/nightly/options.mjs'
+import { ENTRIES } from '#scripts/nightly/parts.mjs'
+import { LEDGER, runEntries } from '#scripts/nightly/run.mjs'
 
 const parse = (line: string, env = {}) =>
   parseOptions(line.split(' '), ENTRIES, env) as { entries: { name: string }[]; narrowedBy: string[] }

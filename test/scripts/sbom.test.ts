@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { sbomOf } from '../../scripts/package/sbom.mjs'
+import { sbomOf } from '#scripts/package/sbom.mjs'
 
 test("lists each package once, and no heading of a licence's own text", () => {
   const licences = '## @a/b - 1.0.0 (MIT OR ISC)\n\n## Terms - 2\n## c - 2.0.0-rc.1\n## @a/b - 1.0.0 (MIT OR ISC)\n'

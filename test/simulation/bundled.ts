@@ -24,7 +24,7 @@ export const bundledTests = (): Plugin => ({
       write: false,
       plugins: [plantedBugs() as BundlerPlugin],
       logLevel: 'silent',
-      external: (name) => !name.startsWith('.') && !path.isAbsolute(name),
+      external: (name) => !/^[.#]/.test(name) && !path.isAbsolute(name),
       output: { dir: path.dirname(id), sourcemap: 'hidden', codeSplitting: false },
     })
     return { code, map }

@@ -3,7 +3,7 @@
  * scripts/test.mjs runs a campaign of ordinary seeds beside this.
  */
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ProtocolName } from '../../src/core/machine'
+import type { ProtocolName } from '#managed/core/machine'
 import {
   aimingAt,
   drawPlan,
@@ -14,7 +14,7 @@ import {
   Simulation,
   type Profile,
   type TraceEvent,
-} from '../../src/sim'
+} from '#managed/sim'
 import { PLANTED_BUGS } from './planted'
 import { PLANTED_CLIENT_BUGS } from './planted/client'
 import { REGRESSIONS } from './regressions'

@@ -2,8 +2,8 @@
 import path from 'node:path'
 import type { Command } from 'commander'
 import { CommanderError } from 'commander'
-import { EXIT } from '../../src/main/cli/exit-codes'
-import { simCommand } from '../../src/main/cli/sim'
+import { EXIT } from '#main/cli/exit-codes'
+import { simCommand } from '#main/cli/managed/sim'
 import { PLANTED_BUGS } from './planted'
 import { REGRESSIONS } from './regressions'
 

@@ -1,6 +1,6 @@
 /** The figures of the page Side by side show what the theory says of each kind. */
 import { expect, test } from 'vitest'
-import { BANDS, comparisonPlan, PROTOCOLS, Simulation } from '../../src/sim'
+import { BANDS, comparisonPlan, PROTOCOLS, Simulation } from '#managed/sim'
 
 test.each(PROTOCOLS)(
   '%s pauses only if it has a leader, and loses writes or reads old ones only if one copy confirms',

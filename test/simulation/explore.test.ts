@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ProtocolMachine } from '../../src/core/machine'
+import type { ProtocolMachine } from '#managed/core/machine'
 import {
   explore,
   paxosSubject,
@@ -10,7 +10,7 @@ import {
   type ExploreScope,
   type Reduction,
   type Subject,
-} from '../../src/sim/explore'
+} from '#managed/sim/explore'
 import { ALL_VARIANTS } from '../variants'
 import { plant } from './planted/switch'
 

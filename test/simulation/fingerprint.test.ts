@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { AssertionError, toHex, seededRandom, type Random } from '../../src/core/base'
-import type { ProtocolMachine } from '../../src/core/machine'
+import { AssertionError, toHex, seededRandom, type Random } from '#core/base'
+import type { ProtocolMachine } from '#managed/core/machine'
 import {
   NodeRun,
   paxosSubject,
@@ -9,7 +9,7 @@ import {
   type NodeInput,
   type NodeStep,
   type Subject,
-} from '../../src/sim/explore'
+} from '#managed/sim/explore'
 import { variants } from '../variants'
 
 const STEPS = 30

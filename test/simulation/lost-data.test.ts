@@ -3,10 +3,10 @@
  * console hears of them late and out of step.
  */
 import { expect, it } from 'vitest'
-import { present, seededRandom } from '../../src/core/base'
-import type { NodeObservation } from '../../src/core/observation'
-import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '../../src/core/observe'
-import { drawPlan, Simulation } from '../../src/sim'
+import { present, seededRandom } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '#core/observe'
+import { drawPlan, Simulation } from '#managed/sim'
 import { ALL_VARIANTS } from '../variants'
 
 const SEEDS = Number(process.env['LOST_DATA_SEEDS'] ?? (ALL_VARIANTS ? 8 : 3))

@@ -2,9 +2,9 @@
  * What is run every night holds what it promises: no cell of the ledger is left to chance, and what is aimed at is hit.
  */
 import { describe, expect, it } from 'vitest'
-import type { ProtocolName } from '../../src/core/machine'
-import { formatNightlyReport, formatNightlyRun } from '../../src/main/cli/sim/format'
-import { isClean, type NightlyReport } from '../../src/main/cli/sim/nightly'
+import type { ProtocolName } from '#managed/core/machine'
+import { formatNightlyReport, formatNightlyRun } from '#main/cli/managed/sim/format'
+import { isClean, type NightlyReport } from '#main/cli/managed/sim/nightly'
 import {
   CampaignSummary,
   DEEDS,
@@ -18,7 +18,7 @@ import {
   Simulation,
   type Phase,
   type Profile,
-} from '../../src/sim'
+} from '#managed/sim'
 import { variants } from '../variants'
 
 /** Plans are drawn, not run. */

@@ -3,17 +3,17 @@
  * true. They are made of what it has said and heard, with other numbers, texts and bytes in them, near the truth of the
  * moment or as far off as numbers go.
  */
-import type { Random } from '../../src/core/base'
-import type { Effects, Frame, Protocol, ProtocolMachine, ProtocolName, Signer } from '../../src/core/machine'
-import * as paxos from '../../src/core/paxos'
-import * as paxosForms from '../../src/core/paxos/configuration-codec'
-import { decodeFrame, encodeBody, encodeStatement, encodeStatementFrame, type SignedMessage } from '../../src/core/pbft'
-import { Group } from '../../src/core/pbft/group'
-import * as pbftForms from '../../src/core/pbft/snapshot-meta'
-import * as raft from '../../src/core/raft'
-import * as ordered from '../../src/core/replication/ordered'
-import * as multi from '../../src/core/replication/multi-primary'
-import * as quorum from '../../src/core/replication/quorum/messages'
+import type { Random } from '#core/base'
+import type { Effects, Frame, Protocol, ProtocolMachine, ProtocolName, Signer } from '#managed/core/machine'
+import * as paxos from '#managed/core/paxos'
+import * as paxosForms from '#managed/core/paxos/configuration-codec'
+import { decodeFrame, encodeBody, encodeStatement, encodeStatementFrame, type SignedMessage } from '#managed/core/pbft'
+import { Group } from '#managed/core/pbft/group'
+import * as pbftForms from '#managed/core/pbft/snapshot-meta'
+import * as raft from '#managed/core/raft'
+import * as ordered from '#managed/core/replication/ordered'
+import * as multi from '#managed/core/replication/multi-primary'
+import * as quorum from '#managed/core/replication/quorum/messages'
 
 /** Frames that lies are made of. */
 const REMEMBERED_MAX = 200

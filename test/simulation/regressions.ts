@@ -2,8 +2,8 @@
  * Seeds that once violated an invariant in our own code, each with its story. The suite and `npm run sim --
  * --regressions` run them all.
  */
-import type { ProtocolName } from '../../src/core/machine'
-import type { Aim } from '../../src/sim'
+import type { ProtocolName } from '#managed/core/machine'
+import type { Aim } from '#managed/sim'
 
 export interface Regression {
   readonly protocol: ProtocolName

@@ -3,8 +3,8 @@
  * runs its campaigns beside this.
  */
 import { afterEach, expect, it } from 'vitest'
-import { derive } from '../../src/core/observe'
-import { drawShardPlan, KILL_CASES, ShardSimulation, shrinkShards, storyOf, type ShardPlan } from '../../src/sim'
+import { derive } from '#core/observe'
+import { drawShardPlan, KILL_CASES, ShardSimulation, shrinkShards, storyOf, type ShardPlan } from '#managed/sim'
 import { PLANTED_SHARD_BUGS } from './planted/shards'
 import { plant } from './planted/switch'
 

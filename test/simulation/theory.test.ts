@@ -1,10 +1,10 @@
 /** Both halves of every scenario that needs no real process. `THEORY_SEEDS=100` runs each with 100 other seeds. */
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Simulation } from '../../src/sim'
-import { Inquiry, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '../../src/theory'
-import twoPhaseCommit from '../../src/theory/scenarios/two-phase-commit'
-import type { ShardFork } from '../../src/theory/shards/types'
-import { shardTrial } from '../../src/theory/trial'
+import { Simulation } from '#managed/sim'
+import { Inquiry, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '#managed/theory'
+import twoPhaseCommit from '#managed/theory/scenarios/two-phase-commit'
+import type { ShardFork } from '#managed/theory/shards/types'
+import { shardTrial } from '#managed/theory/trial'
 import { plant } from './planted/switch'
 
 const OTHER_SEEDS = Number(process.env['THEORY_SEEDS'] ?? 0)

@@ -1,9 +1,9 @@
 /** Whatever a run may find broken is explained in the window, in both languages. */
 import { describe, expect, it } from 'vitest'
-import english from '../../src/renderer/src/features/simulator/messages.en'
-import chinese from '../../src/renderer/src/features/simulator/messages.zh-CN'
-import { PROTOCOLS } from '../../src/sim'
-import { adapterOf } from '../../src/sim/protocols'
+import english from '#renderer/features/simulator/messages.en'
+import chinese from '#renderer/features/simulator/messages.zh-CN'
+import { PROTOCOLS } from '#managed/sim'
+import { adapterOf } from '#managed/sim/protocols'
 
 /** Checked in every run, whatever its protocol. */
 const OF_ALL = [

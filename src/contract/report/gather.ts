@@ -1,6 +1,6 @@
 /** Collects the report of a period through ordinary calls, so that a caller's scope and sites apply as elsewhere. */
-import type { Failure, Result } from '../../core/base'
-import type { LocalizedMessage } from '../../core/observe'
+import type { Failure, Result } from '#core/base'
+import type { LocalizedMessage } from '#core/observe'
 import { dayBoundaries, type DailyAvailability, type Span } from '../availability'
 import type { ClusterInfo } from '../clusters'
 import type { ConsoleContract } from '../console'

@@ -1,5 +1,5 @@
 /** The report of a period as tables of text, which the terminal and the page lay out. */
-import type { LocalizedMessage } from '../../core/observe'
+import type { LocalizedMessage } from '#core/observe'
 import { formatRatio, WRITE_STATES, type Availability } from '../availability'
 import { diagnosisMessages, rootCauseOf } from '../diagnosis'
 import { titledMessagesOf, type Incident, type ReportLanguage } from '../incidents'

@@ -1,4 +1,4 @@
-import { sharedRuleMessages } from '../../core/observe'
+import { sharedRuleMessages } from '#core/observe'
 import consoleSentences from './console-messages'
 import sentences from './messages'
 

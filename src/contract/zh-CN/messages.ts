@@ -1,4 +1,4 @@
-import type { MessageKey } from '../../core/observe'
+import type { MessageKey } from '#core/observe'
 import claims from './availability-messages'
 import progress from './progress-messages'
 import diagnosis from './diagnosis-messages'

@@ -2,12 +2,12 @@
 import path from 'node:path'
 import { Command } from 'commander'
 import * as v from 'valibot'
-import { lookUpCluster, splitAddresses } from '../../core/base'
-import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
-import type { CanaryStatus } from '../../contract/canary'
-import { givenEndpointSchema } from '../../contract/engines'
-import type { ConsoleClient } from '../../wire/client'
-import { engineOf, ENGINES } from '../console/engines'
+import { lookUpCluster, splitAddresses } from '#core/base'
+import { VIA_SSH_TIMEOUT_MS } from '#contract/attaching'
+import type { CanaryStatus } from '#contract/canary'
+import { givenEndpointSchema } from '#contract/engines'
+import type { ConsoleClient } from '#wire/client'
+import { engineOf, ENGINES } from '#console/engines'
 import {
   clusterOutcome,
   formatDependencySuggestion,

@@ -1,16 +1,10 @@
 /** `quorate cluster backups`: shows a cluster's backups, sets their source, and takes the reports of jobs. */
 import path from 'node:path'
 import { Command, Option } from 'commander'
-import {
-  BACKUP_REPORTS,
-  BACKUP_TOOLS,
-  BACKUPS_TIMEOUT_MS,
-  type BackupEvent,
-  type Backups,
-} from '../../contract/backups'
-import { ok, oneLine, type Result } from '../../core/base'
-import { formatDuration } from '../../core/observe'
-import type { ConsoleClient } from '../../wire/client'
+import { BACKUP_REPORTS, BACKUP_TOOLS, BACKUPS_TIMEOUT_MS, type BackupEvent, type Backups } from '#contract/backups'
+import { ok, oneLine, type Result } from '#core/base'
+import { formatDuration } from '#core/observe'
+import type { ConsoleClient } from '#wire/client'
 import { inEnglish } from '../public-json/records'
 import { localTime } from './alerts/history-access'
 import { formatColumns } from './columns'

@@ -3,7 +3,7 @@
  * of the two, and its action receives the cluster there.
  */
 import type { Command } from 'commander'
-import { isSameName } from '../../core/base'
+import { isSameName } from '#core/base'
 import { clusterOption } from './flags'
 
 /** Commander has no public hook between splitting the arguments and checking their number. */

@@ -1,6 +1,6 @@
 /** `quorate cluster`: creates clusters and manages their lifecycle. */
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { PORT_MAX, PORT_MIN } from '../../contract/fields'
+import { PORT_MAX, PORT_MIN } from '#contract/fields'
 import {
   checkShards,
   COMMIT_PROTOCOLS,
@@ -8,21 +8,27 @@ import {
   SHARD_NODES_MIN,
   SHARDS_MAX,
   THREE_PHASE_WARNING,
-} from '../../contract/shards'
-import { isSameName, present, splitAddresses } from '../../core/base'
-import type { ProtocolDescription, ProtocolName } from '../../core/machine'
-import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
+} from '#contract/shards'
+import { isSameName, present, splitAddresses } from '#core/base'
+import {
+  checkShape,
+  OPTION_NAMES,
+  PROTOCOL_NAMES,
+  PROTOCOLS,
+  type ProtocolDescription,
+  type ProtocolName,
+} from '#managed'
 import { attachAddress, detach, forgetMember } from './attached-clusters'
 import { attachedSettingCommands } from './attached-settings-commands'
 import { EXIT_CODES_HELP } from './exit-codes'
-import { faultCommand } from './fault-command'
+import { faultCommand } from './managed/fault-command'
 import { dataOption } from './flags'
 import type { HelpGroup } from './help'
-import { memberCommands } from './member-command'
+import { memberCommands } from './managed/member-command'
 import { operationSettingsCommands } from './operation-settings-commands'
-import { optionsCommand } from './options-command'
+import { optionsCommand } from './managed/options-command'
 import { failed, type Outcome, type Finish } from './outcome'
-import { flagOf, parseProtocolOptions, type ProtocolFlags } from './protocol-options'
+import { flagOf, parseProtocolOptions, type ProtocolFlags } from './managed/protocol-options'
 import { parseInteger } from './parse-values'
 import {
   adoptCluster,
@@ -32,8 +38,8 @@ import {
   stopCluster,
   upgradeCluster,
   type UpRequest,
-} from './managed-clusters'
-import { shardsCommand } from './shards/command'
+} from './managed/managed-clusters'
+import { shardsCommand } from './managed/shards/command'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import { withDetectedEngine } from './detect-address'

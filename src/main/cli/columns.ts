@@ -1,5 +1,5 @@
 /** Aligns rows of text in columns. */
-import { oneLine } from '../../core/base'
+import { oneLine } from '#core/base'
 
 /** Pads each column to its widest cell, except the last. */
 export const formatColumns = (rows: readonly (readonly string[])[]): string => columnLines(rows).join('\n')

@@ -1,8 +1,8 @@
 /** `quorate config`: checks and writes the configuration file of `quorate serve`. */
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { HISTORY_SIZE_RULE, isHistorySize } from '../../contract/system'
-import { ok } from '../../core/base'
+import { HISTORY_SIZE_RULE, isHistorySize } from '#contract/system'
+import { ok } from '#core/base'
 import { historyCommand, withHistory } from './alerts/history-access'
 import { EXIT } from './exit-codes'
 import { jsonOption } from './flags'

@@ -1,19 +1,19 @@
 /** Connects to the running console, or embeds one in this process until the command completes or the user stops it. */
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isOperationInProgress } from '../../contract/managed-change'
-import type { Log } from '../../contract/ports'
-import { fail, ok, type Failure, type Result } from '../../core/base'
-import type { ClusterMoment } from '../../core/observation'
-import type { ClusterState } from '../../core/observe'
-import { channelPair } from '../../wire/channel'
-import { clientOver, type ConsoleClient } from '../../wire/client'
-import { connectToConsole } from '../console/command-socket'
-import { checkFormat } from '../console/platform/data-directory/format'
-import { childProcesses } from '../console/hosts'
-import { headlessSecretStore } from '../console/platform/stored-secret/key-file'
-import { readClusterFiles } from '../console/managed/cluster-file'
-import type { ConsoleMode, ConsoleOptions, Notification } from '../console/options'
+import { isOperationInProgress } from '#contract/managed-change'
+import type { Log } from '#contract/ports'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
+import type { ClusterState } from '#core/observe'
+import { channelPair } from '#wire/channel'
+import { clientOver, type ConsoleClient } from '#wire/client'
+import { connectToConsole } from '#console/command-socket'
+import { checkFormat } from '#console/platform/data-directory/format'
+import { childProcesses } from '#console/hosts'
+import { headlessSecretStore } from '#console/platform/stored-secret/key-file'
+import { readClusterFiles } from '#console/managed/cluster-file'
+import type { ConsoleMode, ConsoleOptions, Notification } from '#console/options'
 import { nativeBinding } from '../installed'
 import { findBuildPaths } from '../serve/build-paths'
 import { readVersion } from '../serve/version'
@@ -55,7 +55,7 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
   const { agentEntry } = buildPaths
   const programs = path.dirname(agentEntry)
   // Imported lazily: most commands use a console that is already running.
-  const { createConsole } = await import('../console/service')
+  const { createConsole } = await import('#console/service')
   const opened = await createConsole({
     ...options,
     version: readVersion(programs),

@@ -1,7 +1,7 @@
 /** `quorate consumers`: consumer groups and their lag. */
 import { Command } from 'commander'
-import { consumerGroupsOf } from '../../core/observe'
-import type { ConsoleClient } from '../../wire/client'
+import { consumerGroupsOf } from '#core/observe'
+import type { ConsoleClient } from '#wire/client'
 import { publicConsumerGroups } from '../public-json/consumer-groups'
 import { consumedPartitionLines, consumerGroupLines } from './consumer-lines'
 import { EXIT } from './exit-codes'

@@ -1,9 +1,9 @@
 /** Completes HOST:PORT to an address by detecting its engine, as the window does. Detection sends no password. */
 import * as v from 'valibot'
-import { addressOf, endpointSchema } from '../../contract/engines'
-import { fail, lookUpCluster, ok, splitAddresses, type Result } from '../../core/base'
-import { connectToConsole } from '../console/command-socket'
-import { detectEngineAtHost, engineOf, type Tunnels } from '../console/engines'
+import { addressOf, endpointSchema } from '#contract/engines'
+import { fail, lookUpCluster, ok, splitAddresses, type Result } from '#core/base'
+import { connectToConsole } from '#console/command-socket'
+import { detectEngineAtHost, engineOf, type Tunnels } from '#console/engines'
 import { isRemote } from './running-console'
 import { sshOptions } from './ssh-options'
 import { kubeconfigOf, useTunnels } from './tunnels'

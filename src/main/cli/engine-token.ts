@@ -1,8 +1,8 @@
 /** `--token-file` for engines whose credential is a token. The console holds a token as a password. */
 import { Option } from 'commander'
-import { TOKEN_USER, type EngineDescription } from '../../contract/engines'
-import { fail, ok, type Result } from '../../core/base'
-import { ENGINES } from '../console/engines'
+import { TOKEN_USER, type EngineDescription } from '#contract/engines'
+import { fail, ok, type Result } from '#core/base'
+import { ENGINES } from '#console/engines'
 import { isRemote } from './running-console'
 
 export interface SecretFlags {

@@ -1,7 +1,7 @@
 /** Resolves the cluster that a command names. */
-import type { ClusterInfo } from '../../contract/clusters'
-import { fail, lookUpCluster, ok, type Result } from '../../core/base'
-import type { ConsoleClient } from '../../wire/client'
+import type { ClusterInfo } from '#contract/clusters'
+import { fail, lookUpCluster, ok, type Result } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 
 type Named = Pick<ClusterInfo, 'id' | 'name'> & Partial<Pick<ClusterInfo, 'isManaged'>>
 /** The kind of cluster that a command works on. */

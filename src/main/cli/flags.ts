@@ -1,6 +1,6 @@
 /** Options that many commands share. */
 import { Argument, Option } from 'commander'
-import { nameKey } from '../../core/base'
+import { nameKey } from '#core/base'
 
 export interface ClusterFlags {
   readonly data: string

@@ -1,6 +1,6 @@
 /** Runs a console in the foreground until it is stopped. */
-import type { Log } from '../../contract/ports'
-import type { Result } from '../../core/base'
+import type { Log } from '#contract/ports'
+import type { Result } from '#core/base'
 import type { Config } from '../config'
 import { nativeBinding } from '../installed'
 import { createLog } from '../serve/log'
@@ -8,7 +8,7 @@ import { connectionOf, withSshPrompts, openEmbeddedConsole } from './console-con
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
 import type { ServeRequest } from './serve-command'
-import { bringClusterUp, type UpRequest } from './managed-clusters'
+import { bringClusterUp, type UpRequest } from './managed/managed-clusters'
 import { connectToRunning } from './running-console'
 
 export interface Terminal {

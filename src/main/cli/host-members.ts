@@ -1,10 +1,10 @@
 /** `quorate hosts --members`: the members of all clusters, by host. */
-import { isSameName } from '../../core/base'
-import { formatDuration } from '../../core/observe'
+import { isSameName } from '#core/base'
+import { formatDuration } from '#core/observe'
 import { publicHosts } from '../public-json/hosts'
 import { tableOutcome } from './alerts/history-access'
 import { formatColumns } from './columns'
-import { withConsole } from './managed-clusters'
+import { withConsole } from './managed/managed-clusters'
 import { failed, type Outcome } from './outcome'
 
 const percent = (share: number | null): string => (share === null ? '-' : `${Math.round(100 * share)} %`)

@@ -1,6 +1,6 @@
 /** `quorate hosts` and `quorate ssh-debug`: the hosts of the SSH configuration. */
 import { Command } from 'commander'
-import { isKubernetesAddress, KUBERNETES_SCHEME, ok, toPublicJson, type Failure, type Result } from '../../core/base'
+import { isKubernetesAddress, KUBERNETES_SCHEME, ok, toPublicJson, type Failure, type Result } from '#core/base'
 import { Kubernetes } from '../kubernetes'
 import {
   commandsIn,

@@ -1,6 +1,6 @@
 /** The `quorate` command (node out/main/cli.js). */
 import path from 'node:path'
-import { defaultDataDirectory } from '../console/platform/data-directory/default-data-directory'
+import { defaultDataDirectory } from '#console/platform/data-directory/default-data-directory'
 import { readVersion } from '../serve/version'
 import { output } from '../terminal/output'
 import { EXIT } from './exit-codes'
@@ -86,7 +86,7 @@ const options: ProgramOptions = {
   environment: process.env,
   write: output,
   serve: async (request) => {
-    const { limitHeapGrowth } = await import('../console/platform/system/heap-limits')
+    const { limitHeapGrowth } = await import('#console/platform/system/heap-limits')
     limitHeapGrowth()
     return (await import('./foreground')).serveInForeground(request, terminal)
   },

@@ -1,6 +1,6 @@
 /** `quorate observe TARGET` */
 import { Command } from 'commander'
-import { parseDuration } from '../../core/base'
+import { parseDuration } from '#core/base'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, jsonOption } from './flags'
 import { observe } from './observe'

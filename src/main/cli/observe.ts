@@ -1,9 +1,9 @@
 /** `quorate observe`: one round of observations and the state derived from them. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { addressOf, type Target } from '../../contract/engines'
-import { deriveView } from '../../contract/groups'
-import { ok, present, type Failure, type Result } from '../../core/base'
-import type { ClusterMoment } from '../../core/observation'
+import { addressOf, type Target } from '#contract/engines'
+import { deriveView } from '#contract/groups'
+import { ok, present, type Failure, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
 import {
   withStaleness,
   DEFAULT_THRESHOLDS,
@@ -12,7 +12,7 @@ import {
   advanceDerivationState,
   type ClusterDerivation,
   type ClusterState,
-} from '../../core/observe'
+} from '#core/observe'
 import {
   type Engine,
   engineOf,
@@ -21,8 +21,8 @@ import {
   runConnectionTest,
   withActualEngine,
   type Tunnels,
-} from '../console/engines'
-import { engineLimits } from '../console/alerting/health'
+} from '#console/engines'
+import { engineLimits } from '#console/alerting/health'
 import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { ok } from '../../core/base'
+import { ok } from '#core/base'
 import { operationSettingsCommands } from './operation-settings-commands'
 
 const RESPONSES: Record<string, unknown> = {
@@ -11,7 +11,7 @@ const RESPONSES: Record<string, unknown> = {
 const call = vi.fn(async (name: string, _input: object) => ok(RESPONSES[name] ?? { services: {} }))
 
 vi.mock('./tunnels', () => ({ useTunnels: async () => ok(null) }))
-vi.mock('./managed-clusters', () => ({
+vi.mock('./managed/managed-clusters', () => ({
   withConsole: (_data: string, use: (client: object) => unknown) => use({ call }),
 }))
 

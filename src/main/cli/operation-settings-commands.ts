@@ -2,8 +2,8 @@
 import path from 'node:path'
 import { Argument, Command } from 'commander'
 import * as v from 'valibot'
-import { needsApproval } from '../../contract/approvals'
-import type { ClusterInfo } from '../../contract/clusters'
+import { needsApproval } from '#contract/approvals'
+import type { ClusterInfo } from '#contract/clusters'
 import {
   managerSettingSchema,
   MODES,
@@ -15,16 +15,16 @@ import {
   type NewLogin,
   type OperationSettings,
   type Service,
-} from '../../contract/operation-settings'
-import { commandLine } from '../../contract/receivers'
-import { fail, filterByName, ok, type Result } from '../../core/base'
-import type { ConsoleClient } from '../../wire/client'
-import { engineOf } from '../console/engines'
+} from '#contract/operation-settings'
+import { commandLine } from '#contract/receivers'
+import { fail, filterByName, ok, type Result } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
+import { engineOf } from '#console/engines'
 import { clusterOutcome } from './attached-clusters'
 import { detectServices, type DetectFlags } from './detect-services'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
-import { withConsole } from './managed-clusters'
+import { withConsole } from './managed/managed-clusters'
 import { failed, type Finish, type Outcome } from './outcome'
 import { engineTokenFile, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'

@@ -1,5 +1,5 @@
 /** The result of a command: standard output, standard error and exit code. */
-import { toPublicJson, type Failure } from '../../core/base'
+import { toPublicJson, type Failure } from '#core/base'
 import { JSON_VERSION } from '../public-json/version'
 import { EXIT, type ExitCode } from './exit-codes'
 

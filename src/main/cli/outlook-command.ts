@@ -1,6 +1,6 @@
 /** `quorate outlook`: what will need attention, soonest first. */
 import type { Command } from 'commander'
-import { ok, parseTime, type Result } from '../../core/base'
+import { ok, parseTime, type Result } from '#core/base'
 import { publicOutlookItem } from '../public-json/outlook'
 import { historyCommand, localTime, tableOutcome, withHistory, type HistoryContext } from './alerts/history-access'
 import { clusterOption } from './flags'

@@ -1,7 +1,7 @@
 /** Parsers for option values: delays, fractions, bandwidths, integers and partitions. */
-import { fail, nameKey, ok, parseDuration, type Result } from '../../core/base'
+import { fail, nameKey, ok, parseDuration, type Result } from '#core/base'
 
-export { parseInteger } from '../../contract/option-values'
+export { parseInteger } from '#contract/option-values'
 
 type Parsed = Result<number, 'usage'>
 const invalidValue = (what: string, text: string, example: string): Parsed =>

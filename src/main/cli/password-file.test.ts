@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../../test/integration/support/folders'
-import { ok } from '../../core/base'
+import { temporaryFolder } from '#test/integration/support/folders'
+import { ok } from '#core/base'
 import { readPassword } from './password-file'
 
 async function read(content: string | Buffer): Promise<{ result: unknown; warnings: string[] }> {

@@ -1,5 +1,5 @@
 /** Passwords are read from files, never from arguments, which other users of the machine can see. */
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import { readTextFile } from '../text-file'
 import { processTerminal } from '../terminal/prompts'
 import { standardInput } from '../terminal/input'

@@ -1,15 +1,15 @@
 /** `quorate cluster place`: shows and assigns the failure domains of members. */
 import { Command } from 'commander'
 import * as v from 'valibot'
-import { domainName, type MemberPlacement } from '../../contract/placement'
-import { filterByName } from '../../core/base'
-import { DOMAIN_LEVELS, type DomainLevel, type MemberLocation } from '../../core/observation'
-import type { ConsoleClient } from '../../wire/client'
+import { domainName, type MemberPlacement } from '#contract/placement'
+import { filterByName } from '#core/base'
+import { DOMAIN_LEVELS, type DomainLevel, type MemberLocation } from '#core/observation'
+import type { ConsoleClient } from '#wire/client'
 import { clusterOutcome, type AttachedCluster } from './attached-clusters'
 import { formatColumns } from './columns'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
-import { withConsole } from './managed-clusters'
+import { withConsole } from './managed/managed-clusters'
 import { failed, type Finish, type Outcome } from './outcome'
 
 type Flags = MemberLocation & { readonly data: string; readonly clear?: boolean }

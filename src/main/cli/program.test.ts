@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { runHere } from '../../../test/integration/support/command-here'
+import { runHere } from '#test/integration/support/command-here'
 
 test('--help is everywhere, with examples and exit codes', async () => {
   for (const argv of [[], ['serve'], ['observe'], ['sandbox'], ['sandbox', 'fault']]) {

@@ -1,7 +1,7 @@
 /** The command tree. Commands are imported lazily, so that running one does not load the others. */
 import { Command, CommanderError } from 'commander'
-import type { Failure } from '../../core/base'
-import { checkFormat } from '../console/platform/data-directory/format'
+import type { Failure } from '#core/base'
+import { checkFormat } from '#console/platform/data-directory/format'
 import { isPackaged } from '../installed'
 import type { Output } from '../terminal/output'
 import { acceptClusterBothWays } from './cluster-argument'
@@ -44,7 +44,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       parameters: async () => (await import('./readiness/commands')).parametersCommand(dataDirectory, finish),
       outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(dataDirectory, finish),
-      tune: async () => (await import('./tune-command')).tuneCommand(dataDirectory, finish),
+      tune: async () => (await import('./managed/tune-command')).tuneCommand(dataDirectory, finish),
       resolve: async () => (await import('./discovery/resolve-command')).resolveCommand(dataDirectory, watcher, finish),
       site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),
@@ -58,7 +58,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
         (await import('./operations/maintenance-command')).maintenanceCommand(dataDirectory, finish),
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
-        (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
+        (await import('./managed/data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
       route: async () => (await import('./route-command')).routeCommand(dataDirectory, finish),
       service: async () => (await import('./discovery/service-command')).serviceCommand(dataDirectory, finish),
       discovery: async () => (await import('./discovery/discovery-command')).discoveryCommand(dataDirectory, finish),
@@ -71,18 +71,21 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
       backup: async () => (await import('./archive-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./archive-commands')).restoreCommand(dataDirectory, finish),
-      probe: async () => (await import('./probe/probe-command')).probeCommand(dataDirectory, finish),
+      probe: async () => (await import('./managed/probe/probe-command')).probeCommand(dataDirectory, finish),
       hosts: async () => (await import('./hosts-command')).hostsCommand(dataDirectory, finish, options.environment),
       'ssh-debug': async () => (await import('./hosts-command')).sshDebugCommand(finish),
       completion: async () => (await import('./completion')).completionCommand(program, finish),
     },
     'Learn:': {
-      theory: async () => (await import('./theory/command')).theoryCommand({ ...simulator, write }, finish),
+      theory: async () => (await import('./managed/theory/command')).theoryCommand({ ...simulator, write }, finish),
       sim: async () =>
-        (await import('./sim')).simCommand({ ...simulator, write, planted: null, regressions: null }, finish),
+        (await import('./managed/sim')).simCommand({ ...simulator, write, planted: null, regressions: null }, finish),
       check: async () =>
-        (await import('./check/check-command')).checkCommand({ workerFile: options.checkWorkerFile, write }, finish),
-      maelstrom: async () => (await import('./maelstrom')).maelstromCommand(finish),
+        (await import('./managed/check/check-command')).checkCommand(
+          { workerFile: options.checkWorkerFile, write },
+          finish,
+        ),
+      maelstrom: async () => (await import('./managed/maelstrom')).maelstromCommand(finish),
       help: () => helpCommand(program),
     },
   }

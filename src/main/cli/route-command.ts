@@ -1,7 +1,7 @@
 /** `quorate route`: ports that always lead to the right member. */
 import { Command, InvalidArgumentError, Option } from 'commander'
 import * as v from 'valibot'
-import { LISTEN_RULE, parseLagLimit, serviceName } from '../../contract/discovery'
+import { LISTEN_RULE, parseLagLimit, serviceName } from '#contract/discovery'
 import {
   isRouteName,
   needsConsole,
@@ -12,11 +12,11 @@ import {
   type Route,
   type RouteStatus,
   type RouteTarget,
-} from '../../contract/routes'
-import { fail, ok, oneLine, type Result } from '../../core/base'
-import { SERVICE_ROLES } from '../../core/observe'
-import type { ConsoleClient } from '../../wire/client'
-import { formatInEnglish } from '../console/platform/messages'
+} from '#contract/routes'
+import { fail, ok, oneLine, type Result } from '#core/base'
+import { SERVICE_ROLES } from '#core/observe'
+import type { ConsoleClient } from '#wire/client'
+import { formatInEnglish } from '#console/platform/messages'
 import { publicRoute } from '../public-json/routes'
 import { formatColumns } from './columns'
 import { acquireConsole, noConsoleFailure } from './console-connection'

@@ -1,7 +1,7 @@
 /** Connects to a console that is running: the server that the command line selected, or that of a data directory. */
 import { existsSync } from 'node:fs'
-import { fail, ok, type Failure, type Result } from '../../core/base'
-import type { ConsoleClient } from '../../wire/client'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 import { standardInput } from '../terminal/input'
 
 export interface Server {
@@ -55,7 +55,7 @@ export async function connectToServer(): Promise<Result<ConsoleClient> | null> {
   if (!secret.ok) return secret
   const [{ dialServer }, { clientOver, outdatedServer }] = await Promise.all([
     import('../remote'),
-    import('../../wire/client'),
+    import('#wire/client'),
   ])
   const { url, caFile, version } = selected
   const dialed = await dialServer({ url, caFile, version, token: secret.value.trim() })
@@ -65,7 +65,7 @@ export async function connectToServer(): Promise<Result<ConsoleClient> | null> {
 /** Returns null if no server is selected and no console runs on the data directory. */
 export async function connectToRunning(dataDirectory: string): Promise<Result<ConsoleClient> | null> {
   if (isRemote()) return connectToServer()
-  const client = await (await import('../console/command-socket')).connectToConsole(dataDirectory)
+  const client = await (await import('#console/command-socket')).connectToConsole(dataDirectory)
   return client && ok(client)
 }
 

@@ -1,7 +1,7 @@
 /** `quorate serve` */
 import { Command, Option } from 'commander'
-import { parseListenAddress } from '../../contract/discovery'
-import type { ConsoleOptions } from '../console/options'
+import { parseListenAddress } from '#contract/discovery'
+import type { ConsoleOptions } from '#console/options'
 import { LOG_FORMATS, type LogFormat } from '../serve/log'
 import type { EndpointFlags } from '../serve/settings'
 import { dataOption } from './flags'

@@ -1,6 +1,6 @@
 /** `--server URL`: lets the commands that have a data directory work on a `quorate serve` instead. */
 import { Option, type Command } from 'commander'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import { localOnly, useServer, type Server } from './running-console'
 
 /** These reach their console only through running-console.ts. Any other command refuses a server. */

@@ -1,16 +1,10 @@
 /** The fields of the window's header, as one line of text. */
-import { FIELD_MESSAGES } from '../../contract/field-messages'
-import { fieldsOf, type Words } from '../../contract/state-fields'
-import { oneLine } from '../../core/base'
-import type { Role } from '../../core/observation'
-import {
-  formatCount,
-  formatDuration,
-  formatTimeOfDay,
-  type ClusterDerivation,
-  type Condition,
-} from '../../core/observe'
-import { formatInEnglish, termsOf } from '../console/platform/messages'
+import { FIELD_MESSAGES } from '#contract/field-messages'
+import { fieldsOf, type Words } from '#contract/state-fields'
+import { oneLine } from '#core/base'
+import type { Role } from '#core/observation'
+import { formatCount, formatDuration, formatTimeOfDay, type ClusterDerivation, type Condition } from '#core/observe'
+import { formatInEnglish, termsOf } from '#console/platform/messages'
 
 interface Tree {
   readonly [key: string]: Tree | string

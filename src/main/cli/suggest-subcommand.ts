@@ -1,6 +1,6 @@
 /** Suggests a subcommand where a mistyped one would pass for the name of a cluster. */
 import type { Command } from 'commander'
-import { closestName } from '../../core/base'
+import { closestName } from '#core/base'
 
 /** Returns a question such as "Did you mean …?" if the command's first argument resembles a subcommand. */
 export function suggestSubcommand(command: Command): string | null {

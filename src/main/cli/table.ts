@@ -1,6 +1,6 @@
 /** Formats one round of observations as text tables. */
-import { oneLine } from '../../core/base'
-import { inTermsOf, type EngineMetric } from '../../contract/engines'
+import { oneLine } from '#core/base'
+import { inTermsOf, type EngineMetric } from '#contract/engines'
 import {
   isUnknown,
   positionLabel,
@@ -8,7 +8,7 @@ import {
   type Measured,
   type NodeObservation,
   type Position,
-} from '../../core/observation'
+} from '#core/observation'
 import {
   consumerGroupsOf,
   controlsIsr,
@@ -22,10 +22,10 @@ import {
   type PairLag,
   type LeaderlessDerivation,
   type TopologyNode,
-} from '../../core/observe'
-import { ENGINES } from '../console/engines'
-import { CONDITION_NAMES, conditionOf } from '../../core/observe/condition'
-import { formatInEnglish, termsOf } from '../console/platform/messages'
+} from '#core/observe'
+import { ENGINES } from '#console/engines'
+import { CONDITION_NAMES, conditionOf } from '#core/observe/condition'
+import { formatInEnglish, termsOf } from '#console/platform/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
 import { consumerGroupLines } from './consumer-lines'

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import * as v from 'valibot'
-import { targetOfDraft, type TargetDraft } from '../../contract/attaching'
+import { targetOfDraft, type TargetDraft } from '#contract/attaching'
 import {
   addressOf,
   givenEndpointSchema,
@@ -11,8 +11,8 @@ import {
   usesKubeconfig,
   type Route,
   type Target,
-} from '../../contract/engines'
-import { fail, ok, type Result } from '../../core/base'
+} from '#contract/engines'
+import { fail, ok, type Result } from '#core/base'
 import {
   draftFromAddress,
   ENGINES,
@@ -21,7 +21,7 @@ import {
   parseAddress,
   type Address,
   type Engine,
-} from '../console/engines'
+} from '#console/engines'
 import { processTerminal } from '../terminal/prompts'
 import { environmentSecret, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'

@@ -1,16 +1,9 @@
 /** `quorate token`: creates, lists and revokes access tokens, whether or not a console runs. */
 import { Command, Option } from 'commander'
 import * as v from 'valibot'
-import {
-  TOKEN_ROLES,
-  tokenFields,
-  USER_NAME,
-  USER_NAME_RULE,
-  type TokenRole,
-  type TokenInfo,
-} from '../../contract/access'
-import { fail, isSameName, ok, oneLine, parseDuration, type Result } from '../../core/base'
-import type { ConsoleClient } from '../../wire/client'
+import { TOKEN_ROLES, tokenFields, USER_NAME, USER_NAME_RULE, type TokenRole, type TokenInfo } from '#contract/access'
+import { fail, isSameName, ok, oneLine, parseDuration, type Result } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 import { historyCommand, localTime, messageOutcome, tableOutcome, withHistory } from './alerts/history-access'
 import { acquireConsoleOrHistory } from './console-connection'
 import { EXIT } from './exit-codes'

@@ -8,9 +8,9 @@ import {
   usesKubeconfig,
   type Route,
   type Target,
-} from '../../contract/engines'
-import { KUBERNETES_SCHEME, ok, type Result } from '../../core/base'
-import { engineOf, tunnelsTo, type Tunnels } from '../console/engines'
+} from '#contract/engines'
+import { KUBERNETES_SCHEME, ok, type Result } from '#core/base'
+import { engineOf, tunnelsTo, type Tunnels } from '#console/engines'
 import { Kubernetes } from '../kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels as SshTunnels } from '../ssh'
 import { failed, type Outcome } from './outcome'

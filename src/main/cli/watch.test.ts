@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest'
-import { ok } from '../../core/base'
-import { derive } from '../../core/observe'
-import { responding, leader, momentOf, NOW, unreachable } from '../../core/observe/cluster.fixture'
+import { ok } from '#core/base'
+import { derive } from '#core/observe'
+import { responding, leader, momentOf, NOW, unreachable } from '#core/observe/cluster.fixture'
 import { watch, type ObserveOnce } from './watch'
 
 test('a duration that grows is no change, and Ctrl-C does not wait for a member that hangs', async () => {

@@ -1,9 +1,9 @@
 /** `quorate observe --watch`: prints a line for each change. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { oneLine, type Failure, type Result } from '../../core/base'
-import type { ClusterMoment } from '../../core/observation'
-import { formatTimeOfDay, type ClusterDerivation } from '../../core/observe'
-import { formatFor } from '../console/platform/messages'
+import { oneLine, type Failure, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
+import { formatTimeOfDay, type ClusterDerivation } from '#core/observe'
+import { formatFor } from '#console/platform/messages'
 import { EXIT } from './exit-codes'
 import { exitCodeOf, failed, type Outcome } from './outcome'
 import { observationJson, type ClusterIdentity } from '../public-json/observation'

@@ -1,8 +1,8 @@
 /** `quorate hosts HOST --what-runs`: the engines on an SSH host, or in the pods of a Kubernetes context. */
-import type { DiscoveredEngine } from '../../contract/attaching'
-import { addressOf, type Route } from '../../contract/engines'
-import { isKubernetesAddress, present } from '../../core/base'
-import { engineOf, findEnginesOnHost } from '../console/engines'
+import type { DiscoveredEngine } from '#contract/attaching'
+import { addressOf, type Route } from '#contract/engines'
+import { isKubernetesAddress, present } from '#core/base'
+import { engineOf, findEnginesOnHost } from '#console/engines'
 import { shellQuote } from '../ssh'
 import { formatColumns } from './columns'
 import { EXIT } from './exit-codes'

@@ -1,9 +1,9 @@
 /** The section `discovery`. */
 import * as v from 'valibot'
-import { CONSUL_NODE, httpUrl, LISTEN_RULE, parseListenAddress, serviceName } from '../../contract/discovery'
-import { formatAddress, isTokenText } from '../../contract/loopback'
-import type { Result } from '../../core/base'
-import type { DeclaredPublishing, StoredPublishing } from '../console/traffic/discovery'
+import { CONSUL_NODE, httpUrl, LISTEN_RULE, parseListenAddress, serviceName } from '#contract/discovery'
+import { formatAddress, isTokenText } from '#contract/loopback'
+import type { Result } from '#core/base'
+import type { DeclaredPublishing, StoredPublishing } from '#console/traffic/discovery'
 import { converting, optional, required, secretKeys, secretOf, textFile, type Source } from './fields'
 import { compact, type Mapping, type Variables } from './write'
 

@@ -4,9 +4,9 @@
  */
 import path from 'node:path'
 import * as v from 'valibot'
-import { clusterName } from '../../contract/fields'
-import { marked } from '../../contract/marks'
-import { closestName, nameKey, parseDuration, parseTime, type DurationRule } from '../../core/base'
+import { clusterName } from '#contract/fields'
+import { marked } from '#contract/marks'
+import { closestName, nameKey, parseDuration, parseTime, type DurationRule } from '#core/base'
 import { readRegularTextFileSync } from '../text-file'
 
 /** What the values of a file are resolved against. */

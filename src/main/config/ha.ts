@@ -1,6 +1,6 @@
 /** The section `ha`: the etcd through which several servers elect the active one. */
 import * as v from 'valibot'
-import type { HaSettings } from '../console/platform/ha'
+import type { HaSettings } from '#console/platform/ha'
 import { checkKeys, converting, optional, required, secretKeys, secretOf, textFile, type Source } from './fields'
 
 const ENDPOINTS_MAX = 16

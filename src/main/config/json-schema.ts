@@ -1,8 +1,8 @@
 /** The JSON Schema of the configuration file, for editors. It cannot express every rule that `config check` has. */
 import { toJsonSchema } from '@valibot/to-json-schema'
 import type { GenericSchema } from 'valibot'
-import { fieldsOf } from '../../contract/marks'
-import type { Spec } from '../../contract/resources'
+import { fieldsOf } from '#contract/marks'
+import type { Spec } from '#contract/resources'
 import { configSchema } from './schema'
 
 interface Described {

@@ -1,5 +1,5 @@
 /** Checks the keys of every mapping. A strict object would report only its first unknown key. */
-import { closestName } from '../../core/base'
+import { closestName } from '#core/base'
 import { MISTAKES_MAX, type Finding, type KeyPath } from './mistakes'
 
 /** The parts of a Valibot schema that hold other schemas. */

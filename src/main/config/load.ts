@@ -1,6 +1,6 @@
 /** Reads the configuration file, and reports all of its mistakes. */
 import path from 'node:path'
-import { nameKey } from '../../core/base'
+import { nameKey } from '#core/base'
 import { readTextFile } from '../text-file'
 import { readYaml, type Yaml } from '../text-file/yaml'
 import type { Source } from './fields'

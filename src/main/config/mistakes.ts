@@ -1,5 +1,5 @@
 /** A mistake in the configuration file, and its text. */
-import { fail, type Result } from '../../core/base'
+import { fail, type Result } from '#core/base'
 
 /** The most that are listed. */
 export const MISTAKES_MAX = 200

@@ -1,7 +1,7 @@
 /** The section `oidc`. */
 import * as v from 'valibot'
-import { ROLES, SCOPE_CLUSTERS_MAX } from '../../contract/access'
-import { hostOf, isLoopbackHost } from '../../contract/loopback'
+import { ROLES, SCOPE_CLUSTERS_MAX } from '#contract/access'
+import { hostOf, isLoopbackHost } from '#contract/loopback'
 import { clusterReference, optional, required, requireOneOf, secretKeys, textFile, type Source } from './fields'
 
 const text = v.pipe(v.string(), v.minLength(1), v.maxLength(512))

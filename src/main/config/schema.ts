@@ -1,8 +1,8 @@
 /** The schema of the configuration file. The check, the JSON Schema and the type follow from it. */
 import * as v from 'valibot'
-import { functionSettingsSection } from '../console/functions/settings'
-import { sectionOf } from '../console/platform/resources'
-import { RESOURCES } from '../console/resources'
+import { functionSettingsSection } from '#console/functions/settings'
+import { sectionOf } from '#console/platform/resources'
+import { RESOURCES } from '#console/resources'
 import { drainGuardSection } from './drain-guard'
 import { discoverySection } from './discovery'
 import { optional, type Source } from './fields'

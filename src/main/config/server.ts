@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { createSecureContext } from 'node:tls'
 import * as v from 'valibot'
-import { isLoopbackHost } from '../../contract/loopback'
+import { isLoopbackHost } from '#contract/loopback'
 import { checkKeys, converting, duration, optional, required, textFile, type Source } from './fields'
 
 const MINUTE_MS = 60_000

@@ -1,9 +1,9 @@
 /** The key `settings`. */
 import * as v from 'valibot'
-import { HISTORY_SIZE_RULE, isHistorySize, settingsSchema } from '../../contract/system'
-import { marked } from '../../contract/marks'
-import { UNIT_MS } from '../../core/base'
-import { postQuantumFailure } from '../../runtime/trust'
+import { HISTORY_SIZE_RULE, isHistorySize, settingsSchema } from '#contract/system'
+import { marked } from '#contract/marks'
+import { UNIT_MS } from '#core/base'
+import { postQuantumFailure } from '#trust/key-exchange'
 import { converting, duration, optional } from './fields'
 
 export const settingsSection = v.pipe(

@@ -1,7 +1,7 @@
 /** Writes a configuration file. */
 import path from 'node:path'
 import { stringify } from 'yaml'
-import type { ExportedConfig } from '../../contract/config'
+import type { ExportedConfig } from '#contract/config'
 import { isMapping } from './keys'
 
 export type Mapping = Readonly<Record<string, unknown>>

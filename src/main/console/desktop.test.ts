@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import type { FromAgent } from '../../contract/agent'
-import type { ToHost } from '../../contract/host'
+import type { FromAgent } from '#contract/agent'
+import type { ToHost } from '#contract/host'
 import { localHost, type Host } from './hosts'
 import { desktopOver, desktopSecrets, utilityProcesses, type Desktop, type ParentPort, type Port } from './desktop'
 

@@ -3,10 +3,10 @@
  * open the system's secret store. Uses structural types only and imports nothing from Electron.
  */
 import * as v from 'valibot'
-import { fail, ok, type Result } from '../../core/base'
-import type { FromHost, ToHost } from '../../contract/host'
-import type { SecretStore } from '../../contract/ports'
-import { RECEIVER_LIMITS } from '../../contract/receivers'
+import { fail, ok, type Result } from '#core/base'
+import type { FromHost, ToHost } from '#contract/host'
+import type { SecretStore } from '#contract/ports'
+import { RECEIVER_LIMITS } from '#contract/receivers'
 import type { AgentExit, ForkAgent, ForkedProcess } from './hosts'
 
 /** The subset of Electron's MessagePortMain that is used. */

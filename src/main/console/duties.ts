@@ -1,6 +1,6 @@
 /** What stops with the console, the gravest first. The desktop shows it before it quits. */
-import type { Duties } from '../../contract/host'
-import { isRunning } from '../../contract/plans'
+import type { Duties } from '#contract/host'
+import { isRunning } from '#contract/plans'
 import { receiverResource } from './alerting/health/receivers/resource'
 import { functionResource } from './functions/resource'
 import type { Modules } from './module'

@@ -1,8 +1,8 @@
 /** The life cycle that all modules share. service.ts has the order of each step. */
-import type { ConsoleContract } from '../../contract/console'
-import type { Channel } from '../../wire/channel'
-import type { Caller, Handlers } from '../../wire/handlers'
-import type { Config } from '../config'
+import type { ConsoleContract } from '#contract/console'
+import type { Channel } from '#wire/channel'
+import type { Caller, Handlers } from '#wire/handlers'
+import type { Config } from '#main/config'
 import type { ClusterUpdate } from './clusters/live'
 
 /**

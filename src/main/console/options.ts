@@ -1,8 +1,8 @@
 /** Options that the embedding process passes to the console service. */
-import type { HostPort } from '../../contract/discovery'
-import type { Appearance, Badge } from '../../contract/host'
-import type { Log, SecretStore } from '../../contract/ports'
-import type { Config } from '../config'
+import type { HostPort } from '#contract/discovery'
+import type { Appearance, Badge } from '#contract/host'
+import type { Log, SecretStore } from '#contract/ports'
+import type { Config } from '#main/config'
 import type { ForkAgent } from './hosts'
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { unmarkedFieldsOf } from '../../contract/marks'
-import { ANY_REQUEST } from '../config/fields'
+import { unmarkedFieldsOf } from '#contract/marks'
+import { ANY_REQUEST } from '#main/config/fields'
 import { RESOURCES } from './resources'
 
 test.each(RESOURCES)('every text in the spec of a $kind has a mark', (resource) => {

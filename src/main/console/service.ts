@@ -1,11 +1,11 @@
 /** The console: its modules, and their order in each step. It is the same for the desktop app and `quorate serve`. */
-import { consoleContract, type ConsoleContract } from '../../contract/console'
-import type { Duties } from '../../contract/host'
-import { fail, ok, type Result } from '../../core/base'
-import type { Channel } from '../../wire/channel'
-import type { Caller, Handlers } from '../../wire/handlers'
-import { serveChannel } from '../../wire/serve'
-import type { Config } from '../config'
+import { consoleContract, type ConsoleContract } from '#contract/console'
+import type { Duties } from '#contract/host'
+import { fail, ok, type Result } from '#core/base'
+import type { Channel } from '#wire/channel'
+import type { Caller, Handlers } from '#wire/handlers'
+import { serveChannel } from '#wire/serve'
+import type { Config } from '#main/config'
 import { localCaller } from './access'
 import { AccessModule } from './access/module'
 import { AlertingModule } from './alerting/module'
@@ -44,7 +44,7 @@ import { SitesModule } from './sites/module'
 import type { Discovery } from './traffic/discovery/handlers'
 import { TrafficModule } from './traffic/module'
 
-export type { Badge } from '../../contract/host'
+export type { Badge } from '#contract/host'
 export type { ConsoleOptions, Notification } from './options'
 
 declare module './module' {

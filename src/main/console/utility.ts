@@ -2,11 +2,11 @@
  * Runs the console service as an Electron utility process. The desktop's first message configures it. It stops on
  * request, or when the desktop exits.
  */
-import type { FromHost } from '../../contract/host'
-import type { Log } from '../../contract/ports'
-import { portChannel } from '../../wire/channel'
-import { useSystemProxy } from '../outgoing'
-import { output } from '../terminal/output'
+import type { FromHost } from '#contract/host'
+import type { Log } from '#contract/ports'
+import { portChannel } from '#wire/channel'
+import { useSystemProxy } from '#main/outgoing'
+import { output } from '#main/terminal/output'
 import {
   desktopConsent,
   desktopOver,

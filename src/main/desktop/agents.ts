@@ -5,7 +5,7 @@
 import path from 'node:path'
 import { MessageChannelMain, utilityProcess } from 'electron'
 import type { MessagePortMain, UtilityProcess } from 'electron'
-import type { FromHost, HostToAgent } from '../../contract/host'
+import type { FromHost, HostToAgent } from '#contract/host'
 import { childEnvironment } from './environment'
 import type { ErrorLog } from './error-log'
 

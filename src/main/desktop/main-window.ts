@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { BrowserWindow, nativeTheme, screen } from 'electron'
 import type { ErrorLog } from './error-log'
-import { DESKTOP_CHANNELS } from '../../contract/desktop-api'
+import { DESKTOP_CHANNELS } from '#contract/desktop-api'
 import { isPackaged } from '../installed'
 import { firstPaint } from './first-paint'
 import { APP_PAGE, isAppUrl } from './origin'

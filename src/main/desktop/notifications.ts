@@ -1,6 +1,6 @@
 /** System notifications, raised by the console service. A click shows the related cluster or incident. */
 import { Notification } from 'electron'
-import type { ToHost } from '../../contract/host'
+import type { ToHost } from '#contract/host'
 
 export type Notice = Extract<ToHost, { kind: 'notify' }>
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
+import { contentSecurityPolicy, pageWithNonce } from '#contract/csp'
 import { readArguments } from './arguments'
 import { childEnvironment } from './environment'
 import { sanitizeExternalLink } from './open-external'

@@ -4,7 +4,7 @@ import { realpathSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { protocol } from 'electron'
 import type { Session } from 'electron'
-import { PAGE_HEADERS, contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
+import { PAGE_HEADERS, contentSecurityPolicy, pageWithNonce } from '#contract/csp'
 import { resolveStaticFile, type StaticFile } from '../static-files'
 import { APP_ORIGIN, APP_SCHEME } from './origin'
 

@@ -1,6 +1,6 @@
 /** Words the console's state for the tray, and its duties for the question before quitting. */
-import type { Badge, Duties } from '../../contract/host'
-import { CONDITION_NAMES } from '../../core/observe/condition'
+import type { Badge, Duties } from '#contract/host'
+import { CONDITION_NAMES } from '#core/observe/condition'
 import type { DesktopMessages } from './messages'
 
 const NAMES_MAX = 3

@@ -1,5 +1,5 @@
 /** The tray's icons. Each state has a shape of its own, in a colour that shows on light and dark panels. */
-import type { Badge } from '../../contract/host'
+import type { Badge } from '#contract/host'
 
 export const ICON_PIXELS = 32
 /** Within a pixel, for smooth edges. */

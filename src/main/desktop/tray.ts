@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { Menu, nativeImage, Tray, type MenuItemConstructorOptions } from 'electron'
-import type { Badge } from '../../contract/host'
+import type { Badge } from '#contract/host'
 import { ICON_PIXELS, iconBitmap } from './tray-icon'
 
 const BUS_TIMEOUT_MS = 2_000

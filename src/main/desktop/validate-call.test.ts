@@ -1,9 +1,9 @@
 import type { WebContents } from 'electron'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ok } from '../../core/base'
-import { desktopContract } from '../../contract/desktop'
-import type { DesktopContract } from '../../contract/desktop'
+import { ok } from '#core/base'
+import { desktopContract } from '#contract/desktop'
+import type { DesktopContract } from '#contract/desktop'
 import { withCallValidation } from './validate-call'
 import type { CallEvent, CallHandler } from './validate-call'
 

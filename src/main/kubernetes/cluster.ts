@@ -1,6 +1,6 @@
 /** One context's cluster: its client, and the caches that all its users share. */
-import { ok } from '../../core/base'
-import type { MemberLocation } from '../../core/observation'
+import { ok } from '#core/base'
+import type { MemberLocation } from '#core/observation'
 import { ApiClient } from './client'
 import type { Attempt } from './failure'
 import { Informer } from './informer'

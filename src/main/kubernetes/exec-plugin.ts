@@ -1,8 +1,8 @@
 /** Runs the program that a kubeconfig names to obtain credentials, once the user has allowed it. */
 import path from 'node:path'
 import * as v from 'valibot'
-import type { HostCommand } from '../../contract/hosts'
-import { fail, KUBERNETES_SCHEME, ok, type Result } from '../../core/base'
+import type { HostCommand } from '#contract/hosts'
+import { fail, KUBERNETES_SCHEME, ok, type Result } from '#core/base'
 import { IN_BACKGROUND, killTree, spawnProgram } from '../programs'
 import { quote, type Attempt } from './failure'
 import type { Context, ExecPlugin } from './kubeconfig'

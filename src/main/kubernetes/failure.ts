@@ -1,5 +1,5 @@
-import type { ConnectionErrorCode } from '../../contract/engines'
-import type { Failure } from '../../core/base'
+import type { ConnectionErrorCode } from '#contract/engines'
+import type { Failure } from '#core/base'
 
 export interface ApiFailure extends Failure<ConnectionErrorCode> {
   /** The HTTP status, if the API server responded. */

@@ -1,6 +1,6 @@
 /** Access to Kubernetes clusters by the contexts of a kubeconfig. Each context has one login and one set of caches. */
 import { setMaxListeners } from 'node:events'
-import { fail, KUBERNETES_SCHEME, ok, type Result } from '../../core/base'
+import { fail, KUBERNETES_SCHEME, ok, type Result } from '#core/base'
 import { Cluster } from './cluster'
 import { PLUGIN_TIMEOUT_MS, type Consent } from './exec-plugin'
 import type { Attempt } from './failure'

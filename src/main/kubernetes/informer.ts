@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as v from 'valibot'
-import { nextBackoff, ok } from '../../core/base'
+import { nextBackoff, ok } from '#core/base'
 import { readText, RESPONSE_BYTES_MAX, type ApiClient } from './client'
 import type { ApiFailure, Attempt } from './failure'
 import type { ApiObject } from './objects'

@@ -2,7 +2,7 @@
 import { homedir } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
-import { fail, ok, present, type Result } from '../../core/base'
+import { fail, ok, present, type Result } from '#core/base'
 import { readTextFile } from '../text-file'
 import { parseProxy } from '../outgoing'
 

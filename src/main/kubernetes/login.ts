@@ -1,7 +1,7 @@
 /** The current settings and credentials of one context, shared by everything that uses it. */
 import type { SecureContext } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
-import { fail, ok } from '../../core/base'
+import { fail, ok } from '#core/base'
 import { secureContextOf } from '../outgoing'
 import { runPlugin, type PluginCredentials, type PluginOptions } from './exec-plugin'
 import type { Attempt } from './failure'

@@ -13,7 +13,7 @@ import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { WebSocketServer } from 'ws'
-import { issueCertificate, newKeyPair } from '../../runtime/trust/certificate'
+import { issueCertificate, newKeyPair } from '#trust/certificate'
 
 export interface MockObject {
   readonly metadata: { readonly name: string; readonly namespace?: string; readonly [field: string]: unknown }

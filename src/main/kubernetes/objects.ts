@@ -1,6 +1,6 @@
 /** The few fields of pods, services and nodes that Quorate keeps. Environment variables are not among them. */
 import * as v from 'valibot'
-import { DOMAIN_CHARACTERS_MAX, type MemberLocation } from '../../core/observation'
+import { DOMAIN_CHARACTERS_MAX, type MemberLocation } from '#core/observation'
 
 const text = v.nullish(v.string(), '')
 const list = <Item extends v.GenericSchema>(item: Item) => v.nullish(v.array(item), [])

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { WebSocket } from 'ws'
-import { ok } from '../../core/base'
+import { ok } from '#core/base'
 import { openWebSocket } from '../outgoing'
 import { readText, REQUEST_TIMEOUT_MS, type ApiClient } from './client'
 import { quote, type Attempt } from './failure'

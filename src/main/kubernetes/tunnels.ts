@@ -1,7 +1,7 @@
 /** Tunnels to the pods of one namespace, through port-forward. */
 import type { Duplex } from 'node:stream'
-import { fail, KUBERNETES_SCHEME, ok } from '../../core/base'
-import type { MemberLocation } from '../../core/observation'
+import { fail, KUBERNETES_SCHEME, ok } from '#core/base'
+import type { MemberLocation } from '#core/observation'
 import { listenOnSocketFile } from '../ssh/tunnels'
 import { REQUEST_TIMEOUT_MS } from './client'
 import type { Cluster } from './cluster'

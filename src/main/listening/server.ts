@@ -3,7 +3,7 @@ import { createServer, type RequestListener, type Server, type ServerResponse } 
 import type { Server as HttpsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { isPostQuantumRequired, keyExchangeOptions } from '../../runtime/trust'
+import { isPostQuantumRequired, keyExchangeOptions } from '#trust/key-exchange'
 
 /**
  * Maximum number of connections that have not presented the token, whether from pages or from unknown clients. A new

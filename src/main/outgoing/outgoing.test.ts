@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { newIdentity, serveHttp, serveProxy, setVariables } from '../../../test/integration/support/mock-servers'
+import { newIdentity, serveHttp, serveProxy, setVariables } from '#test/integration/support/mock-servers'
 import { DeadlineError, download, Origin, proxyFor, readBody, send, TooLargeError } from '.'
 
 const DEADLINE = { timeoutMs: 5_000 }

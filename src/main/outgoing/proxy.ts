@@ -1,7 +1,7 @@
 /** Chooses the proxy for a URL from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, in either case. */
 import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
-import { hostOf, isLoopbackHost } from '../../contract/loopback'
+import { hostOf, isLoopbackHost } from '#contract/loopback'
 import { ProxyError } from './errors'
 
 export const basicAuthorization = (user: string, password: string): string =>

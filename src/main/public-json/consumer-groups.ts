@@ -1,4 +1,4 @@
-import type { ConsumerGroups } from '../../core/observe'
+import type { ConsumerGroups } from '#core/observe'
 
 export const publicConsumerGroups = ({ rows, omitted }: ConsumerGroups): object => ({
   consumerGroupsTotal: rows.length + omitted,

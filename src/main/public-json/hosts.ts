@@ -1,8 +1,8 @@
 /** Hosts with their members, for `quorate hosts --members` and the HTTP API. */
-import type { ClusterInfo } from '../../contract/clusters'
-import type { MemberOnHost } from '../../contract/hosts'
-import type { HostFigures, Space } from '../../core/host'
-import { knownOr } from '../../core/observation'
+import type { ClusterInfo } from '#contract/clusters'
+import type { MemberOnHost } from '#contract/hosts'
+import type { HostFigures, Space } from '#core/host'
+import { knownOr } from '#core/observation'
 
 const usedShare = (space: Space | null): number | null =>
   space?.totalBytes ? space.usedBytes / space.totalBytes : null

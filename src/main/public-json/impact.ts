@@ -1,6 +1,6 @@
 /** The documented JSON of `quorate impact` (docs/reference/json.md). */
-import type { ClusterInfo } from '../../contract/clusters'
-import type { Impact } from '../../contract/placement'
+import type { ClusterInfo } from '#contract/clusters'
+import type { Impact } from '#contract/placement'
 
 export type ImpactRow = Omit<Impact, 'sentence' | 'matched'>
 

@@ -1,5 +1,5 @@
 /** The documented JSON of `observe` (docs/reference/json.md). */
-import { toPublicJson } from '../../core/base'
+import { toPublicJson } from '#core/base'
 import {
   clientAddressOf,
   isUnknown,
@@ -10,7 +10,7 @@ import {
   type GroupObservation,
   type Measured,
   type NodeObservation,
-} from '../../core/observation'
+} from '#core/observation'
 import type {
   ClusterDerivation,
   ConfigurationDerivation,
@@ -18,10 +18,10 @@ import type {
   HealthIssue,
   QuorumMargin,
   LeaderlessDerivation,
-} from '../../core/observe'
-import { consumerGroupsOf } from '../../core/observe/consumer-groups'
+} from '#core/observe'
+import { consumerGroupsOf } from '#core/observe/consumer-groups'
 import { publicConsumerGroups } from './consumer-groups'
-import { formatInEnglish } from '../console/platform/messages'
+import { formatInEnglish } from '#console/platform/messages'
 import { JSON_VERSION } from './version'
 
 export interface ClusterIdentity {

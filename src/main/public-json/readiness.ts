@@ -7,7 +7,7 @@ import {
   type Readiness,
   type ReviewedFinding,
   type Unchecked,
-} from '../../contract/readiness'
+} from '#contract/readiness'
 
 export const publicFinding = (finding: ReviewedFinding) => {
   const { code, severity, members, fix, area, values, source, fingerprint, accepted } = finding

@@ -1,12 +1,12 @@
 /** The documented JSON of alerts, incidents, plans and runs (docs/reference/json.md). */
-import { diagnosisMessages, quotedLines, rootCauseOf, type Diagnosis, type Evidence } from '../../contract/diagnosis'
-import { entryText } from '../../contract/logs'
-import type { Translations } from '../../contract/engines'
-import { alertMembersOf, type AlertState } from '../../contract/health'
-import type { RecordedEvent } from '../../contract/history'
-import { adviceKeysOf, titledMessagesOf, type Incident } from '../../contract/incidents'
-import type { Run } from '../../contract/plans'
-import { formatInEnglish } from '../console/platform/messages'
+import { diagnosisMessages, quotedLines, rootCauseOf, type Diagnosis, type Evidence } from '#contract/diagnosis'
+import { entryText } from '#contract/logs'
+import type { Translations } from '#contract/engines'
+import { alertMembersOf, type AlertState } from '#contract/health'
+import type { RecordedEvent } from '#contract/history'
+import { adviceKeysOf, titledMessagesOf, type Incident } from '#contract/incidents'
+import type { Run } from '#contract/plans'
+import { formatInEnglish } from '#console/platform/messages'
 
 /** Returns the name of a cluster, or its id if the name is unknown. */
 export type NameOf = (clusterId: string | null) => string | null

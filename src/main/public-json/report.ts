@@ -1,8 +1,8 @@
 /** The report of a period, as `quorate report --json` and the HTTP API return it. */
-import type { Span } from '../../contract/availability'
-import type { Report } from '../../contract/report/gather'
-import { fail, ok, parseTime, type Result } from '../../core/base'
-import { formatInEnglish } from '../console/platform/messages'
+import type { Span } from '#contract/availability'
+import type { Report } from '#contract/report/gather'
+import { fail, ok, parseTime, type Result } from '#core/base'
+import { formatInEnglish } from '#console/platform/messages'
 import { publicFinding, publicUnchecked } from './readiness'
 import { publicIncident, publicRun, type NameOf } from './records'
 

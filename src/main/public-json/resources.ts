@@ -1,5 +1,5 @@
 /** A resource of any kind (docs/reference/resources.md). */
-import type { SavedResource } from '../../contract/resources'
+import type { SavedResource } from '#contract/resources'
 
 export const publicResource = ({
   kind,

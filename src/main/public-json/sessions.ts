@@ -1,8 +1,8 @@
 /** The sessions of a cluster's members, as `quorate sessions --json` and the HTTP API return them. */
-import type { ClusterView } from '../../contract/clusters'
-import type { MemberSessions } from '../../contract/sessions'
-import { fail, filterByName, ok, type Result } from '../../core/base'
-import { formatInEnglish } from '../console/platform/messages'
+import type { ClusterView } from '#contract/clusters'
+import type { MemberSessions } from '#contract/sessions'
+import { fail, filterByName, ok, type Result } from '#core/base'
+import { formatInEnglish } from '#console/platform/messages'
 
 export type SessionsOfMember = { readonly nodeId: string; readonly name: string } & (
   | ({ readonly error: null } & MemberSessions)

@@ -1,5 +1,5 @@
 /** The documented JSON of `status`. It loads no catalog. */
-import type { ClusterStatus } from '../../contract/clusters'
+import type { ClusterStatus } from '#contract/clusters'
 
 export const publicClusterStatus = ({ cluster, section, hasOpenIncident, summary }: ClusterStatus): object => ({
   id: cluster.id,

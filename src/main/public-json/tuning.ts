@@ -1,6 +1,6 @@
 /** Tuning advice as JSON. */
-import { commandLine } from '../../contract/receivers'
-import type { Rebalancing, TuningAction, TuningAdvice } from '../../contract/tuning'
+import { commandLine } from '#contract/receivers'
+import type { Rebalancing, TuningAction, TuningAdvice } from '#contract/tuning'
 
 /** The command that shows the plan, and changes nothing. */
 function planCommand(action: TuningAction, cluster: string): readonly string[] {

@@ -9,11 +9,11 @@ import {
   loopbackSocketUrl,
   PROTOCOL_HEADER,
   PROTOCOL_VERSION,
-} from '../../contract/loopback'
-import { fail, ok, type Result } from '../../core/base'
-import type { KeyExchange } from '../../core/observation'
-import { keyExchangeOf, keyExchangeOptions, postQuantumFailure } from '../../runtime/trust'
-import { webSocketChannel, type Channel } from '../../wire/channel'
+} from '#contract/loopback'
+import { fail, ok, type Result } from '#core/base'
+import type { KeyExchange } from '#core/observation'
+import { keyExchangeOf, keyExchangeOptions, postQuantumFailure } from '#trust/key-exchange'
+import { webSocketChannel, type Channel } from '#wire/channel'
 import { readTextFile } from '../text-file'
 import { destinationOf, openConnection, openWebSocket, ProxyError, proxyFor, startTls } from '../outgoing'
 import { connectionFailure, handshakeFailure, serverVersion } from './failures'

@@ -1,8 +1,8 @@
 /** Explains why a server could not be dialled. */
 import type { IncomingMessage } from 'node:http'
-import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '../../contract/loopback'
-import { fail, type Result } from '../../core/base'
-import { isPostQuantumRequired, POST_QUANTUM_GROUP } from '../../runtime/trust'
+import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '#contract/loopback'
+import { fail, type Result } from '#core/base'
+import { isPostQuantumRequired, POST_QUANTUM_GROUP } from '#trust/key-exchange'
 
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'the connection was refused',

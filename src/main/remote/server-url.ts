@@ -1,5 +1,5 @@
 /** The address of a server, as a user enters it. */
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, type Result } from '#core/base'
 
 const HINT = 'Example: https://ops.example:8443/quorate/'
 

@@ -1,8 +1,8 @@
 /** Keeps the server's certificate current, and reports one that expires or cannot be renewed. */
 import { isDeepStrictEqual } from 'node:util'
-import { certificateFault, describeCertificate } from '../console/platform/system/certificate'
-import type { ConsoleService } from '../console/service'
-import type { Log } from '../../contract/ports'
+import { certificateFault, describeCertificate } from '#console/platform/system/certificate'
+import type { ConsoleService } from '#console/service'
+import type { Log } from '#contract/ports'
 import type { Certificate } from '../listening'
 import type { Endpoint } from './endpoint'
 import { readCertificate } from './settings'

@@ -10,7 +10,7 @@ import {
   type Channel,
   type PortLike,
   type WebSocketLike,
-} from '../../wire/channel'
+} from '#wire/channel'
 
 /** Electron's MessagePortMain: events instead of values, and no addEventListener. */
 class MainPort extends EventEmitter {

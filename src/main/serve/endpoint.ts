@@ -1,7 +1,7 @@
 /** Where a server listens, and the address that its users know it by. */
 import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
-import { formatAddress, isLoopbackHost } from '../../contract/loopback'
+import { formatAddress, isLoopbackHost } from '#contract/loopback'
 
 export interface Endpoint {
   readonly host: string

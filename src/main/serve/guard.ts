@@ -3,7 +3,7 @@
  * Host must be one of our names, and the Origin must be ours.
  */
 import { isIP } from 'node:net'
-import { hostOf, isLoopbackHost } from '../../contract/loopback'
+import { hostOf, isLoopbackHost } from '#contract/loopback'
 import { createRequestGuard, guardWith, type RequestGuard } from '../listening'
 import { schemeOf, type Endpoint } from './endpoint'
 

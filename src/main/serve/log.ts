@@ -1,5 +1,5 @@
 /** The log of a server. Warnings and errors go to standard error, and the rest to standard output. */
-import type { Log } from '../../contract/ports'
+import type { Log } from '#contract/ports'
 import type { Output } from '../terminal/output'
 
 export const LOG_FORMATS = ['text', 'json'] as const

@@ -1,6 +1,6 @@
 /** node out/main/serve.js: the console without a window, until SIGINT or SIGTERM. */
 import { parseArgs } from 'node:util'
-import { defaultDataDirectory } from '../console/platform/data-directory/default-data-directory'
+import { defaultDataDirectory } from '#console/platform/data-directory/default-data-directory'
 import { nativeBinding } from '../installed'
 import { output } from '../terminal/output'
 import { runServe, type ServeOptions } from './run-serve'

@@ -1,7 +1,7 @@
 /** The responses that are not files. */
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http'
-import { PAGE_HEADERS } from '../../contract/csp'
-import type { Failure } from '../../core/base'
+import { PAGE_HEADERS } from '#contract/csp'
+import type { Failure } from '#core/base'
 
 export const SECURITY_HEADERS = { ...PAGE_HEADERS, 'X-Frame-Options': 'DENY' } as const
 

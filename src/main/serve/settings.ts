@@ -1,6 +1,6 @@
 /** Derives the server's settings from the flags and the configuration file. A flag overrides the file. */
 import path from 'node:path'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import type { Config } from '../config'
 import { secretOf } from '../config/fields'
 import { certificateMistake, exposureMistakes, parseListen, parseNetwork, parsePublicUrl } from '../config/server'

@@ -2,10 +2,10 @@
 import { STATUS_CODES, type IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { WebSocketServer, type WebSocket } from 'ws'
-import { LOOPBACK_PROTOCOL, PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '../../contract/loopback'
-import { webSocketChannel, type Channel } from '../../wire/channel'
-import type { Caller } from '../../wire/handlers'
-import { WIRE_LIMITS } from '../../wire/messages'
+import { LOOPBACK_PROTOCOL, PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '#contract/loopback'
+import { webSocketChannel, type Channel } from '#wire/channel'
+import type { Caller } from '#wire/handlers'
+import { WIRE_LIMITS } from '#wire/messages'
 
 const SOCKETS_MAX = 1_024
 /** So that one person cannot take them all. */

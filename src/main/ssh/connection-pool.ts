@@ -4,8 +4,8 @@
  */
 import { connect as connectTcp } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { fail, ok, type Result } from '../../core/base'
-import type { SshErrorCode, SshRouteFailure } from '../../contract/ssh-connection'
+import { fail, ok, type Result } from '#core/base'
+import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import { traceStep, type Connection, type Destination, type Prompter, type Step, type Transport } from './connection'
 import { authorizeCommands } from './consent'
 import { Hop, type ConnectResult } from './hop'

@@ -1,8 +1,8 @@
 /** An SSH connection to a host, independent of its transport. Everything that Quorate does on the host shares it. */
 import type { Duplex } from 'node:stream'
-import type { Failure, Result } from '../../core/base'
-import type { HostCommand } from '../../contract/hosts'
-import type { SshErrorCode, SshConnectionStep } from '../../contract/ssh-connection'
+import type { Failure, Result } from '#core/base'
+import type { HostCommand } from '#contract/hosts'
+import type { SshErrorCode, SshConnectionStep } from '#contract/ssh-connection'
 import type { HostSettings } from './settings'
 
 /** The implementation of a connection: the ssh2 package, or the system's `ssh`. */

@@ -2,8 +2,8 @@
  * Commands in an SSH configuration run on this machine, as its user. The user must approve them before any of them
  * runs.
  */
-import { fail, ok, type Result } from '../../core/base'
-import type { SshErrorCode } from '../../contract/ssh-connection'
+import { fail, ok, type Result } from '#core/base'
+import type { SshErrorCode } from '#contract/ssh-connection'
 import { commandsIn } from './config'
 import type { Prompter } from './connection'
 

@@ -1,6 +1,6 @@
 /** One connection attempt to a host, and the resulting connection. Hops form a chain through the jump hosts. */
-import type { Failure, Result } from '../../core/base'
-import type { SshErrorCode, SshRouteFailure } from '../../contract/ssh-connection'
+import type { Failure, Result } from '#core/base'
+import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import type { Connection } from './connection'
 import { awaitWithin } from './timeout'
 

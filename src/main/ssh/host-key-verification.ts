@@ -1,6 +1,6 @@
 /** Verifies the key that a host presents against known_hosts. */
-import { fail, ok, type Result } from '../../core/base'
-import type { SshErrorCode } from '../../contract/ssh-connection'
+import { fail, ok, type Result } from '#core/base'
+import type { SshErrorCode } from '#contract/ssh-connection'
 import type { TracedFailure } from './connection'
 import {
   certificateAuthority,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { PassThrough } from 'node:stream'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { fail, ok } from '../../core/base'
+import { fail, ok } from '#core/base'
 import type { Connection } from './connection'
 import { OUTPUT_CHARACTERS_MAX, runScript } from './run-script'
 

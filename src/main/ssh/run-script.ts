@@ -1,7 +1,7 @@
 /** Runs a shell script on an SSH host, and returns its exit code and the end of its output. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Failure } from '../../core/base'
+import type { Failure } from '#core/base'
 import type { Connection, RemoteProcess } from './connection'
 import { shellQuote } from './shell'
 

@@ -4,7 +4,7 @@
  */
 import { realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
-import { CONTENT_TYPES } from '../../contract/csp'
+import { CONTENT_TYPES } from '#contract/csp'
 
 export interface StaticFile {
   readonly file: string

@@ -1,5 +1,5 @@
 /** The only writer of standard output and standard error. Control characters in the text are escaped. */
-import { escapeControls } from '../../core/base'
+import { escapeControls } from '#core/base'
 
 export interface Output {
   /** `isData` marks a stored value, which reaches a file or a pipe unchanged. */

@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { escapeControls, oneLine } from '../../core/base'
+import { escapeControls, oneLine } from '#core/base'
 import { standardInput } from './input'
 
 export interface TerminalIo {

@@ -3,7 +3,7 @@ import { constants, createReadStream, openSync, readFileSync, statSync } from 'n
 import { stat } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { addAbortSignal, type Readable } from 'node:stream'
-import { decodeText, fail, ok, type DecodeOptions, type Result } from '../../core/base'
+import { decodeText, fail, ok, type DecodeOptions, type Result } from '#core/base'
 
 export interface ReadOptions extends DecodeOptions {
   readonly bytesMax: number

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { Readable } from 'node:stream'
 import { afterAll, describe, expect, it } from 'vitest'
-import { fail, ok } from '../../core/base'
+import { fail, ok } from '#core/base'
 import { readTextFile } from '.'
 
 const directory = mkdtempSync(path.join(tmpdir(), 'quorate-text-'))

@@ -1,6 +1,6 @@
 /** Faults whose cause an incident must name. Each strikes the leader under a writer. */
 import { randomUUID } from 'node:crypto'
-import { withTimeoutOr } from '../../../src/main/console/platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { Heal, Host } from '../host'
 import type { Site } from '../site'
 

@@ -3,7 +3,7 @@
  * A statement is `produce TOPIC VALUE`, `read TOPIC`, `partitions TOPIC` or `node`.
  */
 import { API } from 'kafka-ts'
-import { shellQuote } from '../../../src/main/ssh/shell'
+import { shellQuote } from '#main/ssh/shell'
 import { KafkaClient, type PartitionState } from '../../integration/engines/support/kafka-client'
 import * as node from '../../integration/engines/support/kafka-node'
 import { until } from '../../integration/support/until'

@@ -1,6 +1,6 @@
 /** A round as a pure function of its seed. */
-import type { Plan } from '../../../src/contract/plans'
-import { present, seededRandom, type Random } from '../../../src/core/base'
+import type { Plan } from '#contract/plans'
+import { present, seededRandom, type Random } from '#core/base'
 import type { KillPoint } from '../../integration/engines/support/operations'
 import { MEMBERS } from '../engine'
 import type { Fault } from './fault'

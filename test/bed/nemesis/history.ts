@@ -1,5 +1,5 @@
 /** What happened in a round. Times are milliseconds since the writers began. */
-import type { Run } from '../../../src/contract/plans'
+import type { Run } from '#contract/plans'
 
 export interface Acknowledged {
   readonly atMs: number

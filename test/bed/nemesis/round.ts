@@ -1,6 +1,6 @@
 /** Plays a draw on a site, and records its history. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { isRunning, type Plan, type Run } from '../../../src/contract/plans'
+import { isRunning, type Plan, type Run } from '#contract/plans'
 import { MEMBERS, ROUTE, type Site } from '..'
 import type { Writer } from '../../integration/engines/support/operations-writer'
 import { stepOf, type Draw } from './draw'

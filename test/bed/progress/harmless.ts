@@ -1,6 +1,6 @@
 /** What healthy clusters go through, in one recording: a false alarm is likeliest where one load follows another. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { PATIENCE_MS } from '../../../src/core/progress'
+import { PATIENCE_MS } from '#core/progress'
 import { deploy } from '../site'
 import { PACE, Recorder } from './recorder'
 import type { Recording } from './recording'

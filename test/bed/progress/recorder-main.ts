@@ -1,8 +1,8 @@
 /** Polls a target as a console does, and appends each result to a file. Arguments: the target in JSON, and the file. */
 import { appendFileSync } from 'node:fs'
-import type { Target } from '../../../src/contract/engines'
-import { diff, present, toJson } from '../../../src/core/base'
-import { engineOf, loadTls, ObservedCluster } from '../../../src/main/console/engines'
+import type { Target } from '#contract/engines'
+import { diff, present, toJson } from '#core/base'
+import { engineOf, loadTls, ObservedCluster } from '#console/engines'
 import type { Poll } from './recording'
 
 const INTERVAL_MS = 500

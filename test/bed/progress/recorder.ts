@@ -3,9 +3,9 @@ import { randomUUID } from 'node:crypto'
 import path from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { build } from 'rolldown'
-import type { Target } from '../../../src/contract/engines'
-import { fromJson, present } from '../../../src/core/base'
-import { parseTarget } from '../../../src/main/cli/target'
+import type { Target } from '#contract/engines'
+import { fromJson, present } from '#core/base'
+import { parseTarget } from '#main/cli/target'
 import { Writer } from '../../integration/engines/support/operations-writer'
 import { built } from '../../integration/support/built'
 import { until } from '../../integration/support/until'
@@ -59,7 +59,7 @@ export class Recorder {
     await (bundled ??= build({
       input: { recorder: path.join(import.meta.dirname, 'recorder-main.ts') },
       platform: 'node',
-      external: (id) => !id.startsWith('.') && !path.isAbsolute(id),
+      external: (id) => !/^[.#]/.test(id) && !path.isAbsolute(id),
       output: { dir: BUNDLE },
     }))
     const host = this.#site.bed.host('console')

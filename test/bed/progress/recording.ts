@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
-import { fromJson, toJson, type Patch } from '../../../src/core/base'
-import type { ExpectedMember, GroupFacts, NodeObservation, ProgressFacts } from '../../../src/core/observation'
+import { fromJson, toJson, type Patch } from '#core/base'
+import type { ExpectedMember, GroupFacts, NodeObservation, ProgressFacts } from '#core/observation'
 
 /** The folder of those that `npm test` replays. */
 export const KEPT = path.join(import.meta.dirname, 'recordings')

@@ -1,6 +1,6 @@
 /** Passes a recording through today's tracker and derivation. */
-import { applyPatch, present } from '../../../src/core/base'
-import type { NodeObservation } from '../../../src/core/observation'
+import { applyPatch, present } from '#core/base'
+import type { NodeObservation } from '#core/observation'
 import {
   advanceDerivationState,
   DEFAULT_THRESHOLDS,
@@ -8,11 +8,11 @@ import {
   INITIAL_DERIVATION_STATE,
   type ClusterDerivation,
   type HealthIssue,
-} from '../../../src/core/observe'
-import { ProgressTracker } from '../../../src/core/progress'
-import { engineOf } from '../../../src/main/console/engines'
-import { asAlertRule, DEFAULT_RULES, engineLimits } from '../../../src/main/console/alerting/health/rules'
-import { formatInEnglish } from '../../../src/main/console/platform/messages'
+} from '#core/observe'
+import { ProgressTracker } from '#core/progress'
+import { engineOf } from '#console/engines'
+import { asAlertRule, DEFAULT_RULES, engineLimits } from '#console/alerting/health/rules'
+import { formatInEnglish } from '#console/platform/messages'
 import type { Poll, Recording } from './recording'
 
 const STEP_MS = 950

@@ -1,6 +1,6 @@
 /** A cluster and a console on machines with systemd. Quorate has an ordinary SSH user, and detects the rest. */
 import { expect } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import { installed } from '../../integration/engines/support/servers'
 import { until } from '../../integration/support/until'
 import { Bed, canMakeBed } from '../bed'

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { cacheDirectory } from '../../../scripts/setup/places.mjs'
+import { cacheDirectory } from '#scripts/setup/places.mjs'
 
 const SCRIPT = path.join(import.meta.dirname, 'root.sh')
 const OUTPUT_BYTES_MAX = 64 * 1_024 ** 2

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { knownOr } from '../../../src/core/observation'
+import { knownOr } from '#core/observation'
 import { value } from '../support/console'
 import { GaleraCluster, hasGalera } from './support/galera'
 import { watch } from './support/watched'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { isUnknown, positionLabel } from '../../../src/core/observation'
+import { isUnknown, positionLabel } from '#core/observation'
 import { hasMariadb, MariadbCluster, NUMBERS } from './support/mariadb'
 import { watch, type Seen } from './support/watched'
 

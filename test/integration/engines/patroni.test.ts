@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { positionLabel } from '../../../src/core/observation'
+import { positionLabel } from '#core/observation'
 import { runHere } from '../support/command-here'
 import { PatroniCluster, patroniInstalled } from './support/patroni'
 import { watch } from './support/watched'

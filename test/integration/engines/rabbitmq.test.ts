@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { knownOr, type GroupObservation } from '../../../src/core/observation'
+import { knownOr, type GroupObservation } from '#core/observation'
 import { value } from '../support/console'
 import { hasRabbitMq, IS_CURRENT, NODES, RabbitMq } from './support/rabbitmq'
 import { watch, type Seen } from './support/watched'

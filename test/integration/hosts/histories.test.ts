@@ -4,9 +4,9 @@
  */
 import { randomInt } from 'node:crypto'
 import { it } from 'vitest'
-import { present, seededRandom } from '../../../src/core/base'
-import type { ProtocolName } from '../../../src/core/machine'
-import type { ConsoleClient } from '../../../src/wire/client'
+import { present, seededRandom } from '#core/base'
+import type { ProtocolName } from '#managed/core/machine'
+import type { ConsoleClient } from '#wire/client'
 import { AskingClients, expectLinearizable } from '../support/asking-clients'
 import { clientOf, clientOn, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'

@@ -2,9 +2,9 @@
 import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { utf8Decode, utf8Encode } from '../../../src/core/base'
-import { withRetries } from '../../../src/main/console/managed/control-requests'
-import { write } from '../../../src/runtime/client'
+import { utf8Decode, utf8Encode } from '#core/base'
+import { withRetries } from '#console/managed/control-requests'
+import { write } from '#managed/runtime/client'
 import { built } from '../support/built'
 import {
   clientOf,

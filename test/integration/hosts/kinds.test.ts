@@ -3,7 +3,7 @@
  * with VARIANTS=all.
  */
 import { expect, it } from 'vitest'
-import { hasConfigurationGroup, PROTOCOL_NAMES, PROTOCOLS } from '../../../src/core/protocols'
+import { hasConfigurationGroup, PROTOCOL_NAMES, PROTOCOLS } from '#managed/core/protocols'
 import { ALL_VARIANTS } from '../../variants'
 import { temporaryFolder } from '../support/folders'
 import { run } from '../support/quorate'

@@ -1,6 +1,6 @@
 /** `quorate probe` on other hosts, where the command is its own console. Part of `npm run nightly -- probes`. */
 import { expect, it } from 'vitest'
-import { connectToConsole } from '../../../src/main/console/command-socket'
+import { connectToConsole } from '#console/command-socket'
 import { value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
 import { probed } from '../support/probe'

@@ -1,6 +1,6 @@
 /** What the console knows of a host that a cluster runs on, without a program of ours that watches there. */
 import { expect, it } from 'vitest'
-import { HOSTS_HISTORY_ID, type UsedHost } from '../../../src/contract/hosts'
+import { HOSTS_HISTORY_ID, type UsedHost } from '#contract/hosts'
 import { derivationOf, startConsole, untilState, value } from '../support/console'
 import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
 import { until } from '../support/until'

@@ -1,7 +1,7 @@
 /** What resources.test.ts needs of a kind. Each has a file `KIND.sample.ts` here, which exports `sample`. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import type { Spec } from '../../../src/contract/resources'
+import type { Spec } from '#contract/resources'
 
 export interface Surroundings {
   /** An unused DNS label. */

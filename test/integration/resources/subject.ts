@@ -1,11 +1,11 @@
 /** One entry of a kind on its way through resources.test.ts. What each user may do follows from the definition. */
 import { expect } from 'vitest'
-import { hasAccess, type Access } from '../../../src/contract/define'
-import { fieldsOf, type Mark } from '../../../src/contract/marks'
-import { STORED, type ResourceItem, type Spec } from '../../../src/contract/resources'
-import { ANY_REQUEST } from '../../../src/main/config/fields'
-import type { Resource } from '../../../src/main/console/platform/resources'
-import { valueAt } from '../../../src/main/console/platform/resources/spec'
+import { hasAccess, type Access } from '#contract/define'
+import { fieldsOf, type Mark } from '#contract/marks'
+import { STORED, type ResourceItem, type Spec } from '#contract/resources'
+import { ANY_REQUEST } from '#main/config/fields'
+import type { Resource } from '#console/platform/resources'
+import { valueAt } from '#console/platform/resources/spec'
 import type { HaServer } from '../support/ha-servers'
 import type { Sample } from './sample'
 

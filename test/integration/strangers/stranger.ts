@@ -8,10 +8,11 @@ import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
 import tls from 'node:tls'
-import { encodeMessage as encodeRaft, encodeSnapshotMeta, type Message } from '../../../src/core/raft'
-import { encodeCommand, encodeQuery } from '../../../src/core/statemachine'
-import { decodeWelcome, encodeHello, encodeRequest, framed, FrameReader } from '../../../src/core/wire'
-import { dialMember, newAuthority, parseCredentials, readAuthority, type Credentials } from '../../../src/runtime/trust'
+import { encodeMessage as encodeRaft, encodeSnapshotMeta, type Message } from '#managed/core/raft'
+import { encodeCommand, encodeQuery } from '#managed/core/statemachine'
+import { decodeWelcome, encodeHello, encodeRequest, framed, FrameReader } from '#managed/core/wire'
+import { dialMember } from '#managed/runtime/handshake'
+import { newAuthority, parseCredentials, readAuthority, type Credentials } from '#trust/credentials'
 
 const { ports, members, perSecond } = JSON.parse(process.argv[2] ?? '') as {
   readonly ports: readonly number[]

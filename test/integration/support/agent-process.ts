@@ -1,14 +1,14 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import path from 'node:path'
-import type { FromAgent, LinkRule, MemberAddress, NodeStart, SigningKeys, ToAgent } from '../../../src/contract/agent'
-import type { ProtocolOptions } from '../../../src/core/protocols'
-import type { Control, ControlOutcome, ProtocolName } from '../../../src/core/machine'
-import type { NodeObservation } from '../../../src/core/observation'
-import { fromJson, present, toJson } from '../../../src/core/base'
-import { localFolder, type Folder } from '../../../src/main/console/hosts'
-import { CREDENTIALS_FILE, ensureCredentials, type MemberFolder } from '../../../src/main/console/managed/credentials'
-import type { SignCommand } from '../../../src/runtime/signer'
-import { readCredentials, type Credentials } from '../../../src/runtime/trust'
+import type { FromAgent, LinkRule, MemberAddress, NodeStart, SigningKeys, ToAgent } from '#contract/agent'
+import type { ProtocolOptions } from '#managed/core/protocols'
+import type { Control, ControlOutcome, ProtocolName } from '#managed/core/machine'
+import type { NodeObservation } from '#core/observation'
+import { fromJson, present, toJson } from '#core/base'
+import { localFolder, type Folder } from '#console/hosts'
+import { CREDENTIALS_FILE, ensureCredentials, type MemberFolder } from '#console/managed/credentials'
+import type { SignCommand } from '#managed/runtime/signer'
+import { readCredentials, type Credentials } from '#trust/credentials'
 
 /** Long enough for a machine that is very busy. */
 const OBSERVE_TIMEOUT_MS = 20_000

@@ -2,12 +2,12 @@
  * A client that asks a real cluster for everything its state machine can do, one thing at a time, and writes down what
  * it asked and was told. It draws its questions as the clients of the simulator do, so that one judge serves both.
  */
-import { seededRandom, type Random } from '../../../src/core/base'
-import type { HistoryRecorder } from '../../../src/core/checker'
-import { encodeCommand, encodeQuery } from '../../../src/core/statemachine'
-import { openSession, type OperationClient } from '../../../src/runtime/client'
-import type { WorkloadPlan } from '../../../src/sim/plan'
-import { drawAsk, meaningOf, type Ask, type Memory } from '../../../src/sim/workload/asks'
+import { seededRandom, type Random } from '#core/base'
+import type { HistoryRecorder } from '#managed/core/checker'
+import { encodeCommand, encodeQuery } from '#managed/core/statemachine'
+import { openSession, type OperationClient } from '#managed/runtime/client'
+import type { WorkloadPlan } from '#managed/sim/plan'
+import { drawAsk, meaningOf, type Ask, type Memory } from '#managed/sim/workload/asks'
 
 /** Short, so that faults leave operations whose outcome nobody knows, ... */
 const WRITE_TIMEOUT_MS = 1_500

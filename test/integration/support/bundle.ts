@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync, mkdirSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync, mkdirSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { build } from 'rolldown'
@@ -6,6 +6,10 @@ import type { TestProject } from 'vitest/node'
 
 /** `QUORATE_TEST_CHECKOUT` names another checkout to build, such as one without a fix. */
 const root = path.resolve(process.env['QUORATE_TEST_CHECKOUT'] ?? path.join(import.meta.dirname, '../../..'))
+
+/** Checkouts up to 0.4 have no `managed` folder. */
+const inWing = (file: string): string =>
+  path.join(root, existsSync(path.join(root, file)) ? file : file.replace('managed/', ''))
 
 /** A build of the parts that need no window, from today's sources, laid out as `out/` is. */
 export interface Built {
@@ -27,10 +31,10 @@ export default async function setup(project: TestProject): Promise<() => void> {
   const directory = mkdtempSync(path.join(tmpdir(), 'quorate-bundle-'))
   const main = path.join(directory, 'out', 'main')
   const rendererDirectory = path.join(directory, 'out', 'renderer')
-  const isPackage = (id: string): boolean => !id.startsWith('.') && !path.isAbsolute(id)
+  const isPackage = (id: string): boolean => !/^[.#]/.test(id) && !path.isAbsolute(id)
   await build([
     {
-      input: { agent: path.join(root, 'src/runtime/agent/main.ts') },
+      input: { agent: inWing('src/managed/runtime/agent/main.ts') },
       platform: 'node',
       external: (id) => isPackage(id) && !id.startsWith('valibot'),
       output: { dir: main, format: 'es', entryFileNames: '[name].js' },
@@ -49,8 +53,8 @@ export default async function setup(project: TestProject): Promise<() => void> {
       input: {
         cli: path.join(root, 'src/main/cli/main.ts'),
         'integrity-worker': path.join(root, 'src/main/console/doctor/integrity-worker.ts'),
-        'check-worker': path.join(root, 'src/main/cli/check/worker.ts'),
-        'sim-worker': path.join(root, 'src/main/cli/sim/worker.ts'),
+        'check-worker': inWing('src/main/cli/managed/check/worker.ts'),
+        'sim-worker': inWing('src/main/cli/managed/sim/worker.ts'),
       },
       platform: 'node',
       external: isPackage,

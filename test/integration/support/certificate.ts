@@ -1,4 +1,4 @@
-import { issueCertificate, newKeyPair } from '../../../src/runtime/trust/certificate'
+import { issueCertificate, newKeyPair } from '#trust/certificate'
 
 /** A self-signed certificate for the name localhost, and its key, in PEM format. */
 export function localhostCertificate(validity: { expiresAtMs?: number } = {}): {

@@ -1,16 +1,11 @@
 import path from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { NodeStart, SigningKeys } from '../../../src/contract/agent'
-import type { ProtocolOptions } from '../../../src/core/protocols'
-import type { ProtocolName } from '../../../src/core/machine'
-import { isUnknown, type NodeObservation } from '../../../src/core/observation'
-import {
-  CLIENT_KEY_FILE,
-  generateSigningKeys,
-  SIGNING_KEY_FILE,
-  type PublicKeys,
-} from '../../../src/main/console/managed/credentials'
-import { commandSigner, readPrivateKey, type SignCommand } from '../../../src/runtime/signer'
+import type { NodeStart, SigningKeys } from '#contract/agent'
+import type { ProtocolOptions } from '#managed/core/protocols'
+import type { ProtocolName } from '#managed/core/machine'
+import { isUnknown, type NodeObservation } from '#core/observation'
+import { CLIENT_KEY_FILE, generateSigningKeys, SIGNING_KEY_FILE, type PublicKeys } from '#console/managed/credentials'
+import { commandSigner, readPrivateKey, type SignCommand } from '#managed/runtime/signer'
 import { built } from './built'
 import { makeClusterFolders, ProcessCluster, type ClusterPlan } from './agent-process'
 import { temporaryFolder } from './folders'

@@ -2,7 +2,7 @@
  * The `quorate` command in this process, for a hundredth of the cost: where the story is not about its process, its
  * input or its signals.
  */
-import { runProgram } from '../../../src/main/cli/program'
+import { runProgram } from '#main/cli/program'
 
 const needsProcess = (): never => {
   throw new Error('This command needs a process of its own.')

@@ -1,7 +1,7 @@
 /** Damage to the files of one member's log, drawn at random: what disks, people and restored backups do to them. */
 import fs from 'node:fs'
 import path from 'node:path'
-import type { Random } from '../../../src/core/base'
+import type { Random } from '#core/base'
 
 const KINDS = ['flip', 'cut', 'zeros', 'missing', 'swapped', 'old'] as const
 /** Of the damage, the share that befalls one segment; the rest befalls any file, or all segments alike. */

@@ -1,12 +1,12 @@
 /** The engines domain with its list of clusters in memory, for tests. */
-import { Kubernetes } from '../../../src/main/kubernetes'
-import { ok } from '../../../src/core/base'
-import type { SecretStore } from '../../../src/contract/ports'
-import type { NodeObservation } from '../../../src/core/observation'
-import { localCaller } from '../../../src/main/console/access'
-import { Engines } from '../../../src/main/console/engines'
-import { clusterCollection, createRegistry, type StoredCluster } from '../../../src/main/console/clusters/registry'
-import { Collection } from '../../../src/main/console/platform/resources'
+import { Kubernetes } from '#main/kubernetes'
+import { ok } from '#core/base'
+import type { SecretStore } from '#contract/ports'
+import type { NodeObservation } from '#core/observation'
+import { localCaller } from '#console/access'
+import { Engines } from '#console/engines'
+import { clusterCollection, createRegistry, type StoredCluster } from '#console/clusters/registry'
+import { Collection } from '#console/platform/resources'
 
 export interface TestDomain {
   readonly engines: Engines

@@ -1,7 +1,7 @@
 /** A replicated Redis, and the configuration of servers that observe it and page for it. */
 import { onTestFinished } from 'vitest'
-import { HA_CONDITION } from '../../../src/contract/ha'
-import type { AlertState } from '../../../src/contract/health'
+import { HA_CONDITION } from '#contract/ha'
+import type { AlertState } from '#contract/health'
 import { ADMIN_PASSWORD, freeNames, RedisServers } from '../engines/support/redis-servers'
 import { HaServer, startPager } from './ha-servers'
 

@@ -3,8 +3,8 @@
  * disk: one line per event ("event <n>") and per flush of observations ("seen <index>").
  */
 import { writeSync } from 'node:fs'
-import type { NodeObservation } from '../../../src/core/observation'
-import { openHistory } from '../../../src/main/console/clusters/history'
+import type { NodeObservation } from '#core/observation'
+import { openHistory } from '#console/clusters/history'
 
 const [file = '', from = '0'] = process.argv.slice(2)
 const log = { info: () => undefined, warn: () => undefined, error: (text: string) => process.stderr.write(`${text}\n`) }

@@ -4,11 +4,11 @@
  */
 import fs from 'node:fs'
 import path from 'node:path'
-import { present, seededRandom, utf8Encode } from '../../../src/core/base'
-import { raftProtocol, type RaftMachine } from '../../../src/core/raft'
-import { Driver } from '../../../src/runtime/driver'
-import { openWal } from '../../../src/runtime/disk'
-import type { Wal } from '../../../src/runtime/wal'
+import { present, seededRandom, utf8Encode } from '#core/base'
+import { raftProtocol, type RaftMachine } from '#managed/core/raft'
+import { Driver } from '#managed/runtime/driver'
+import { openWal } from '#managed/runtime/disk'
+import type { Wal } from '#managed/runtime/wal'
 import { ListMachine } from '../../group/list-machine'
 import { copyLiveFolder } from './folders'
 

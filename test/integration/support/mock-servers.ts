@@ -7,7 +7,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import path from 'node:path'
 import { pipeline, type Duplex } from 'node:stream'
 import { onTestFinished, vi } from 'vitest'
-import { issueCertificate, newKeyPair } from '../../../src/runtime/trust'
+import { issueCertificate, newKeyPair } from '#trust/certificate'
 import { temporaryFolder } from './folders'
 
 /** A new authority, its file, and its certificate for `localhost`. */

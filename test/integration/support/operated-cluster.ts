@@ -1,8 +1,8 @@
 /** A managed cluster in an `OperatedConsole`, and its store for a writer. */
-import { present } from '../../../src/core/base'
-import { connectToConsole } from '../../../src/main/console/command-socket'
-import { operateOnce } from '../../../src/runtime/client'
-import type { ConsoleClient } from '../../../src/wire/client'
+import { present } from '#core/base'
+import { connectToConsole } from '#console/command-socket'
+import { operateOnce } from '#managed/runtime/client'
+import type { ConsoleClient } from '#wire/client'
 import { CLUSTER, OperatedConsole } from '../engines/support/operations'
 import type { Store } from '../engines/support/operations-writer'
 import { clientOn, leaderOf, stateOf, untilState, value } from './console'

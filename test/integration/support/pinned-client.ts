@@ -2,10 +2,10 @@
  * A client that knows one member and asks no other, as one does that was told a single address. It hears what that
  * member believes: what a follower passes on, and what a leader that was deposed without noticing would say.
  */
-import type { Operation, OperationClient, Outcome } from '../../../src/runtime/client'
-import { Connection } from '../../../src/runtime/client/connection'
-import type { MemberAddress } from '../../../src/runtime/client'
-import type { Credentials } from '../../../src/runtime/trust'
+import type { Operation, OperationClient, Outcome } from '#managed/runtime/client'
+import { Connection } from '#managed/runtime/client/connection'
+import type { MemberAddress } from '#managed/runtime/client'
+import type { Credentials } from '#trust/credentials'
 
 const PAUSE_MS = 10
 

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
-import { isFree, LOOPBACK } from '../../../src/main/console/hosts/local/ports'
+import { isFree, LOOPBACK } from '#console/hosts/local/ports'
 
 /** Below the ports of the SSH servers of tests, those that consoles choose, and those of outgoing connections. */
 const [PORT_LOW, PORT_HIGH] = [7_000, 10_000]

@@ -1,8 +1,4 @@
-import type {
-  ConsistencyTestCounts,
-  ConsistencyTestFault,
-  ConsistencyTestRequest,
-} from '../../../src/contract/consistency-test'
+import type { ConsistencyTestCounts, ConsistencyTestFault, ConsistencyTestRequest } from '#contract/consistency-test'
 import type { Ended } from './quorate'
 
 /** What `quorate probe --json` prints, with its exit code. */

@@ -1,9 +1,9 @@
 /** HAProxy in tests. */
 import { connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
-import type { RouteStatus } from '../../../src/contract/routes'
-import { present } from '../../../src/core/base'
-import type { ConsoleClient } from '../../../src/wire/client'
+import type { RouteStatus } from '#contract/routes'
+import { present } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 import { installed, PATIENCE_MS } from '../engines/support/servers'
 import { value } from './console'
 import { freePorts } from './ports'

@@ -1,8 +1,8 @@
 /** A site that ends with the test. */
 import { onTestFinished } from 'vitest'
-import type { Role } from '../../../src/contract/access'
-import type { SiteState } from '../../../src/contract/sites'
-import type { ConsoleClient } from '../../../src/wire/client'
+import type { Role } from '#contract/access'
+import type { SiteState } from '#contract/sites'
+import type { ConsoleClient } from '#wire/client'
 import { startConsole, value } from './console'
 import { temporaryFolder } from './folders'
 import { serveSite } from './site'

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import path from 'node:path'
-import type { ConsoleService } from '../../../src/main/console/service'
-import { startServer } from '../../../src/main/serve/server'
+import type { ConsoleService } from '#console/service'
+import { startServer } from '#main/serve/server'
 import { localhostCertificate } from './certificate'
 
 export interface ServedSite {

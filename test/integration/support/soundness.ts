@@ -1,6 +1,6 @@
 /** Writers on a cluster, and what has to hold of it whatever was done to it meanwhile. */
 import { expect, onTestFinished } from 'vitest'
-import { createClient, type Client } from '../../../src/runtime/client'
+import { createClient, type Client } from '#managed/runtime/client'
 import { clientCredentials, type ProcessCluster } from './agent-process'
 import { until } from './until'
 import { CountingWriter } from './writers'

@@ -11,7 +11,7 @@ import {
   type SshConnectionPool,
   type Prompter,
   type Step,
-} from '../../../src/main/ssh'
+} from '#main/ssh'
 import { value } from './console'
 import { temporaryFolder } from './folders'
 import { installed } from '../engines/support/servers'

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net'
 import path from 'node:path'
 import ssh2, { type AuthContext, type Connection as ClientConnection, type ServerConfig } from 'ssh2'
 import { onTestFinished } from 'vitest'
-import { ok } from '../../../src/core/base'
-import { SshConnectionPool, NON_INTERACTIVE, type HostSettings, type Prompter, type Step } from '../../../src/main/ssh'
+import { ok } from '#core/base'
+import { SshConnectionPool, NON_INTERACTIVE, type HostSettings, type Prompter, type Step } from '#main/ssh'
 import { temporaryFolder } from './folders'
 
 const { Server, utils } = ssh2

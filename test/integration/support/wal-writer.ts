@@ -4,9 +4,9 @@
  * <n>").
  */
 import { writeSync } from 'node:fs'
-import { seededRandom } from '../../../src/core/base'
-import type { RecordLocation } from '../../../src/runtime/ports'
-import { openWal } from '../../../src/runtime/disk'
+import { seededRandom } from '#core/base'
+import type { RecordLocation } from '#managed/runtime/ports'
+import { openWal } from '#managed/runtime/disk'
 
 const [directory = '', segmentBytes = '4096', seed = '0'] = process.argv.slice(2)
 const random = seededRandom(Number(seed))

@@ -4,7 +4,7 @@
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { seededRandom, type Random } from '../../../src/core/base'
+import { seededRandom, type Random } from '#core/base'
 
 export interface Body {
   readonly type: string

@@ -1,5 +1,5 @@
-import { utf8Decode, utf8Encode } from '../../../src/core/base'
-import { write, type Client, type Session } from '../../../src/runtime/client'
+import { utf8Decode, utf8Encode } from '#core/base'
+import { write, type Client, type Session } from '#managed/runtime/client'
 
 const TIMEOUT_MS = 60_000
 

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import type { Target } from '../../../src/contract/engines'
-import { present } from '../../../src/core/base'
+import type { Target } from '#contract/engines'
+import { present } from '#core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
 import { Servers } from '../../integration/engines/support/servers'
 import {

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { Long, UUID, type Document } from 'bson'
 import { expect } from 'vitest'
-import { withTimeoutOr } from '../../../src/main/console/platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { APPLICATION, CANARY, hasMongodb, MONITOR, ReplicaSet } from '../../integration/engines/support/mongodb'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { value } from '../../integration/support/console'

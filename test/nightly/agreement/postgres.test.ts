@@ -1,5 +1,5 @@
 import pg from 'pg'
-import type { Target } from '../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { MONITOR, PostgresCluster, program, type Name } from '../../integration/engines/support/postgres'
 import { installed, PATIENCE_MS } from '../../integration/engines/support/servers'
 import { until } from '../../integration/support/until'

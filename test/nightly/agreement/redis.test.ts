@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished } from 'vitest'
-import type { Target } from '../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { RedisCluster } from '../../integration/engines/support/redis-cluster'
 import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'
 import {

@@ -3,9 +3,9 @@
  * Quorate claims.
  */
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { Target } from '../../../src/contract/engines'
-import type { Writes } from '../../../src/core/observation'
-import { observe } from '../../../src/main/cli/observe'
+import type { Target } from '#contract/engines'
+import type { Writes } from '#core/observation'
+import { observe } from '#main/cli/observe'
 import { expectOneIncident, watch, type Watched } from '../../integration/engines/support/watched'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'

@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import { IN_FLIGHT_GRANT, POLICIES, type HashiCorpCluster } from '../../integration/engines/support/hashicorp'
 import { fillDisk, mayMount, mountSmallDisk } from '../../integration/support/disk'
 import { temporaryFolder } from '../../integration/support/folders'

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
-import type { Target } from '../../../src/contract/engines'
-import { present } from '../../../src/core/base'
+import type { Target } from '#contract/engines'
+import { present } from '#core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
 import {
   ZooKeeperCluster,

@@ -1,6 +1,6 @@
 /** What Quorate says of real repositories, against real restores. */
 import { describe, expect, test } from 'vitest'
-import type { Backups } from '../../../src/contract/backups'
+import type { Backups } from '#contract/backups'
 import { canRun, CLUSTER, DATA, deploy, etcd, patroni, patroniWith, PATIENCE_MS, postgres, type Site } from '../../bed'
 import { FOLDERS } from '../../bed/engines/postgres'
 import { asUser } from '../../bed/host'

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { describe, test } from 'vitest'
-import { withTimeoutOr } from '../../../src/main/console/platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { Bed, canMakeBed } from '../../bed'
 
 const SILENCE_MS = 1_500

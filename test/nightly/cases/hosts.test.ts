@@ -1,6 +1,6 @@
 /** Host access as an ordinary SSH user: detection, volumes, and the failure of a host that several clusters share. */
 import { describe, test } from 'vitest'
-import type { Service } from '../../../src/contract/operation-settings'
+import type { Service } from '#contract/operation-settings'
 import {
   canRun,
   DATA,

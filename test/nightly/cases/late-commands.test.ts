@@ -1,6 +1,6 @@
 /** Commands that time out and could act later, and rollbacks that lose their members. */
 import { describe, test } from 'vitest'
-import type { Run, RunState } from '../../../src/contract/plans'
+import type { Run, RunState } from '#contract/plans'
 import { canRun, deploy, mariadb, postgres, sentinel, SENTINEL_PORT, type Site } from '../../bed'
 import { serviceFlags } from '../../integration/engines/support/host-commands'
 import { until } from '../../integration/support/until'

@@ -1,7 +1,7 @@
 /** The logs of real engines, read over SSH by an ordinary user, or from the engine itself. */
 import { existsSync } from 'node:fs'
 import { describe, test } from 'vitest'
-import type { LogPage } from '../../../src/contract/logs'
+import type { LogPage } from '#contract/logs'
 import {
   canRun,
   CLUSTER,

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { inRoot } from '../../../scripts/setup/places.mjs'
-import { rbacObjects } from '../../../src/main/cli/k8s/manifest'
+import { inRoot } from '#scripts/setup/places.mjs'
+import { rbacObjects } from '#main/cli/k8s/manifest'
 import { ControlPlane, isInstalled } from '../../integration/engines/support/kubernetes'
 import { programsOf } from '../../integration/engines/support/versions'
 

@@ -4,8 +4,8 @@ import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmS
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { cacheDirectory, inRoot, root } from '../../../scripts/setup/places.mjs'
-import { areRootTestsWanted } from '../../../scripts/setup/unpacked.mjs'
+import { cacheDirectory, inRoot, root } from '#scripts/setup/places.mjs'
+import { areRootTestsWanted } from '#scripts/setup/unpacked.mjs'
 import { Servers } from '../../integration/engines/support/servers'
 
 const PATIENCE = { timeout: 60_000, interval: 500 }

@@ -3,15 +3,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { PATHS } from '../../../src/main/console/engines/drivers/rabbitmq/responses'
-import {
-  listener,
-  node,
-  quorumQueue,
-  RB1,
-  RB2,
-  RB3,
-} from '../../../src/main/console/engines/drivers/rabbitmq/recorded.fixture'
+import { PATHS } from '#console/engines/drivers/rabbitmq/responses'
+import { listener, node, quorumQueue, RB1, RB2, RB3 } from '#console/engines/drivers/rabbitmq/recorded.fixture'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { clientOf, value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { Target } from '../../../src/contract/engines'
-import { isUnknown } from '../../../src/core/observation'
-import { openCanary } from '../../../src/main/console/engines/drivers/mariadb'
+import type { Target } from '#contract/engines'
+import { isUnknown } from '#core/observation'
+import { openCanary } from '#console/engines/drivers/mariadb'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
   grantOfGuide,

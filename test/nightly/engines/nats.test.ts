@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import type { Target } from '../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { ADMIN, APP, hasNats, isCurrentNats, MONITOR, NAMES, Nats } from '../../integration/engines/support/nats'
 import { PATIENCE_MS, Servers } from '../../integration/engines/support/servers'
 import { watch, type Seen } from '../../integration/engines/support/watched'

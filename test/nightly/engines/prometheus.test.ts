@@ -1,7 +1,7 @@
 /** A real Prometheus scrapes real members before Quorate attaches them. */
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Target } from '../../../src/contract/engines'
-import type { Metric } from '../../../src/contract/history'
+import type { Target } from '#contract/engines'
+import type { Metric } from '#contract/history'
 import { PatroniCluster, patroniInstalled } from '../../integration/engines/support/patroni'
 import { LOGIN, prometheusInstalled, startPrometheus } from '../../integration/engines/support/prometheus'
 import { hasRabbitMq, NODES, RabbitMq } from '../../integration/engines/support/rabbitmq'

@@ -1,7 +1,7 @@
 /** One cluster goes through all stories, in their order, because its start is costly. */
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { Target } from '../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { hasRabbitMq, IS_CURRENT, MONITOR, NODES, RabbitMq } from '../../integration/engines/support/rabbitmq'
 import { watch, type Seen } from '../../integration/engines/support/watched'
 import { startConsole, value } from '../../integration/support/console'

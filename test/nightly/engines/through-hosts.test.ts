@@ -1,6 +1,6 @@
 /** Every engine behind a jump host and a host, and asked as each of the other engines. */
 import { expect, onTestFinished, test } from 'vitest'
-import { engineOf, ENGINES } from '../../../src/main/console/engines'
+import { engineOf, ENGINES } from '#console/engines'
 import { KINDS } from '../../integration/engines/support/all'
 import { watch } from '../../integration/engines/support/watched'
 import { value } from '../../integration/support/console'

@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import type { FunctionRun, FunctionsState, FunctionUsage, RunDetail } from '../../../src/contract/functions'
+import type { FunctionRun, FunctionsState, FunctionUsage, RunDetail } from '#contract/functions'
 import { etcdInstalled } from '../../integration/support/etcd-cluster'
 import { callFunction, functionsWorkplace } from '../../integration/support/functions'
 import { HaServer, startEtcd } from '../../integration/support/ha-servers'

@@ -3,8 +3,8 @@
  * stopped one resets and refuses.
  */
 import { describe, expect, it } from 'vitest'
-import { isDown } from '../../../src/core/observation'
-import type { ConsoleClient } from '../../../src/wire/client'
+import { isDown } from '#core/observation'
+import type { ConsoleClient } from '#wire/client'
 import {
   clientOf,
   derivationOf,

@@ -1,6 +1,6 @@
 /** Kills the console before and after every step of a switchover of PostgreSQL. */
 import { describe, expect, test } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import { outputOf, type Plan } from '../../integration/engines/support/operations'
 import { underWriter } from '../../integration/engines/support/operations-writer'
 import { operatedPostgres, postgresInstalled } from '../../integration/engines/support/postgres-operated'

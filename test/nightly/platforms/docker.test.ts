@@ -1,7 +1,7 @@
 import { linkSync } from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { toJson } from '../../../src/core/base'
+import { toJson } from '#core/base'
 import { MANAGERS, mayRunSwarm, Swarm } from '../../integration/engines/support/swarm'
 import { expectOneIncident, watch, type Watched } from '../../integration/engines/support/watched'
 import { value } from '../../integration/support/console'

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { fetchNode, NODE_BUILDS } from '../../../scripts/setup/node-builds.mjs'
+import { fetchNode, NODE_BUILDS } from '#scripts/setup/node-builds.mjs'
 import { startRedis } from '../../integration/engines/support/lone-redis'
 import { PATIENCE_MS, Servers } from '../../integration/engines/support/servers'
 import { built } from '../../integration/support/built'

@@ -1,8 +1,8 @@
 /** Proves findings on a real cluster. The faults of an engine share one failover from n1 to n2, and their fixes another. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { expect, test, vi, type ExpectStatic } from 'vitest'
-import { needsAttention, type Finding, type Readiness } from '../../../src/contract/readiness'
-import { formatParameters, formatReadiness } from '../../../src/main/cli/readiness/format'
+import { needsAttention, type Finding, type Readiness } from '#contract/readiness'
+import { formatParameters, formatReadiness } from '#main/cli/readiness/format'
 import { canRun, CLUSTER, deploy, PASSWORD, type Database, type Engine, type Layout, type Site } from '../../bed'
 import { until } from '../../integration/support/until'
 

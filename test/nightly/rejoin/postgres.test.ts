@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { VerbInput } from '../../../src/contract/plans'
+import type { VerbInput } from '#contract/plans'
 import { canRun, CLUSTER, DATA, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
 import { FOLDERS } from '../../bed/engines/postgres'
 import { expectSaved, expectWhole, leaveFree, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'

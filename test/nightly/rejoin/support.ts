@@ -1,4 +1,4 @@
-import type { WritesOnHost } from '../../../src/contract/lost-writes'
+import type { WritesOnHost } from '#contract/lost-writes'
 import { PATIENCE_MS, type Site } from '../../bed'
 import { until } from '../../integration/support/until'
 

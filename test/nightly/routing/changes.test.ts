@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import type { Spec } from '../../../src/contract/resources'
+import type { Spec } from '#contract/resources'
 import {
   ADMIN_PASSWORD,
   freeNames,

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import {
   ADMIN_PASSWORD,
   freeNames,

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { connectToConsole } from '../../../src/main/console/command-socket'
+import { connectToConsole } from '#console/command-socket'
 import {
   ADMIN_PASSWORD,
   freeNames,

@@ -1,7 +1,7 @@
 /** The active server is killed or frozen in the middle of a switchover under Sentinel. */
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { HA_CONDITION } from '../../../src/contract/ha'
-import { isRunning } from '../../../src/contract/plans'
+import { HA_CONDITION } from '#contract/ha'
+import { isRunning } from '#contract/plans'
 import { blockersOf, outputOf, type Plan } from '../../integration/engines/support/operations'
 import { underWriter } from '../../integration/engines/support/operations-writer'
 import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { isRunning } from '../../../src/contract/plans'
+import { isRunning } from '#contract/plans'
 import { outputOf } from '../../integration/engines/support/operations'
 import { etcdInstalled } from '../../integration/support/etcd-cluster'
 import { temporaryFolder } from '../../integration/support/folders'

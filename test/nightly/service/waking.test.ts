@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { WAKING_LIMITS } from '../../../src/main/console/alerting/waking'
+import { WAKING_LIMITS } from '#console/alerting/waking'
 import { startRedis } from '../../integration/engines/support/lone-redis'
 import { PATIENCE_MS, Servers } from '../../integration/engines/support/servers'
 import { eventsOf, momentOf, startConsole, untilState } from '../../integration/support/console'

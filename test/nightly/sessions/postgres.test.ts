@@ -1,6 +1,6 @@
 import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import { CLUSTER, OperatedConsole, outputOf } from '../../integration/engines/support/operations'
 import { operatedPatroni } from '../../integration/engines/support/patroni-operated'
 import { patroniInstalled } from '../../integration/engines/support/patroni'

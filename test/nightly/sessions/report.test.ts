@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import type { ClusterReport } from '../../../src/contract/report/gather'
+import type { ClusterReport } from '#contract/report/gather'
 import { CLUSTER, OperatedConsole } from '../../integration/engines/support/operations'
 import { PostgresCluster } from '../../integration/engines/support/postgres'
 import { postgresInstalled } from '../../integration/engines/support/postgres-operated'

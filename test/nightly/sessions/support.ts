@@ -1,7 +1,7 @@
 /** What the tests of sessions ask of the command line. */
 import { expect } from 'vitest'
-import type { MemberSessions } from '../../../src/contract/sessions'
-import { present } from '../../../src/core/base'
+import type { MemberSessions } from '#contract/sessions'
+import { present } from '#core/base'
 import { blockersOf, CLUSTER, outputOf, type OperatedConsole } from '../../integration/engines/support/operations'
 import { runHere } from '../../integration/support/command-here'
 

@@ -1,8 +1,8 @@
 /** kill -9 in the middle of a move: it goes on, and no write is lost or done twice. */
 import { randomBytes, randomInt } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { slotOf } from '../../../src/core/shards'
-import { operateOnce } from '../../../src/runtime/client'
+import { slotOf } from '#core/observation/slots'
+import { operateOnce } from '#managed/runtime/client'
 import { clientOf, derivationOf, startConsole, value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { quorate, run } from '../../integration/support/quorate'

@@ -1,8 +1,8 @@
 /** What a session promises holds while its slots change their group. */
 import { expect, it } from 'vitest'
-import { present } from '../../../src/core/base'
-import { slotOf } from '../../../src/core/shards'
-import { operate } from '../../../src/runtime/client'
+import { present } from '#core/base'
+import { slotOf } from '#core/observation/slots'
+import { operate } from '#managed/runtime/client'
 import { startConsole, value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'

@@ -1,8 +1,8 @@
 /** A sharded cluster of real processes with keys in it, as the command line sees it. */
 import { expect, onTestFinished } from 'vitest'
-import { utf8Encode } from '../../../src/core/base'
-import { slotOf, slotsIn } from '../../../src/core/shards'
-import { createClient, operateOnce, type Client } from '../../../src/runtime/client'
+import { utf8Encode } from '#core/base'
+import { slotOf, slotsIn } from '#core/observation/slots'
+import { createClient, operateOnce, type Client } from '#managed/runtime/client'
 import { credentialsIn } from '../../integration/support/agent-process'
 import { runHere } from '../../integration/support/command-here'
 import type { Ended } from '../../integration/support/quorate'

@@ -1,8 +1,8 @@
 /** kill -9 in the middle of a commit and of a saga, as the command line sees it. */
 import { expect, it } from 'vitest'
-import { present, utf8Encode } from '../../../src/core/base'
-import { listUnfinished } from '../../../src/core/shards'
-import { transact } from '../../../src/runtime/client'
+import { present, utf8Encode } from '#core/base'
+import { listUnfinished } from '#managed/core/shards'
+import { transact } from '#managed/runtime/client'
 import { runHere } from '../../integration/support/command-here'
 import { startConsole, untilState, value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'

@@ -1,7 +1,7 @@
 /** The advised election timeout, on real members whose links are delayed. */
 import { setTimeout as observeFor } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { isUnknown } from '../../../src/core/observation'
+import { isUnknown } from '#core/observation'
 import { runHere } from '../../integration/support/command-here'
 import { createCluster, derivationOf, momentOf, startConsole, value } from '../../integration/support/console'
 import { until } from '../../integration/support/until'

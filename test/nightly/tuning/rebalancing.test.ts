@@ -1,9 +1,9 @@
 /** Automatic rebalancing, on a real sharded cluster under load. */
 import { setTimeout as observeFor } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { LOAD_DEFAULTS } from '../../../src/contract/load'
-import { REBALANCE_EVERY_MS } from '../../../src/contract/tuning'
-import { slotsIn } from '../../../src/core/shards'
+import { LOAD_DEFAULTS } from '#contract/load'
+import { REBALANCE_EVERY_MS } from '#contract/tuning'
+import { slotsIn } from '#core/observation/slots'
 import { runHere } from '../../integration/support/command-here'
 import { startCalmConsole, value } from '../../integration/support/console'
 import { until } from '../../integration/support/until'

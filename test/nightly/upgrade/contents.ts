@@ -1,7 +1,7 @@
 /** What else a user of the previous release has. Each function sets one thing up, and returns its later check. */
 import type { TestContext } from 'vitest'
-import { present, utf8Encode } from '../../../src/core/base'
-import { createClient, operateOnce } from '../../../src/runtime/client/client'
+import { present, utf8Encode } from '#core/base'
+import { createClient, operateOnce } from '#managed/runtime/client/client'
 import { CLUSTER, DATA, etcd, MEMBERS, WRITER_PACE, type BedConsole } from '../../bed'
 import { Database } from '../../bed/database'
 import { outputOf } from '../../integration/engines/support/operations'

@@ -1,6 +1,6 @@
 /** Two HA servers of the previous release are upgraded in turn: nothing is lost, and nobody is paged. */
 import { beforeAll, describe, test, vi } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import { canMakeBed, canRun, etcd, postgres, sentinel, type BedConsole } from '../../bed'
 import { addContents, addTokens } from './contents'
 import { hasHistory } from './history'

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
 import path from 'node:path'
-import { VERSION } from '../../../src/runtime/agent/version'
+import { VERSION } from '#managed/runtime/agent/version'
 import { DATA, type Host } from '../../bed'
 import { built } from '../../integration/support/built'
 import type { Built } from '../../integration/support/bundle'

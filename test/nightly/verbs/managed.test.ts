@@ -2,7 +2,7 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import type { Plan } from '../../../src/contract/plans'
+import type { Plan } from '#contract/plans'
 import { blockersOf, CLUSTER, outputOf } from '../../integration/engines/support/operations'
 import { underWriter, Writer } from '../../integration/engines/support/operations-writer'
 import { built } from '../../integration/support/built'

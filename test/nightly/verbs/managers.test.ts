@@ -1,7 +1,7 @@
 /** Real servers with the marks of a manager. The managers themselves do not run. */
 import { chmodSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { STATUS_QUERY } from '../../../src/main/console/engines/drivers/postgres/queries'
+import { STATUS_QUERY } from '#console/engines/drivers/postgres/queries'
 import { operatedMariadb } from '../../integration/engines/support/mariadb-operated'
 import { blockersOf, CLUSTER, outputOf } from '../../integration/engines/support/operations'
 import { MONITOR, PostgresCluster } from '../../integration/engines/support/postgres'

@@ -1,6 +1,6 @@
 /** The verbs of MariaDB under a writer, and their refusals. */
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import { serviceFlags, startHostCommands } from '../../integration/engines/support/host-commands'
 import { hasMariadb } from '../../integration/engines/support/mariadb'

@@ -1,6 +1,6 @@
 /** The verbs of NATS under a writer, and their refusals. */
 import { describe, expect, test } from 'vitest'
-import type { Login } from '../../../src/contract/engines'
+import type { Login } from '#contract/engines'
 import { hasNats, isCurrentNats, NAMES, OPERATORS, SMALL } from '../../integration/engines/support/nats'
 import { operatedNats, STREAM } from '../../integration/engines/support/nats-operated'
 import { blockersOf, CLUSTER, outputOf, type OperatedConsole } from '../../integration/engines/support/operations'

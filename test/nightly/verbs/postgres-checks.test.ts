@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import pg from 'pg'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { PostgresControl } from '../../../src/main/console/engines/drivers/postgres/operations/control'
+import { PostgresControl } from '#console/engines/drivers/postgres/operations/control'
 import { blockersOf, outputOf } from '../../integration/engines/support/operations'
 import { MONITOR, PostgresCluster } from '../../integration/engines/support/postgres'
 import { operatedPostgres, postgresInstalled } from '../../integration/engines/support/postgres-operated'

@@ -1,13 +1,9 @@
 /** What people paste into the dialog, read by the real engines' readers. */
 import { homedir } from 'node:os'
 import { expect, test } from 'vitest'
-import { MASK, PASTED_CHARACTERS_MAX } from '../../../src/contract/attaching'
-import { ENGINES } from '../../../src/main/console/engines/driver-table'
-import {
-  loadEngineParsers,
-  parsePastedInput,
-  unmaskSecrets,
-} from '../../../src/main/console/engines/attach/parse-input'
+import { MASK, PASTED_CHARACTERS_MAX } from '#contract/attaching'
+import { ENGINES } from '#console/engines/driver-table'
+import { loadEngineParsers, parsePastedInput, unmaskSecrets } from '#console/engines/attach/parse-input'
 
 const readers = await loadEngineParsers(ENGINES)
 const read = (text: string) => parsePastedInput(text, readers)

@@ -1,12 +1,12 @@
 /** What members say during a disturbance, and the incidents that the console makes of it. */
 import { describe, expect, test, vi } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../src/contract/console-messages'
-import type { ActiveFault } from '../../../src/contract/managed'
-import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/core/observation'
-import { renderMessage } from '../../../src/core/observe'
-import { responding, expectedMembers, link, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import type { ActiveFault } from '#contract/managed'
+import { NO_SPACE, type NodeObservation, type Reachability } from '#core/observation'
+import { renderMessage } from '#core/observe'
+import { responding, expectedMembers, link, NOW, unreachable } from '#core/observe/cluster.fixture'
 import { Watching } from './watching'
-import { badgeOf } from '../../../src/main/console/alerting/badge'
+import { badgeOf } from '#console/alerting/badge'
 
 const POLL_MS = 500
 const RUNNING = { phase: 'running', nodes: [], faults: [], operation: null, options: {} } as const

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
 import { expect, test, vi } from 'vitest'
-import { applyPatch, fromJson, present, type Patch } from '../../../src/core/base'
-import { knownOr, memberMetricOf, type NodeObservation } from '../../../src/core/observation'
-import { expectedMembers } from '../../../src/core/observe/cluster.fixture'
+import { applyPatch, fromJson, present, type Patch } from '#core/base'
+import { knownOr, memberMetricOf, type NodeObservation } from '#core/observation'
+import { expectedMembers } from '#core/observe/cluster.fixture'
 import { Watching } from './watching'
 
 /** Made by `npm run bench -- healthy-hour`. */

@@ -1,10 +1,10 @@
 /** Incidents of clusters that elect nobody. */
 import { expect, test, vi } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../src/contract/console-messages'
-import type { ClusterMoment } from '../../../src/core/observation'
-import { renderMessage } from '../../../src/core/observe'
-import { NOW } from '../../../src/core/observe/cluster.fixture'
-import { leaderless, ordered } from '../../../src/core/observe/kinds.fixture'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import type { ClusterMoment } from '#core/observation'
+import { renderMessage } from '#core/observe'
+import { NOW } from '#core/observe/cluster.fixture'
+import { leaderless, ordered } from '#core/observe/kinds.fixture'
 import { Watching } from './watching'
 
 const POLL_MS = 500

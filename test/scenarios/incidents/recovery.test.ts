@@ -1,9 +1,9 @@
 /** A failover from the failure to the end of its recovery: the title, the advice, and the alert on lost writes. */
 import { describe, expect, test, vi } from 'vitest'
-import { Occurrences } from '../../../src/main/console/functions/occurrences'
-import { alertLetter } from '../../../src/main/console/alerting/health/receivers/message'
-import { subjectsFor } from '../../../src/main/console/alerting/health/receivers/subjects'
-import { publicIncident } from '../../../src/main/public-json/records'
+import { Occurrences } from '#console/functions/occurrences'
+import { alertLetter } from '#console/alerting/health/receivers/message'
+import { subjectsFor } from '#console/alerting/health/receivers/subjects'
+import { publicIncident } from '#main/public-json/records'
 import { bytes, REFUSING, Standbys } from './standbys'
 
 const FORKED = { n3: { forkedAt: bytes(1_000) } }

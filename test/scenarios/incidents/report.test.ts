@@ -1,7 +1,7 @@
 /** The HTML report of an incident, from a real history. */
 import { expect, test } from 'vitest'
-import type { ReportLanguage } from '../../../src/contract/incidents'
-import { expectedMembers } from '../../../src/core/observe/cluster.fixture'
+import type { ReportLanguage } from '#contract/incidents'
+import { expectedMembers } from '#core/observe/cluster.fixture'
 import { bytes, Standbys } from './standbys'
 
 async function reportOf(

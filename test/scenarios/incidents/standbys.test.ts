@@ -3,9 +3,9 @@
  * store that fails.
  */
 import { describe, expect, test } from 'vitest'
-import type { Incident } from '../../../src/contract/incidents'
-import { ok } from '../../../src/core/base'
-import { formatInEnglish } from '../../../src/main/console/platform/messages'
+import type { Incident } from '#contract/incidents'
+import { ok } from '#core/base'
+import { formatInEnglish } from '#console/platform/messages'
 import { bytes, everyone, REFUSING, Standbys } from './standbys'
 
 const WELL = { down: {}, says: {}, groups: {} }

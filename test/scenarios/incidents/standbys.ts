@@ -6,10 +6,10 @@ import {
   type NodeObservation,
   type Position,
   type Reachability,
-} from '../../../src/core/observation'
-import { responding, expectedMembers, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
-import { ENGINES } from '../../../src/main/console/engines/driver-table'
-import { formatInEnglish } from '../../../src/main/console/platform/messages'
+} from '#core/observation'
+import { responding, expectedMembers, NOW, unreachable } from '#core/observe/cluster.fixture'
+import { ENGINES } from '#console/engines/driver-table'
+import { formatInEnglish } from '#console/platform/messages'
 import { Watching } from './watching'
 
 const POLL_MS = 500

@@ -3,7 +3,7 @@
  * tests of the driver alone. Time makes its term rise; a frame makes it install the snapshot that the test put on
  * `offered`.
  */
-import { ByteReader, ByteWriter, fail, ok, utf8Encode, type Result } from '../../../src/core/base'
+import { ByteReader, ByteWriter, fail, ok, utf8Encode, type Result } from '#core/base'
 import type {
   Committed,
   Control,
@@ -23,8 +23,8 @@ import type {
   RefusedProposal,
   SafeReads,
   SnapshotHead,
-} from '../../../src/core/machine'
-import type { GroupObservation, ReportedMember } from '../../../src/core/observation'
+} from '#managed/core/machine'
+import type { GroupObservation, ReportedMember } from '#core/observation'
 
 const ENTRY = 1
 const TERM = 2

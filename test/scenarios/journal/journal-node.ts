@@ -1,13 +1,13 @@
 /** A group of one on a disk that is in the hands of the test, and what another member would send it. */
-import { present, utf8Encode } from '../../../src/core/base'
-import type { Protocol, ReceivedSnapshot, SnapshotSource } from '../../../src/core/machine'
+import { present, utf8Encode } from '#core/base'
+import type { Protocol, ReceivedSnapshot, SnapshotSource } from '#managed/core/machine'
 import {
   decodeEnd,
   SNAPSHOT_RECORD_TYPES,
   type Driver,
   type DriverLimits,
   type ProposalOutcome,
-} from '../../../src/runtime/driver'
+} from '#managed/runtime/driver'
 import { Group, type GroupNode } from '../../group/group'
 import { ListMachine } from '../../group/list-machine'
 import type { MemoryDisk } from '../../group/memory-disk'

@@ -4,10 +4,10 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { present, toJson, utf8Decode, utf8Encode } from '../../../src/core/base'
-import { dotText, vectorText } from '../../../src/core/clock'
-import { IDS, StoreGroup } from '../../../src/core/replication/keys/group.fixture'
-import { decodeMessage, MultiPrimaryMachine } from '../../../src/core/replication/multi-primary'
+import { present, toJson, utf8Decode, utf8Encode } from '#core/base'
+import { dotText, vectorText } from '#managed/core/clock'
+import { IDS, StoreGroup } from '#managed/core/replication/keys/group.fixture'
+import { decodeMessage, MultiPrimaryMachine } from '#managed/core/replication/multi-primary'
 
 function story(): (line: string) => string[] {
   const group = new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'siblings' }))

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { Control, FrameRefusal } from '../../../src/core/machine'
-import { encodeMessage, type Message } from '../../../src/core/replication/ordered'
+import type { Control, FrameRefusal } from '#managed/core/machine'
+import { encodeMessage, type Message } from '#managed/core/replication/ordered'
 import { MemoryDisk } from '../../group/memory-disk'
 import { Story } from './story'
 

@@ -1,12 +1,12 @@
 /** Three members in memory, and a configuration group that decides when the test lets it. */
-import { present } from '../../../src/core/base'
+import { present } from '#core/base'
 import {
   decodeConfiguration,
   orderedProtocol,
   type Configuration,
   type OrderedMachine,
   type OrderedName,
-} from '../../../src/core/replication/ordered'
+} from '#managed/core/replication/ordered'
 import { Group, type GroupOptions, type Outcome } from '../../group/group'
 
 export class Story {

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import { utf8Decode } from '../../../src/core/base'
-import { decodeMessage } from '../../../src/core/replication/ordered'
+import { utf8Decode } from '#core/base'
+import { decodeMessage } from '#managed/core/replication/ordered'
 import type { Packet } from '../../group/group'
 import { Story } from './story'
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { PbftMachine } from '../../../src/core/pbft'
-import { CHECKPOINTS_UNWRITTEN_MAX } from '../../../src/core/pbft/limits'
+import type { PbftMachine } from '#managed/core/pbft'
+import { CHECKPOINTS_UNWRITTEN_MAX } from '#managed/core/pbft/limits'
 import type { GroupNode, Packet } from '../../group/group'
 import { PbftGroup } from '../../group/pbft'
 

@@ -1,10 +1,10 @@
 /** Groups that never come to rest: messages take time, and new requests keep coming. */
 import { describe, expect, it } from 'vitest'
-import { utf8Encode } from '../../../src/core/base'
-import { encodeBatch, makeItem } from '../../../src/core/pbft/batch'
-import { encodeBody, encodeStatementFrame } from '../../../src/core/pbft/codec'
-import { Group } from '../../../src/core/pbft/group'
-import { PIN_HEARTBEATS } from '../../../src/core/pbft/limits'
+import { utf8Encode } from '#core/base'
+import { encodeBatch, makeItem } from '#managed/core/pbft/batch'
+import { encodeBody, encodeStatementFrame } from '#managed/core/pbft/codec'
+import { Group } from '#managed/core/pbft/group'
+import { PIN_HEARTBEATS } from '#managed/core/pbft/limits'
 import { ALL, ask, begin, group, isOf, replyOf, views } from './story'
 
 /** Runs `steps` message delays of `ticks` each. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Signer } from '../../../src/core/machine'
-import { provenLiar } from '../../../src/core/pbft'
-import { generateGroupKeys, signerOf } from '../../../src/runtime/signer/keys.fixture'
+import type { Signer } from '#managed/core/machine'
+import { provenLiar } from '#managed/core/pbft'
+import { generateGroupKeys, signerOf } from '#managed/runtime/signer/keys.fixture'
 import { PbftGroup } from '../../group/pbft'
 
 const IDS = ['n0', 'n1', 'n2', 'n3']

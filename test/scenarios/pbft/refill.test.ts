@@ -1,6 +1,6 @@
 /** A replica that lost its disk comes back under its own name and key, although it has forgotten what it signed. */
 import { describe, expect, it } from 'vitest'
-import type { PbftMachine } from '../../../src/core/pbft'
+import type { PbftMachine } from '#managed/core/pbft'
 import type { GroupNode, Packet } from '../../group/group'
 import { PbftGroup } from '../../group/pbft'
 

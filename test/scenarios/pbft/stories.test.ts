@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { utf8Decode } from '../../../src/core/base'
-import type { ControlOutcome } from '../../../src/core/machine'
-import { decodeFrame, ReplyQuorum } from '../../../src/core/pbft'
+import { utf8Decode } from '#core/base'
+import type { ControlOutcome } from '#managed/core/machine'
+import { decodeFrame, ReplyQuorum } from '#managed/core/pbft'
 import type { Packet } from '../../group/group'
 import { ALL, ask, begin, group, isOf, lists, replyOf, views } from './story'
 

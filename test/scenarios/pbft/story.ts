@@ -1,7 +1,7 @@
 /** One group for each story, whose invariants have to hold to its end. */
 import { afterEach, expect } from 'vitest'
-import { utf8Decode } from '../../../src/core/base'
-import type { ProposalOutcome } from '../../../src/runtime/driver'
+import { utf8Decode } from '#core/base'
+import type { ProposalOutcome } from '#managed/runtime/driver'
 import type { Packet } from '../../group/group'
 import { PbftGroup, type PbftGroupOptions } from '../../group/pbft'
 

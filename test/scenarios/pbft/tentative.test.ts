@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { utf8Decode } from '../../../src/core/base'
-import { decodeFrame, ReplyQuorum, type Message } from '../../../src/core/pbft'
-import type { ProposalOutcome } from '../../../src/runtime/driver'
+import { utf8Decode } from '#core/base'
+import { decodeFrame, ReplyQuorum, type Message } from '#managed/core/pbft'
+import type { ProposalOutcome } from '#managed/runtime/driver'
 import type { Packet } from '../../group/group'
 import { PbftGroup, type PbftGroupOptions } from '../../group/pbft'
 

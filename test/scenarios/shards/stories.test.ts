@@ -10,7 +10,7 @@ import {
   type ShardOverrides,
   type ShardPlan,
   type ShardReport,
-} from '../../../src/sim'
+} from '#managed/sim'
 
 /** With two groups, these keys are of different ones. */
 const [ANN, DAN] = ['ann', 'dan']

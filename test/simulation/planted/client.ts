@@ -1,6 +1,6 @@
 /** Planted bugs of the real client, which simulated sessions run. */
-const CLIENT = 'src/core/client'
-const ROUTER = 'src/core/shards/client'
+const CLIENT = 'src/managed/core/client'
+const ROUTER = 'src/managed/core/shards/client'
 const OF_MOVES = { protocol: 'raft', profile: 'shards' } as const
 
 export const PLANTED_CLIENT_BUGS = [

@@ -8,7 +8,7 @@ export const PLANTED_DRIVER_BUGS = [
       'Election safety and leader completeness: after a crash a vote is given twice and an acknowledged entry is lost.',
     edits: [
       {
-        file: 'src/runtime/driver/driver.ts',
+        file: 'src/managed/runtime/driver/driver.ts',
         text: 'this.#appends++',
         run: 'this.#appends++; this.#send(persist.thenSend)',
       },
@@ -19,7 +19,7 @@ export const PLANTED_DRIVER_BUGS = [
     protocol: 'raft',
     what: 'A safe read is answered from the state as it is, without waiting for its index to be applied.',
     violates: 'Linearizability: a read misses a write that was acknowledged before it.',
-    edits: [{ file: 'src/runtime/driver/reads.ts', text: 'index <= appliedIndex', instead: 'true' }],
+    edits: [{ file: 'src/managed/runtime/driver/reads.ts', text: 'index <= appliedIndex', instead: 'true' }],
   },
   {
     id: 'driver/snapshot-before-durable',
@@ -28,7 +28,7 @@ export const PLANTED_DRIVER_BUGS = [
     violates: 'Durability: after a crash neither the snapshot nor the log before it is there.',
     edits: [
       {
-        file: 'src/runtime/driver/snapshots.ts',
+        file: 'src/managed/runtime/driver/snapshots.ts',
         text: 'for (const location of at.slice(0, own)) locations.push(location)',
         run: 'for (const location of at.slice(0, own)) locations.push(location); if (writing.isEnded) this.#finish(writing)',
       },
@@ -41,7 +41,7 @@ export const PLANTED_DRIVER_BUGS = [
     violates: 'An entry that left memory is in storage: the read of a released record stops the node.',
     edits: [
       {
-        file: 'src/runtime/driver/snapshots.ts',
+        file: 'src/managed/runtime/driver/snapshots.ts',
         text: 'Math.min(oldest, machine.oldestNeeded() ?? oldest)',
         instead: 'oldest',
       },
@@ -57,7 +57,7 @@ export const PLANTED_DISK_BUGS = [
     what: 'A node that starts believes a flush that had failed, because the page cache still has it.',
     violates: 'Durability: after a power loss acknowledged entries are gone, or the log has a hole.',
     profile: 'disk',
-    edits: [{ file: 'src/runtime/wal/open.ts', text: 'file.write(lastFlush.data, lastFlush.from)', run: '' }],
+    edits: [{ file: 'src/managed/runtime/wal/open.ts', text: 'file.write(lastFlush.data, lastFlush.from)', run: '' }],
   },
   {
     id: 'disk/mark-not-checked',
@@ -67,7 +67,7 @@ export const PLANTED_DISK_BUGS = [
     profile: 'disk',
     edits: [
       {
-        file: 'src/runtime/wal/recover.ts',
+        file: 'src/managed/runtime/wal/recover.ts',
         text: 'mark.value > locationOf(tail.segment, tail.offset)',
         instead: 'false',
       },

@@ -2,7 +2,7 @@
  * How a planted bug gets into the code: the product's sources know nothing of it. When they are bundled for tests, each
  * `text` is found, which must stand exactly once in its file, and a switch is put in its place.
  */
-import type { PlantedBug } from '../../../src/main/cli/sim'
+import type { PlantedBug } from '#main/cli/managed/sim'
 
 interface Place {
   /** From the root of the repository. */

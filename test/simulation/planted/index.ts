@@ -1,6 +1,6 @@
 /** All planted bugs, protocol by protocol, those of the state machine and of the driver among them. */
-import type { PlantedBug } from '../../../src/main/cli/sim'
-import type { Profile } from '../../../src/sim'
+import type { PlantedBug } from '#main/cli/managed/sim'
+import type { Profile } from '#managed/sim'
 import { PLANTED_CLIENT_BUGS } from './client'
 import { PLANTED_DISK_BUGS, PLANTED_DRIVER_BUGS } from './driver'
 import { PLANTED_LEVEL_BUGS } from './levels'

@@ -1,5 +1,5 @@
 /** Planted bugs of consistency levels. Every ordered log shares this code; they are run under Raft. */
-const LEVELS = 'src/runtime/driver/levels.ts'
+const LEVELS = 'src/managed/runtime/driver/levels.ts'
 const UNDER = { protocol: 'raft', profile: 'levels' } as const
 
 export const PLANTED_LEVEL_BUGS = [
@@ -17,7 +17,7 @@ export const PLANTED_LEVEL_BUGS = [
     violates: 'Causal Consistency: it sees a value at one member, then an older one at another.',
     edits: [
       {
-        file: 'src/core/machine/levels.ts',
+        file: 'src/managed/core/machine/levels.ts',
         text: "level === 'read-your-writes' ? this.written : this.seen",
         instead: 'this.written',
       },
@@ -30,12 +30,12 @@ export const PLANTED_LEVEL_BUGS = [
     violates: 'Causal Consistency: a value that was read is gone at the next member, or under the next leader.',
     edits: [
       {
-        file: 'src/runtime/driver/driver.ts',
+        file: 'src/managed/runtime/driver/driver.ts',
         text: "import { Levels } from './levels'",
         add: "import * as codec from '../../core/statemachine'",
       },
       {
-        file: 'src/runtime/driver/driver.ts',
+        file: 'src/managed/runtime/driver/driver.ts',
         text: 'this.#levels.telling(demand.level, done)',
         instead: [
           'this.#levels.telling(demand.level, (outcome) => {',

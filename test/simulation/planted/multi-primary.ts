@@ -1,7 +1,7 @@
 /** Planted bugs of multi-primary replication. */
 import type { BugWithEdits } from './edits'
 
-const inFolder = (name: string): string => `src/core/replication/multi-primary/${name}.ts`
+const inFolder = (name: string): string => `src/managed/core/replication/multi-primary/${name}.ts`
 const REPLICA = inFolder('replica')
 const READY = { file: inFolder('inbox'), text: 'coversAll(this.#replica.applied, update.after)' }
 

@@ -1,5 +1,5 @@
 /** Planted bugs of primary-backup and chain. Each is looked for on the route where it does harm. */
-const file = (name: string): string => `src/core/replication/ordered/${name}.ts`
+const file = (name: string): string => `src/managed/core/replication/ordered/${name}.ts`
 const LEAST_STORED =
   'for (const receiver of epoch.receivers) if (receiver.counts) stored = Math.min(stored, receiver.stored)'
 const IS_SEATED = 'configuration.members[place]?.life === self.life'

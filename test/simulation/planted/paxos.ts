@@ -10,12 +10,12 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Promise: after a restart it accepts below what it had promised, and two values are chosen.',
     edits: [
       {
-        file: 'src/core/paxos/state.ts',
+        file: 'src/managed/core/paxos/state.ts',
         text: 'this.promised !== this.#written.promised || this.#areMembersUnwritten',
         instead: 'false',
       },
       {
-        file: 'src/core/paxos/state.ts',
+        file: 'src/managed/core/paxos/state.ts',
         text: '{ promised: this.promised, chosen: Math.max(chosen, this.#written.chosen) }',
         instead: '{ ...this.#written, chosen: Math.max(chosen, this.#written.chosen) }',
       },
@@ -29,12 +29,12 @@ export const PLANTED_PAXOS_BUGS = [
     profile: 'membership',
     edits: [
       {
-        file: 'src/core/paxos/state.ts',
+        file: 'src/managed/core/paxos/state.ts',
         text: 'chosen > this.#written.chosen && this.history.since(chosen + 1) > this.#written.chosen + 1',
         instead: 'false',
       },
       {
-        file: 'src/core/paxos/reconfiguration.ts',
+        file: 'src/managed/core/paxos/reconfiguration.ts',
         text: 'current.isQuorum((id) => (id === state.id ? state.chosenDurable : (reign.flows.get(id)?.chosen ?? 0)) >= last)',
         instead: 'true',
       },
@@ -47,7 +47,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Promise: nothing is accepted below the promised ballot.',
     edits: [
       {
-        file: 'src/core/paxos/acceptor.ts',
+        file: 'src/managed/core/paxos/acceptor.ts',
         text: `if (ballot < state.promised) {
     state.send(from, { kind: 'refusal', ballot, promised: state.promised })
     return
@@ -64,7 +64,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Promise: nothing is accepted below the promised ballot.',
     edits: [
       {
-        file: 'src/core/paxos/acceptor.ts',
+        file: 'src/managed/core/paxos/acceptor.ts',
         text: 'preempted(state, ballot, `${from} prepares a later ballot`)',
         run: '',
       },
@@ -76,14 +76,20 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A proposer that no quorum promised in time waits no longer the next time.',
     violates: 'Progress where messages take nearly as long as it waits.',
     profile: 'timeouts',
-    edits: [{ file: 'src/core/paxos/election-state.ts', text: 'Math.min(this.failures, DOUBLINGS_MAX)', instead: '0' }],
+    edits: [
+      {
+        file: 'src/managed/core/paxos/election-state.ts',
+        text: 'Math.min(this.failures, DOUBLINGS_MAX)',
+        instead: '0',
+      },
+    ],
   },
   {
     id: 'paxos/adopts-first-reported',
     protocol: 'paxos',
     what: 'A proposer adopts the first value reported for a slot, not the one of the highest ballot.',
     violates: 'Safety of proposals: above the ballot in which a value is chosen, only that value is proposed.',
-    edits: [{ file: 'src/core/paxos/phase-one.ts', text: 'held.ballot >= entry.ballot', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/paxos/phase-one.ts', text: 'held.ballot >= entry.ballot', instead: 'true' }],
   },
   {
     id: 'paxos/ballots-not-unique',
@@ -92,11 +98,11 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Ballots: one proposer for each ballot; one value for each slot and ballot.',
     edits: [
       {
-        file: 'src/core/paxos/phase-one.ts',
+        file: 'src/managed/core/paxos/phase-one.ts',
         text: 'ballotAbove(Math.max(state.promised, state.highestSeen), ordinal)',
         instead: 'ballotAbove(Math.max(state.promised, state.highestSeen), 0)',
       },
-      { file: 'src/core/paxos/refusal.ts', text: 'ballot === 0', instead: 'true' },
+      { file: 'src/managed/core/paxos/refusal.ts', text: 'ballot === 0', instead: 'true' },
     ],
   },
   {
@@ -105,8 +111,8 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A new leader does not learn the slots that an acceptor reported as chosen, and fills them with no-ops.',
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
-      { file: 'src/core/paxos/phase-one.ts', text: 'log.chosen < reign.reportedChosen', instead: 'false' },
-      { file: 'src/core/paxos/proposer.ts', text: 'if (reign.isBehindReports) return', run: '' },
+      { file: 'src/managed/core/paxos/phase-one.ts', text: 'log.chosen < reign.reportedChosen', instead: 'false' },
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'if (reign.isBehindReports) return', run: '' },
     ],
   },
   {
@@ -116,11 +122,11 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
       {
-        file: 'src/core/paxos/phase-one.ts',
+        file: 'src/managed/core/paxos/phase-one.ts',
         text: 'reign.startSlot = reign.nextSlot',
         run: 'reign.startSlot = reign.nextSlot; reign.adopted.clear()',
       },
-      { file: 'src/core/paxos/proposer.ts', text: 'reign.nextSlot <= reign.recoveredTo', instead: 'false' },
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'reign.nextSlot <= reign.recoveredTo', instead: 'false' },
     ],
   },
   {
@@ -130,21 +136,21 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Consistency: a slot is taken for chosen that no quorum has accepted in one ballot.',
     edits: [
       {
-        file: 'src/core/paxos/reign.ts',
+        file: 'src/managed/core/paxos/reign.ts',
         text: 'this.released = released',
         run: 'this.released = released; this.reporters = new Map()',
       },
       {
-        file: 'src/core/paxos/phase-one.ts',
+        file: 'src/managed/core/paxos/phase-one.ts',
         text: 'adopt(reign, entry)',
         run: 'adopt(reign, entry); reign.reporters.set(entry.slot, [...(reign.reporters.get(entry.slot) ?? []), from])',
       },
       {
-        file: 'src/core/paxos/proposer.ts',
+        file: 'src/managed/core/paxos/proposer.ts',
         text: 'state.log.put(entry)',
         run: 'const slot = state.log.put(entry); for (const id of reign.reporters.get(entry.slot) ?? []) slot.acceptors |= state.history.at(entry.slot).bitOf(id)',
       },
-      { file: 'src/core/paxos/proposer.ts', text: 'answer.ballot !== reign.ballot', instead: 'false' },
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'answer.ballot !== reign.ballot', instead: 'false' },
     ],
   },
   {
@@ -154,7 +160,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Executed prefix: equal on all members.',
     edits: [
       {
-        file: 'src/core/paxos/slot-log.ts',
+        file: 'src/managed/core/paxos/slot-log.ts',
         text: 'if (entry?.accepted.ballot === ballot) entry.isChosen = true',
         run: 'if (entry) entry.isChosen = true',
       },
@@ -166,7 +172,7 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A member records a chosen value in a later ballot than it has promised, and goes on in its own if it leads.',
     violates:
       'Promise; executed prefix: it tells in its ballot that the slot is chosen, and others take what it proposed there for the choice.',
-    edits: [{ file: 'src/core/paxos/learner.ts', text: 'ballot <= state.promised', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/paxos/learner.ts', text: 'ballot <= state.promised', instead: 'true' }],
   },
   {
     id: 'paxos/phase-one-kept-after-preemption',
@@ -175,7 +181,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
       {
-        file: 'src/core/paxos/phase-one.ts',
+        file: 'src/managed/core/paxos/phase-one.ts',
         text: 'stepDown(state, `${from} has promised a later ballot`)',
         run: `
         if (!reign.isLeading) return stepDown(state, 'preempted')
@@ -194,7 +200,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Promise: forgotten once the records before the snapshot are given back.',
     edits: [
       {
-        file: 'src/core/paxos/paxos.ts',
+        file: 'src/managed/core/paxos/paxos.ts',
         text: 'this.#state.hardState',
         instead: '{ ...this.#state.hardState, promised: 0 }',
       },
@@ -207,7 +213,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Trimming: only what a durable snapshot holds is forgotten.',
     edits: [
       {
-        file: 'src/core/paxos/paxos.ts',
+        file: 'src/managed/core/paxos/paxos.ts',
         text: 'Math.min(head.index, log.applied) - config.limits.trailingEntriesMax',
         instead: 'log.applied',
       },
@@ -220,7 +226,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Configuration: that of a slot is decided by the slots that lie alpha before it.',
     edits: [
       {
-        file: 'src/core/paxos/reconfiguration.ts',
+        file: 'src/managed/core/paxos/reconfiguration.ts',
         text: 'slot + options.alpha',
         instead: 'Math.max(slot, history.newest.from) + 1',
       },
@@ -232,7 +238,11 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A snapshot does not hold a change of members that is chosen and not yet in force.',
     violates: 'Configuration: a restored member does not know the members of the slots that follow.',
     edits: [
-      { file: 'src/core/paxos/paxos.ts', text: 'from > index + 1 && from <= index + options.alpha', instead: 'false' },
+      {
+        file: 'src/managed/core/paxos/paxos.ts',
+        text: 'from > index + 1 && from <= index + options.alpha',
+        instead: 'false',
+      },
     ],
   },
   {
@@ -242,7 +252,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Consistency: a chosen value is lost with a crash, and another is chosen.',
     edits: [
       {
-        file: 'src/core/paxos/acceptor.ts',
+        file: 'src/managed/core/paxos/acceptor.ts',
         text: "state.sendDurable(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })",
         run: "state.send(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })",
       },
@@ -255,7 +265,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Consistency: a chosen value is lost with a crash, and another is chosen.',
     edits: [
       {
-        file: 'src/core/paxos/proposer.ts',
+        file: 'src/managed/core/paxos/proposer.ts',
         text: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry })",
         run: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry }); count(state, reign, state.id, entry.slot, entry.slot)",
       },
@@ -268,7 +278,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Ballots: after a crash it uses the same ballot again.',
     edits: [
       {
-        file: 'src/core/paxos/phase-one.ts',
+        file: 'src/managed/core/paxos/phase-one.ts',
         text: `state.sendDurable(id, {
       kind: 'prepare',
       ballot: reign.ballot,
@@ -287,14 +297,14 @@ export const PLANTED_PAXOS_BUGS = [
     protocol: 'paxos',
     what: 'A proposal is settled by whatever value its slot gets.',
     violates: 'Linearizability: a client is told that its write took effect, and it did not.',
-    edits: [{ file: 'src/core/paxos/proposals.ts', text: 'placed.ballot === origin', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/paxos/proposals.ts', text: 'placed.ballot === origin', instead: 'true' }],
   },
   {
     id: 'paxos/read-without-quorum',
     protocol: 'paxos',
     what: 'A leader answers reads without asking a quorum whether its ballot still stands.',
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
-    edits: [{ file: 'src/core/paxos/read-service.ts', text: 'hasLease(state, reign)', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/paxos/read-service.ts', text: 'hasLease(state, reign)', instead: 'true' }],
   },
   {
     id: 'paxos/read-before-recovered',
@@ -303,7 +313,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
     edits: [
       {
-        file: 'src/core/paxos/read-service.ts',
+        file: 'src/managed/core/paxos/read-service.ts',
         text: 'state.log.chosen >= reign.recoveredTo && isWindowPrepared(state, reign)',
         instead: 'true',
       },
@@ -316,7 +326,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Linearizable reads, with leases.',
     edits: [
       {
-        file: 'src/core/paxos/paxos.ts',
+        file: 'src/managed/core/paxos/paxos.ts',
         text: "if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }",
         run: `
         if (state.options.reads === 'lease' && state.lastReign && state.ticks < state.reignEndedTick + state.options.leaseTicks) {
@@ -337,7 +347,11 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Leases: two leaders at once may answer reads, where answers take as long as a lease allows for.',
     profile: 'leases',
     edits: [
-      { file: 'src/core/paxos/read-service.ts', text: 'reign.roundTicks.get(round) ?? -1', instead: 'state.ticks' },
+      {
+        file: 'src/managed/core/paxos/read-service.ts',
+        text: 'reign.roundTicks.get(round) ?? -1',
+        instead: 'state.ticks',
+      },
     ],
   },
   {
@@ -347,7 +361,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Leases: two leaders at once may answer reads.',
     edits: [
       {
-        file: 'src/core/paxos/state.ts',
+        file: 'src/managed/core/paxos/state.ts',
         text: "this.options.reads === 'lease' && this.ticks < this.lease.untilTick",
         instead: 'false',
       },
@@ -360,7 +374,7 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Leases: two leaders at once may answer reads.',
     edits: [
       {
-        file: 'src/core/paxos/acceptor.ts',
+        file: 'src/managed/core/paxos/acceptor.ts',
         text: `state.promise(ballot)
     state.lease = { ballot, untilTick: state.ticks + state.options.leaseTicks }`,
         run: 'state.lease = { ballot, untilTick: state.ticks + state.options.leaseTicks }',
@@ -373,7 +387,11 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A leader that has asked another to take over goes on to answer reads by its lease.',
     violates: 'Leases: acceptors release them for the successor.',
     edits: [
-      { file: 'src/core/paxos/read-service.ts', text: 'reign.hasForfeitedLease || reign.handover', instead: 'false' },
+      {
+        file: 'src/managed/core/paxos/read-service.ts',
+        text: 'reign.hasForfeitedLease || reign.handover',
+        instead: 'false',
+      },
     ],
   },
   {
@@ -381,7 +399,9 @@ export const PLANTED_PAXOS_BUGS = [
     protocol: 'paxos',
     what: 'A leader proposes in the slots of a new configuration without the promises of a majority of it.',
     violates: 'Safety of proposals; consistency.',
-    edits: [{ file: 'src/core/paxos/proposer.ts', text: 'reign.isPreparedFor(history.at(slot))', instead: 'true' }],
+    edits: [
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'reign.isPreparedFor(history.at(slot))', instead: 'true' },
+    ],
   },
   {
     id: 'paxos/counted-by-newest-members',
@@ -390,12 +410,12 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Learning; consistency: a value is taken for chosen that no quorum of its slot has accepted.',
     edits: [
       {
-        file: 'src/core/paxos/proposer.ts',
+        file: 'src/managed/core/paxos/proposer.ts',
         text: 'configuration.bitOf(id)',
         instead: 'history.newest.configuration.bitOf(id)',
       },
       {
-        file: 'src/core/paxos/proposer.ts',
+        file: 'src/managed/core/paxos/proposer.ts',
         text: 'configuration.isChosenBy(entry.acceptors)',
         instead: 'history.newest.configuration.isChosenBy(entry.acceptors)',
       },
@@ -409,7 +429,7 @@ export const PLANTED_PAXOS_BUGS = [
     profile: 'options',
     edits: [
       {
-        file: 'src/core/paxos/proposals.ts',
+        file: 'src/managed/core/paxos/proposals.ts',
         text: "this.refuse(placed.token, { kind: 'not-leader', leaderId })",
         run: "this.bytes += placed.bytes; this.refuse(placed.token, { kind: 'not-leader', leaderId })",
       },

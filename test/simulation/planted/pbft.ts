@@ -1,5 +1,5 @@
 /**
- * Planted bugs of PBFT, each at one place of src/core/pbft. Most show only with a liar in the group;
+ * Planted bugs of PBFT, each at one place of src/managed/core/pbft. Most show only with a liar in the group;
  * `request-not-authenticated` only where clients' commands can be told from invented ones.
  */
 export const PLANTED_PBFT_BUGS = [
@@ -9,14 +9,14 @@ export const PLANTED_PBFT_BUGS = [
     what: 'Prepares and commits are tallied by messages instead of distinct senders.',
     violates: 'Certificates: a quorum of different replicas; Agreement.',
     edits: [
-      { file: 'src/core/pbft/ordering.ts', text: 'slot.prepares.has(sender)', instead: 'false' },
-      { file: 'src/core/pbft/ordering.ts', text: 'slot.commits.has(sender)', instead: 'false' },
+      { file: 'src/managed/core/pbft/ordering.ts', text: 'slot.prepares.has(sender)', instead: 'false' },
+      { file: 'src/managed/core/pbft/ordering.ts', text: 'slot.commits.has(sender)', instead: 'false' },
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: 'prepares.slice(0, needed)',
         instead: 'prepares.filter(({ replica }, i) => prepares[i - 1]?.replica !== replica).slice(0, needed)',
       },
-      { file: 'src/core/pbft/slot.ts', text: '!this.has(vote.sender)', instead: 'true' },
+      { file: 'src/managed/core/pbft/slot.ts', text: '!this.has(vote.sender)', instead: 'true' },
     ],
   },
   {
@@ -24,21 +24,25 @@ export const PLANTED_PBFT_BUGS = [
     protocol: 'pbft',
     what: 'Prepares and commits are not bound to the view: those of earlier views still count.',
     violates: 'Certificates: a correct replica is counted for what it did not say in this view.',
-    edits: [{ file: 'src/core/pbft/slot.ts', text: 'this.#votes = []', run: '' }],
+    edits: [{ file: 'src/managed/core/pbft/slot.ts', text: 'this.#votes = []', run: '' }],
   },
   {
     id: 'pbft/prepared-certificate-dropped',
     protocol: 'pbft',
     what: 'A view change carries no prepared certificates.',
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
-    edits: [{ file: 'src/core/pbft/suspicions.ts', text: 'slot.prepared ? [slot.prepared] : []', instead: '[]' }],
+    edits: [
+      { file: 'src/managed/core/pbft/suspicions.ts', text: 'slot.prepared ? [slot.prepared] : []', instead: '[]' },
+    ],
   },
   {
     id: 'pbft/lowest-view-chosen',
     protocol: 'pbft',
     what: 'Of two prepared certificates for one sequence number the one of the lower view is chosen.',
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
-    edits: [{ file: 'src/core/pbft/view-entry.ts', text: 'one.view > other.view', instead: 'one.view < other.view' }],
+    edits: [
+      { file: 'src/managed/core/pbft/view-entry.ts', text: 'one.view > other.view', instead: 'one.view < other.view' },
+    ],
   },
   {
     id: 'pbft/new-view-not-checked',
@@ -47,7 +51,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
     edits: [
       {
-        file: 'src/core/pbft/view-entry.ts',
+        file: 'src/managed/core/pbft/view-entry.ts',
         text: "state.out.controls.push({ token: asked.token, outcome: { kind: 'done' } })\n}",
         add: `
         function uncheckedPlan(state, { view, viewChanges }) {
@@ -61,7 +65,7 @@ export const PLANTED_PBFT_BUGS = [
         `,
       },
       {
-        file: 'src/core/pbft/view-entry.ts',
+        file: 'src/managed/core/pbft/view-entry.ts',
         text: 'checkedPlan(state, message)',
         instead: 'checkedPlan(state, message) ?? uncheckedPlan(state, message)',
       },
@@ -72,14 +76,16 @@ export const PLANTED_PBFT_BUGS = [
     protocol: 'pbft',
     what: 'A new-view counts with less than a quorum of view changes.',
     violates: 'Certificates; Prepared Certificates Survive View Changes.',
-    edits: [{ file: 'src/core/pbft/view-entry.ts', text: 'senders.size < state.group.quorum.size', instead: 'false' }],
+    edits: [
+      { file: 'src/managed/core/pbft/view-entry.ts', text: 'senders.size < state.group.quorum.size', instead: 'false' },
+    ],
   },
   {
     id: 'pbft/stated-checkpoint-not-checked',
     protocol: 'pbft',
     what: 'The checkpoint that a view change states is taken without its certificate.',
     violates: 'Stable Checkpoints: a quorum holds the state.',
-    edits: [{ file: 'src/core/pbft/view-entry.ts', text: '!isStable(state, stable)', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/pbft/view-entry.ts', text: '!isStable(state, stable)', instead: 'false' }],
   },
   {
     id: 'pbft/commit-by-f-plus-one',
@@ -88,12 +94,12 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Certificates; Agreement after a view change.',
     edits: [
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: 'votes.length >= state.group.quorum.size',
         instead: 'votes.length >= state.group.quorum.weakSize',
       },
       {
-        file: 'src/core/pbft/group.ts',
+        file: 'src/managed/core/pbft/group.ts',
         text: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.size)",
         instead: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.weakSize)",
       },
@@ -106,7 +112,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Stable Checkpoints: a quorum holds the state.',
     edits: [
       {
-        file: 'src/core/pbft/checkpoints.ts',
+        file: 'src/managed/core/pbft/checkpoints.ts',
         text: 'certificateOf(state, checkpoint.sequence, checkpoint.digest, state.group.quorum.size)',
         instead:
           'certificateOf(state, checkpoint.sequence, checkpoint.digest, sender === state.me ? 1 : state.group.quorum.size)',
@@ -118,21 +124,21 @@ export const PLANTED_PBFT_BUGS = [
     protocol: 'pbft',
     what: 'Who asks is told of a checkpoint before the snapshot of it is on disk.',
     violates: 'Stable Checkpoints: after a crash the state that was vouched for is gone.',
-    edits: [{ file: 'src/core/pbft/checkpoints.ts', text: 'index > state.durableSnapshot', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/pbft/checkpoints.ts', text: 'index > state.durableSnapshot', instead: 'false' }],
   },
   {
     id: 'pbft/future-watermark-accepted',
     protocol: 'pbft',
     what: 'Sequence numbers above the high watermark are given out and accepted.',
     violates: 'Watermarks.',
-    edits: [{ file: 'src/core/pbft/ordering.ts', text: 'sequence <= state.highWatermark', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/pbft/ordering.ts', text: 'sequence <= state.highWatermark', instead: 'true' }],
   },
   {
     id: 'pbft/duplicates-executed',
     protocol: 'pbft',
     what: 'A request that was ordered twice is executed twice.',
     violates: 'One Execution per Request.',
-    edits: [{ file: 'src/core/pbft/execution.ts', text: 'state.window.has(item.id)', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/pbft/execution.ts', text: 'state.window.has(item.id)', instead: 'false' }],
   },
   {
     id: 'pbft/request-window-not-checkpointed',
@@ -140,7 +146,11 @@ export const PLANTED_PBFT_BUGS = [
     what: 'The requests that were executed last are no part of the checkpointed state.',
     violates: 'One Execution per Request, after a state transfer or a restart; Stable Checkpoints (digests differ).',
     edits: [
-      { file: 'src/core/pbft/checkpoints.ts', text: 'kept ?? state.window.encode()', instead: 'new Uint8Array(0)' },
+      {
+        file: 'src/managed/core/pbft/checkpoints.ts',
+        text: 'kept ?? state.window.encode()',
+        instead: 'new Uint8Array(0)',
+      },
     ],
   },
   {
@@ -150,7 +160,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'No Contradiction; Agreement.',
     edits: [
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: 'if (state.group.isProposal(message)) reportEquivocation(state, slot.proposal, message)\n    return',
         run: 'slot.isAnswered = false; slot.isPrepared = false',
       },
@@ -163,16 +173,16 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Progress under a silent primary.',
     edits: [
       {
-        file: 'src/core/pbft/requests.ts',
+        file: 'src/managed/core/pbft/requests.ts',
         text: 'addOwn(state, item, token)',
         instead: 'state.timer = 0, addOwn(state, item, token)',
       },
       {
-        file: 'src/core/pbft/requests.ts',
+        file: 'src/managed/core/pbft/requests.ts',
         text: 'if (items === null) return',
         run: 'if (items === null) return; state.timer = 0',
       },
-      { file: 'src/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' },
+      { file: 'src/managed/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' },
     ],
   },
   {
@@ -182,9 +192,9 @@ export const PLANTED_PBFT_BUGS = [
     violates:
       'Convergence: after a cut it stands alone in the next view, where the others have no reason to follow it.',
     edits: [
-      { file: 'src/core/pbft/timers.ts', text: '!isInTouch(state)', instead: 'false' },
+      { file: 'src/managed/core/pbft/timers.ts', text: '!isInTouch(state)', instead: 'false' },
       {
-        file: 'src/core/pbft/suspicions.ts',
+        file: 'src/managed/core/pbft/suspicions.ts',
         text: 'if (isSaid && state.ticks % state.config.timing.heartbeatTicks !== 0) return',
         run: 'return startViewChange(state, state.view + 1, why, [])',
       },
@@ -196,7 +206,7 @@ export const PLANTED_PBFT_BUGS = [
     what: 'A replica is content with its primary as long as anything is executed.',
     violates: 'Progress of a client that the primary starves.',
     profile: 'cunning',
-    edits: [{ file: 'src/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' }],
+    edits: [{ file: 'src/managed/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' }],
   },
   {
     id: 'pbft/view-changes-of-any-view',
@@ -204,7 +214,9 @@ export const PLANTED_PBFT_BUGS = [
     what: 'The view changes inside a new-view may be of earlier views.',
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
     profile: 'cunning',
-    edits: [{ file: 'src/core/pbft/view-entry.ts', text: 'found.message.view !== message.view', instead: 'false' }],
+    edits: [
+      { file: 'src/managed/core/pbft/view-entry.ts', text: 'found.message.view !== message.view', instead: 'false' },
+    ],
   },
   {
     id: 'pbft/timeout-not-doubled',
@@ -213,7 +225,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Progress once the network is slower than the timeout.',
     edits: [
       {
-        file: 'src/core/pbft/state.ts',
+        file: 'src/managed/core/pbft/state.ts',
         text: 'backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))',
         instead: 'this.config.timing.heartbeatTicks',
       },
@@ -227,7 +239,7 @@ export const PLANTED_PBFT_BUGS = [
     profile: 'timeouts',
     edits: [
       {
-        file: 'src/core/pbft/state.ts',
+        file: 'src/managed/core/pbft/state.ts',
         text: 'backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))',
         instead: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks',
       },
@@ -240,7 +252,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Certificates: a correct replica is counted for what it never said.',
     edits: [
       {
-        file: 'src/core/pbft/group.ts',
+        file: 'src/managed/core/pbft/group.ts',
         text: 'id !== undefined && this.#signer.verify(id, this.#inContext(signed), signature)',
         instead: 'true',
       },
@@ -253,12 +265,12 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Certificates: statements are taken from other hands.',
     edits: [
       {
-        file: 'src/core/pbft/machine.ts',
+        file: 'src/managed/core/pbft/machine.ts',
         text: 'this.#state.group.positionOf(from) !== found.sender',
         instead: 'this.#state.group.positionOf(from) === null',
       },
       {
-        file: 'src/core/pbft/machine.ts',
+        file: 'src/managed/core/pbft/machine.ts',
         text: 'this.#dispatch(found, bytes)',
         run: "const sender = this.#state.group.idOf(found.sender); if (from !== sender) this.#state.note({ kind: 'relayed', from, sender }); this.#dispatch(found, bytes)",
       },
@@ -271,7 +283,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Agreement of states: replicas execute different batches under one digest.',
     edits: [
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: '!isSame(state.group.batchDigest(sequence, batch), digest)',
         instead: 'false',
       },
@@ -285,7 +297,7 @@ export const PLANTED_PBFT_BUGS = [
       'Linearizability: a liar has the next mark ordered early, and a replica that is behind answers from the past.',
     edits: [
       {
-        file: 'src/sim/protocols/pbft.ts',
+        file: 'src/managed/sim/protocols/pbft.ts',
         text: 'this.#keys.secretRandom(nodeId, config.random)',
         instead: 'config.random',
       },
@@ -298,7 +310,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Validity.',
     edits: [
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: "item.kind === 'marker' || state.authenticate(item.data)",
         instead: 'true',
       },
@@ -310,8 +322,8 @@ export const PLANTED_PBFT_BUGS = [
     what: 'A state that was transferred is not compared with the digest of its certificate.',
     violates: 'Agreement of states; One Execution per Request.',
     edits: [
-      { file: 'src/core/pbft/transfer.ts', text: 'isSame(digest, certificate.digest)', instead: 'true' },
-      { file: 'src/core/pbft/transfer.ts', text: '!isProven', instead: 'false' },
+      { file: 'src/managed/core/pbft/transfer.ts', text: 'isSame(digest, certificate.digest)', instead: 'true' },
+      { file: 'src/managed/core/pbft/transfer.ts', text: '!isProven', instead: 'false' },
     ],
   },
   {
@@ -321,7 +333,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Agreement; Certificates.',
     edits: [
       {
-        file: 'src/core/pbft/catch-up.ts',
+        file: 'src/managed/core/pbft/catch-up.ts',
         text: '!isBound || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null',
         instead: 'false',
       },
@@ -334,7 +346,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'No Contradiction across a crash.',
     edits: [
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: "state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'durable')",
         run: "state.noteSaid('prepare', proposal); state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'now')",
       },
@@ -347,7 +359,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Certificates: after a crash the primary may give the number to another batch.',
     edits: [
       {
-        file: 'src/core/pbft/ordering.ts',
+        file: 'src/managed/core/pbft/ordering.ts',
         text: "state.broadcastFrame('pre-prepare', frame, 'durable')",
         run: "state.broadcastFrame('pre-prepare', frame, 'now')",
       },
@@ -360,7 +372,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Certificates: after a crash the replica speaks in the view that it left.',
     edits: [
       {
-        file: 'src/core/pbft/suspicions.ts',
+        file: 'src/managed/core/pbft/suspicions.ts',
         text: "state.broadcastFrame('view-change', frame, 'durable')",
         run: "state.broadcastFrame('view-change', frame, 'now')",
       },
@@ -372,7 +384,11 @@ export const PLANTED_PBFT_BUGS = [
     what: 'A replica that has left a view forgets that in a crash.',
     violates: 'Views Are Monotonic.',
     edits: [
-      { file: 'src/core/pbft/suspicions.ts', text: "state.out.record(viewChangeRecord(frame), 'view')", run: '' },
+      {
+        file: 'src/managed/core/pbft/suspicions.ts',
+        text: "state.out.record(viewChangeRecord(frame), 'view')",
+        run: '',
+      },
     ],
   },
   {
@@ -382,7 +398,7 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'No Contradiction: after a crash the primary can open the same view with another content.',
     edits: [
       {
-        file: 'src/core/pbft/catch-up.ts',
+        file: 'src/managed/core/pbft/catch-up.ts',
         text: "if (state.isNewViewDurable) state.sendFrame(sender, 'new-view', state.newViewFrame)",
         run: "state.note({ kind: 'opened', view: state.view }); state.sendFrame(sender, 'new-view', state.newViewFrame)",
       },
@@ -396,7 +412,7 @@ export const PLANTED_PBFT_BUGS = [
       'Garbage Collection: after a crash a replica would know neither the checkpoint nor what it said before it.',
     edits: [
       {
-        file: 'src/core/pbft/machine.ts',
+        file: 'src/managed/core/pbft/machine.ts',
         text: 'this.#locations.oldest(this.#state.durableStable)',
         instead: 'this.#locations.oldest(this.#state.stable.sequence)',
       },
@@ -413,7 +429,7 @@ export const PLANTED_TENTATIVE_BUGS = [
     violates: 'Accepted Tentative Results Are Kept: what it was told may be undone by a view change.',
     edits: [
       {
-        file: 'src/core/pbft/reply-quorum.ts',
+        file: 'src/managed/core/pbft/reply-quorum.ts',
         text: 'givers.size >= this.#quorum.size',
         instead: 'givers.size >= this.#quorum.weakSize',
       },
@@ -426,7 +442,7 @@ export const PLANTED_TENTATIVE_BUGS = [
     violates: 'State Machine Safety; Exactly-Once.',
     edits: [
       {
-        file: 'src/core/statemachine/revocable.ts',
+        file: 'src/managed/core/statemachine/revocable.ts',
         text: 'if (hash === null) return',
         run: 'this.#ahead = []; this.#hash = null; return',
       },
@@ -439,17 +455,17 @@ export const PLANTED_TENTATIVE_BUGS = [
     violates: 'Stable Checkpoints: replicas vouch for different states.',
     edits: [
       {
-        file: 'src/core/statemachine/revocable.ts',
+        file: 'src/managed/core/statemachine/revocable.ts',
         text: "assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')",
         run: '',
       },
       {
-        file: 'src/runtime/driver/driver.ts',
+        file: 'src/managed/runtime/driver/driver.ts',
         text: 'this.#steps.push(effects)',
         run: 'this.#steps.push({ ...effects, checkpoint: false })',
       },
       {
-        file: 'src/runtime/driver/driver.ts',
+        file: 'src/managed/runtime/driver/driver.ts',
         text: `if (effects.tentative && !hasMoreSteps && !this.#hasStopped())
       this.#ahead.execute(effects.tentative, this.#proposals)`,
         run: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals); if (effects.checkpoint) this.#snapshots.take(this.#appliedIndex)',
@@ -463,7 +479,7 @@ export const PLANTED_TENTATIVE_BUGS = [
     violates: 'Accepted Tentative Results Are Kept; Linearizability.',
     edits: [
       {
-        file: 'src/core/pbft/tentative.ts',
+        file: 'src/managed/core/pbft/tentative.ts',
         text: 'state.slots.get(state.executed + 1)',
         instead:
           '[1, 2].map((more) => state.slots.get(state.executed + more)).find((each) => each?.isPrepared && each.commits.has(state.me) && each.batch(each.proposal.digest))',
@@ -475,6 +491,6 @@ export const PLANTED_TENTATIVE_BUGS = [
     protocol: 'pbft',
     what: 'A batch is executed tentatively, and clients are told, before its prepared certificate is on disk.',
     violates: 'Accepted Tentative Results Are Kept, after several crashes at once.',
-    edits: [{ file: 'src/core/pbft/tentative.ts', text: '!slot.commits.has(state.me)', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/pbft/tentative.ts', text: '!slot.commits.has(state.me)', instead: 'false' }],
   },
 ] as const

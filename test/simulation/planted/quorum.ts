@@ -1,7 +1,7 @@
 /** Planted bugs of quorum replication, and of the host of all stores. */
 import type { BugWithEdits } from './edits'
 
-const inFolder = (name: string): string => `src/core/replication/quorum/${name}.ts`
+const inFolder = (name: string): string => `src/managed/core/replication/quorum/${name}.ts`
 const COORDINATOR = inFolder('coordinator')
 const MACHINE = inFolder('machine')
 const REPLICA = inFolder('replica')
@@ -162,7 +162,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     violates: 'Nothing Lost, Dots Unique.',
     edits: [
       {
-        file: 'src/runtime/driver/driver.ts',
+        file: 'src/managed/runtime/driver/driver.ts',
         text: 'this.#appends++',
         run: 'this.#appends++; this.#send(persist.thenSend)',
       },
@@ -174,7 +174,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     violates: 'Nothing Lost.',
     edits: [
       {
-        file: 'src/core/machine/store-host.ts',
+        file: 'src/managed/core/machine/store-host.ts',
         text: 'this.#turn = new Turn()',
         instead: '(released.push(turn), this.#turn = new Turn())',
       },

@@ -1,5 +1,5 @@
 /**
- * Planted bugs of Raft, each at one place of src/core/raft. Those of the log on disk, of sessions and of snapshots of
+ * Planted bugs of Raft, each at one place of src/managed/core/raft. Those of the log on disk, of sessions and of snapshots of
  * the state are elsewhere.
  */
 export const PLANTED_RAFT_BUGS = [
@@ -10,7 +10,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Commit of Own Term; Leader Completeness, LogInv (Raft, figure 8).',
     edits: [
       {
-        file: 'src/core/raft/leader.ts',
+        file: 'src/managed/core/raft/leader.ts',
         text: 'log.term(index) !== state.term',
         instead: 'log.term(index) !== state.term && index > log.lastIndex',
       },
@@ -23,12 +23,12 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Monotonic Term (its durable vote); Election Safety.',
     edits: [
       {
-        file: 'src/core/raft/state.ts',
+        file: 'src/managed/core/raft/state.ts',
         text: '{ term: this.term, vote: this.vote, commit: this.#written.commit }',
         instead: '{ term: this.term, vote: null, commit: this.#written.commit }',
       },
       {
-        file: 'src/core/raft/state.ts',
+        file: 'src/managed/core/raft/state.ts',
         text: 'this.term !== this.#written.term || this.vote !== this.#written.vote',
         instead: 'this.term !== this.#written.term',
       },
@@ -41,13 +41,13 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Monotonic Term over a restart.',
     edits: [
       {
-        file: 'src/core/raft/state.ts',
+        file: 'src/managed/core/raft/state.ts',
         text: '{ term: this.term, vote: this.vote, commit: this.#written.commit }',
         instead:
           'this.vote === null ? this.#written : { term: this.term, vote: this.vote, commit: this.#written.commit }',
       },
       {
-        file: 'src/core/raft/state.ts',
+        file: 'src/managed/core/raft/state.ts',
         text: 'this.term !== this.#written.term || this.vote !== this.#written.vote',
         instead: 'this.vote !== null && (this.term !== this.#written.term || this.vote !== this.#written.vote)',
       },
@@ -60,7 +60,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Leader Is Durable; Election Safety after a crash.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: 'for (const id of state.quorum.voters) if (id !== state.id) state.sendDurable(id, request)',
         run: 'for (const id of state.quorum.voters) if (id !== state.id) state.send(id, request); ownVoteDurable(state)',
       },
@@ -73,7 +73,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Acknowledged Is Durable, CommittedIsDurable.',
     edits: [
       {
-        file: 'src/core/raft/follower.ts',
+        file: 'src/managed/core/raft/follower.ts',
         text: `state.sendDurable(to, {
     kind: 'append-response',
     term: state.term,
@@ -93,7 +93,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'CommittedIsDurable.',
     edits: [
       {
-        file: 'src/core/raft/leader.ts',
+        file: 'src/managed/core/raft/leader.ts',
         text: 'id === state.id ? log.persisted : state.peers.get(id)?.match',
         instead: 'id === state.id ? log.lastIndex : state.peers.get(id)?.match',
       },
@@ -105,7 +105,11 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A follower cuts its log behind every append, not only where entries differ.',
     violates: 'QuorumLogInv: a late append takes acknowledged entries away.',
     edits: [
-      { file: 'src/core/raft/log.ts', text: 'prevIndex === this.lastIndex', instead: 'prevIndex >= this.committed' },
+      {
+        file: 'src/managed/core/raft/log.ts',
+        text: 'prevIndex === this.lastIndex',
+        instead: 'prevIndex >= this.committed',
+      },
     ],
   },
   {
@@ -115,7 +119,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Log Matching.',
     edits: [
       {
-        file: 'src/core/raft/log.ts',
+        file: 'src/managed/core/raft/log.ts',
         text: 'this.term(prevIndex) !== request.prevTerm',
         instead: 'prevIndex > this.lastIndex',
       },
@@ -128,7 +132,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'LogInv, State Machine Safety.',
     edits: [
       {
-        file: 'src/core/raft/follower.ts',
+        file: 'src/managed/core/raft/follower.ts',
         text: 'request.prevIndex < log.committed',
         instead: 'log.commitTo(Math.min(request.commit, log.lastIndex)), request.prevIndex < log.committed',
       },
@@ -141,7 +145,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'LogInv, State Machine Safety.',
     edits: [
       {
-        file: 'src/core/raft/reads.ts',
+        file: 'src/managed/core/raft/reads.ts',
         text: "{ kind: 'heartbeat-request', term: state.term, commit, readRound: state.reads.unconfirmed }",
         instead:
           "{ kind: 'heartbeat-request', term: state.term, commit: state.log.committed, readRound: state.reads.unconfirmed }",
@@ -155,7 +159,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Monotonic Commit, Snapshot <= Applied <= Commit <= Last.',
     edits: [
       {
-        file: 'src/core/raft/follower.ts',
+        file: 'src/managed/core/raft/follower.ts',
         text: 'state.log.commitTo(Math.min(request.commit, lastIndex))',
         run: 'state.log.committed = Math.min(request.commit, lastIndex)',
       },
@@ -166,7 +170,9 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A late acknowledgement takes the match index of a follower back.',
     violates: 'Monotonic Match, Next Above Match.',
-    edits: [{ file: 'src/core/raft/progress.ts', text: 'if (isNews) this.match = index', run: 'this.match = index' }],
+    edits: [
+      { file: 'src/managed/core/raft/progress.ts', text: 'if (isNews) this.match = index', run: 'this.match = index' },
+    ],
   },
   {
     id: 'raft/rejection-taken-for-acknowledgement',
@@ -175,7 +181,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Acknowledged Is Durable, QuorumLogInv, CommittedIsDurable.',
     edits: [
       {
-        file: 'src/core/raft/leader.ts',
+        file: 'src/managed/core/raft/leader.ts',
         text: 'progress.rejected(response.index, state.log.agreementBound(response.hintIndex, response.hintTerm))',
         run: 'if (progress.acknowledged(response.index)) return updateCommit(state); progress.rejected(response.index, state.log.agreementBound(response.hintIndex, response.hintTerm))',
       },
@@ -188,7 +194,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Election Safety.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: '!isOfThisTry',
         instead: "state.role !== 'candidate' && state.role !== 'pre-candidate'",
       },
@@ -201,7 +207,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Election Safety.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: '(state.vote === null && state.leaderId === null)',
         instead: "state.role === 'follower' || (state.vote === null && state.leaderId === null)",
       },
@@ -214,7 +220,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Election Restriction; Leader Completeness, LogInv.',
     edits: [
       {
-        file: 'src/core/raft/log.ts',
+        file: 'src/managed/core/raft/log.ts',
         text: 'lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex)',
         instead: 'lastIndex >= this.lastIndex',
       },
@@ -227,7 +233,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Leader Append-Only, Leader Completeness, QuorumLogInv.',
     edits: [
       {
-        file: 'src/core/raft/state.ts',
+        file: 'src/managed/core/raft/state.ts',
         text: "this.log.append({ index: this.log.lastIndex + 1, term: this.term, kind: 'no-op', data: NO_DATA })",
         run: "const { log, term } = this; const prevIndex = log.committed; log.accept({ kind: 'append-request', term, prevIndex, prevTerm: log.term(prevIndex) ?? 0, commit: 0, entries: [{ index: prevIndex + 1, term, kind: 'no-op', data: NO_DATA }] })",
       },
@@ -240,7 +246,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'CommittedIsDurable after a crash.',
     edits: [
       {
-        file: 'src/core/raft/raft.ts',
+        file: 'src/managed/core/raft/raft.ts',
         text: 'state.log.persistedTo(completion.index, completion.logTerm)',
         instead: 'state.log.persistedTo(state.log.lastIndex, state.log.lastTerm)',
       },
@@ -252,7 +258,11 @@ export const PLANTED_RAFT_BUGS = [
     what: 'Entries that replace durable ones count as durable at once.',
     violates: 'CommittedIsDurable after a crash.',
     edits: [
-      { file: 'src/core/log/log.ts', text: 'this.persisted = Math.min(this.persisted, this.lastIndex)', run: '' },
+      {
+        file: 'src/managed/core/log/log.ts',
+        text: 'this.persisted = Math.min(this.persisted, this.lastIndex)',
+        run: '',
+      },
     ],
   },
   {
@@ -260,14 +270,14 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A leader answers reads without asking whether it still leads.',
     violates: 'Read Index; linearizability: stale reads during a partition.',
-    edits: [{ file: 'src/core/raft/reads.ts', text: 'hasLease(state)', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/raft/reads.ts', text: 'hasLease(state)', instead: 'true' }],
   },
   {
     id: 'raft/read-before-own-commit',
     protocol: 'raft',
     what: 'A new leader answers reads before it has committed an entry of its own term.',
     violates: 'Read Index; linearizability: stale reads after an election.',
-    edits: [{ file: 'src/core/raft/reads.ts', text: '!hasCommittedInTerm(state)', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/raft/reads.ts', text: '!hasCommittedInTerm(state)', instead: 'false' }],
   },
   {
     id: 'raft/lease-ignores-drift',
@@ -275,7 +285,11 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A lease lasts three election timeouts. Groups with reads by lease.',
     violates: 'Leader Lease, Read Index; linearizability: stale reads during a partition.',
     edits: [
-      { file: 'src/core/raft/reads.ts', text: 'electionTicks - options.leaseDriftTicks', instead: '3 * electionTicks' },
+      {
+        file: 'src/managed/core/raft/reads.ts',
+        text: 'electionTicks - options.leaseDriftTicks',
+        instead: '3 * electionTicks',
+      },
     ],
   },
   {
@@ -285,7 +299,11 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Leader Lease: where the clock of the leader is the slowest.',
     profile: 'leases',
     edits: [
-      { file: 'src/core/raft/reads.ts', text: 'electionTicks - options.leaseDriftTicks', instead: 'electionTicks - 2' },
+      {
+        file: 'src/managed/core/raft/reads.ts',
+        text: 'electionTicks - options.leaseDriftTicks',
+        instead: 'electionTicks - 2',
+      },
     ],
   },
   {
@@ -294,7 +312,7 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A lease begins when a quorum has answered, not when it was asked. Groups with reads by lease.',
     violates: 'Leader Lease: where answers take as long as a lease allows for.',
     profile: 'leases',
-    edits: [{ file: 'src/core/raft/reads.ts', text: 'round.startedAtTick', instead: 'state.ticks' }],
+    edits: [{ file: 'src/managed/core/raft/reads.ts', text: 'round.startedAtTick', instead: 'state.ticks' }],
   },
   {
     id: 'raft/promise-forgotten-by-restart',
@@ -302,7 +320,7 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A member that starts again helps at once to depose the leader that it has just answered. Groups with reads by lease.',
     violates: 'Leader Lease: where one member does not hear the leader, and another one restarts quickly.',
     profile: 'leases',
-    edits: [{ file: 'src/core/raft/state.ts', text: 'recovered.hardState.term > 0', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/raft/state.ts', text: 'recovered.hardState.term > 0', instead: 'false' }],
   },
   {
     id: 'raft/lease-not-honoured',
@@ -311,7 +329,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Leader Lease; linearizability: stale reads where some hear the leader and some do not.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: 'isInLease(state, request)',
         instead: "state.role === 'leader' && isInLease(state, request)",
       },
@@ -322,7 +340,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A leader goes on to answer by lease after it told another to stand. Groups with reads by lease.',
     violates: 'Leader Lease, Read Index; linearizability: stale reads after a hand-over.',
-    edits: [{ file: 'src/core/raft/transfer.ts', text: 'state.lease.void()', run: '' }],
+    edits: [{ file: 'src/managed/core/raft/transfer.ts', text: 'state.lease.void()', run: '' }],
   },
   {
     id: 'raft/follower-read-from-own-commit',
@@ -331,7 +349,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Read Index; linearizability: stale reads.',
     edits: [
       {
-        file: 'src/core/raft/reads.ts',
+        file: 'src/managed/core/raft/reads.ts',
         text: "state.send(state.leaderId, { kind: 'read-request', term: state.term, id })",
         run: 'becameSafe(state, state.log.committed, state.remoteReads.answered(id)?.tokens ?? [], state.readsAsked)',
       },
@@ -344,7 +362,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Read Index; linearizability: stale reads.',
     edits: [
       {
-        file: 'src/core/raft/reads.ts',
+        file: 'src/managed/core/raft/reads.ts',
         text: 'becameSafe(state, response.index, batch.tokens, batch.asked)',
         instead: 'becameSafe(state, 0, batch.tokens, batch.asked)',
       },
@@ -355,7 +373,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A leader changes the members before it has committed an entry of its own term.',
     violates: 'One Configuration Change at a Time; Leader Completeness by disjoint majorities.',
-    edits: [{ file: 'src/core/raft/membership.ts', text: '!hasCommittedInTerm(state)', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/raft/membership.ts', text: '!hasCommittedInTerm(state)', instead: 'false' }],
   },
   {
     id: 'raft/two-changes-in-flight',
@@ -364,7 +382,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'One Configuration Change at a Time.',
     edits: [
       {
-        file: 'src/core/raft/membership.ts',
+        file: 'src/managed/core/raft/membership.ts',
         text: 'state.placed.index > state.log.committed || state.placed.configuration.outgoing !== null',
         instead: 'false',
       },
@@ -375,7 +393,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A configuration stays in force after its entry was cut off.',
     violates: 'Configurations Match the Log; Leader Completeness by disjoint majorities.',
-    edits: [{ file: 'src/core/raft/log.ts', text: 'this.configurations.truncate(from)', run: '' }],
+    edits: [{ file: 'src/managed/core/raft/log.ts', text: 'this.configurations.truncate(from)', run: '' }],
   },
   {
     id: 'raft/first-of-several-configurations',
@@ -385,7 +403,7 @@ export const PLANTED_RAFT_BUGS = [
     profile: 'membership',
     edits: [
       {
-        file: 'src/core/raft/log.ts',
+        file: 'src/managed/core/raft/log.ts',
         text: 'for (const entry of fresh) this.append(entry)',
         run: "for (const entry of fresh) this.append(entry); this.configurations.truncate((fresh.find(({ kind }) => kind === 'configuration')?.index ?? Infinity) + 1)",
       },
@@ -398,7 +416,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'CommittedIsDurable, QuorumLogInv, Leader Completeness during a joint change.',
     edits: [
       {
-        file: 'src/core/raft/configuration.ts',
+        file: 'src/managed/core/raft/configuration.ts',
         text: 'new JointQuorum(incoming, new MajorityQuorum(votersOf(outgoing)))',
         instead: 'incoming',
       },
@@ -410,9 +428,9 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A member that was removed goes on to stand for election, and is heard in spite of the lease.',
     violates: 'Bound of elections; Leader Holds Data.',
     edits: [
-      { file: 'src/core/raft/election.ts', text: "self?.kind === 'voter'", instead: 'true' },
+      { file: 'src/managed/core/raft/election.ts', text: "self?.kind === 'voter'", instead: 'true' },
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: 'isInLease(state, request)',
         instead: 'state.members.some((member) => member.id === from) && isInLease(state, request)',
       },
@@ -423,7 +441,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A leader that was removed goes on to lead when that is committed.',
     violates: 'Removed Leader Steps Down.',
-    edits: [{ file: 'src/core/raft/membership.ts', text: '!state.quorum.has(state.id)', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/raft/membership.ts', text: '!state.quorum.has(state.id)', instead: 'false' }],
   },
   {
     id: 'raft/witness-campaigns',
@@ -432,7 +450,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Leader Holds Data; the data of entries is lost.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: "self?.kind === 'voter'",
         instead: "self?.kind === 'voter' || self?.kind === 'witness'",
       },
@@ -443,7 +461,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A witness that is asked to read answers from a state that it never kept. Groups with a witness and follower reads.',
     violates: 'Linearizability.',
-    edits: [{ file: 'src/core/raft/machine.ts', text: 'return this.#isStateless', run: 'return false' }],
+    edits: [{ file: 'src/managed/core/raft/machine.ts', text: 'return this.#isStateless', run: 'return false' }],
   },
   {
     id: 'raft/transfer-without-election',
@@ -452,7 +470,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Election Safety.',
     edits: [
       {
-        file: 'src/core/raft/transfer.ts',
+        file: 'src/managed/core/raft/transfer.ts',
         text: 'stand(state, `${from} hands over`, true)',
         run: "state.role = 'candidate'; state.becomeLeader()",
       },
@@ -465,12 +483,12 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Leader Completeness.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: 'state.log.isUpToDate(request.lastIndex, request.lastTerm)',
         instead: 'request.isTransfer === true || state.log.isUpToDate(request.lastIndex, request.lastTerm)',
       },
       {
-        file: 'src/core/raft/transfer.ts',
+        file: 'src/managed/core/raft/transfer.ts',
         text: 'state.peers.get(transfer.target)?.match !== state.log.lastIndex',
         instead: 'false',
       },
@@ -483,12 +501,12 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Configurations Match the Log; disjoint majorities after a change of members.',
     edits: [
       {
-        file: 'src/core/raft/raft.ts',
+        file: 'src/managed/core/raft/raft.ts',
         text: "import { toClaims } from './configuration'",
         add: "import { toConfiguration } from './configuration'",
       },
       {
-        file: 'src/core/raft/raft.ts',
+        file: 'src/managed/core/raft/raft.ts',
         text: 'log.configurations.asOf(index).configuration',
         instead: 'toConfiguration(this.#state.config.members)',
       },
@@ -499,14 +517,14 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A snapshot names the current term in place of the term of its last entry.',
     violates: 'Log Matching: what follows the snapshot follows another entry than elsewhere.',
-    edits: [{ file: 'src/core/raft/raft.ts', text: 'log.term(index)', instead: 'this.#state.term' }],
+    edits: [{ file: 'src/managed/core/raft/raft.ts', text: 'log.term(index)', instead: 'this.#state.term' }],
   },
   {
     id: 'raft/compaction-beyond-snapshot',
     protocol: 'raft',
     what: 'All that was written before a snapshot is given back, entries behind its index among it.',
     violates: 'Crash Recovery: a restart finds entries missing.',
-    edits: [{ file: 'src/core/raft/machine.ts', text: 'this.#locations.oldest()', instead: 'null' }],
+    edits: [{ file: 'src/managed/core/raft/machine.ts', text: 'this.#locations.oldest()', instead: 'null' }],
   },
   {
     id: 'raft/install-keeps-conflicting-tail',
@@ -515,7 +533,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Log Matching, LogInv.',
     edits: [
       {
-        file: 'src/core/log/log.ts',
+        file: 'src/managed/core/log/log.ts',
         text: "assert(base.index > this.committed, 'a log is never reset to before what was committed')",
         run: 'if (this.lastIndex > base.index) { this.committed = this.applied = base.index; this.#nextToApply = base.index + 1; return }',
       },
@@ -527,9 +545,9 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A member that starts again does not heed that its log began anew behind a received snapshot.',
     violates: 'Crash Recovery: entries are missing; Log Matching.',
     edits: [
-      { file: 'src/core/raft/recovery.ts', text: 'this.#foundBase(record)', instead: 'ok()' },
+      { file: 'src/managed/core/raft/recovery.ts', text: 'this.#foundBase(record)', instead: 'ok()' },
       {
-        file: 'src/core/raft/recovery.ts',
+        file: 'src/managed/core/raft/recovery.ts',
         text: 'this.#goesOnBehind(start)',
         instead: 'this.#lastIndex > start.index || this.#goesOnBehind(start)',
       },
@@ -542,7 +560,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Acknowledged Is Durable; after a crash the follower is never sent what it lost.',
     edits: [
       {
-        file: 'src/core/raft/snapshot-receiver.ts',
+        file: 'src/managed/core/raft/snapshot-receiver.ts',
         text: 'state.install = { head, chunks }',
         run: 'state.install = { head, chunks }; acknowledge(state, incoming.from, head.index)',
       },
@@ -555,7 +573,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Progress: the follower waits for ever.',
     edits: [
       {
-        file: 'src/core/raft/snapshot-sender.ts',
+        file: 'src/managed/core/raft/snapshot-sender.ts',
         text: 'state.ticks - snapshot.sentAtTick < state.config.electionTicks',
         instead: 'true',
       },
@@ -568,7 +586,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Pre-Vote Before Term; one that comes back from a partition deposes the leader.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: 'state.becomePreCandidate()',
         run: "return stand(state, 'nothing heard from a leader', false)",
       },
@@ -579,7 +597,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A leader that hears of no quorum goes on to lead.',
     violates: 'Progress with one-way partitions: followers trust a leader that hears no one.',
-    edits: [{ file: 'src/core/raft/raft.ts', text: 'checkQuorum(state)', run: '' }],
+    edits: [{ file: 'src/managed/core/raft/raft.ts', text: 'checkQuorum(state)', run: '' }],
   },
   {
     id: 'raft/commit-stops-early',
@@ -588,7 +606,7 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Progress: nothing is committed after a batch.',
     edits: [
       {
-        file: 'src/core/raft/leader.ts',
+        file: 'src/managed/core/raft/leader.ts',
         text: 'index <= log.committed',
         instead: 'index <= log.committed || (index > log.committed + 1 && log.committed > 3)',
       },
@@ -602,7 +620,7 @@ export const PLANTED_RAFT_BUGS = [
     profile: 'options',
     edits: [
       {
-        file: 'src/core/raft/raft.ts',
+        file: 'src/managed/core/raft/raft.ts',
         text: "entry.term === state.term && entry.kind === 'command'",
         instead: 'false',
       },
@@ -615,7 +633,11 @@ export const PLANTED_RAFT_BUGS = [
     violates: 'Progress: while the preferred member is away, nobody stands.',
     profile: 'options',
     edits: [
-      { file: 'src/core/raft/state.ts', text: 'Math.min(PRIORITY_STEPS_MAX, highest - own)', instead: 'highest - own' },
+      {
+        file: 'src/managed/core/raft/state.ts',
+        text: 'Math.min(PRIORITY_STEPS_MAX, highest - own)',
+        instead: 'highest - own',
+      },
     ],
   },
 ] as const

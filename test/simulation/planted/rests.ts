@@ -1,5 +1,5 @@
 /** Planted bugs of the rest, and of the hint that a member is gone. */
-const REST = 'src/runtime/driver/rest.ts'
+const REST = 'src/managed/runtime/driver/rest.ts'
 
 export const PLANTED_REST_BUGS = [
   {
@@ -32,7 +32,7 @@ export const PLANTED_REST_BUGS = [
     violates: 'Leader Lease: where the hint is false.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: "memberId !== state.leaderId || state.config.options.reads === 'lease'",
         instead: 'memberId !== state.leaderId || (state.promisedUntilTick = 0) > 0',
       },
@@ -46,7 +46,7 @@ export const PLANTED_REST_BUGS = [
     violates: 'Pre-Vote Before Term: one false hint deposes a healthy leader.',
     edits: [
       {
-        file: 'src/core/raft/election.ts',
+        file: 'src/managed/core/raft/election.ts',
         text: 'state.setLeader(null)',
         run: "return stand(state, 'the leader is gone', false)",
       },

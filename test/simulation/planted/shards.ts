@@ -1,7 +1,7 @@
 /** Planted bugs of moves, commits and sagas. `violates` begins with the invariant that catches the bug. */
-const MOVES = 'src/core/shards/moves'
-const COMMITS = 'src/core/shards/transactions'
-const CARRY_ON = 'src/core/shards/sagas/carry-on.ts'
+const MOVES = 'src/managed/core/shards/moves'
+const COMMITS = 'src/managed/core/shards/transactions'
+const CARRY_ON = 'src/managed/core/shards/sagas/carry-on.ts'
 const OF_MOVES = { protocol: 'raft', profile: 'shards' } as const
 const OF_COMMITS = { protocol: 'raft', profile: 'transactions' } as const
 
@@ -23,7 +23,7 @@ export const PLANTED_SHARD_BUGS = [
       'Exactly-Once: the source has applied a write, answers its retry with "moved", and the target applies it again.',
     edits: [
       {
-        file: 'src/core/statemachine/machine.ts',
+        file: 'src/managed/core/statemachine/machine.ts',
         text: ADMIT,
         instead: `((reply) => (reply ? { kind: 'answered', reply } : ${ADMIT}))(this.#extension?.refuse(operation))`,
       },
@@ -77,7 +77,7 @@ export const PLANTED_SHARD_BUGS = [
     id: 'shard/bound-ignored',
     what: 'The ring gives each slot to the next point, however full its group is.',
     violates: 'Bounded Load: one group owns too many slots.',
-    edits: [{ file: 'src/core/shards/table.ts', text: 'slots.length < room', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/shards/table.ts', text: 'slots.length < room', instead: 'true' }],
   },
   {
     ...OF_MOVES,
@@ -86,7 +86,7 @@ export const PLANTED_SHARD_BUGS = [
     violates: 'Least Moves: slots move between the old groups too.',
     edits: [
       {
-        file: 'src/core/shards/table-changes.ts',
+        file: 'src/managed/core/shards/table-changes.ts',
         text: 'evenOut(grown.groups, (id, mean) => (id === added ? Math.floor(mean) : 0))',
         instead: `grown.groups.flatMap(({ id }, at, all) => gather(all, [...Array(SLOTS).keys()].filter((slot) => Math.floor((slot * all.length) / SLOTS) === at), id))
         .filter(({ from, to }) => from !== to)`,
@@ -118,12 +118,12 @@ export const PLANTED_SHARD_BUGS = [
     violates: 'Every Yes: the next leader knows nothing of the yes.',
     edits: [
       {
-        file: 'src/runtime/shards/member.ts',
+        file: 'src/managed/runtime/shards/member.ts',
         text: "import { Driver } from '../driver'",
         add: "import { decodeLedgerRequest as plantedRequest } from '../../core/shards'",
       },
       {
-        file: 'src/runtime/shards/member.ts',
+        file: 'src/managed/runtime/shards/member.ts',
         text: 'driver.propose(payload, done, undefined, demand)',
         run: `if (plantedRequest(payload)?.kind !== 'prepare' || !driver.machine.status().isLeader) return driver.propose(payload, done, undefined, demand)
           const copy = new ShardMachine(group, this.#options.firstTable); copy.restore(driver.state.snapshot())
@@ -199,7 +199,7 @@ export const PLANTED_SHARD_BUGS = [
     violates: 'All Done Or Undone: the steps are not undone in reverse.',
     edits: [
       {
-        file: 'src/core/shards/sagas/log.ts',
+        file: 'src/managed/core/shards/sagas/log.ts',
         text: 'steps[done - 1]?.undo',
         instead: 'done > 0 ? steps[failure.step - done]?.undo : null',
       },

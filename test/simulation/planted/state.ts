@@ -11,7 +11,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'Linearizability: a counter is added to twice, an item is enqueued twice.',
     edits: [
       {
-        file: 'src/core/statemachine/sessions.ts',
+        file: 'src/managed/core/statemachine/sessions.ts',
         text: 'this.replies.set(sequence, reply)\n    this.replyBytes += reply.length',
         run: '',
       },
@@ -22,7 +22,7 @@ export const PLANTED_STATE_BUGS = [
     protocol: 'raft',
     what: 'A duplicate of an operation that the client no longer waits for is applied as if it were new.',
     violates: 'Linearizability: the operation takes effect a second time after it was answered.',
-    edits: [{ file: 'src/core/statemachine/sessions.ts', text: 'sequence < session.lowest', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/statemachine/sessions.ts', text: 'sequence < session.lowest', instead: 'false' }],
   },
   {
     id: 'session/forgotten-opened-again',
@@ -31,7 +31,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'Linearizability: a liar has old commands ordered again, and they take effect a second time.',
     edits: [
       {
-        file: 'src/core/statemachine/sessions.ts',
+        file: 'src/managed/core/statemachine/sessions.ts',
         text: 'this.#floor !== null && (begins < this.#floor || begins > this.#clock) && !this.#sessions.has(clientId)',
         instead: 'false',
       },
@@ -43,7 +43,7 @@ export const PLANTED_STATE_BUGS = [
     what: 'An operation that was sent without a session is applied each time it arrives.',
     violates: 'Linearizability: a counter is added to twice, an item is enqueued twice.',
     profile: 'options',
-    edits: [{ file: 'src/core/statemachine/machine.ts', text: 'if (known !== null) return known', run: '' }],
+    edits: [{ file: 'src/managed/core/statemachine/machine.ts', text: 'if (known !== null) return known', run: '' }],
   },
   {
     id: 'single/forgotten-applied-again',
@@ -51,7 +51,7 @@ export const PLANTED_STATE_BUGS = [
     what: 'An operation that was sent without a session is applied again once its id is forgotten.',
     violates: 'Linearizability: a duplicate that arrives late takes effect a second time.',
     profile: 'options',
-    edits: [{ file: 'src/core/statemachine/sessions.ts', text: 'after < this.#floor', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/statemachine/sessions.ts', text: 'after < this.#floor', instead: 'false' }],
   },
   {
     id: 'snapshot/sessions-left-out',
@@ -60,7 +60,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'State machine safety: the restored replica answers otherwise and its state hash differs.',
     edits: [
       {
-        file: 'src/core/statemachine/sessions.ts',
+        file: 'src/managed/core/statemachine/sessions.ts',
         text: 'out.varint(this.#clock)',
         run: 'for (const count of [this.#clock, 0, this.#ended.size]) out.varint(count); for (const [id, at] of this.#ended) { out.clientId(id); out.varint(at) } return',
       },
@@ -72,8 +72,8 @@ export const PLANTED_STATE_BUGS = [
     what: 'A snapshot holds the sessions without the replies they keep.',
     violates: 'State machine safety: a retry is applied by the restored replica only, and its state hash differs.',
     edits: [
-      { file: 'src/core/statemachine/sessions.ts', text: 'out.varint(replies.size)', run: 'out.varint(0)' },
-      { file: 'src/core/statemachine/sessions.ts', text: '[...replies.keys()]', instead: '[]' },
+      { file: 'src/managed/core/statemachine/sessions.ts', text: 'out.varint(replies.size)', run: 'out.varint(0)' },
+      { file: 'src/managed/core/statemachine/sessions.ts', text: '[...replies.keys()]', instead: '[]' },
     ],
   },
   {
@@ -83,7 +83,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'State machine safety: replicas evict different sessions, and their state hashes differ.',
     edits: [
       {
-        file: 'src/core/statemachine/sessions.ts',
+        file: 'src/managed/core/statemachine/sessions.ts',
         text: 'this.#loadEnded(reader, clock)',
         run: 'for (const [id, session] of [...this.#sessions].sort()) { this.#sessions.delete(id); this.#sessions.set(id, session) } this.#loadEnded(reader, clock)',
       },
@@ -95,7 +95,11 @@ export const PLANTED_STATE_BUGS = [
     what: 'A snapshot holds the items of a queue last to first.',
     violates: 'State machine safety: the state hash differs; linearizability of the queue.',
     edits: [
-      { file: 'src/core/statemachine/queues.ts', text: 'queue.values()', instead: '[...queue.values()].reverse()' },
+      {
+        file: 'src/managed/core/statemachine/queues.ts',
+        text: 'queue.values()',
+        instead: '[...queue.values()].reverse()',
+      },
     ],
   },
   {
@@ -105,12 +109,12 @@ export const PLANTED_STATE_BUGS = [
     violates: 'State machine safety: the state hash differs; linearizability of the queue.',
     edits: [
       {
-        file: 'src/core/statemachine/queues.ts',
+        file: 'src/managed/core/statemachine/queues.ts',
         text: 'out.varint(queue.length)',
         run: 'out.varint(Math.max(1, queue.length - 1))',
       },
       {
-        file: 'src/core/statemachine/queues.ts',
+        file: 'src/managed/core/statemachine/queues.ts',
         text: 'queue.values()',
         instead: '[...queue.values()].slice(0, Math.max(1, queue.length - 1))',
       },
@@ -122,8 +126,12 @@ export const PLANTED_STATE_BUGS = [
     what: 'A restored machine counts fencing tokens from the beginning.',
     violates: 'State machine safety: the state hash differs; fencing tokens do not rise.',
     edits: [
-      { file: 'src/core/statemachine/locks.ts', text: 'this.#lastToken = reader.varint()', run: 'reader.varint()' },
-      { file: 'src/core/statemachine/locks.ts', text: 'lock.token > this.#lastToken', instead: 'false' },
+      {
+        file: 'src/managed/core/statemachine/locks.ts',
+        text: 'this.#lastToken = reader.varint()',
+        run: 'reader.varint()',
+      },
+      { file: 'src/managed/core/statemachine/locks.ts', text: 'lock.token > this.#lastToken', instead: 'false' },
     ],
   },
   {
@@ -133,7 +141,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'State machine safety: a pair that was deleted is back, and the state hash differs.',
     edits: [
       {
-        file: 'src/core/statemachine/machine.ts',
+        file: 'src/managed/core/statemachine/machine.ts',
         text: 'for (const part of state.parts) part.load(reader)',
         run: 'state.pairs = state.parts[1] = this.#state.pairs; for (const part of state.parts) part.load(reader)',
       },
@@ -144,7 +152,9 @@ export const PLANTED_STATE_BUGS = [
     protocol: 'raft',
     what: 'A session that ends keeps its locks.',
     violates: 'Progress: a client that waits for the lock never gets it; a lock is held by no open session.',
-    edits: [{ file: 'src/core/statemachine/locks.ts', text: 'this.#ofClient.get(client) ?? []', instead: '[]' }],
+    edits: [
+      { file: 'src/managed/core/statemachine/locks.ts', text: 'this.#ofClient.get(client) ?? []', instead: '[]' },
+    ],
   },
   {
     id: 'lock/granted-to-two',
@@ -153,7 +163,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'Linearizability of the lock: two clients hold it at once.',
     edits: [
       {
-        file: 'src/core/statemachine/locks.ts',
+        file: 'src/managed/core/statemachine/locks.ts',
         text: "if (lock?.waiting.has(client)) return { kind: 'waiting', position: positionOf(lock, client) }",
         run: "if (lock && lock.waiting.size > 0) return { kind: 'granted', token: ++this.#lastToken }",
       },
@@ -166,7 +176,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'Fencing: two grants have the same token.',
     edits: [
       {
-        file: 'src/core/statemachine/locks.ts',
+        file: 'src/managed/core/statemachine/locks.ts',
         text: 'lock.token = ++this.#lastToken',
         run: 'if (lock.token === 0) lock.token = ++this.#lastToken',
       },
@@ -179,7 +189,7 @@ export const PLANTED_STATE_BUGS = [
     violates: 'Linearizability of the queue: an item is dequeued twice.',
     edits: [
       {
-        file: 'src/core/statemachine/queues.ts',
+        file: 'src/managed/core/statemachine/queues.ts',
         text: 'this.#sum.subtract(item)',
         run: "if (queue.length === 1) return { kind: 'value', value: item.value }; this.#sum.subtract(item)",
       },
@@ -194,7 +204,7 @@ export const PLANTED_STATE_BUGS = [
     profile: 'options',
     edits: [
       {
-        file: 'src/core/statemachine/sessions.ts',
+        file: 'src/managed/core/statemachine/sessions.ts',
         text: 'session.forgetBelow(lowestOutstanding)',
         run: 'session.forgetBelow(sequence)',
       },

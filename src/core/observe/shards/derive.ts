@@ -8,7 +8,7 @@ import {
   type ShardEntry,
   type ShardObservation,
 } from '../../observation'
-import { boundOf, isUnfinished, slotsIn } from '../../shards'
+import { boundOf, isUnfinished, slotsIn } from '../../observation/slots'
 import type { GroupRanking, Placement } from '../group-table'
 import { leaderOf } from '../groups'
 import type { GroupOverview } from '../types'

@@ -1,6 +1,6 @@
 /** The events between two shard tables: added and removed groups, and moves. */
 import type { Move, ShardTable } from '../../observation'
-import { slotsIn } from '../../shards'
+import { slotsIn } from '../../observation/slots'
 import { eventDraft, type EventDraft } from '../events'
 import { message } from '../message-builders'
 

@@ -2,7 +2,7 @@
  * The summary of a sharded cluster. A stopped group makes only its own slots unavailable, and the summary gives their
  * number.
  */
-import { SLOTS } from '../../shards'
+import { SLOTS } from '../../observation/slots'
 import { joinMessages } from '../summary'
 import { message } from '../message-builders'
 import type { GroupOverview, HealthIssue, LocalizedMessage } from '../types'

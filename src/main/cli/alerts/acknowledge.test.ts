@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { fail, ok } from '../../../core/base'
-import type { ConsoleClient } from '../../../wire/client'
+import { fail, ok } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 import { acknowledgeIncident } from './acknowledge'
 
 /** Each alert's id is the error with which the console refuses it, or `open`. */

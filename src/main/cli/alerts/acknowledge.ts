@@ -1,6 +1,6 @@
 /** `quorate incidents acknowledge ID`: tells the others that somebody is handling an incident. */
 import type { Command } from 'commander'
-import { fail, type Result } from '../../../core/base'
+import { fail, type Result } from '#core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Finish, Outcome } from '../outcome'
 import { historyCommand, messageOutcome, withHistory, type HistoryContext } from './history-access'

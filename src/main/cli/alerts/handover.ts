@@ -1,7 +1,7 @@
 /** `quorate incidents add-note` and `quorate incidents handover`: what the next shift needs to know. */
 import type { Command } from 'commander'
-import { INCIDENTS_LISTED_MAX, NOTE_LIMITS } from '../../../contract/incidents'
-import { fail, isSameName, ok, parseTime, type Result } from '../../../core/base'
+import { INCIDENTS_LISTED_MAX, NOTE_LIMITS } from '#contract/incidents'
+import { fail, isSameName, ok, parseTime, type Result } from '#core/base'
 import { publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Finish, type Outcome } from '../outcome'

@@ -1,7 +1,7 @@
 /** `quorate alerts receivers`: the services and commands that are notified. */
 import path from 'node:path'
 import { Option, type Command } from 'commander'
-import { REPORT_LANGUAGES, type ReportLanguage } from '../../../contract/incidents'
+import { REPORT_LANGUAGES, type ReportLanguage } from '#contract/incidents'
 import {
   KIND_TRAITS,
   PAGERDUTY_URL,
@@ -15,8 +15,8 @@ import {
   type Severity,
   type Target,
   type ValueOrReference,
-} from '../../../contract/receivers'
-import { fail, isSameName, ok, parseDuration, type Result } from '../../../core/base'
+} from '#contract/receivers'
+import { fail, isSameName, ok, parseDuration, type Result } from '#core/base'
 import type { Outcome, Finish } from '../outcome'
 import {
   localTime,

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
-import { fail, type Result } from '../../../core/base'
+import { fail, type Result } from '#core/base'
 import type { Outcome } from '../outcome'
 import { messageOutcome } from './history-access'
 

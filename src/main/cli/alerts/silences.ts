@@ -1,8 +1,8 @@
 /** `quorate alerts silence`, `silences` and `unsilence`. */
 import type { Command } from 'commander'
-import type { AlertMember } from '../../../contract/health'
-import { isSilenceActive, type Silence } from '../../../contract/silences'
-import { fail, filterByName, ok, parseDuration, parseTime, type Result } from '../../../core/base'
+import type { AlertMember } from '#contract/health'
+import { isSilenceActive, type Silence } from '#contract/silences'
+import { fail, filterByName, ok, parseDuration, parseTime, type Result } from '#core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
 import {

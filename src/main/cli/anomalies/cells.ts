@@ -1,5 +1,5 @@
 /** Parses the time and value cells of a CSV file, as Grafana and spreadsheets write them. */
-import { fail, ok, parseTime, UNIT_MS, type Result } from '../../../core/base'
+import { fail, ok, parseTime, UNIT_MS, type Result } from '#core/base'
 
 export type DateOrder = 'dmy' | 'mdy'
 export type DecimalMark = '.' | ','

@@ -1,8 +1,8 @@
 /** `quorate anomalies`: the findings of the console's anomaly detectors, in its clusters or in any series. */
 import { Option, type Command } from 'commander'
-import { parseTime } from '../../../core/base'
-import { describeAnomaly, findAnomalies, LEARNING_SAMPLES } from '../../../core/foresight'
-import { renderMessage } from '../../../core/observe'
+import { parseTime } from '#core/base'
+import { describeAnomaly, findAnomalies, LEARNING_SAMPLES } from '#core/foresight'
+import { renderMessage } from '#core/observe'
 import { nameOf, readTextFile } from '../../text-file'
 import { historyCommand, withHistory } from '../alerts/history-access'
 import { listSince } from '../alerts/list-commands'

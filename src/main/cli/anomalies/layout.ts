@@ -1,5 +1,5 @@
 /** Finds the delimiter, the header and the time column of a CSV file, from its first rows. */
-import { filterByName } from '../../../core/base'
+import { filterByName } from '#core/base'
 import { isValue, looksLikeTime } from './cells'
 import { quoted, rowsOf, Unreadable, type Row } from './rows'
 

@@ -1,6 +1,6 @@
 /** `quorate anomalies` without a file: what the console has found in its clusters. */
-import { ANOMALY_EVENT_KIND } from '../../../contract/history'
-import { ok } from '../../../core/base'
+import { ANOMALY_EVENT_KIND } from '#contract/history'
+import { ok } from '#core/base'
 import { publicAnomaly } from '../../public-json/records'
 import { localTime } from '../alerts/history-access'
 import type { ListReader } from '../alerts/list-commands'

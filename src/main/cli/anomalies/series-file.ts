@@ -1,6 +1,6 @@
 /** Reads the series of a CSV file: one for each column of values and each combination of labels. */
-import { fail, ok, UNIT_MS, type Result } from '../../../core/base'
-import type { Point } from '../../../core/foresight'
+import { fail, ok, UNIT_MS, type Result } from '#core/base'
+import type { Point } from '#core/foresight'
 import { columnNamed, layoutOf, type Column } from './layout'
 import { quoted, Unreadable } from './rows'
 import { readTable, SERIES_MAX, type Label, type Table, type TableOptions } from './table'

@@ -10,10 +10,10 @@ import {
   type DiscoveryName,
   type DiscoveryStatus,
   type Publisher,
-} from '../../../contract/discovery'
-import type { InputOf } from '../../../contract/define'
-import { formatAddress } from '../../../contract/loopback'
-import { fail, ok, type Result } from '../../../core/base'
+} from '#contract/discovery'
+import type { InputOf } from '#contract/define'
+import { formatAddress } from '#contract/loopback'
+import { fail, ok, type Result } from '#core/base'
 import { historyCommand, withHistory, type HistoryContext } from '../alerts/history-access'
 import { formatColumns } from '../columns'
 import { EXIT } from '../exit-codes'

@@ -1,18 +1,11 @@
 /** `quorate resolve`: prints the client addresses of a cluster's members in a role, or of a service's instances. */
 import { Command, Option } from 'commander'
 import * as v from 'valibot'
-import { parseLagLimit, serviceTag, type Query } from '../../../contract/discovery'
-import { fail, ok, oneLine, parseTime, toPublicJson, type Result } from '../../../core/base'
-import {
-  formatBytes,
-  formatDuration,
-  SERVICE_ROLES,
-  type Answer,
-  type Endpoint,
-  type ServiceRole,
-} from '../../../core/observe'
-import type { ConsoleClient } from '../../../wire/client'
-import { formatInEnglish } from '../../console/platform/messages'
+import { parseLagLimit, serviceTag, type Query } from '#contract/discovery'
+import { fail, ok, oneLine, parseTime, toPublicJson, type Result } from '#core/base'
+import { formatBytes, formatDuration, SERVICE_ROLES, type Answer, type Endpoint, type ServiceRole } from '#core/observe'
+import type { ConsoleClient } from '#wire/client'
+import { formatInEnglish } from '#console/platform/messages'
 import { publicAnswer } from '../../public-json/discovery'
 import { JSON_VERSION } from '../../public-json/version'
 import { localTime } from '../alerts/history-access'
@@ -20,7 +13,7 @@ import { formatColumns } from '../columns'
 import { EXIT } from '../exit-codes'
 import { findCluster } from '../find-cluster'
 import { dataOption, jsonOption } from '../flags'
-import { withConsole } from '../managed-clusters'
+import { withConsole } from '../managed/managed-clusters'
 import { confirmPrimary } from '../operations/commands'
 import { failed, type Finish, type Outcome } from '../outcome'
 import type { Watcher } from '../watch'

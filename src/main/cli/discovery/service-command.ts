@@ -8,8 +8,8 @@ import {
   parseInstance,
   serviceName,
   type InstanceStatus,
-} from '../../../contract/discovery'
-import { fail, formatExactly, ok, parseDuration, type Result } from '../../../core/base'
+} from '#contract/discovery'
+import { fail, formatExactly, ok, parseDuration, type Result } from '#core/base'
 import { publicInstance } from '../../public-json/discovery'
 import {
   historyCommand,

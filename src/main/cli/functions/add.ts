@@ -9,10 +9,10 @@ import {
   functionsContract,
   parseSize,
   type NewFunction,
-} from '../../../contract/functions'
-import { TRIGGER_NAMES, type Trigger } from '../../../contract/triggers'
-import { closestName, fail, ok, parseDuration, type Result } from '../../../core/base'
-import { resolveCommand } from '../../console/functions/command'
+} from '#contract/functions'
+import { TRIGGER_NAMES, type Trigger } from '#contract/triggers'
+import { closestName, fail, ok, parseDuration, type Result } from '#core/base'
+import { resolveCommand } from '#console/functions/command'
 import { parseInteger } from '../parse-values'
 
 export interface AddFlags {

@@ -1,8 +1,8 @@
 /** `quorate function`. */
 import { Command, Option } from 'commander'
-import { FUNCTION_LIMITS, TEST_TIMEOUT_MS, vetoTriggersOf, type FunctionsState } from '../../../contract/functions'
-import { TRIGGER_NAMES, TRIGGERS } from '../../../contract/triggers'
-import { fail, isSameName, ok, type Result } from '../../../core/base'
+import { FUNCTION_LIMITS, TEST_TIMEOUT_MS, vetoTriggersOf, type FunctionsState } from '#contract/functions'
+import { TRIGGER_NAMES, TRIGGERS } from '#contract/triggers'
+import { fail, isSameName, ok, type Result } from '#core/base'
 import {
   historyCommand,
   messageOutcome,

@@ -6,9 +6,9 @@ import {
   type FunctionSettings,
   type FunctionUsage,
   type RunDetail,
-} from '../../../contract/functions'
-import { commandLine } from '../../../contract/receivers'
-import { formatBytes, formatDuration } from '../../../core/observe'
+} from '#contract/functions'
+import { commandLine } from '#contract/receivers'
+import { formatBytes, formatDuration } from '#core/observe'
 import { localTime } from '../alerts/history-access'
 
 const known = (value: number | null, format: (value: number) => string): string =>

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { DrainGuardSetup } from '../../../contract/drain-guard'
+import type { DrainGuardSetup } from '#contract/drain-guard'
 import { formatManifest, manifestOf, type ManifestFlags } from './command'
 
 const PROD = { context: 'prod', namespaces: ['no', 'shop'], path: './drain-guard/KEY' }

@@ -1,8 +1,8 @@
 /** `quorate k8s guard-manifest`: prints what to apply for the drain guard. */
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { stringify } from 'yaml'
-import type { DrainGuardSetup, GuardedContext } from '../../../contract/drain-guard'
-import { fail, ok, type Result } from '../../../core/base'
+import type { DrainGuardSetup, GuardedContext } from '#contract/drain-guard'
+import { fail, ok, type Result } from '#core/base'
 import { parsePublicUrl } from '../../config/server'
 import { readTextFile } from '../../text-file'
 import { historyCommand, withHistory } from '../alerts/history-access'

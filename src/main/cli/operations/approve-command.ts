@@ -1,9 +1,9 @@
 /** `quorate approve`: lists the changes that await a second person, or approves one. */
 import type { Command } from 'commander'
 import * as v from 'valibot'
-import { PREFLIGHT_TIMEOUT_MS } from '../../../contract/operations'
-import { planId } from '../../../contract/plans'
-import { fail, ok, oneLine, type Result } from '../../../core/base'
+import { PREFLIGHT_TIMEOUT_MS } from '#contract/operations'
+import { planId } from '#contract/plans'
+import { fail, ok, oneLine, type Result } from '#core/base'
 import { historyCommand, localTime, tableOutcome, withHistory, type HistoryContext } from '../alerts/history-access'
 import { EXIT } from '../exit-codes'
 import { printed, type Finish, type Outcome } from '../outcome'

@@ -10,10 +10,10 @@ import {
   type Run,
   type RunState,
   type StepStatus,
-} from '../../../contract/plans'
-import { oneLine } from '../../../core/base'
-import { formatBytes, formatDuration } from '../../../core/observe'
-import { formatArguments } from '../../console/operations/arguments'
+} from '#contract/plans'
+import { oneLine } from '#core/base'
+import { formatBytes, formatDuration } from '#core/observe'
+import { formatArguments } from '#console/operations/arguments'
 import { localTime } from '../alerts/history-access'
 import { formatColumns } from '../columns'
 

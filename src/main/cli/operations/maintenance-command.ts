@@ -7,9 +7,9 @@ import {
   type Maintenance,
   type MaintenancePlan,
   type StartRequest,
-} from '../../../contract/maintenance'
-import { confirmsName, oneLine, parseDuration, type Failure } from '../../../core/base'
-import type { ConsoleClient } from '../../../wire/client'
+} from '#contract/maintenance'
+import { confirmsName, oneLine, parseDuration, type Failure } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 import { inEnglish } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
 import { localTime, tableOutcome } from '../alerts/history-access'

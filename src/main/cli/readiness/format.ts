@@ -6,9 +6,9 @@ import {
   type Parameters,
   type Readiness,
   type Unchecked,
-} from '../../../contract/readiness'
-import { commandLine } from '../../../contract/receivers'
-import { oneLine } from '../../../core/base'
+} from '#contract/readiness'
+import { commandLine } from '#contract/receivers'
+import { oneLine } from '#core/base'
 import { columnLines } from '../columns'
 
 const VALUE_MAX = 60

@@ -1,6 +1,6 @@
 /** Makes a spec, or a patch of one, from `KEY=VALUE` arguments and files. No message repeats a value. */
-import type { Spec } from '../../../contract/resources'
-import { fail, ok, type Result } from '../../../core/base'
+import type { Spec } from '#contract/resources'
+import { fail, ok, type Result } from '#core/base'
 import { isMapping } from '../../config/keys'
 import { formatMistake } from '../../config/mistakes'
 import { parseYaml } from '../../config/yaml'

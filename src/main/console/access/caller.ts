@@ -1,8 +1,8 @@
 /** Who calls the console. */
 import { userInfo } from 'node:os'
-import { roleOf, type accessContract } from '../../../contract/access'
-import { ok } from '../../../core/base'
-import { isLocalUser, type Caller, type Handlers } from '../../../wire/handlers'
+import { roleOf, type accessContract } from '#contract/access'
+import { ok } from '#core/base'
+import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
 
 function systemUser(): string {
   try {

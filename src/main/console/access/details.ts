@@ -1,8 +1,8 @@
 /** What the audit log records of a request's input. */
-import type { AuditRecord } from '../../../contract/audit'
-import { fieldsOf, type Field } from '../../../contract/marks'
-import { KUBERNETES_SCHEME } from '../../../core/base'
-import type { Request } from '../../../wire/handlers'
+import type { AuditRecord } from '#contract/audit'
+import { fieldsOf, type Field } from '#contract/marks'
+import { KUBERNETES_SCHEME } from '#core/base'
+import type { Request } from '#wire/handlers'
 import { valueAt } from '../platform/resources/spec'
 
 const DETAILS_MAX = 32

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { consoleContract } from '../../../contract/console'
-import { ok } from '../../../core/base'
+import { consoleContract } from '#contract/console'
+import { ok } from '#core/base'
 import { createGuard } from './guard'
 
 async function request(name, input, { access = 'admin', mode = 'operate', value = null } = {}) {

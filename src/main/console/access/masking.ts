@@ -1,5 +1,5 @@
 /** A cluster's state mentions the cluster that it depends on. This hides that one from a caller who may not see it. */
-import type { Sees } from '../../../contract/define'
+import type { Sees } from '#contract/define'
 import { isObject } from './details'
 
 const HIDDEN = { id: 'hidden', name: '•••' }

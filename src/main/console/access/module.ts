@@ -1,6 +1,6 @@
 /** Decides who may make a call, and records who did. */
-import { affectedClusterIds } from '../../../contract/incidents'
-import type { Guard } from '../../../wire/handlers'
+import { affectedClusterIds } from '#contract/incidents'
+import type { Guard } from '#wire/handlers'
 import type { Module, Modules } from '../module'
 import { accessHandlers, createGuard, pathsAndHostsOf } from '.'
 import { AuditLog } from './audit'

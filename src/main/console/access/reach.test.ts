@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { consoleContract } from '../../../contract/console'
-import type { Caller } from '../../../wire/handlers'
+import { consoleContract } from '#contract/console'
+import type { Caller } from '#wire/handlers'
 import { whyOutOfReach } from './reach'
 
 const { signal } = new AbortController()

@@ -2,10 +2,10 @@
  * Input that reaches beyond the console: files and commands of its machine, and addresses that would get a cluster's
  * credentials or data. Its fields are marked `local` and `address`.
  */
-import { isSocketFile, type Target } from '../../../contract/engines'
-import type { ManagedClusterState } from '../../../contract/managed'
-import { fieldsOf, type Field } from '../../../contract/marks'
-import { isLocalUser, type Request } from '../../../wire/handlers'
+import { isSocketFile, type Target } from '#contract/engines'
+import type { ManagedClusterState } from '#contract/managed'
+import { fieldsOf, type Field } from '#contract/marks'
+import { isLocalUser, type Request } from '#wire/handlers'
 
 export const pathsAndHostsOf = (target?: Target | null, managed?: ManagedClusterState): unknown[] => [
   ...[target?.tls?.ca, target?.tls?.certificate, target?.tls?.key, target?.sshConfig, target?.kubeconfig],

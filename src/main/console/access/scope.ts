@@ -1,8 +1,8 @@
 /** Runs a request for a caller that is limited to some clusters. */
-import type { ViewChange } from '../../../contract/clusters'
-import type { Sees } from '../../../contract/define'
-import { fail, nameKey, ok, type Result } from '../../../core/base'
-import type { Narrowing, Request } from '../../../wire/handlers'
+import type { ViewChange } from '#contract/clusters'
+import type { Sees } from '#contract/define'
+import { fail, nameKey, ok, type Result } from '#core/base'
+import type { Narrowing, Request } from '#wire/handlers'
 import { isObject, textAt } from './details'
 import { mask, type Masking } from './masking'
 

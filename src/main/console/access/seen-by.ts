@@ -1,6 +1,6 @@
-import type { Sees } from '../../../contract/define'
-import { isSameName } from '../../../core/base'
-import type { Caller } from '../../../wire/handlers'
+import type { Sees } from '#contract/define'
+import { isSameName } from '#core/base'
+import type { Caller } from '#wire/handlers'
 
 /** A caller's scope, for handlers whose result the guard cannot filter alone. */
 export const seenBy =

@@ -1,7 +1,7 @@
-import { isFiringUnsilenced, type AlertState } from '../../../contract/health'
-import type { Badge } from '../../../contract/host'
-import { diff } from '../../../core/base'
-import { conditionOf, CONDITIONS, type ClusterDerivation, type Status } from '../../../core/observe'
+import { isFiringUnsilenced, type AlertState } from '#contract/health'
+import type { Badge } from '#contract/host'
+import { diff } from '#core/base'
+import { conditionOf, CONDITIONS, type ClusterDerivation, type Status } from '#core/observe'
 
 interface BadgeCluster {
   readonly id: string

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import type { AlertState } from '../../../contract/health'
+import type { AlertState } from '#contract/health'
 import { createNotices } from '../platform/system'
 import { alertOnFaults } from './console-alerts'
 import { alert } from './health/receivers/receivers.fixture'

@@ -1,7 +1,7 @@
 /** Keeps one alert open for each fault of the console, without storms and without flapping. */
 import { isDeepStrictEqual } from 'node:util'
-import { CONSOLE_ALERTS_ID } from '../../../contract/health'
-import { faultCode, ruleOfFault, type SystemNotice } from '../../../contract/system'
+import { CONSOLE_ALERTS_ID } from '#contract/health'
+import { faultCode, ruleOfFault, type SystemNotice } from '#contract/system'
 import type { Notices } from '../platform/system'
 import type { Health } from './health'
 

@@ -1,18 +1,18 @@
 /** Evaluates every cluster update for events, alerts and incidents, in the transaction that records it. */
-import { writeStateOf } from '../../../contract/availability'
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { AlertState } from '../../../contract/health'
-import type { Incident, IncidentChange } from '../../../contract/incidents'
-import { isOperationInProgress } from '../../../contract/managed-change'
-import { isRunning, type Run } from '../../../contract/plans'
+import { writeStateOf } from '#contract/availability'
+import type { ClusterInfo } from '#contract/clusters'
+import type { AlertState } from '#contract/health'
+import type { Incident, IncidentChange } from '#contract/incidents'
+import { isOperationInProgress } from '#contract/managed-change'
+import { isRunning, type Run } from '#contract/plans'
 import {
   withHostIssues,
   type HealthIssue,
   type HostStatus,
   type LocalizedMessage,
   type Thresholds,
-} from '../../../core/observe'
-import { createTopic } from '../../../wire/topic'
+} from '#core/observe'
+import { createTopic } from '#wire/topic'
 import {
   consoleEvent,
   outlastsOperation,

@@ -1,7 +1,7 @@
 /** Turns the state of clusters into alerts and incidents, and notifies people of them. */
-import { CONSOLE_ALERTS_ID } from '../../../contract/health'
-import { ok } from '../../../core/base'
-import type { Config } from '../../config'
+import { CONSOLE_ALERTS_ID } from '#contract/health'
+import { ok } from '#core/base'
+import type { Config } from '#main/config'
 import type { ClusterUpdate } from '../clusters/live'
 import { canFire } from '../engines'
 import { sandboxTest } from '../managed/cluster-file'

@@ -1,10 +1,10 @@
 /** Shows incidents as notifications on the desktop and in the browsers. */
-import type { Incident, IncidentNotification, incidentsContract } from '../../../contract/incidents'
-import type { Settings } from '../../../contract/system'
-import { escapeControls, ok, oneLine } from '../../../core/base'
-import type { LocalizedMessage } from '../../../core/observe'
-import type { Handlers } from '../../../wire/handlers'
-import { createTopic } from '../../../wire/topic'
+import type { Incident, IncidentNotification, incidentsContract } from '#contract/incidents'
+import type { Settings } from '#contract/system'
+import { escapeControls, ok, oneLine } from '#core/base'
+import type { LocalizedMessage } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
+import { createTopic } from '#wire/topic'
 import type { ConsoleOptions } from '../options'
 import { notificationText } from '../platform/messages'
 

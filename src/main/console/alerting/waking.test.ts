@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Reachability } from '../../../core/observation'
+import type { Reachability } from '#core/observation'
 import { Waking } from './waking'
 
 it.each<[string, number, Reachability[], number]>([

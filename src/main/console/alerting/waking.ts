@@ -2,8 +2,8 @@
  * After sleep, the network and the VPN return later than the console. After a start, it has yet to connect to the hosts
  * of managed clusters. Until then, silence says nothing of a member.
  */
-import type { ManagedNode } from '../../../contract/managed'
-import type { NodeObservation } from '../../../core/observation'
+import type { ManagedNode } from '#contract/managed'
+import type { NodeObservation } from '#core/observation'
 
 export const WAKING_LIMITS = {
   /** A shorter gap is a stall of the console, which leaves the network up. */

@@ -6,9 +6,9 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as v from 'valibot'
-import type { Log } from '../../../contract/ports'
-import { unreachableObservation, type NodeObservation } from '../../../core/observation'
-import { samplesOfLag, type Thresholds } from '../../../core/observe'
+import type { Log } from '#contract/ports'
+import { unreachableObservation, type NodeObservation } from '#core/observation'
+import { samplesOfLag, type Thresholds } from '#core/observe'
 import { consoleEvent, GAP_EVENT_MIN_MS, recordedEvent } from './events'
 import type { History } from './history'
 import { BACKLOG_LIMITS, type RemoteHost } from '../hosts'

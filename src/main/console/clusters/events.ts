@@ -1,12 +1,12 @@
 /** Events that the console service itself adds to the event log. */
-import type { ConsoleMessageKey } from '../../../contract/console-messages'
-import type { RecordedEvent } from '../../../contract/history'
-import { isOperationInProgress, type Operation } from '../../../contract/managed-change'
-import type { Fault, ManagedNode } from '../../../contract/managed'
-import type { Run } from '../../../contract/plans'
-import type { RecoveryLosses } from '../../../contract/shards'
-import type { ClusterDerivation, ClusterEvent } from '../../../core/observe'
-import { CONFIGURATION_GROUP } from '../../../core/shards'
+import type { ConsoleMessageKey } from '#contract/console-messages'
+import type { RecordedEvent } from '#contract/history'
+import { isOperationInProgress, type Operation } from '#contract/managed-change'
+import type { Fault, ManagedNode } from '#contract/managed'
+import type { Run } from '#contract/plans'
+import type { RecoveryLosses } from '#contract/shards'
+import type { ClusterDerivation, ClusterEvent } from '#core/observe'
+import { CONFIGURATION_GROUP } from '#managed'
 import type { CompletedSwitchover } from '../alerting/incidents'
 
 export type NewEvent = Omit<RecordedEvent, 'id'>

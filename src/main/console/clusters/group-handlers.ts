@@ -1,9 +1,9 @@
 /** Handlers of contract/groups.ts. */
-import { deriveView, type groupsContract, type DerivationInput } from '../../../contract/groups'
-import { fail, ok, type Result } from '../../../core/base'
-import type { ClusterMoment } from '../../../core/observation'
-import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState, type Thresholds } from '../../../core/observe'
-import type { Handlers } from '../../../wire/handlers'
+import { deriveView, type groupsContract, type DerivationInput } from '#contract/groups'
+import { fail, ok, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
+import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState, type Thresholds } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import type { Live } from './live'
 import type { Registry } from './registry'
 

@@ -1,8 +1,8 @@
 /** Handlers of contract/clusters.ts. */
-import { fail, ok } from '../../../core/base'
-import type { ClusterInfo, clustersContract } from '../../../contract/clusters'
-import type { Handlers } from '../../../wire/handlers'
-import type { Topic } from '../../../wire/topic'
+import { fail, ok } from '#core/base'
+import type { ClusterInfo, clustersContract } from '#contract/clusters'
+import type { Handlers } from '#wire/handlers'
+import type { Topic } from '#wire/topic'
 import { reportStatus, type StatusSources } from './status'
 
 export interface ClusterHandlersOptions extends StatusSources {

@@ -1,7 +1,7 @@
 /** Everything that the console sees happen, for those who act on it. */
-import type { AlertState } from '../../../contract/health'
-import type { Incident } from '../../../contract/incidents'
-import type { Run } from '../../../contract/plans'
+import type { AlertState } from '#contract/health'
+import type { Incident } from '#contract/incidents'
+import type { Run } from '#contract/plans'
 import type { AlertTransition } from '../alerting/health'
 import type { ClusterUpdate } from './live'
 import type { NewEvent } from './events'

@@ -1,8 +1,8 @@
 /** What every cluster has: its entry in the registry, its live state, its history and its settings. */
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { EngineMetric } from '../../../contract/engines'
-import { thresholdsFor, type Thresholds } from '../../../core/observe'
-import { createTopic } from '../../../wire/topic'
+import type { ClusterInfo } from '#contract/clusters'
+import type { EngineMetric } from '#contract/engines'
+import { thresholdsFor, type Thresholds } from '#core/observe'
+import { createTopic } from '#wire/topic'
 import { engineOf, type Engines } from '../engines'
 import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'

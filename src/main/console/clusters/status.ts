@@ -1,16 +1,9 @@
 /** The status of all clusters, ranked as in the overview. Summaries are rendered here, so the CLI loads no catalog. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ClusterInfo, ClusterStatus, ClusterView, StatusReport } from '../../../contract/clusters'
-import { affectedClusterIds, INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
-import {
-  isClusterSilenced,
-  rankOf,
-  sectionOf,
-  withOpenRecords,
-  worstFirst,
-  type Status,
-} from '../../../contract/ranking'
-import { withStaleness } from '../../../core/observe'
+import type { ClusterInfo, ClusterStatus, ClusterView, StatusReport } from '#contract/clusters'
+import { affectedClusterIds, INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { isClusterSilenced, rankOf, sectionOf, withOpenRecords, worstFirst, type Status } from '#contract/ranking'
+import { withStaleness } from '#core/observe'
 import type { Health } from '../alerting/health'
 import type { Incidents } from '../alerting/incidents'
 import type { Live } from './live'

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { SummaryChange } from '../../../contract/summaries'
-import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
+import type { ClusterInfo } from '#contract/clusters'
+import type { SummaryChange } from '#contract/summaries'
+import { DEFAULT_THRESHOLDS, derive } from '#core/observe'
 import { shareSummaries } from './summaries'
 
 it('sends a change of wording at once, numbers rarely, and otherwise only heartbeats', () => {

@@ -1,6 +1,6 @@
 /** Handlers of contract/summaries.ts: what a server sends to the desktop apps that show it as a site. */
-import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
-import type { Status } from '../../../contract/ranking'
+import type { ClusterInfo, ClusterView } from '#contract/clusters'
+import type { Status } from '#contract/ranking'
 import {
   overviewMarginOf,
   overviewMetricsOf,
@@ -8,10 +8,10 @@ import {
   type summariesContract,
   type SummaryChange,
   type SummaryUpdate,
-} from '../../../contract/summaries'
-import { diff, fail, ok } from '../../../core/base'
-import { isUnknown, type Measured } from '../../../core/observation'
-import type { Handlers } from '../../../wire/handlers'
+} from '#contract/summaries'
+import { diff, fail, ok } from '#core/base'
+import { isUnknown, type Measured } from '#core/observation'
+import type { Handlers } from '#wire/handlers'
 import { derivedStatus, type StatusSources } from './status'
 
 const TICK_MS = 500

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { NodeObservation } from '../../../core/observation'
-import type { HealthIssue } from '../../../core/observe'
+import type { NodeObservation } from '#core/observation'
+import type { HealthIssue } from '#core/observe'
 import { checkClock, checkCluster } from './clusters'
 
 const member = (change: object = {}) =>

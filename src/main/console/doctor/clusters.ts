@@ -1,7 +1,7 @@
 /** What the latest polls show of logins, grants, certificates and this machine's clock. Pure. */
-import type { Finding } from '../../../contract/doctor'
-import { knownOr, type NodeObservation } from '../../../core/observation'
-import type { HealthIssue } from '../../../core/observe'
+import type { Finding } from '#contract/doctor'
+import { knownOr, type NodeObservation } from '#core/observation'
+import type { HealthIssue } from '#core/observe'
 import { finding } from './finding'
 
 const CLOCK_OFFSET_MS_MAX = 2_000

@@ -1,6 +1,6 @@
-import type { Finding } from '../../../contract/doctor'
-import { DOCTOR_MESSAGES } from '../../../contract/doctor-messages'
-import type { LocalizedMessage } from '../../../core/observe'
+import type { Finding } from '#contract/doctor'
+import { DOCTOR_MESSAGES } from '#contract/doctor-messages'
+import type { LocalizedMessage } from '#core/observe'
 
 /** The remedy is the message `KEY.remedy`, if there is one. */
 export const finding = (

@@ -1,6 +1,6 @@
-import type { doctorContract, DoctorReport } from '../../../contract/doctor'
-import { ok } from '../../../core/base'
-import type { Handlers } from '../../../wire/handlers'
+import type { doctorContract, DoctorReport } from '#contract/doctor'
+import { ok } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import type { Modules } from '../module'
 
 /** Concurrent calls share one check, because it reads the whole history. */

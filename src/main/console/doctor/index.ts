@@ -1,8 +1,8 @@
 /** Checks the installation from what the modules already know, and by reading files. */
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import type { DoctorReport, Finding } from '../../../contract/doctor'
-import { faultCode, type SystemNotice } from '../../../contract/system'
+import type { DoctorReport, Finding } from '#contract/doctor'
+import { faultCode, type SystemNotice } from '#contract/system'
 import { receiverResource } from '../alerting/health/receivers/resource'
 import { engineOf } from '../engines'
 import type { Modules } from '../module'

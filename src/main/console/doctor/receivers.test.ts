@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MEMORY_ONLY_SECRET_STORE } from '../../../contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
 import { formatInEnglish } from '../platform/messages'
 import { checkReceiver } from './receivers'
 

@@ -1,8 +1,8 @@
 /** Checks receivers by their last deliveries and by what they need on this machine. Nothing is sent. */
 import { access, constants } from 'node:fs/promises'
 import path from 'node:path'
-import type { Finding } from '../../../contract/doctor'
-import type { SecretStore } from '../../../contract/ports'
+import type { Finding } from '#contract/doctor'
+import type { SecretStore } from '#contract/ports'
 import type { StoredTarget } from '../alerting/health/receivers/deliver'
 import { resolveEndpoint } from '../alerting/health/receivers/endpoint'
 import type { LastDelivery } from '../alerting/health/receivers/last-deliveries'

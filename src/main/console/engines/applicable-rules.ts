@@ -1,6 +1,6 @@
 /** Decides which alert rules can fire for a cluster. The others still apply, but are not listed. Pure. */
-import type { EngineDescription, Target } from '../../../contract/engines'
-import { isEngineRule, sharedRule } from '../../../core/observe'
+import type { EngineDescription, Target } from '#contract/engines'
+import { isEngineRule, sharedRule } from '#core/observe'
 import { pathOf } from './ports'
 
 /** `attached` is null for a managed cluster. */

@@ -1,6 +1,6 @@
 /** What a driver supplies if its engine has backup tools to read. */
-import type { Backups, BackupTool } from '../../../contract/backups'
-import type { Finding } from '../../../contract/readiness'
+import type { Backups, BackupTool } from '#contract/backups'
+import type { Finding } from '#contract/readiness'
 
 export interface Repository {
   readonly tool: BackupTool

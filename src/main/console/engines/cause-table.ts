@@ -1,5 +1,5 @@
 /** The form of a driver's table of the log lines that explain. `diagnosis/causes/` decides when a line is evidence. */
-import type { LogSeverity } from '../../../contract/logs'
+import type { LogSeverity } from '#contract/logs'
 
 /** How a process ended. `exited` gives no reason. */
 export const ENDINGS = ['stopped', 'killed', 'crashed', 'out-of-memory', 'exited'] as const

@@ -1,5 +1,5 @@
 /** The engines that Quorate attaches to. */
-import type { EngineDescription, Target } from '../../../contract/engines'
+import type { EngineDescription, Target } from '#contract/engines'
 import type { Engine } from './engine'
 import { CONSUL } from './drivers/consul/description'
 import { DOCKER } from './drivers/docker/description'

@@ -3,10 +3,10 @@
  * folder in `drivers/` and an entry in `driver-table.ts`. Membership, reachability, certificates and diagnosis are
  * shared by all engines and implemented outside the drivers.
  */
-import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
-import type { AuthorityCheck, RoleCheck } from '../../../contract/routes'
-import type { TimeoutGuidance } from '../../../contract/tuning'
-import type { NodeObservation, ProgressFacts, Reading } from '../../../core/observation'
+import type { EngineDescription, ConnectionTestStep, Target } from '#contract/engines'
+import type { AuthorityCheck, RoleCheck } from '#contract/routes'
+import type { TimeoutGuidance } from '#contract/tuning'
+import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
 import type { RestartHook } from '../operations/restart/hook'

@@ -1,4 +1,4 @@
-import { TIMEOUT_BOUNDS_MS } from '../../../core/foresight'
+import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
 
 /** The timeout for one poll of one member, until one has been learnt. */
 export const POLL_TIMEOUT_MS = TIMEOUT_BOUNDS_MS.initial

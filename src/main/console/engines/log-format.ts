@@ -1,6 +1,6 @@
 /** What a driver says about its engine's log, and the parsers that engines share. Times are the reader's concern. */
-import type { LogSeverity } from '../../../contract/logs'
-import type { Quoting } from '../../../core/base'
+import type { LogSeverity } from '#contract/logs'
+import type { Quoting } from '#core/base'
 
 export interface LogLine {
   /** On the clock of its writer. Null: it has none. */

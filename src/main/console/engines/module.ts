@@ -1,5 +1,5 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
-import { isRunning } from '../../../contract/plans'
+import { isRunning } from '#contract/plans'
 import { consoleEvent } from '../clusters'
 import { canaryCollection } from '../clusters/canary'
 import { prometheusCollection } from '../clusters/prometheus'

@@ -1,5 +1,5 @@
 /** Gives operations their handle on an attached cluster. */
-import type { ClusterView } from '../../../contract/clusters'
+import type { ClusterView } from '#contract/clusters'
 import type { OperableCluster } from '../operations/ports'
 import { rejoinVerb } from '../operations/repair/rejoin'
 import { startVerb } from '../operations/repair/start'

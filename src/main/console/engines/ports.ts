@@ -1,11 +1,11 @@
 /** The dependencies of the engines domain. */
 import type { Duplex } from 'node:stream'
-import type { ClusterInfo } from '../../../contract/clusters'
-import { isControlPlane, type ConnectionErrorCode, type Route } from '../../../contract/engines'
-import type { Log, SecretStore } from '../../../contract/ports'
-import { isKubernetesAddress, ok, type Failure, type Result } from '../../../core/base'
-import type { ExpectedMember, NodeObservation } from '../../../core/observation'
-import type { Kubernetes, Login, PodReference, Scope } from '../../kubernetes'
+import type { ClusterInfo } from '#contract/clusters'
+import { isControlPlane, type ConnectionErrorCode, type Route } from '#contract/engines'
+import type { Log, SecretStore } from '#contract/ports'
+import { isKubernetesAddress, ok, type Failure, type Result } from '#core/base'
+import type { ExpectedMember, NodeObservation } from '#core/observation'
+import type { Kubernetes, Login, PodReference, Scope } from '#main/kubernetes'
 
 export type { PodReference }
 

@@ -1,5 +1,5 @@
 /** Maps the Prometheus metrics that an engine's members export to Quorate's metrics. */
-import type { MetricName } from '../../../core/observe'
+import type { MetricName } from '#core/observe'
 
 export interface PrometheusMetric {
   readonly metric: string

@@ -1,9 +1,9 @@
 /** Shares the ids of members between highly available servers. See attach/member-ids.ts. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import { nodeId } from '../../../contract/fields'
-import type { OpenSharedList, SharedList } from '../../../contract/ha'
-import type { NodeObservation } from '../../../core/observation'
+import { nodeId } from '#contract/fields'
+import type { OpenSharedList, SharedList } from '#contract/ha'
+import type { NodeObservation } from '#core/observation'
 import type { Engines } from '.'
 import { AGREED_MAX, withAgreedIds, withOwnIds, type AgreedIds } from './attach/member-ids'
 

@@ -1,5 +1,5 @@
 /** Compares members' versions with those that Quorate was tested on. */
-import type { Translations } from '../../../contract/engines'
+import type { Translations } from '#contract/engines'
 import { text, type ClusterSnapshot } from '../operations/verb'
 import type { EngineSpec } from './engine'
 

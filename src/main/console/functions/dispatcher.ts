@@ -1,7 +1,7 @@
 /** Delivers stored events at least once: queues them, starts their runs within the limits, and retries. */
 import { randomBytes } from 'node:crypto'
-import { FUNCTION_LIMITS, type CloudEvent, type EventState } from '../../../contract/functions'
-import { Backlog, backoffMs, type BacklogItem } from '../../../core/backlog'
+import { FUNCTION_LIMITS, type CloudEvent, type EventState } from '#contract/functions'
+import { Backlog, backoffMs, type BacklogItem } from '#core/backlog'
 import { isEnabled } from '../platform/resources'
 import { sleep } from '../platform/time/wait'
 import { limitsOf, type Definition, type Definitions } from './definitions'

@@ -1,12 +1,12 @@
 /** Describes what has happened as CloudEvents. */
 import { randomUUID } from 'node:crypto'
-import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
-import type { CloudEvent } from '../../../contract/functions'
-import type { RecordedEvent } from '../../../contract/history'
-import type { Plan, Run } from '../../../contract/plans'
-import { TRIGGER_NAMES, TRIGGERS, type Trigger } from '../../../contract/triggers'
-import { clientAddressOf, type ClusterMoment } from '../../../core/observation'
-import { isWritableKind, leaderOf, soleLeaderOf } from '../../../core/observe'
+import type { ClusterInfo, ClusterView } from '#contract/clusters'
+import type { CloudEvent } from '#contract/functions'
+import type { RecordedEvent } from '#contract/history'
+import type { Plan, Run } from '#contract/plans'
+import { TRIGGER_NAMES, TRIGGERS, type Trigger } from '#contract/triggers'
+import { clientAddressOf, type ClusterMoment } from '#core/observation'
+import { isWritableKind, leaderOf, soleLeaderOf } from '#core/observe'
 import { formatInEnglish } from '../platform/messages'
 
 export type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'kind' | 'isManaged'>

@@ -1,4 +1,4 @@
-import type { Trigger } from '../../../contract/triggers'
+import type { Trigger } from '#contract/triggers'
 import type { Definition } from './definitions'
 import type { Member, Occurrence } from './events'
 

@@ -1,8 +1,8 @@
 /** Handlers of contract/functions.ts. */
-import type { functionsContract, RunDetail } from '../../../contract/functions'
-import type { Incident, IncidentPartKind } from '../../../contract/incidents'
-import { fail, ok, present, UNIT_MS, type Result } from '../../../core/base'
-import type { Handlers } from '../../../wire/handlers'
+import type { functionsContract, RunDetail } from '#contract/functions'
+import type { Incident, IncidentPartKind } from '#contract/incidents'
+import { fail, ok, present, UNIT_MS, type Result } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import { isEnabled } from '../platform/resources'
 import type { Functions } from '.'
 import type { createController } from './controller'

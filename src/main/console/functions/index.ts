@@ -1,8 +1,8 @@
 /** The functions domain: runs the user's code on events. Without a function, it opens no file and does no work. */
 import { existsSync } from 'node:fs'
-import type { FunctionInfo, FunctionSettings, FunctionsState, FunctionUsage } from '../../../contract/functions'
-import type { Log } from '../../../contract/ports'
-import { createTopic } from '../../../wire/topic'
+import type { FunctionInfo, FunctionSettings, FunctionsState, FunctionUsage } from '#contract/functions'
+import type { Log } from '#contract/ports'
+import { createTopic } from '#wire/topic'
 import type { Happening } from '../clusters/happenings'
 import type { MetricFamily } from '../platform/metrics/exposition'
 import type { Ha } from '../platform/ha'

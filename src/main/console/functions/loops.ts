@@ -2,8 +2,8 @@
  * Tells how many runs in a row have caused an event. A cluster does not say why it changed, so the cause is inferred:
  * from an operation that began during a run, or from the same thing happening again just after each run.
  */
-import { isRunning, type Run } from '../../../contract/plans'
-import { isStepTrigger } from '../../../contract/triggers'
+import { isRunning, type Run } from '#contract/plans'
+import { isStepTrigger } from '#contract/triggers'
 import type { Delivery } from './store'
 
 /** A change shows within this many poll intervals. */

@@ -1,5 +1,5 @@
 /** The metric families of functions. */
-import type { FunctionInfo, FunctionUsage } from '../../../contract/functions'
+import type { FunctionInfo, FunctionUsage } from '#contract/functions'
 import type { MetricFamily } from '../platform/metrics/exposition'
 
 /** `totals`: the usage of each function over all days. */

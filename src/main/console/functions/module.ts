@@ -1,5 +1,5 @@
 /** Runs the user's code on events, on schedules and as steps of operations. */
-import type { Config } from '../../config'
+import type { Config } from '#main/config'
 import { sandboxTest } from '../managed/cluster-file'
 import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'

@@ -1,9 +1,9 @@
 /** Translates what the recorder publishes into the occurrences that can trigger functions. Leaders are found apart. */
-import type { RecordedEvent } from '../../../contract/history'
-import type { Incident } from '../../../contract/incidents'
-import { isRunning, type Run } from '../../../contract/plans'
-import { alertMembersOf, type AlertState } from '../../../contract/health'
-import type { Trigger } from '../../../contract/triggers'
+import type { RecordedEvent } from '#contract/history'
+import type { Incident } from '#contract/incidents'
+import { isRunning, type Run } from '#contract/plans'
+import { alertMembersOf, type AlertState } from '#contract/health'
+import type { Trigger } from '#contract/triggers'
 import type { Happening } from '../clusters/happenings'
 import { formatInEnglish } from '../platform/messages'
 import {

@@ -1,5 +1,5 @@
 /** Functions as steps of operations. */
-import { STEP_TRIGGERS } from '../../../contract/triggers'
+import { STEP_TRIGGERS } from '#contract/triggers'
 import type { AddedStep, Participant, ParticipantContext } from '../operations'
 import { OperationError, text } from '../operations/verb'
 import { isEnabled } from '../platform/resources'

@@ -1,4 +1,4 @@
-import { ok } from '../../../core/base'
+import { ok } from '#core/base'
 import { Collection } from '../platform/resources'
 import { functionResource, type Definition } from './resource'
 import { vetoCollection } from './vetoes'

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
 import { describe, expect, test, vi } from 'vitest'
-import { MIB } from '../../../contract/functions'
-import { shellQuote } from '../../ssh/shell'
+import { MIB } from '#contract/functions'
+import { shellQuote } from '#main/ssh/shell'
 import { execute, localShell } from './process'
 
 const LIMITS = { timeoutMs: 20_000, memoryBytes: 512 * MIB, outputBytes: MIB }

@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import type { Readable, Writable } from 'node:stream'
-import { formatSize, type FunctionLimits, type FunctionRun } from '../../../contract/functions'
-import { formatExactly, oneLine } from '../../../core/base'
-import type { Connection } from '../../ssh'
-import { scriptLine, SHELL_COMMAND, shellQuote } from '../../ssh/shell'
+import { formatSize, type FunctionLimits, type FunctionRun } from '#contract/functions'
+import { formatExactly, oneLine } from '#core/base'
+import type { Connection } from '#main/ssh'
+import { scriptLine, SHELL_COMMAND, shellQuote } from '#main/ssh/shell'
 import { parseReport, supervisorScript, type Report, type Supervision } from './supervisor'
 
 /** Between SIGTERM and SIGKILL. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { ok } from '../../../core/base'
-import { leader, momentOf, NOW, responding, unreachable } from '../../../core/observe/cluster.fixture'
+import { ok } from '#core/base'
+import { leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { Occurrences } from './occurrences'
 import { testEvent } from './replay'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parseConfig } from '../../config'
+import { parseConfig } from '#main/config'
 
 const parse = (text) => parseConfig(text, '/etc/quorate/quorate.yaml', { TOKEN: 'sesame' })
 

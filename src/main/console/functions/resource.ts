@@ -14,13 +14,13 @@ import {
   within,
   type NewFunction,
   type StoredFunction,
-} from '../../../contract/functions'
-import { marked } from '../../../contract/marks'
-import { codeSchema } from '../../../contract/plans'
-import { commandSchema } from '../../../contract/receivers'
-import type { Spec } from '../../../contract/resources'
-import { TRIGGER_NAMES } from '../../../contract/triggers'
-import { formatExactly, nameKey } from '../../../core/base'
+} from '#contract/functions'
+import { marked } from '#contract/marks'
+import { codeSchema } from '#contract/plans'
+import { commandSchema } from '#contract/receivers'
+import type { Spec } from '#contract/resources'
+import { TRIGGER_NAMES } from '#contract/triggers'
+import { formatExactly, nameKey } from '#core/base'
 import {
   checkKeys,
   clusterReference,
@@ -35,9 +35,9 @@ import {
   type KeyMistake,
   type Secret,
   type Source,
-} from '../../config/fields'
-import { isMapping } from '../../config/keys'
-import { compact } from '../../config/write'
+} from '#main/config/fields'
+import { isMapping } from '#main/config/keys'
+import { compact } from '#main/config/write'
 import { defineResource, enabledKey, listSection, type Section } from '../platform/resources'
 import { remoteMistake, resolveCommand } from './command'
 import { scheduleMistake } from './schedule'

@@ -1,13 +1,7 @@
 /** The settings of all functions, and the file that holds them beside the functions. */
 import * as v from 'valibot'
-import {
-  FUNCTION_LIMITS,
-  price,
-  storedFunctionsSchema,
-  within,
-  type FunctionSettings,
-} from '../../../contract/functions'
-import { optional } from '../../config/fields'
+import { FUNCTION_LIMITS, price, storedFunctionsSchema, within, type FunctionSettings } from '#contract/functions'
+import { optional } from '#main/config/fields'
 import type { OpenDocument } from '../platform/data-directory'
 
 export const functionSettingsSection = v.pipe(

@@ -8,8 +8,8 @@ import {
   type FunctionRun,
   type FunctionUsage,
   type RunDetail,
-} from '../../../contract/functions'
-import type { Trigger } from '../../../contract/triggers'
+} from '#contract/functions'
+import type { Trigger } from '#contract/triggers'
 import { checkNativeModule, classifyDiskError } from '../clusters/history/database'
 import { INTERRUPTED, type RunResult } from './process'
 

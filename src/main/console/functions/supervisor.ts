@@ -6,7 +6,7 @@
  * deletes the working folder. Its output is the function's, then one line: the marker, the exit code, user and system
  * time, peak memory in KiB, and `memory` if it enforced that limit.
  */
-import { shellQuote } from '../../ssh/shell'
+import { shellQuote } from '#main/ssh/shell'
 
 export interface Supervision {
   /** Unique. It marks the function's processes, through their environment. */

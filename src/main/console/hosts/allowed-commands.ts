@@ -2,8 +2,8 @@
  * Allowlist of SSH configuration commands that may run on this machine. The user has approved the exact text of each.
  */
 import * as v from 'valibot'
-import type { HostCommand } from '../../../contract/hosts'
-import type { CommandsPrompt } from '../../ssh'
+import type { HostCommand } from '#contract/hosts'
+import type { CommandsPrompt } from '#main/ssh'
 import type { OpenDocument } from '../platform/data-directory'
 
 const schema = v.array(v.object({ option: v.string(), text: v.string(), file: v.string() }))

@@ -1,7 +1,7 @@
 /** Connection traces: the steps of the SSH connection to each host. */
-import type { HostConnectionTrace } from '../../../contract/hosts'
-import type { SshConnectionStep } from '../../../contract/ssh-connection'
-import { createTopic } from '../../../wire/topic'
+import type { HostConnectionTrace } from '#contract/hosts'
+import type { SshConnectionStep } from '#contract/ssh-connection'
+import { createTopic } from '#wire/topic'
 
 /** More hosts than one console is expected to use. The oldest trace is evicted. */
 const TRACES_MAX = 1_000

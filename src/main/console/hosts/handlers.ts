@@ -1,8 +1,8 @@
 /** Handlers of contract/hosts.ts. */
-import { fail, ok } from '../../../core/base'
-import type { hostsContract } from '../../../contract/hosts'
-import { isLocalUser, type Handlers } from '../../../wire/handlers'
-import { listHosts } from '../../ssh'
+import { fail, ok } from '#core/base'
+import type { hostsContract } from '#contract/hosts'
+import { isLocalUser, type Handlers } from '#wire/handlers'
+import { listHosts } from '#main/ssh'
 import type { PromptBroker } from './prompts'
 import { findHost, type UsedHosts } from './used-hosts'
 import type { ConnectionTraces } from './connection-traces'

@@ -2,9 +2,9 @@
  * A machine that runs cluster members. Clusters and nodes use a machine only through this interface, so it can be
  * remote: any call may be slow or fail with an error code, and none throws.
  */
-import type { Result } from '../../../core/base'
-import type { FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
-import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '../../../contract/ssh-connection'
+import type { Result } from '#core/base'
+import type { FromAgent, NodeStart, ToAgent } from '#contract/agent'
+import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '#contract/ssh-connection'
 
 /** The host was unreachable or rejected the login. */
 export type HostAccessCode = 'unreachable' | SshRejectedCode

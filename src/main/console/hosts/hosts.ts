@@ -1,7 +1,7 @@
 /** Registry of the hosts that run clusters: the local machine and remote ones reached over SSH. */
-import { ok, type Result } from '../../../core/base'
-import type { BootstrapErrorCode, SshErrorCode, SshConnectionStep } from '../../../contract/ssh-connection'
-import { traceStep, type SshConnectionPool } from '../../ssh'
+import { ok, type Result } from '#core/base'
+import type { BootstrapErrorCode, SshErrorCode, SshConnectionStep } from '#contract/ssh-connection'
+import { traceStep, type SshConnectionPool } from '#main/ssh'
 import type { Host } from './host'
 import { connectDaemon, readPrograms, type DaemonConnection, type Programs } from './remote/connect-daemon'
 import { daemonChannel } from './remote/line-reader'

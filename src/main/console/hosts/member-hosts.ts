@@ -1,10 +1,10 @@
 /** The approved host of each member of an attached cluster, and the one way to read from it. */
-import type { Service } from '../../../contract/operation-settings'
-import { fail, ok, redactMessage, type Result } from '../../../core/base'
-import type { MemberHostState } from '../../../core/host'
-import type { ExpectedMember } from '../../../core/observation'
-import { addressHostOf } from '../../../core/observe'
-import { PRIVILEGES, runScript, type Connection, type ScriptResult, type SshConnectionPool } from '../../ssh'
+import type { Service } from '#contract/operation-settings'
+import { fail, ok, redactMessage, type Result } from '#core/base'
+import type { MemberHostState } from '#core/host'
+import type { ExpectedMember } from '#core/observation'
+import { addressHostOf } from '#core/observe'
+import { PRIVILEGES, runScript, type Connection, type ScriptResult, type SshConnectionPool } from '#main/ssh'
 
 export type HostName = Pick<Service, 'host' | 'sshConfig'>
 

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream'
 import { expect, it, vi } from 'vitest'
-import { fail, ok } from '../../../core/base'
-import type { Connection } from '../../ssh'
+import { fail, ok } from '#core/base'
+import type { Connection } from '#main/ssh'
 import { HostMetricsReader } from './metrics-reader'
 
 /** A host whose answers the test gives. It knows the mark from the script, as a real one does. */

@@ -4,10 +4,10 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import type { SshErrorCode } from '../../../contract/ssh-connection'
-import { nextBackoff, type Result } from '../../../core/base'
-import { figuresOf, frameReader, hostScript, type Frame, type HostFigures } from '../../../core/host'
-import type { Connection } from '../../ssh'
+import type { SshErrorCode } from '#contract/ssh-connection'
+import { nextBackoff, type Result } from '#core/base'
+import { figuresOf, frameReader, hostScript, type Frame, type HostFigures } from '#core/host'
+import type { Connection } from '#main/ssh'
 
 export interface HostMetricsReaderOptions {
   readonly connect: () => Promise<Result<Connection, SshErrorCode>>

@@ -1,7 +1,7 @@
 /** Reaches other machines, over SSH and through Kubernetes, and monitors the hosts that are in use. */
-import { parseFromAgent } from '../../../contract/agent'
-import { Kubernetes } from '../../kubernetes'
-import { openConnectionPool, removeStaleTunnels, Tunnels } from '../../ssh'
+import { parseFromAgent } from '#contract/agent'
+import { Kubernetes } from '#main/kubernetes'
+import { openConnectionPool, removeStaleTunnels, Tunnels } from '#main/ssh'
 import type { ClusterUpdate } from '../clusters/live'
 import type { Module, Modules } from '../module'
 import { runsForCommand } from '../options'

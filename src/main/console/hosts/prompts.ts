@@ -2,11 +2,11 @@
  * Prompts that SSH connections show to the user. Every open window shows a prompt, and the first response wins.
  * Responses stay in memory, unless the user chooses to save a secret.
  */
-import type { HostPrompt } from '../../../contract/hosts'
-import type { Prompter, SecretPrompt } from '../../ssh'
+import type { HostPrompt } from '#contract/hosts'
+import type { Prompter, SecretPrompt } from '#main/ssh'
 import type { AllowedCommands } from './allowed-commands'
 import type { SavedSecrets } from './saved-secrets'
-import { createTopic } from '../../../wire/topic'
+import { createTopic } from '#wire/topic'
 
 /** After this long without any response, all pending prompts are declined. */
 export const PROMPT_TIMEOUT_MS = 120_000

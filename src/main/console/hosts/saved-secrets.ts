@@ -3,7 +3,7 @@
  * is saved.
  */
 import * as v from 'valibot'
-import type { Log, SecretStore } from '../../../contract/ports'
+import type { Log, SecretStore } from '#contract/ports'
 import type { OpenDocument } from '../platform/data-directory'
 
 const schema = v.array(v.object({ about: v.string(), sealed: v.string() }))

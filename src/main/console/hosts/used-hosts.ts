@@ -1,20 +1,15 @@
 /** Tracks the hosts that this console's clusters run on or are observed through, and the metrics that each reports. */
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { Target } from '../../../contract/engines'
-import { isKubernetesAddress } from '../../../core/base'
-import {
-  HOST_POLL_INTERVAL_MS,
-  HOST_UNREACHABLE_AFTER_MS,
-  type KnownHost,
-  type UsedHost,
-} from '../../../contract/hosts'
-import type { ManagedClusterState } from '../../../contract/managed'
-import { shareOf, type HostFigures } from '../../../core/host'
-import { knownOr, type ExpectedMember } from '../../../core/observation'
-import { addressHostOf, sshHostOf, type HostStatus } from '../../../core/observe'
-import { resolveWithoutCommands, traceStep, createStagger, type SshConnectionPool } from '../../ssh'
+import type { ClusterInfo } from '#contract/clusters'
+import type { Target } from '#contract/engines'
+import { isKubernetesAddress } from '#core/base'
+import { HOST_POLL_INTERVAL_MS, HOST_UNREACHABLE_AFTER_MS, type KnownHost, type UsedHost } from '#contract/hosts'
+import type { ManagedClusterState } from '#contract/managed'
+import { shareOf, type HostFigures } from '#core/host'
+import { knownOr, type ExpectedMember } from '#core/observation'
+import { addressHostOf, sshHostOf, type HostStatus } from '#core/observe'
+import { resolveWithoutCommands, traceStep, createStagger, type SshConnectionPool } from '#main/ssh'
 import { HostMetricsReader } from '.'
-import { createTopic } from '../../../wire/topic'
+import { createTopic } from '#wire/topic'
 import type { HostedMember } from './member-hosts'
 import type { ConnectionTraces } from './connection-traces'
 

@@ -1,7 +1,7 @@
 /** What is being done to a managed cluster: it follows the cluster's runs, and holds the lock between consoles. */
-import { isOperationInProgress, type MemberStep, type Operation } from '../../../contract/managed-change'
-import { isRunning, type Run } from '../../../contract/plans'
-import { diff, fail, ok, type Failure, type Result } from '../../../core/base'
+import { isOperationInProgress, type MemberStep, type Operation } from '#contract/managed-change'
+import { isRunning, type Run } from '#contract/plans'
+import { diff, fail, ok, type Failure, type Result } from '#core/base'
 import type { Folder } from '../hosts'
 import { clearOlderJournal, readOlderJournal, type OlderJournal } from './older-journal'
 import { describeRun, hasProgress, type RunDetails } from './run-status'

@@ -1,8 +1,8 @@
 /** Starts a node and adds it to the group, or removes it from the group and deletes it. */
-import type { Result } from '../../../core/base'
-import { fail, ok, present } from '../../../core/base'
-import type { MemberChange, MemberKind } from '../../../core/machine'
-import { PROTOCOLS, soleHolders } from '../../../core/protocols'
+import type { Result } from '#core/base'
+import { fail, ok, present } from '#core/base'
+import type { MemberChange, MemberKind } from '#managed/core/machine'
+import { PROTOCOLS, soleHolders } from '#managed/core/protocols'
 import type { Cluster } from './cluster'
 import type { ClusterFile, ClusterFileMember } from './cluster-file'
 import { withRetries, type ControlCode } from './control-requests'

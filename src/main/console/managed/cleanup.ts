@@ -1,6 +1,6 @@
 /** Removes a cluster's processes and files from its hosts, or reports the hosts where some may remain. */
-import { fail, ok, type Result } from '../../../core/base'
-import { hasLogMarkFolder, logMarkFolderOf } from '../../../contract/agent'
+import { fail, ok, type Result } from '#core/base'
+import { hasLogMarkFolder, logMarkFolderOf } from '#contract/agent'
 import type { HostCode, HostSpec } from '../hosts'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { clusterFolder, hostsOf, type ClusterFile, type HostOf, type PlacedMember } from './cluster-file'

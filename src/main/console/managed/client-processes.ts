@@ -1,6 +1,6 @@
 /** Chooses the host and credentials for a cluster's load generator and consistency test clients. */
-import type { ConsistencyTestPlan } from '../../../contract/consistency-test'
-import { ok, type Result } from '../../../core/base'
+import type { ConsistencyTestPlan } from '#contract/consistency-test'
+import { ok, type Result } from '#core/base'
 import type { Agent } from '../hosts'
 import type { Cluster } from './cluster'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE, ensureLoadCredentials } from './credentials'

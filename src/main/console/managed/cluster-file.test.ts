@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { present } from '../../../core/base'
+import { present } from '#core/base'
 import { asStored, parseClusterFile, withLost, withOptions } from './cluster-file'
 
 const host = { name: 'db1', address: '10.0.0.1', directory: '/srv', rack: 'r1' }

@@ -1,7 +1,7 @@
 /** Builds the cluster state shown in the window and the CLI. */
-import type { NodeObservation } from '../../../core/observation'
-import { optionsOf } from '../../../core/protocols'
-import type { ActiveFault, ManagedNode, ManagedClusterState } from '../../../contract/managed'
+import type { NodeObservation } from '#core/observation'
+import { optionsOf } from '#managed/core/protocols'
+import type { ActiveFault, ManagedNode, ManagedClusterState } from '#contract/managed'
 import type { Activity } from './activity'
 import { formerHostsOf } from './cleanup'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'

@@ -2,11 +2,11 @@
  * The calls that change a managed cluster without showing a plan. Each makes its own checks, and runs a verb. It
  * resolves once the cluster has taken the first request; the cluster's state shows any further progress.
  */
-import type { ManagedMemberChange, MemberChanged, OptionsErrorCode, OptionsPlan } from '../../../contract/managed'
-import type { Operation } from '../../../contract/managed-change'
-import type { ShardChange, ShardsErrorCode, ShardsPlan } from '../../../contract/shards'
-import { fail, ok, type Result } from '../../../core/base'
-import type { ProtocolOptions } from '../../../core/protocols'
+import type { ManagedMemberChange, MemberChanged, OptionsErrorCode, OptionsPlan } from '#contract/managed'
+import type { Operation } from '#contract/managed-change'
+import type { ShardChange, ShardsErrorCode, ShardsPlan } from '#contract/shards'
+import { fail, ok, type Result } from '#core/base'
+import type { ProtocolOptions } from '#managed/core/protocols'
 import type { HostSpec } from '../hosts'
 import type { Operations } from '../operations'
 import type { DirectPlan } from '../operations/planner'

@@ -2,7 +2,7 @@
  * Checks connectivity between all hosts before members start on them. A firewall between two hosts would otherwise look
  * like a broken cluster.
  */
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import type { HostCode } from '../hosts'
 import type { ClusterFileMember, HostOf } from './cluster-file'
 

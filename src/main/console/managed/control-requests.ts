@@ -1,8 +1,8 @@
 /** Sends an operator's control request to the leader, follows leader changes, and reports the outcome. */
-import type { Failure, Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
-import type { ControlOutcome } from '../../../core/machine'
-import { AGENT_LIMITS, type GroupControl } from '../../../contract/agent'
+import type { Failure, Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import type { ControlOutcome } from '#managed/core/machine'
+import { AGENT_LIMITS, type GroupControl } from '#contract/agent'
 import { MANAGED_LIMITS } from './limits'
 import { retry, sleep } from '../platform/time/wait'
 

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import os from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { readCredentials } from '../../../runtime/trust'
+import { readCredentials } from '#trust/credentials'
 import { localFolder } from '../hosts'
 import { CREDENTIALS_FILE, ensureCredentials, ensureMemberCredentials, type MemberFolder } from './credentials'
 

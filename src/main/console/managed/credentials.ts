@@ -4,9 +4,9 @@
  * unusable credentials, as in a cluster from an earlier version, are issued at cluster start. Signing keys are
  * generated once, at creation, because peers identify a member by its key.
  */
-import type { Result } from '../../../core/base'
-import { fail, ok, present } from '../../../core/base'
-import { KEY_FILE, newAuthority, parseCredentials, readAuthority, type Authority } from '../../../runtime/trust'
+import type { Result } from '#core/base'
+import { fail, ok, present } from '#core/base'
+import { KEY_FILE, newAuthority, parseCredentials, readAuthority, type Authority } from '#trust/credentials'
 import type { Folder, HostCode } from '../hosts'
 
 export const AUTHORITY_FILE = 'authority.pem'

@@ -1,5 +1,5 @@
 /** Starts the run of a direct call, and waits for the result that the call returns. */
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import type { Operations } from '../operations'
 import type { DirectRequest } from '../operations/planner'
 import { waitUntil } from '../platform/time/wait'

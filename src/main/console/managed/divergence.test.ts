@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { NodeObservation } from '../../../core/observation'
-import { responding, expectedMembers, leader, momentOf, unreachable } from '../../../core/observe/cluster.fixture'
+import type { NodeObservation } from '#core/observation'
+import { responding, expectedMembers, leader, momentOf, unreachable } from '#core/observe/cluster.fixture'
 import type { ClusterFile } from './cluster-file'
 import { DivergenceTracker } from './divergence'
 

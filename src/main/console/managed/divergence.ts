@@ -3,8 +3,8 @@
  * leader has written past those entries, so the evidence is stored in the cluster file and added to the member's
  * observations until it is replaced.
  */
-import type { ClusterMoment, NodeObservation } from '../../../core/observation'
-import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '../../../core/observe'
+import type { ClusterMoment, NodeObservation } from '#core/observation'
+import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '#core/observe'
 import type { ClusterFile } from './cluster-file'
 
 type FileNode = ClusterFile['nodes'][number]

@@ -1,25 +1,25 @@
 /** Handlers of contract/managed.ts and contract/load.ts. */
-import { confirmsName, type Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { InputOf } from '../../../contract/define'
-import type { ConsoleMessageKey } from '../../../contract/console-messages'
-import type { loadContract, LoadState } from '../../../contract/load'
+import { confirmsName, type Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import type { ClusterInfo } from '#contract/clusters'
+import type { InputOf } from '#contract/define'
+import type { ConsoleMessageKey } from '#contract/console-messages'
+import type { loadContract, LoadState } from '#contract/load'
 import type {
   NewCluster,
   managedContract,
   ManagedMemberChange,
   ManagedClusterState,
   OptionsPlan,
-} from '../../../contract/managed'
-import { checkShards } from '../../../contract/shards'
-import { checkShape, PROTOCOLS } from '../../../core/protocols'
-import type { Caller, Handlers } from '../../../wire/handlers'
+} from '#contract/managed'
+import { checkShards } from '#contract/shards'
+import { checkShape, PROTOCOLS } from '#managed/core/protocols'
+import type { Caller, Handlers } from '#wire/handlers'
 import { isHostAccessError, type Hosts } from '../hosts'
 import type { Registry } from '../clusters/registry'
 import { remoteHostsOf, waitForLeaders, type ClusterFile, type ManagedClusters } from '.'
 import type { Notices } from '../platform/system'
-import type { Topic } from '../../../wire/topic'
+import type { Topic } from '#wire/topic'
 import { consoleEvent, faultEvent, lossEvents, type NewEvent } from '../clusters'
 import type { ManagedCommands } from './commands'
 import { describeChanges } from './options-plan'

@@ -1,7 +1,7 @@
 /** Resumes or ends the change that an earlier console left unfinished, once the cluster has started. */
-import { fail, type Failure } from '../../../core/base'
-import { MEMBER_KINDS } from '../../../core/machine'
-import type { Operation } from '../../../contract/managed-change'
+import { fail, type Failure } from '#core/base'
+import { MEMBER_KINDS } from '#managed/core/machine'
+import type { Operation } from '#contract/managed-change'
 import type { Operations } from '../operations'
 import type { DirectPlan } from '../operations/planner'
 import type { Cluster } from './cluster'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { unknown, type NodeObservation } from '../../../core/observation'
+import { unknown, type NodeObservation } from '#core/observation'
 import { baseObservation } from './agents.fixture'
 import { mostUpToDateFirst } from './leadership'
 

@@ -1,6 +1,6 @@
 /** Determines the leader and the member kinds from the members' observations. Pure. */
-import type { MemberKind } from '../../../core/machine'
-import { isUnknown, type GroupObservation, type NodeObservation } from '../../../core/observation'
+import type { MemberKind } from '#managed/core/machine'
+import { isUnknown, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { ClusterFile } from './cluster-file'
 
 const groupOf = (observation: NodeObservation): GroupObservation | undefined =>

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { ok } from '../../../core/base'
+import { ok } from '#core/base'
 import type { Host } from '../hosts'
 import { FakeAgent, fakeEnvironment, managedClustersIn } from './agents.fixture'
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import os from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { fail } from '../../../core/base'
+import { fail } from '#core/base'
 import { localFolder, type Host, type HostSpec } from '../hosts'
 import { fakeHost, managedClustersIn } from './agents.fixture'
 import type { ClusterFile } from './cluster-file'

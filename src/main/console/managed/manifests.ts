@@ -7,8 +7,8 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { combine, split } from 'shamir-secret-sharing'
 import * as v from 'valibot'
-import { fail, filterByName, ok, type Result } from '../../../core/base'
-import { clusterId, clusterName } from '../../../contract/fields'
+import { fail, filterByName, ok, type Result } from '#core/base'
+import { clusterId, clusterName } from '#contract/fields'
 import type { Folder, Host, HostCode, HostSpec } from '../hosts'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import {

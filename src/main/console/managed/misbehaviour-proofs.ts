@@ -4,10 +4,10 @@
  * and expires.
  */
 import { createPublicKey, verify } from 'node:crypto'
-import { fail, ok, type Result } from '../../../core/base'
-import type { Alarm, NodeObservation } from '../../../core/observation'
-import { provenLiar } from '../../../core/pbft'
-import { AGENT_LIMITS, type MisbehaviourProof } from '../../../contract/agent'
+import { fail, ok, type Result } from '#core/base'
+import type { Alarm, NodeObservation } from '#core/observation'
+import { provenLiar } from '#managed/core/pbft'
+import { AGENT_LIMITS, type MisbehaviourProof } from '#contract/agent'
 import type { ClusterFile } from './cluster-file'
 
 /** Maximum number of cached verification results. */

@@ -1,8 +1,8 @@
 /** Runs Quorate's own clusters, and the experiments on them. */
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { LoadState } from '../../../contract/load'
-import type { ManagedClusterState } from '../../../contract/managed'
-import { createTopic } from '../../../wire/topic'
+import type { ClusterInfo } from '#contract/clusters'
+import type { LoadState } from '#contract/load'
+import type { ManagedClusterState } from '#contract/managed'
+import { createTopic } from '#wire/topic'
 import { nodeExitEvent, operationEvents } from '../clusters'
 import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'

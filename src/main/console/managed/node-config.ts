@@ -1,9 +1,9 @@
 /** Builds the start message of a managed node. Pure. */
-import { optionsOf } from '../../../core/protocols'
-import { LOOPBACK_TIMING, type NodeStart, type PeerAddress } from '../../../contract/agent'
+import { optionsOf } from '#managed/core/protocols'
+import { LOOPBACK_TIMING, type NodeStart, type PeerAddress } from '#contract/agent'
 import { memberFolder, type ClusterFile, type ClusterFileMember, type HostOf } from './cluster-file'
 import { CREDENTIALS_FILE, SIGNING_KEY_FILE } from './credentials'
-import { isPostQuantumRequired } from '../../../runtime/trust'
+import { isPostQuantumRequired } from '#trust/key-exchange'
 
 /** Heartbeats are sent every 3 ticks, and an election starts after 10 to 20. */
 const RTTS_PER_TICK = 2

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { SshRouteFailure } from '../../../contract/ssh-connection'
-import { unreachableObservation, type NodeObservation, type MemberMetrics } from '../../../core/observation'
-import { DEFAULT_THRESHOLDS } from '../../../core/observe'
+import type { SshRouteFailure } from '#contract/ssh-connection'
+import { unreachableObservation, type NodeObservation, type MemberMetrics } from '#core/observation'
+import { DEFAULT_THRESHOLDS } from '#core/observe'
 import type { Node } from './node'
 import { pollRound, NodePoller } from './node-poller'
 

@@ -1,16 +1,16 @@
 /** One node of a managed cluster: its process, its state and the reason for that state. */
-import { nextBackoff, type Failure, type Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
-import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
-import type { AgentFailureCode, FromAgent, NodeStart, ToAgent, Behaviour, LinkRule } from '../../../contract/agent'
-import { AGENT_LIMITS } from '../../../contract/agent'
-import type { NodeProcessState, ManagedNode } from '../../../contract/managed'
-import type { NodeObservation } from '../../../core/observation'
+import { nextBackoff, type Failure, type Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import { PROTOCOLS, type ProtocolOptions } from '#managed/core/protocols'
+import type { AgentFailureCode, FromAgent, NodeStart, ToAgent, Behaviour, LinkRule } from '#contract/agent'
+import { AGENT_LIMITS } from '#contract/agent'
+import type { NodeProcessState, ManagedNode } from '#contract/managed'
+import type { NodeObservation } from '#core/observation'
 import { isHostAccessError, type Agent, type AgentExit, type Host, type HostCode } from '../hosts'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { MANAGED_LIMITS } from './limits'
-import type { Log } from '../../../contract/ports'
-import type { MemberKind } from '../../../core/machine'
+import type { Log } from '#contract/ports'
+import type { MemberKind } from '#managed/core/machine'
 
 export interface NodeOptions {
   /** Returns the start message. Called on every start; the node's id and address never change. */

@@ -1,9 +1,9 @@
 /** `operation.json`, in which earlier versions journaled the change in progress on a cluster. It is only finished. */
 import * as v from 'valibot'
-import { acceptLoss, managedNodeId, protocolOptions } from '../../../contract/fields'
-import { operationSchema } from '../../../contract/managed-change'
-import { shardGroupId } from '../../../contract/shards'
-import { MEMBER_KINDS } from '../../../core/machine'
+import { acceptLoss, managedNodeId, protocolOptions } from '#contract/fields'
+import { operationSchema } from '#contract/managed-change'
+import { shardGroupId } from '#contract/shards'
+import { MEMBER_KINDS } from '#managed/core/machine'
 import type { Folder } from '../hosts'
 import { hostSpecSchema } from './cluster-file'
 

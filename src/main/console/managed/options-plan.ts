@@ -1,7 +1,7 @@
 /** Plans a change of cluster options: its effects, and whether it is allowed now. Has no side effects. */
-import type { Failure, Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
-import { derive, leaderOf, renderMessage, type ClusterDerivation } from '../../../core/observe'
+import type { Failure, Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import { derive, leaderOf, renderMessage, type ClusterDerivation } from '#core/observe'
 import {
   changedOptions,
   checkShape,
@@ -11,9 +11,9 @@ import {
   PROTOCOLS,
   type OptionChange,
   type ProtocolOptions,
-} from '../../../core/protocols'
-import { protocolHasOptions, type OptionsPlan, type OptionsErrorCode } from '../../../contract/managed'
-import { checkShardOptions } from '../../../contract/shards'
+} from '#managed/core/protocols'
+import { protocolHasOptions, type OptionsPlan, type OptionsErrorCode } from '#contract/managed'
+import { checkShardOptions } from '#contract/shards'
 import type { Cluster } from './cluster'
 import type { LifecycleCode } from './node'
 import { leaderLast, isVoter } from './rollout-rules'

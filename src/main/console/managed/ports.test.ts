@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { fail, ok } from '../../../core/base'
+import { fail, ok } from '#core/base'
 import { fakeHost, managedClustersIn } from './agents.fixture'
 import type { ClusterFile, ClusterFileMember, HostOf } from './cluster-file'
 import { choosePort } from './ports'

@@ -1,6 +1,6 @@
 /** Chooses the port of a new member. */
-import { fail, ok, type Result } from '../../../core/base'
-import { PORT_MAX } from '../../../contract/fields'
+import { fail, ok, type Result } from '#core/base'
+import { PORT_MAX } from '#contract/fields'
 import type { HostCode } from '../hosts'
 import type { ClusterFile, ClusterFileMember, HostOf, PlacedMember } from './cluster-file'
 

@@ -2,8 +2,8 @@
  * Transfers leadership to the preferred member. Elections alone do not ensure this: the first member up may have won
  * the first one.
  */
-import type { ClusterMoment } from '../../../core/observation'
-import { derive, leaderOf } from '../../../core/observe'
+import type { ClusterMoment } from '#core/observation'
+import { derive, leaderOf } from '#core/observe'
 import type { Cluster } from './cluster'
 import { MANAGED_LIMITS } from './limits'
 import { electable, preferredLeader } from './rollout-rules'

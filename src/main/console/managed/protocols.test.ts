@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, statSync, writeFileSync, existsSync } from 'no
 import { createPrivateKey, createPublicKey, sign as signBytes } from 'node:crypto'
 import path from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { ok } from '../../../core/base'
-import { optionsOf } from '../../../core/protocols'
-import type { ProtocolName } from '../../../core/machine'
-import { encodeStatement } from '../../../core/pbft/codec'
-import { Group } from '../../../core/pbft/group'
-import { proofOf, type SignedStatement } from '../../../core/pbft/proof'
+import { ok } from '#core/base'
+import { optionsOf } from '#managed/core/protocols'
+import type { ProtocolName } from '#managed/core/machine'
+import { encodeStatement } from '#managed/core/pbft/codec'
+import { Group } from '#managed/core/pbft/group'
+import { proofOf, type SignedStatement } from '#managed/core/pbft/proof'
 import type { Host } from '../hosts'
 import {
   polledManagedClusters,

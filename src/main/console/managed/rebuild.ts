@@ -1,10 +1,10 @@
 /**
  * Rebuilds a damaged member under its own name, for protocols with static membership. A PBFT replica votes again only
- * in a view later than any it may have sent messages in (see src/core/pbft). An idle group never changes views, so the
+ * in a view later than any it may have sent messages in (see core/pbft). An idle group never changes views, so the
  * console makes the primary hand over while the member waits for that.
  */
-import { fail, ok } from '../../../core/base'
-import { KEY_FILE } from '../../../runtime/trust'
+import { fail, ok } from '#core/base'
+import { KEY_FILE } from '#trust/credentials'
 import type { Cluster } from './cluster'
 import type { ClusterFile } from './cluster-file'
 import { CREDENTIALS_FILE, ensureMemberCredentials, SIGNING_KEY_FILE } from './credentials'

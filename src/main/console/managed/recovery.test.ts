@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { ok, present } from '../../../core/base'
+import { ok, present } from '#core/base'
 import {
   polledManagedClusters,
   FakeAgent,

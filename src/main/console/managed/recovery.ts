@@ -3,12 +3,12 @@
  * with the most up-to-date log. It runs only on request, is checked against fresh observations, and returns its result
  * for the record.
  */
-import type { Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
-import { derive } from '../../../core/observe'
-import { hasConfigurationGroup, supported } from '../../../core/protocols'
-import { AGENT_LIMITS } from '../../../contract/agent'
-import type { RecoveryLosses } from '../../../contract/shards'
+import type { Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import { derive } from '#core/observe'
+import { hasConfigurationGroup, supported } from '#managed/core/protocols'
+import { AGENT_LIMITS } from '#contract/agent'
+import type { RecoveryLosses } from '#contract/shards'
 import type { Cluster } from './cluster'
 import { mostUpToDateFirst, leadershipOrder, membersByLeader } from './leadership'
 import { MANAGED_LIMITS } from './limits'

@@ -3,9 +3,9 @@
  * so fault tolerance never drops: by joint consensus in Raft, and in a single configuration change in Paxos. The old
  * member may be down. Any failure before the swap leaves the old node a member and the new one a learner.
  */
-import { fail, ok, type Result } from '../../../core/base'
-import type { MemberChange, MemberKind } from '../../../core/machine'
-import { derive, leaderOf } from '../../../core/observe'
+import { fail, ok, type Result } from '#core/base'
+import type { MemberChange, MemberKind } from '#managed/core/machine'
+import { derive, leaderOf } from '#core/observe'
 import type { Cluster } from './cluster'
 import { isRetryable } from './control-requests'
 import { memberAddress, removalOf, type Poll } from './add-remove-member'

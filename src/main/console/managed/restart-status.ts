@@ -1,6 +1,6 @@
 /** What the restart of a member means for a managed cluster. */
-import type { NodeObservation } from '../../../core/observation'
-import { leaderOf, type ClusterDerivation } from '../../../core/observe'
+import type { NodeObservation } from '#core/observation'
+import { leaderOf, type ClusterDerivation } from '#core/observe'
 import type { Cluster } from './cluster'
 import { preferredLeadersOf } from './preferred-leader'
 import { keepsQuorumWithout, highestCommitted, hasCaughtUp, preferredLeader, type RestartStatus } from './rollout-rules'

@@ -3,10 +3,10 @@
  * highest in any log, which voids all votes and promises. Every member must therefore take part, and none may run
  * meanwhile.
  */
-import { fail, ok, type Result } from '../../../core/base'
-import { EPOCH_END } from '../../../core/machine'
-import { isUnknown, type NodeObservation } from '../../../core/observation'
-import { supported } from '../../../core/protocols'
+import { fail, ok, type Result } from '#core/base'
+import { EPOCH_END } from '#managed/core/machine'
+import { isUnknown, type NodeObservation } from '#core/observation'
+import { supported } from '#managed/core/protocols'
 import type { Cluster } from './cluster'
 import type { LifecycleCode } from './node'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { unknown, type NodeObservation, type Role } from '../../../core/observation'
+import { unknown, type NodeObservation, type Role } from '#core/observation'
 import { baseObservation } from './agents.fixture'
 import { keepsQuorumWithout, highestCommitted, hasCaughtUp, leaderLast, preferredLeader } from './rollout-rules'
 

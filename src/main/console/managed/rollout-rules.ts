@@ -1,6 +1,6 @@
 /** Rules of a rolling restart: when a member may restart, which is next, and when it has caught up. Pure. */
-import { isUnknown, type NodeObservation } from '../../../core/observation'
-import type { ClusterDerivation } from '../../../core/observe'
+import { isUnknown, type NodeObservation } from '#core/observation'
+import type { ClusterDerivation } from '#core/observe'
 
 /** The effect of restarting a member on its groups, at one moment. */
 export interface RestartStatus {

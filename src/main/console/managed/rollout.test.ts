@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { ok } from '../../../core/base'
-import type { ProtocolName } from '../../../core/machine'
-import type { ProtocolOptions } from '../../../core/protocols'
-import type { ManagedClusterState } from '../../../contract/managed'
+import { ok } from '#core/base'
+import type { ProtocolName } from '#managed/core/machine'
+import type { ProtocolOptions } from '#managed/core/protocols'
+import type { ManagedClusterState } from '#contract/managed'
 import type { Host } from '../hosts'
 import {
   polledManagedClusters,

@@ -1,7 +1,7 @@
 /** A run on a managed cluster, with the details that its steps report, as the cluster's state shows it. */
-import type { MemberStep, Operation, ShardsProgress } from '../../../contract/managed-change'
-import { isRunning, type Plan, type Run } from '../../../contract/plans'
-import { fail, type Failure } from '../../../core/base'
+import type { MemberStep, Operation, ShardsProgress } from '#contract/managed-change'
+import { isRunning, type Plan, type Run } from '#contract/plans'
+import { fail, type Failure } from '#core/base'
 import { CANCELLED } from '../operations/execution'
 
 const KINDS: Readonly<Record<string, Operation['kind']>> = {

@@ -2,8 +2,8 @@
  * Provides the moment on which decisions about a cluster are based. An election or one late response is no reason to
  * refuse a change or declare members lost.
  */
-import type { ClusterMoment } from '../../../core/observation'
-import { derive } from '../../../core/observe'
+import type { ClusterMoment } from '#core/observation'
+import { derive } from '#core/observe'
 import type { Cluster } from './cluster'
 import { isUnresponsive } from './cluster-state'
 import { MANAGED_LIMITS } from './limits'

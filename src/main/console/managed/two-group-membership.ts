@@ -3,9 +3,9 @@
  * first, because a departing member needs the configuration group to hand over. Both halves are idempotent, so an
  * interrupted change can be resumed.
  */
-import { fail, ok, type Result } from '../../../core/base'
-import type { Control, MemberChange } from '../../../core/machine'
-import type { GroupControl } from '../../../contract/agent'
+import { fail, ok, type Result } from '#core/base'
+import type { Control, MemberChange } from '#managed/core/machine'
+import type { GroupControl } from '#contract/agent'
 import type { ClusterFileMember } from './cluster-file'
 import { withRetries, type ControlCode } from './control-requests'
 

@@ -1,6 +1,6 @@
 /** Whether the members of a managed cluster can be restarted with this console's program. */
-import type { OptionsErrorCode } from '../../../contract/managed'
-import { fail, ok, type Result } from '../../../core/base'
+import type { OptionsErrorCode } from '#contract/managed'
+import { fail, ok, type Result } from '#core/base'
 import type { Cluster } from './cluster'
 import { deriveStable, quorumRefusal } from './options-plan'
 

@@ -1,5 +1,5 @@
 /** A step that another domain adds to an operation, as plain data. */
-import type { PlanStep } from '../../../contract/plans'
+import type { PlanStep } from '#contract/plans'
 
 /**
  * - `before`, `after`: around the whole operation.

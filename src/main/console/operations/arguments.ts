@@ -1,9 +1,9 @@
 /** Checks the arguments of a verb, and resolves the members that they name. Pure. */
-import type { Translations } from '../../../contract/engines'
-import type { Refusal } from '../../../contract/operations'
-import type { InputName, VerbDescription, VerbInput } from '../../../contract/plans'
-import { filterByName } from '../../../core/base'
-import type { ExpectedMember } from '../../../core/observation'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { InputName, VerbDescription, VerbInput } from '#contract/plans'
+import { filterByName } from '#core/base'
+import type { ExpectedMember } from '#core/observation'
 import { text } from './verb'
 
 /** As the command line spells them. */

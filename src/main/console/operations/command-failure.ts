@@ -1,7 +1,7 @@
 /** Explains a command that failed on a member's host. */
-import type { Service } from '../../../contract/operation-settings'
-import type { Explanation } from '../../../contract/plans'
-import { redactCommand, redactMessage } from '../../../core/base'
+import type { Service } from '#contract/operation-settings'
+import type { Explanation } from '#contract/plans'
+import { redactCommand, redactMessage } from '#core/base'
 import { text, type ShellResult } from './verb'
 
 const OUTPUT_CHARACTERS_MAX = 400

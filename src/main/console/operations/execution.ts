@@ -1,5 +1,5 @@
 /** What the steps of a run share, forward and back: its journal, its connections, and the budget of its pause. */
-import type { Explanation } from '../../../contract/plans'
+import type { Explanation } from '#contract/plans'
 import { PendingCommands, type AttemptTracking } from './pending-commands'
 import type { Change, Progress } from './progress'
 import type { RunServices, Session } from './session'

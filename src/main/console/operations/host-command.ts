@@ -2,7 +2,7 @@
  * The scripts that let any console find and end a command on a host. A command and its cancellation race to create one
  * symbolic link, so a command that arrives after its cancellation does not start. Pure.
  */
-import { shellQuote } from '../../ssh/shell'
+import { shellQuote } from '#main/ssh/shell'
 
 /** `born PID` prints the start time of a process, which tells it from a later one with its id. */
 const common = (id: string): string => String.raw`dir=/tmp/quorate-commands-$(id -u); link=$dir/${shellQuote(id)}

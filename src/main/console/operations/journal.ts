@@ -4,8 +4,8 @@
  */
 import fs from 'node:fs'
 import path from 'node:path'
-import type { Plan } from '../../../contract/plans'
-import { crc32, fromJson, toJson, utf8Encode } from '../../../core/base'
+import type { Plan } from '#contract/plans'
+import { crc32, fromJson, toJson, utf8Encode } from '#core/base'
 import { flushDirectory, replaceFile, writeDurably } from '../platform/data-directory/durable-files'
 import type { Addition } from './added-step'
 import type { JournalRecord } from './progress'

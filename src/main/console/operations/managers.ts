@@ -1,6 +1,6 @@
 /** Keeps an operation from promoting a member behind the back of the cluster's manager. */
-import type { Explanation } from '../../../contract/plans'
-import { managerOf, type Manager } from '../../../core/observation'
+import type { Explanation } from '#contract/plans'
+import { managerOf, type Manager } from '#core/observation'
 import { joined, OperationError, text, type ClusterSnapshot, type Condition, type Procedure } from './verb'
 
 const CODE = 'no-manager'

@@ -1,6 +1,6 @@
 /** Requests to members that may hang, and the condition on those that an operation does not act on. */
 import * as v from 'valibot'
-import type { Translations } from '../../../contract/engines'
+import type { Translations } from '#contract/engines'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { joined, OperationError, text, type Condition, type Context, type VerbRequest } from './verb'
 

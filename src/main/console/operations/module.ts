@@ -1,5 +1,5 @@
 /** Plans and runs changes to clusters, and guards them against drains. */
-import type { Config } from '../../config'
+import type { Config } from '#main/config'
 import { tokenResource } from '../access/tokens/resource'
 import { impactSubjectOf } from '../clusters/placement'
 import { canFire, declaredManager } from '../engines'

@@ -4,8 +4,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import type { Translations } from '../../../contract/engines'
-import { isDown, type ClusterMoment, type Reachability } from '../../../core/observation'
+import type { Translations } from '#contract/engines'
+import { isDown, type ClusterMoment, type Reachability } from '#core/observation'
 import { sleep, waitUntil } from '../platform/time/wait'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { cancellation, GONE, registration } from './host-command'

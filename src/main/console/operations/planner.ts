@@ -1,8 +1,8 @@
 /** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
 import { randomBytes } from 'node:crypto'
-import { needsApproval } from '../../../contract/approvals'
-import type { Translations } from '../../../contract/engines'
-import type { Refusal } from '../../../contract/operations'
+import { needsApproval } from '#contract/approvals'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
 import {
   pauseRollsBack,
   PLAN_LIFETIME_MS,
@@ -11,7 +11,7 @@ import {
   type PlanStep,
   type VerbId,
   type VerbInput,
-} from '../../../contract/plans'
+} from '#contract/plans'
 import { retry } from '../platform/time/wait'
 import { resolveArguments } from './arguments'
 import { Gate, type GatePorts } from './gate'

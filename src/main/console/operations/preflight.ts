@@ -1,8 +1,8 @@
 /** The checks before a run: its conditions, and whether the cluster is still as its plan saw it. */
-import type { Translations } from '../../../contract/engines'
-import type { Explanation, PlanCondition } from '../../../contract/plans'
-import { present } from '../../../core/base'
-import { isUnknown, type ClusterMoment } from '../../../core/observation'
+import type { Translations } from '#contract/engines'
+import type { Explanation, PlanCondition } from '#contract/plans'
+import { present } from '#core/base'
+import { isUnknown, type ClusterMoment } from '#core/observation'
 import { AttemptTimeout, type Session } from './session'
 import { memberName, OperationError, text, type Condition } from './verb'
 

@@ -1,7 +1,7 @@
 /** The progress of a run, as a fold over its journal's records. The live runner and the next console share it. Pure. */
 import * as v from 'valibot'
-import type { Translations } from '../../../contract/engines'
-import { lostWritesSchema } from '../../../contract/lost-writes'
+import type { Translations } from '#contract/engines'
+import { lostWritesSchema } from '#contract/lost-writes'
 import {
   isRunning,
   type Explanation,
@@ -10,7 +10,7 @@ import {
   type Run,
   type RunState,
   type StepStatus,
-} from '../../../contract/plans'
+} from '#contract/plans'
 
 export type JournalRecord = { readonly atMs: number } & Change
 export type Change =

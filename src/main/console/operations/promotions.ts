@@ -1,6 +1,6 @@
 /** When each member last became a primary, for engines that space their elections. */
-import type { Run } from '../../../contract/plans'
-import type { NodeObservation } from '../../../core/observation'
+import type { Run } from '#contract/plans'
+import type { NodeObservation } from '#core/observation'
 
 export class Promotions {
   /** By cluster id, then by member id. */

@@ -1,6 +1,6 @@
 /** Takes a run further that has stopped with something left to do, without the user. Its state stays until it moves. */
-import { PLAN_LIFETIME_MS, type Run } from '../../../contract/plans'
-import type { ClusterView } from '../../../contract/clusters'
+import { PLAN_LIFETIME_MS, type Run } from '#contract/plans'
+import type { ClusterView } from '#contract/clusters'
 import { STEP_TIMEOUT_MS, type Execution } from './execution'
 import { isLingeringStop } from './pending-commands'
 import { rivalsIn, undoSteps } from './rollback'

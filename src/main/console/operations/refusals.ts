@@ -1,6 +1,6 @@
 /** Why a plan is not applied, or a run not continued, undone or cancelled. Pure. */
-import type { Refusal } from '../../../contract/operations'
-import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '../../../contract/plans'
+import type { Refusal } from '#contract/operations'
+import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '#contract/plans'
 import type { JournalHeader } from './journal'
 import { text } from './verb'
 

@@ -2,7 +2,7 @@
  * Matches the steps that a verb derives now with those of a stored plan, whose journal refers to them by index. Pure.
  */
 import { isDeepStrictEqual } from 'node:util'
-import type { PlanStep } from '../../../contract/plans'
+import type { PlanStep } from '#contract/plans'
 import type { Addition } from './added-step'
 import { withAdditions } from './participants'
 import { describeStep } from './planner'

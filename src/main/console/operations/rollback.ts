@@ -1,6 +1,6 @@
 /** Undoes the steps of a run since its last safe point, last first. */
-import type { Explanation } from '../../../contract/plans'
-import { isDown, type ClusterMoment } from '../../../core/observation'
+import type { Explanation } from '#contract/plans'
+import { isDown, type ClusterMoment } from '#core/observation'
 import { sleep } from '../platform/time/wait'
 import { POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
 import { reachabilityOf, type PendingCommand } from './pending-commands'

@@ -3,9 +3,9 @@
  * observed, so that the next console knows what may have happened.
  */
 import { channel } from 'node:diagnostics_channel'
-import type { Translations } from '../../../contract/engines'
-import type { Explanation, Recovery, RunState } from '../../../contract/plans'
-import { formatDuration } from '../../../core/observe'
+import type { Translations } from '#contract/engines'
+import type { Explanation, Recovery, RunState } from '#contract/plans'
+import { formatDuration } from '#core/observe'
 import { sleep } from '../platform/time/wait'
 import { isClosing, type Participation } from './added-step'
 import { ofKind } from './effects'

@@ -1,7 +1,7 @@
 /** The connections of one preflight or run, and the attempts that use them. */
-import type { Translations } from '../../../contract/engines'
-import type { Explanation } from '../../../contract/plans'
-import { redactMessage } from '../../../core/base'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { redactMessage } from '#core/base'
 import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context } from './verb'

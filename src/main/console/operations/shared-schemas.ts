@@ -1,6 +1,6 @@
 /** Plans and journals as other servers publish them. They are input, so they are validated before use. */
 import * as v from 'valibot'
-import { codeSchema, planId, RECOVERIES, RUN_STATES, STEP_STATUSES, verbInputSchema } from '../../../contract/plans'
+import { codeSchema, planId, RECOVERIES, RUN_STATES, STEP_STATUSES, verbInputSchema } from '#contract/plans'
 import { POSITIONS } from './added-step'
 
 const DATE_MS_MAX = 8.64e15

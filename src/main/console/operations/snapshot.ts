@@ -1,5 +1,5 @@
 /** Takes the snapshot of a cluster from which plans are derived, and in which the gate judges. */
-import { controlledServices } from '../../../contract/operation-settings'
+import { controlledServices } from '#contract/operation-settings'
 import type { OperableCluster, OperationsPorts } from './ports'
 import type { ClusterSnapshot } from './verb'
 

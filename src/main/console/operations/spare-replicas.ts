@@ -1,6 +1,6 @@
 /** The waiver for partitions and shards that need every replica, so that no wait would let a member stop. */
-import type { Explanation } from '../../../contract/plans'
-import { listFirstNames } from '../../../core/base'
+import type { Explanation } from '#contract/plans'
+import { listFirstNames } from '#core/base'
 import { text } from './verb'
 
 const NAMES_MAX = 20

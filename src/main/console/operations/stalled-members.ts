@@ -1,8 +1,8 @@
 /** Keeps a plan from making a leader of a member that is stalled or has diverged, whatever its engine says of it. */
-import type { Translations } from '../../../contract/engines'
-import { CHINESE } from '../../../contract/zh-CN'
-import type { ClusterMoment, Ineligibility } from '../../../core/observation'
-import { reasonKeyOf, renderMessage, storesNothing } from '../../../core/observe'
+import type { Translations } from '#contract/engines'
+import { CHINESE } from '#contract/zh-CN'
+import type { ClusterMoment, Ineligibility } from '#core/observation'
+import { reasonKeyOf, renderMessage, storesNothing } from '#core/observe'
 import {
   memberName,
   OperationError,

@@ -1,9 +1,9 @@
 /** All stored plans and runs. They are read at the first use. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { isRunning, type Plan, type Run } from '../../../contract/plans'
-import { toJson } from '../../../core/base'
-import { createTopic } from '../../../wire/topic'
+import { isRunning, type Plan, type Run } from '#contract/plans'
+import { toJson } from '#core/base'
+import { createTopic } from '#wire/topic'
 import { Journal, type JournalHeader, type PlanBasis } from './journal'
 import type { OperationsPorts } from './ports'
 import { Progress, RECOVERS_KEY, type Change, type JournalRecord } from './progress'

@@ -1,5 +1,5 @@
 /** Finds who has replaced the leader that a run has paused. Pure. */
-import { knownOr, type ClusterMoment, type GroupObservation } from '../../../core/observation'
+import { knownOr, type ClusterMoment, type GroupObservation } from '#core/observation'
 
 const leads = ({ role }: GroupObservation): boolean => role === 'leader' || role === 'primary'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { derive } from '../../../core/observe'
-import { expectedMembers, NOW, responding } from '../../../core/observe/cluster.fixture'
+import { derive } from '#core/observe'
+import { expectedMembers, NOW, responding } from '#core/observe/cluster.fixture'
 import { formatInEnglish } from '../platform/messages'
 import { withUnfinishedRun } from './unfinished'
 

@@ -1,6 +1,6 @@
 /** Adds to an observation the run that holds its cluster up, so that summary, alerts and history have it. Pure. */
-import { isRunning, needsDecision, pauseRollsBack, type Run } from '../../../contract/plans'
-import type { NodeObservation, UnfinishedOperation } from '../../../core/observation'
+import { isRunning, needsDecision, pauseRollsBack, type Run } from '#contract/plans'
+import type { NodeObservation, UnfinishedOperation } from '#core/observation'
 
 /** How far a run in progress may exceed the budget of its pause. A rollback may have to start a server. */
 const OVERDUE_MS = 10_000

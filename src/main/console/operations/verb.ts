@@ -2,12 +2,12 @@
  * A verb describes one kind of operation: its input, a pure plan, conditions and steps. The runner, the journal, the
  * window and the command line are the same for all verbs. `Control` is the engine's connection for commands.
  */
-import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
-import type { Translations } from '../../../contract/engines'
-import type { ControlledService } from '../../../contract/operation-settings'
-import type { Refusal } from '../../../contract/operations'
-import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '../../../contract/plans'
-import type { NodeObservation } from '../../../core/observation'
+import type { ClusterInfo, ClusterView } from '#contract/clusters'
+import type { Translations } from '#contract/engines'
+import type { ControlledService } from '#contract/operation-settings'
+import type { Refusal } from '#contract/operations'
+import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
+import type { NodeObservation } from '#core/observation'
 import type { Participation } from './added-step'
 import type { Effect } from './effects'
 

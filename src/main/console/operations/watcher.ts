@@ -1,6 +1,6 @@
 /** Repeats the recovery of each run that has one, for as long as the console runs. */
-import { isRunning, type Run } from '../../../contract/plans'
-import { backoff } from '../../../core/base'
+import { isRunning, type Run } from '#contract/plans'
+import { backoff } from '#core/base'
 import { sleep } from '../platform/time/wait'
 
 const INTERVAL_MS = { min: 500, max: 600_000 }

@@ -1,4 +1,4 @@
-import type { Log } from '../../../contract/ports'
+import type { Log } from '#contract/ports'
 
 /** Runs a task that nothing awaits. A failure is logged and affects nothing else. */
 export async function runInBackground(log: Log, what: string, work: () => Promise<void>): Promise<void> {

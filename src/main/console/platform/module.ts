@@ -1,7 +1,7 @@
 /** What every module builds on: the data directory, notices, settings, high availability and metrics. */
-import { SETTINGS_DEFAULTS, settingsSchema, type Settings, type SystemStatus } from '../../../contract/system'
-import { createTopic, type Topic } from '../../../wire/topic'
-import type { Config } from '../../config'
+import { SETTINGS_DEFAULTS, settingsSchema, type Settings, type SystemStatus } from '#contract/system'
+import { createTopic, type Topic } from '#wire/topic'
+import type { Config } from '#main/config'
 import { portOwner } from '../hosts'
 import type { Module, Modules } from '../module'
 import { runsForCommand, type ConsoleOptions } from '../options'

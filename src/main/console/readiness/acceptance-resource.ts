@@ -1,9 +1,9 @@
 /** The acceptance of a finding as a deliberate choice. */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
-import { marked } from '../../../contract/marks'
-import type { Finding } from '../../../contract/readiness'
-import { clusterReference, required, type Source } from '../../config/fields'
+import { marked } from '#contract/marks'
+import type { Finding } from '#contract/readiness'
+import { clusterReference, required, type Source } from '#main/config/fields'
 import { defineResource } from '../platform/resources'
 
 const line = (max: number) => marked(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(max)), 'audited')

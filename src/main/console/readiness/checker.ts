@@ -1,6 +1,6 @@
 /** Checks clusters, and keeps the last result of each. */
-import type { ClusterInfo } from '../../../contract/clusters'
-import type { IncidentChange } from '../../../contract/incidents'
+import type { ClusterInfo } from '#contract/clusters'
+import type { IncidentChange } from '#contract/incidents'
 import {
   SEVERITY_ORDER,
   type Finding,
@@ -8,8 +8,8 @@ import {
   type Readiness,
   type ReviewedFinding,
   type Unchecked,
-} from '../../../contract/readiness'
-import { prospectsOf, type ClusterDerivation, type ImpactSubject } from '../../../core/observe'
+} from '#contract/readiness'
+import { prospectsOf, type ClusterDerivation, type ImpactSubject } from '#core/observe'
 import type { EngineReadiness } from '../engines/engine'
 import { ALL_SETTINGS, type Gap } from '../engines/readiness'
 import type { Collection } from '../platform/resources'

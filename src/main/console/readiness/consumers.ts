@@ -1,6 +1,6 @@
 /** Findings as others see them: warnings of plans, and issues for the rule `not-ready`. */
-import { needsAttention, sentenceOf, type Finding } from '../../../contract/readiness'
-import { CONSOLE, type HealthIssue } from '../../../core/observe'
+import { needsAttention, sentenceOf, type Finding } from '#contract/readiness'
+import { CONSOLE, type HealthIssue } from '#core/observe'
 import type { Participant } from '../operations/participants'
 import { memberName, text } from '../operations/verb'
 import { withTimeoutOr } from '../platform/time/with-timeout'

@@ -1,7 +1,7 @@
 /** Decides whether a value may be copied or saved, and prints fixes. In doubt there is no command. Pure. */
-import type { Translations } from '../../../contract/engines'
-import type { Finding } from '../../../contract/readiness'
-import { oneLine } from '../../../core/base'
+import type { Translations } from '#contract/engines'
+import type { Finding } from '#contract/readiness'
+import { oneLine } from '#core/base'
 import { identityOf, isShared, linesOf, note, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
 import { referenceOf, translated } from './members'
 

@@ -1,5 +1,5 @@
 /** Finds faults in the members' settings: by the engine's checks, and in every difference that those leave. Pure. */
-import type { Finding, FindingValue } from '../../../contract/readiness'
+import type { Finding, FindingValue } from '#contract/readiness'
 import {
   lacking,
   linesOf,

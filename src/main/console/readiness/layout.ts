@@ -1,7 +1,7 @@
 /** The findings that need no settings, and so apply to every engine: versions, voters and failure domains. Pure. */
-import type { Finding } from '../../../contract/readiness'
-import { isUnknown, type ClusterMoment } from '../../../core/observation'
-import type { GroupProspect, Prospects } from '../../../core/observe'
+import type { Finding } from '#contract/readiness'
+import { isUnknown, type ClusterMoment } from '#core/observation'
+import type { GroupProspect, Prospects } from '#core/observe'
 import { text } from '../operations/verb'
 import { printed } from './fixes'
 import { namesOf } from './members'

@@ -1,6 +1,6 @@
 /** Joins what was read from the members with their roles. Pure. */
-import type { Translations } from '../../../contract/engines'
-import type { GroupProspect } from '../../../core/observe'
+import type { Translations } from '#contract/engines'
+import type { GroupProspect } from '#core/observe'
 import { identityOf, type Member, type Setting, type Sheet, type Words } from '../engines/readiness'
 
 export function translated([en, chinese]: Words, values: Readonly<Record<string, string>> = {}): Translations {

@@ -1,14 +1,9 @@
 /** Whether the next failover or restart will work: findings, parameters and backups. */
-import {
-  needsAttention,
-  type Readiness,
-  type readinessContract,
-  type ReadinessSummary,
-} from '../../../contract/readiness'
-import { fail, ok } from '../../../core/base'
-import { knownOr } from '../../../core/observation'
-import { soleLeaderOf, type HealthIssue } from '../../../core/observe'
-import type { Handlers } from '../../../wire/handlers'
+import { needsAttention, type Readiness, type readinessContract, type ReadinessSummary } from '#contract/readiness'
+import { fail, ok } from '#core/base'
+import { knownOr } from '#core/observation'
+import { soleLeaderOf, type HealthIssue } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import type { ClusterUpdate } from '../clusters/live'
 import { impactSubjectOf } from '../clusters/placement'
 import type { Module, Modules } from '../module'

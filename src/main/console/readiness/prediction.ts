@@ -1,8 +1,8 @@
 /** Predicts the next failover from the live state and the last check. Pure. */
-import type { Translations } from '../../../contract/engines'
-import type { Candidate, Failover, Finding } from '../../../contract/readiness'
-import { knownOr } from '../../../core/observation'
-import { isWritableKind, type FollowerLag, type GroupProspect, type MemberProspect } from '../../../core/observe'
+import type { Translations } from '#contract/engines'
+import type { Candidate, Failover, Finding } from '#contract/readiness'
+import { knownOr } from '#core/observation'
+import { isWritableKind, type FollowerLag, type GroupProspect, type MemberProspect } from '#core/observe'
 import { text } from '../operations/verb'
 import { namesOf } from './members'
 

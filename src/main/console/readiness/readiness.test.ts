@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { GroupProspect } from '../../../core/observe'
+import type { GroupProspect } from '#core/observe'
 import { ENGINES } from '../engines/driver-table'
 import { RULES as POSTGRES } from '../engines/drivers/postgres/readiness/checks'
 import { RULES as REDIS } from '../engines/drivers/redis/readiness/checks'

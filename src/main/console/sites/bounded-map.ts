@@ -1,4 +1,4 @@
-import { toJson } from '../../../core/base'
+import { toJson } from '#core/base'
 
 /** A map of plain values that evicts those set longest ago when their total size passes a limit. */
 export class BoundedMap<Value> {

@@ -1,7 +1,7 @@
 /** Changes of sites, and the limit on what a signed-in admin can do with their tokens. */
 import { isDeepStrictEqual } from 'node:util'
-import { fail, ok } from '../../../core/base'
-import { isLocalUser } from '../../../wire/handlers'
+import { fail, ok } from '#core/base'
+import { isLocalUser } from '#wire/handlers'
 import type { Controller } from '../platform/resources'
 import { addressOf, type SiteEntry, type SiteSpec } from './resource'
 import type { Sites } from './sites'

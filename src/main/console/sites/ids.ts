@@ -1,7 +1,7 @@
 /** Translates ids between a site's own and this console's, by the names of the fields that hold them. Pure. */
 import * as v from 'valibot'
-import { qualifiedId, siteOf } from '../../../contract/sites'
-import { fail, ok, type Result } from '../../../core/base'
+import { qualifiedId, siteOf } from '#contract/sites'
+import { fail, ok, type Result } from '#core/base'
 
 /** `id` is translated too where it stands beside `clusterId`: in an alert, an incident, a plan or a silence. */
 const ID_FIELDS = new Set(['clusterId', 'alertId', 'alertIds', 'incidentId', 'partOf', 'silenceId'])

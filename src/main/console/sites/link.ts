@@ -1,9 +1,9 @@
 /** The connection to one site. It reconnects with back-off, and carries calls and streams with qualified ids. */
-import { backoff, fail, ok, type Failure, type Result } from '../../../core/base'
-import type { KeyExchange } from '../../../core/observation'
-import type { Channel } from '../../../wire/channel'
-import { clientOver, outdatedServer, type CallOptions } from '../../../wire/client'
-import { fitsWithin } from '../../../wire/measure'
+import { backoff, fail, ok, type Failure, type Result } from '#core/base'
+import type { KeyExchange } from '#core/observation'
+import type { Channel } from '#wire/channel'
+import { clientOver, outdatedServer, type CallOptions } from '#wire/client'
+import { fitsWithin } from '#wire/measure'
 import { fromSite } from './ids'
 
 const LIMITS = {

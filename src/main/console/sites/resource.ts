@@ -1,7 +1,7 @@
 /** The kind `site`. An admin may set sites up, but only the user that runs the console reaches their clusters. */
 import * as v from 'valibot'
-import { marked } from '../../../contract/marks'
-import { SITE_LIMITS, siteAddressSchema, type SiteAddress } from '../../../contract/sites'
+import { marked } from '#contract/marks'
+import { SITE_LIMITS, siteAddressSchema, type SiteAddress } from '#contract/sites'
 import {
   converting,
   filePath,
@@ -13,8 +13,8 @@ import {
   textFile,
   type Secret,
   type Source,
-} from '../../config/fields'
-import { parseServerUrl } from '../../remote/server-url'
+} from '#main/config/fields'
+import { parseServerUrl } from '#main/remote/server-url'
 import { defineResource, enabledKey, KeptSecret } from '../platform/resources'
 import { isUnsaved, passwordFileOf, unsealSecret } from '../platform/stored-secret'
 import { NO_MEMORY, storedSiteSchema, type StoredSite } from './schemas'

@@ -1,11 +1,11 @@
 /**
  * The one place that forwards a call or a stream to the site whose cluster, plan, incident, alert or silence it names.
  */
-import { consoleContract, type ConsoleContract } from '../../../contract/console'
-import type { CallDefinition, StreamDefinition } from '../../../contract/define'
-import type { Failure, Result } from '../../../core/base'
-import { ok } from '../../../core/base'
-import type { CallContext, Handlers, StreamSink } from '../../../wire/handlers'
+import { consoleContract, type ConsoleContract } from '#contract/console'
+import type { CallDefinition, StreamDefinition } from '#contract/define'
+import type { Failure, Result } from '#core/base'
+import { ok } from '#core/base'
+import type { CallContext, Handlers, StreamSink } from '#wire/handlers'
 import { siteOfInput, toSite } from './ids'
 import type { OpenSite, Sites } from './sites'
 

@@ -1,10 +1,10 @@
 /** What is checked of the values that a site sends and this console retains. Newer servers may add fields. */
 import * as v from 'valibot'
-import { ROLES } from '../../../contract/access'
-import { clusterId, timeMs } from '../../../contract/fields'
-import { diagnosisSchema } from '../../../contract/diagnosis'
-import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
-import { SITE_LIMITS, siteAddressSchema } from '../../../contract/sites'
+import { ROLES } from '#contract/access'
+import { clusterId, timeMs } from '#contract/fields'
+import { diagnosisSchema } from '#contract/diagnosis'
+import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { SITE_LIMITS, siteAddressSchema } from '#contract/sites'
 import { enabledKey } from '../platform/resources'
 import { storedSecretSchema } from '../platform/stored-secret'
 

@@ -1,5 +1,5 @@
 /** Leads clients to the right member: discovery, routes and the mesh. */
-import type { Config } from '../../config'
+import type { Config } from '#main/config'
 import type { ClusterUpdate } from '../clusters/live'
 import type { Module, Modules } from '../module'
 import { runsForCommand } from '../options'

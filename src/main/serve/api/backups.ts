@@ -1,6 +1,6 @@
 /** The routes of a cluster's backups. Its source is a resource. */
 import * as v from 'valibot'
-import { backupsContract } from '../../../contract/backups'
+import { backupsContract } from '#contract/backups'
 import { inEnglish } from '../../public-json/records'
 import { clusterNamed } from './clusters'
 import { route } from './route'

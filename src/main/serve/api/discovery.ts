@@ -10,10 +10,10 @@ import {
   serviceTag,
   type DiscoveryName,
   type Query,
-} from '../../../contract/discovery'
-import { groupId } from '../../../contract/fields'
-import { lookUpCluster, parseDuration, type Result } from '../../../core/base'
-import { SERVICE_ROLES } from '../../../core/observe'
+} from '#contract/discovery'
+import { groupId } from '#contract/fields'
+import { lookUpCluster, parseDuration, type Result } from '#core/base'
+import { SERVICE_ROLES } from '#core/observe'
 import { publicAnswer, publicInstance } from '../../public-json/discovery'
 import { clusterNamed } from './clusters'
 import { ApiError, described, route, type Call } from './route'

@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { CHECKS, FINDING_STATUSES } from '../../../contract/doctor'
+import { CHECKS, FINDING_STATUSES } from '#contract/doctor'
 import { publicDoctorReport } from '../../public-json/doctor'
 import { route } from './route'
 

@@ -1,6 +1,6 @@
 /** The routes of functions. None adds one. */
 import * as v from 'valibot'
-import { RUN_OUTCOMES } from '../../../contract/functions'
+import { RUN_OUTCOMES } from '#contract/functions'
 import { clusterField, clusterNamed } from './clusters'
 import { ApiError, described, route } from './route'
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot'
-import { LOG_LIMITS, LOG_SEVERITIES } from '../../../contract/logs'
-import { parseTime } from '../../../core/base'
+import { LOG_LIMITS, LOG_SEVERITIES } from '#contract/logs'
+import { parseTime } from '#core/base'
 import { clusterNamed } from './clusters'
 import { ApiError, described, route } from './route'
 

@@ -1,7 +1,7 @@
 /** The routes of host maintenance. */
 import * as v from 'valibot'
-import { isReserved, maintenanceContract, maintenanceSchema } from '../../../contract/maintenance'
-import { nameKey } from '../../../core/base'
+import { isReserved, maintenanceContract, maintenanceSchema } from '#contract/maintenance'
+import { nameKey } from '#core/base'
 import { inEnglish } from '../../public-json/records'
 import { accepted } from './operations'
 import { ApiError, route } from './route'

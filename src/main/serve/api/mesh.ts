@@ -1,6 +1,6 @@
 /** The HTTP API of the service mesh. */
 import * as v from 'valibot'
-import { meshRuleSchema } from '../../../contract/mesh'
+import { meshRuleSchema } from '#contract/mesh'
 import { described, route } from './route'
 
 const { from, to, action } = meshRuleSchema.entries

@@ -1,7 +1,7 @@
 /** Generates the OpenAPI document from the table of routes. */
 import { toJsonSchema, toJsonSchemaDefs, type JsonSchema } from '@valibot/to-json-schema'
 import * as v from 'valibot'
-import { roleOf } from '../../../contract/access'
+import { roleOf } from '#contract/access'
 import { jsonSchemaOf as specSchemaOf } from '../../config/json-schema'
 import { JSON_VERSION } from '../../public-json/version'
 import { RESOURCES } from './responses'

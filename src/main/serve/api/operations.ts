@@ -1,7 +1,7 @@
 /** The routes of plans and of their runs. */
 import * as v from 'valibot'
-import { operationsContract, type Refusable } from '../../../contract/operations'
-import { planId } from '../../../contract/plans'
+import { operationsContract, type Refusable } from '#contract/operations'
+import { planId } from '#contract/plans'
 import { inEnglish, publicRun } from '../../public-json/records'
 import { clusterField, clusterNamed } from './clusters'
 import { RESOURCES } from './responses'

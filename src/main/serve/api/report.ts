@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { gatherReport } from '../../../contract/report/gather'
+import { gatherReport } from '#contract/report/gather'
 import { parsePeriod, publicReport } from '../../public-json/report'
 import { clusterField, requireCluster } from './clusters'
 import { ApiError, described, resultOf, route } from './route'

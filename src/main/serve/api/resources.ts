@@ -1,8 +1,8 @@
 /** The routes that every kind of resource has. */
 import * as v from 'valibot'
 import { ANY_REQUEST } from '../../config/fields'
-import type { Resource } from '../../console/platform/resources'
-import { RESOURCES } from '../../console/resources'
+import type { Resource } from '#console/platform/resources'
+import { RESOURCES } from '#console/resources'
 import { publicResource } from '../../public-json/resources'
 import { described, route, type Route } from './route'
 

@@ -1,7 +1,7 @@
 /** The main fields of the API's resources, for the OpenAPI document. docs/reference/json.md describes all of them. */
 import * as v from 'valibot'
-import { OUTLOOK_KINDS } from '../../../contract/outlook'
-import { RUN_STATES, STEP_STATUSES } from '../../../contract/plans'
+import { OUTLOOK_KINDS } from '#contract/outlook'
+import { RUN_STATES, STEP_STATUSES } from '#contract/plans'
 import { described } from './route'
 
 const text = v.string()

@@ -1,8 +1,8 @@
 /** What a route of the HTTP API is made of. */
 import * as v from 'valibot'
-import type { ConsoleContract } from '../../../contract/console'
-import type { Access, CallName, InputOf, OutputOf } from '../../../contract/define'
-import { ok, type Failure, type Result } from '../../../core/base'
+import type { ConsoleContract } from '#contract/console'
+import type { Access, CallName, InputOf, OutputOf } from '#contract/define'
+import { ok, type Failure, type Result } from '#core/base'
 
 export type Method = 'GET' | 'POST' | 'PATCH' | 'DELETE'
 

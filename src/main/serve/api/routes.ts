@@ -1,6 +1,6 @@
 /** The table of the HTTP API. Routes only make contract calls, which the console validates, guards and audits. */
-import type { Access } from '../../../contract/define'
-import { consoleContract } from '../../../contract/console'
+import type { Access } from '#contract/define'
+import { consoleContract } from '#contract/console'
 import { ALERT_ROUTES } from './alerts'
 import { BACKUP_ROUTES } from './backups'
 import { CLUSTER_ROUTES } from './clusters'

@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { nodeId } from '../../../contract/fields'
+import { nodeId } from '#contract/fields'
 import { inEnglish } from '../../public-json/records'
 import { sessionsOfMembers } from '../../public-json/sessions'
 import { clusterNamed } from './clusters'

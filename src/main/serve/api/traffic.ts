@@ -1,6 +1,6 @@
 /** The HTTP API of routes, the ports that lead to members. */
 import * as v from 'valibot'
-import { ROUTE_STATES, routeFields, routeName } from '../../../contract/routes'
+import { ROUTE_STATES, routeFields, routeName } from '#contract/routes'
 import type { NameOf } from '../../public-json/records'
 import { publicRoute } from '../../public-json/routes'
 import { clusterField, clusterNamed } from './clusters'

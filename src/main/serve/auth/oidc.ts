@@ -1,9 +1,9 @@
 /** Sign-in through an OpenID provider: the authorization code flow with PKCE, and the mapping of groups to roles. */
 import type { ClientAuth, Configuration, CustomFetch } from 'openid-client'
-import { accessOf, ROLES, type Role } from '../../../contract/access'
-import type { SignInError } from '../../../contract/loopback'
-import { fail, ok, type Result } from '../../../core/base'
-import type { Caller } from '../../../wire/handlers'
+import { accessOf, ROLES, type Role } from '#contract/access'
+import type { SignInError } from '#contract/loopback'
+import { fail, ok, type Result } from '#core/base'
+import type { Caller } from '#wire/handlers'
 import { newToken } from '../../listening'
 import { readBody, send } from '../../outgoing'
 import type { Person } from './sessions'

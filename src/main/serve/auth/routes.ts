@@ -1,7 +1,7 @@
 /** `/auth`: how a browser signs in and out. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as v from 'valibot'
-import { AUTH_ROUTES, SIGN_IN_ERROR_PARAMETER, type SessionState, type SignInError } from '../../../contract/loopback'
+import { AUTH_ROUTES, SIGN_IN_ERROR_PARAMETER, type SessionState, type SignInError } from '#contract/loopback'
 import { sendFailure, sendJson, sendText } from '../respond'
 import type { Authenticator } from './authenticator'
 

@@ -1,5 +1,5 @@
 /** Finds the commands that a configuration runs on this machine, without running any of them. */
-import type { HostCommand as Command } from '../../../contract/hosts'
+import type { HostCommand as Command } from '#contract/hosts'
 import { NO, YES } from './match'
 import { isNone, isOptionEnabled } from './options'
 import type { TrackedLine, ParsedConfig } from './parser'

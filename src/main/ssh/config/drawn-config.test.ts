@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { seededRandom, type Random } from '../../../core/base'
-import type { HostCommand } from '../../../contract/hosts'
+import { seededRandom, type Random } from '#core/base'
+import type { HostCommand } from '#contract/hosts'
 import { localContext, resolveHost, type LocalContext } from '.'
-import { installed } from '../../../../test/integration/engines/support/servers'
+import { installed } from '#test/integration/engines/support/servers'
 
 /** For one that failed: `CONFIG_SEED=12 CONFIG_CASES=1 npx vitest run --project unit drawn-config`. */
 const FIRST_SEED = Number(process.env['CONFIG_SEED'] ?? 1)

@@ -4,7 +4,7 @@
  */
 import { readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
-import { decodeText, lineAt } from '../../../core/base'
+import { decodeText, lineAt } from '#core/base'
 import { readBytes } from '../../text-file'
 import { parseLines, type ConfigLine } from './lines'
 import { matchesFile } from './patterns'

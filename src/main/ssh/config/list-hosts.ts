@@ -1,4 +1,4 @@
-import { ok, type Result } from '../../../core/base'
+import { ok, type Result } from '#core/base'
 import { configFiles, type ConfigFiles } from './files'
 import { findDoubtfulLine } from './keywords'
 import { localContext as thisMachine, type LocalContext } from './local-context'

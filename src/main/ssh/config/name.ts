@@ -1,6 +1,6 @@
 /** A host as users and ProxyJump specify it: `db1`, `admin@db1:2222`, `admin@[::1]:22`, `ssh://admin@db1:22`. */
 import { isIPv6 } from 'node:net'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 
 export interface HostName {
   /** A host alias, or an address without brackets. */

@@ -3,9 +3,9 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
-import type { HostCommand } from '../../../contract/hosts'
+import type { HostCommand } from '#contract/hosts'
 import { commandsIn, localContext, listHosts, resolveHost, type LocalContext } from '.'
-import { installed } from '../../../../test/integration/engines/support/servers'
+import { installed } from '#test/integration/engines/support/servers'
 
 const hasSsh = installed('openssh-client', 'ssh')
 

@@ -1,6 +1,6 @@
 /** Resolves how OpenSSH would connect to a host, and which commands it would run. */
-import { fail, ok, type Result } from '../../../core/base'
-import type { HostCommand } from '../../../contract/hosts'
+import { fail, ok, type Result } from '#core/base'
+import type { HostCommand } from '#contract/hosts'
 import type { HostSettings } from '../settings'
 import { connectingCommands, resolvingCommands } from './commands'
 import { configFiles } from './files'

@@ -1,7 +1,7 @@
 /** Queries the system's `ssh` for the options of a host with `ssh -G`, which opens no connection. */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import type { LocalContext } from './local-context'
 import type { HostName } from './name'
 import type { Options } from './options'

@@ -5,8 +5,8 @@ import { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { Server } from 'ssh2'
 import { describe, expect, it, test } from 'vitest'
-import { seededRandom } from '../../../core/base'
-import { temporaryFolder } from '../../../../test/integration/support/folders'
+import { seededRandom } from '#core/base'
+import { temporaryFolder } from '#test/integration/support/folders'
 import {
   generateKnownHosts,
   makeServerKeys,
@@ -19,7 +19,7 @@ import { fingerprint, typeForAlgorithm } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'
 import { parseKnownHosts } from './parse'
 import { certificateAuthority, findKeys, hostKeyAlgorithms, checkHostKey, type KnownKeys } from './check-key'
-import { installed } from '../../../../test/integration/engines/support/servers'
+import { installed } from '#test/integration/engines/support/servers'
 
 const keys = makeServerKeys()
 const [ed25519, otherEd25519, ecdsa, rsa] = keys

@@ -1,5 +1,5 @@
 /** Generates random known_hosts files, as left by users, OpenSSH and corruption. */
-import { present, type Random } from '../../../core/base'
+import { present, type Random } from '#core/base'
 import { hashName } from './hashed-names'
 import { fieldsOf } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'

@@ -2,14 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, test } from 'vitest'
-import { seededRandom } from '../../../core/base'
-import { temporaryFolder } from '../../../../test/integration/support/folders'
+import { seededRandom } from '#core/base'
+import { temporaryFolder } from '#test/integration/support/folders'
 import { generateKnownHosts, makeServerKeys, pick, HOST_ENDPOINTS } from './generated.fixture'
 import { fingerprint } from './keys'
 import { knownHostsName } from './names'
 import { parseKnownHosts } from './parse'
 import { findKeys } from './check-key'
-import { installed } from '../../../../test/integration/engines/support/servers'
+import { installed } from '#test/integration/engines/support/servers'
 
 const keys = makeServerKeys()
 const FILES = 300

@@ -1,7 +1,7 @@
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import { temporaryFolder } from '../../../../test/integration/support/folders'
+import { temporaryFolder } from '#test/integration/support/folders'
 import { makeServerKeys } from './generated.fixture'
 import { readKnownHosts } from './read'
 

@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises'
-import { decodeText, fail, ok, type Result } from '../../../core/base'
+import { decodeText, fail, ok, type Result } from '#core/base'
 import { parseKnownHosts, type KnownHostsLine } from './parse'
 
 /** Room for 50,000 hashed lines with RSA keys. */

@@ -1,5 +1,5 @@
-import type { Failure } from '../../../core/base'
-import type { SshErrorCode } from '../../../contract/ssh-connection'
+import type { Failure } from '#core/base'
+import type { SshErrorCode } from '#contract/ssh-connection'
 
 type Listener = (reason: Failure<SshErrorCode>) => void
 

@@ -1,6 +1,6 @@
 /** Failures of connections and channels, with the same messages for both transports. */
-import type { Failure } from '../../../core/base'
-import type { SshErrorCode } from '../../../contract/ssh-connection'
+import type { Failure } from '#core/base'
+import type { SshErrorCode } from '#contract/ssh-connection'
 import type { HostSettings } from '../settings'
 
 type ConnectionFailure = Failure<SshErrorCode>

@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import type { Connection as ClientConnection } from 'ssh2'
 import { expect, it } from 'vitest'
-import { value } from '../../../../test/integration/support/console'
-import { openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
+import { value } from '#test/integration/support/console'
+import { openTestNetwork, startTestServer } from '#test/integration/support/ssh-server'
 
 const MEMORY_BYTES_MAX = 50 * 1024 * 1024
 /** No divisor of a channel's window: ssh2 notices only a window of exactly zero. */

@@ -1,9 +1,9 @@
 /** Servers that hang, or send what no SSH server sends: each fails by itself, within its time and a few megabytes. */
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { ok } from '../../../core/base'
-import { value } from '../../../../test/integration/support/console'
-import { openTestNetwork, settingsOf, startTestServer } from '../../../../test/integration/support/ssh-server'
+import { ok } from '#core/base'
+import { value } from '#test/integration/support/console'
+import { openTestNetwork, settingsOf, startTestServer } from '#test/integration/support/ssh-server'
 import { SshConnectionPool } from '../connection-pool'
 import { NON_INTERACTIVE } from '../open'
 import type * as Limits from '../limits'

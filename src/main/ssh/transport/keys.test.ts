@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import path from 'node:path'
 import ssh2, { type ParsedKey } from 'ssh2'
 import { expect, it, onTestFinished } from 'vitest'
-import { makeKey, openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
+import { makeKey, openTestNetwork, startTestServer } from '#test/integration/support/ssh-server'
 import { SSH_LIMITS } from '../limits'
 
 it('at most five keys are offered, each once, and none that others can read', async () => {

@@ -1,6 +1,6 @@
 import type { AuthContext } from 'ssh2'
 import { expect, it } from 'vitest'
-import { openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
+import { openTestNetwork, startTestServer } from '#test/integration/support/ssh-server'
 
 /** First a key, then a code that the server asks for. */
 const twoFactors = (): ((context: AuthContext) => void) => {

@@ -3,7 +3,7 @@ import { generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import ssh2, { type AuthContext, type ParsedKey } from 'ssh2'
 import { expect, it, vi } from 'vitest'
-import { makeKey, openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
+import { makeKey, openTestNetwork, startTestServer } from '#test/integration/support/ssh-server'
 import { NON_INTERACTIVE } from '../open'
 import { offeredKeys } from './keys'
 

@@ -4,8 +4,8 @@ import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { Connection } from 'ssh2'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { value } from '../../../../test/integration/support/console'
-import { openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
+import { value } from '#test/integration/support/console'
+import { openTestNetwork, startTestServer } from '#test/integration/support/ssh-server'
 import type * as Limits from '../limits'
 
 /** With REKEY_MEBIBYTES the keys are renewed after as much data as in the product. */

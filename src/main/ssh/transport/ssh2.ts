@@ -1,8 +1,8 @@
 /** A connection made with the ssh2 package over any stream: a socket, or a tunnel through a jump host. */
 import type { Duplex } from 'node:stream'
 import { Client, type ClientChannel, type ParsedKey } from 'ssh2'
-import { ok, type Failure, type Result } from '../../../core/base'
-import type { SshErrorCode } from '../../../contract/ssh-connection'
+import { ok, type Failure, type Result } from '#core/base'
+import type { SshErrorCode } from '#contract/ssh-connection'
 import {
   traceStep,
   type Connection,

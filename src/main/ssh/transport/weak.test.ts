@@ -7,9 +7,9 @@ import { createServer, type AddressInfo } from 'node:net'
 import path from 'node:path'
 import ssh2 from 'ssh2'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { value } from '../../../../test/integration/support/console'
-import { temporaryFolder } from '../../../../test/integration/support/folders'
-import { openWay } from '../../../../test/integration/support/ssh-hosts'
+import { value } from '#test/integration/support/console'
+import { temporaryFolder } from '#test/integration/support/folders'
+import { openWay } from '#test/integration/support/ssh-hosts'
 import {
   configOf,
   field,
@@ -17,9 +17,9 @@ import {
   openTestNetwork,
   settingsOf,
   startTestServer,
-} from '../../../../test/integration/support/ssh-server'
+} from '#test/integration/support/ssh-server'
 import { SshLogParser } from './system/log-parser'
-import { installed } from '../../../../test/integration/engines/support/servers'
+import { installed } from '#test/integration/engines/support/servers'
 
 const hasSsh = process.platform !== 'win32' && installed('openssh-client', 'ssh')
 const GOOD = {

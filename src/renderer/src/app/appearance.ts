@@ -1,7 +1,7 @@
 /**
  * Last used theme and language, cached so that the first paint is correct before the settings arrive from the console.
  */
-import type { Settings } from '../../../contract/system'
+import type { Settings } from '#contract/system'
 
 type Appearance = Pick<Settings, 'theme' | 'language'>
 const STORAGE_KEY = 'quorate.appearance'

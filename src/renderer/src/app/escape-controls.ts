@@ -1,5 +1,5 @@
 /** Keeps bidirectional overrides in names, keys and members' messages from reordering the page. */
-import { escapeControls } from '../../../core/base'
+import { escapeControls } from '#core/base'
 
 function escapeWithin(node: Node): void {
   // One test of the whole subtree spares the walk for ordinary text.

@@ -1,8 +1,8 @@
 /** Returns the desktop API, or null in a browser. */
-import { decodeText, fail, ok, type Result } from '../../../core/base'
-import { DESKTOP_API, PORT_MESSAGE, type DesktopApi } from '../../../contract/desktop-api'
-import { portChannel } from '../../../wire/channel'
-import type { Connector } from '../../../wire/client'
+import { decodeText, fail, ok, type Result } from '#core/base'
+import { DESKTOP_API, PORT_MESSAGE, type DesktopApi } from '#contract/desktop-api'
+import { portChannel } from '#wire/channel'
+import type { Connector } from '#wire/client'
 
 export function desktopApi(): DesktopApi | null {
   const api = (window as unknown as Record<string, unknown>)[DESKTOP_API]

@@ -1,5 +1,5 @@
-import type { SessionState } from '../../../contract/loopback'
-import { createConsoleClient, type ConsoleClient } from '../../../wire/client'
+import type { SessionState } from '#contract/loopback'
+import { createConsoleClient, type ConsoleClient } from '#wire/client'
 import { desktopApi, desktopConnector } from './desktop'
 import { loopbackConnector, extractToken } from './loopback'
 import { readSession } from './session'

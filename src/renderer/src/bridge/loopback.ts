@@ -1,8 +1,8 @@
 /** The WebSocket to `quorate serve`, opened with a token from the page's address or with the session's cookie. */
-import { fail, ok, type Result } from '../../../core/base'
-import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '../../../contract/loopback'
-import { webSocketChannel, type Channel } from '../../../wire/channel'
-import type { Connector } from '../../../wire/client'
+import { fail, ok, type Result } from '#core/base'
+import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '#contract/loopback'
+import { webSocketChannel, type Channel } from '#wire/channel'
+import type { Connector } from '#wire/client'
 import { readSession, restartPage, TOKEN_KEY } from './session'
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { IncidentNotification } from '../../../contract/incidents'
+import type { IncidentNotification } from '#contract/incidents'
 import { notifyInBrowser } from './notifications'
 
 it('shows notifications once the browser allows them, and a press opens the card', () => {

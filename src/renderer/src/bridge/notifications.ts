@@ -1,5 +1,5 @@
 /** Shows incident notifications in a browser. The desktop app shows its own, even while no window is open. */
-import type { ConsoleClient } from '../../../wire/client'
+import type { ConsoleClient } from '#wire/client'
 
 export function notifyInBrowser(
   client: Pick<ConsoleClient, 'open'>,

@@ -5,7 +5,7 @@ import {
   SIGN_IN_ERRORS,
   type SessionState,
   type SignInError,
-} from '../../../contract/loopback'
+} from '#contract/loopback'
 
 /** Why the sign-in page is shown, or why signing in failed. */
 export type SignInProblem = SignInError | 'ended' | 'unreachable' | 'wrong-address' | 'no-cookie'

@@ -11,7 +11,7 @@ import {
   AlertDialogRoot,
   AlertDialogTitle,
 } from 'reka-ui'
-import { confirmsName } from '../../../core/base'
+import { confirmsName } from '#core/base'
 import Button from './Button.vue'
 import Field from './Field.vue'
 import TextInput from './TextInput.vue'

@@ -3,7 +3,7 @@
 import { computed, ref, watch } from 'vue'
 import { NumberFieldDecrement, NumberFieldIncrement, NumberFieldInput, NumberFieldRoot } from 'reka-ui'
 import { Minus, Plus } from 'lucide-vue-next'
-import { parseDuration, UNIT_MS, type DurationUnit } from '../../../core/base'
+import { parseDuration, UNIT_MS, type DurationUnit } from '#core/base'
 import { useField } from './field-context'
 import { interpolate, spanText, useUiMessages } from './messages'
 

@@ -1,6 +1,6 @@
 /** An installation, and what operators do on it, as a pure function of the seed. */
-import { seededRandom, type Random } from '../../../../src/core/base'
-import type { KillPoint } from '../../../integration/engines/support/operations'
+import { seededRandom, type Random } from '#core/base'
+import type { KillPoint } from '#test/integration/engines/support/operations'
 import { MEMBERS } from '../../engine'
 import { pick } from '../draw'
 import type { Fault } from '../fault'

@@ -1,5 +1,5 @@
 /** Sets up a drawn installation on a bed, and attaches to a console what the draw does not leave out. */
-import { until } from '../../../integration/support/until'
+import { until } from '#test/integration/support/until'
 import { Bed } from '../../bed'
 import { BedConsole } from '../../console'
 import { PATIENCE_MS } from '../../database'

@@ -3,7 +3,7 @@ import path from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { deflateSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../../integration/support/folders'
+import { temporaryFolder } from '#test/integration/support/folders'
 import { leaksIn, PLANTED, storedIn } from './leaks'
 
 test('a secret is found in a file, and in the compressed cells of a database', () => {

@@ -1,7 +1,7 @@
 /** Asks Quorate for a change, as a patient person or script does, and keeps all that it answers. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Refusable } from '../../../../src/contract/operations'
-import { isRunning, needsDecision, type Plan, type Run, type VerbInput } from '../../../../src/contract/plans'
+import type { Refusable } from '#contract/operations'
+import { isRunning, needsDecision, type Plan, type Run, type VerbInput } from '#contract/plans'
 import type { BedConsole } from '../../console'
 import { allow } from '../pace'
 import type { Attempt } from './history'

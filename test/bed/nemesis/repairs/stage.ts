@@ -1,7 +1,7 @@
 /** The state of a round in progress: its writers, and what the stories have done to the members on purpose. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Plan } from '../../../../src/contract/plans'
-import type { Writer } from '../../../integration/engines/support/operations-writer'
+import type { Plan } from '#contract/plans'
+import type { Writer } from '#test/integration/engines/support/operations-writer'
 import type { Site } from '../../site'
 import { stepOf } from '../draw'
 import { inject, isOnWritePath } from '../fault'

@@ -1,6 +1,6 @@
 /** What operators do in a round, and what happens to them. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { isRunning, type VerbInput } from '../../../../src/contract/plans'
+import { isRunning, type VerbInput } from '#contract/plans'
 import { MEMBERS } from '../../engine'
 import { allow, POLL_MS } from '../pace'
 import { isCalm, isSound, type Story } from './draw'

@@ -1,5 +1,5 @@
 /** One real cluster of each kind, for stories that are the same for all. */
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { EtcdTestCluster, etcdInstalled } from '../../support/etcd-cluster'
 import { GaleraCluster, hasGalera } from './galera'
 import { hasKafka, Kafka } from './kafka'

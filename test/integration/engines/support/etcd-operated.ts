@@ -1,9 +1,9 @@
 /** An etcd cluster with a console that may operate it, and a store for the writer. */
 import { readFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
-import { present } from '../../../../src/core/base'
-import { EtcdEndpoint, type CallOutcome } from '../../../../src/main/console/engines/drivers/etcd/endpoint'
-import { METHODS, statusSchema } from '../../../../src/main/console/engines/drivers/etcd/protocol'
+import { present } from '#core/base'
+import { EtcdEndpoint, type CallOutcome } from '#console/engines/drivers/etcd/endpoint'
+import { METHODS, statusSchema } from '#console/engines/drivers/etcd/protocol'
 import * as v from 'valibot'
 import { EtcdTestCluster, type EtcdOptions } from '../../support/etcd-cluster'
 import { OperatedConsole } from './operations'

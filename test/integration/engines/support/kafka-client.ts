@@ -4,7 +4,7 @@ import { API } from 'kafka-ts'
 import type { Api } from 'kafka-ts/dist/utils/api.js'
 import { Decoder } from 'kafka-ts/dist/utils/decoder.js'
 import { Encoder } from 'kafka-ts/dist/utils/encoder.js'
-import { present } from '../../../../src/core/base'
+import { present } from '#core/base'
 
 const TIMEOUT_MS = 30_000
 const FETCH_BYTES = 8 * 1_024 * 1_024

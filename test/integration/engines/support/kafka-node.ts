@@ -3,7 +3,7 @@
  * a login and with every right, and SECURE, with SASL PLAIN, SCRAM and ACLs.
  */
 import path from 'node:path'
-import { currentPrograms } from '../../../../scripts/setup/engines.mjs'
+import { currentPrograms } from '#scripts/setup/engines.mjs'
 import type { Acl, KafkaClient } from './kafka-client'
 import { installed } from './servers'
 

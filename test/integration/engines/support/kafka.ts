@@ -1,7 +1,7 @@
 /** Kafka with KRaft on loopback. Node IDs start at 1, and each broker leads one partition of the topic `orders`. */
 import { connect } from 'node:net'
-import type { Target } from '../../../../src/contract/engines'
-import { present } from '../../../../src/core/base'
+import type { Target } from '#contract/engines'
+import { present } from '#core/base'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { KafkaClient } from './kafka-client'

@@ -1,6 +1,6 @@
 /** What the tests of a real control plane share. */
 import { expect, onTestFinished } from 'vitest'
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { value } from '../../support/console'
 import { CONTEXT, ControlPlane, type ControlPlaneOptions } from './kubernetes'
 import { watch, type Seen, type Watched } from './watched'

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise'
 import { onTestFinished } from 'vitest'
-import type { Login } from '../../../../src/contract/engines'
+import type { Login } from '#contract/engines'
 import { APP, MariadbCluster, NUMBERS, type MariadbServers } from './mariadb'
 import { OperatedConsole } from './operations'
 import type { Store } from './operations-writer'

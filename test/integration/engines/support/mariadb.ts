@@ -1,6 +1,6 @@
 /** Three servers of MariaDB on loopback, and a primary with two replicas made of them. */
 import { existsSync } from 'node:fs'
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'

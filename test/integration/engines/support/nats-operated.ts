@@ -1,9 +1,9 @@
 /** NATS with a console that may operate it, and a stream for the writer. */
 import { onTestFinished } from 'vitest'
-import type { Login } from '../../../../src/contract/engines'
-import { MemberConnection } from '../../../../src/main/console/engines/connection/member-connection'
-import { ProtocolClient } from '../../../../src/main/console/engines/drivers/nats/protocol-client'
-import { withTimeoutOr } from '../../../../src/main/console/platform/time/with-timeout'
+import type { Login } from '#contract/engines'
+import { MemberConnection } from '#console/engines/connection/member-connection'
+import { ProtocolClient } from '#console/engines/drivers/nats/protocol-client'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { until } from '../../support/until'
 import { APP, NAMES, Nats } from './nats'
 import { OperatedConsole } from './operations'

@@ -1,7 +1,7 @@
 /** Three OpenSearch nodes on loopback, with the index `orders`: three shards, each with one replica. */
 import { globSync } from 'node:fs'
 import path from 'node:path'
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { PATIENCE_MS, Servers } from './servers'

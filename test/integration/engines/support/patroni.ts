@@ -1,8 +1,8 @@
 /** Three real members of Patroni on loopback, each with its PostgreSQL, and one etcd as their store. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import type { Login, Target } from '../../../../src/contract/engines'
-import { present } from '../../../../src/core/base'
-import { withTimeoutOr } from '../../../../src/main/console/platform/time/with-timeout'
+import type { Login, Target } from '#contract/engines'
+import { present } from '#core/base'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'

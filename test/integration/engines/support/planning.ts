@@ -1,8 +1,8 @@
 /** Planning changes nothing, by the engine's own account. */
 import { expect } from 'vitest'
-import type { VerbInput } from '../../../../src/contract/plans'
-import { present } from '../../../../src/core/base'
-import { clientOf } from '../../../nightly/routing/clients'
+import type { VerbInput } from '#contract/plans'
+import { present } from '#core/base'
+import { clientOf } from '#test/nightly/routing/clients'
 import { value } from '../../support/console'
 import type { watch } from './watched'
 

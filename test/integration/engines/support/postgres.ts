@@ -1,7 +1,7 @@
 /** A real PostgreSQL on loopback: the primary p1 and its standbys p2 and p3. */
 import { appendFileSync, existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { PATIENCE_MS, Servers } from './servers'

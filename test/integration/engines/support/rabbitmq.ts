@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from 'node:net'
 import path from 'node:path'
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { openChannel, publish, type Channel } from './amqp'

@@ -1,5 +1,5 @@
 /** Redis Cluster: three shards, each of a primary and one replica. */
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { freeNames, LENIENT_MS, monitorOf, portOf, RedisServers, targetAt } from './redis-servers'
 
 const QUICK_MS = 2_000

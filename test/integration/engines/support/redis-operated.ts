@@ -1,7 +1,7 @@
 /** Redis in its three setups, each with a console that may operate it and a store for the writer. */
 import { readFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
-import { present } from '../../../../src/core/base'
+import { present } from '#core/base'
 import { OperatedConsole } from './operations'
 import { RedisCluster } from './redis-cluster'
 import { RedisSentinel } from './redis-sentinel'

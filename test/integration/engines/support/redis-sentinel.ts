@@ -1,5 +1,5 @@
 /** A primary with two replicas, and three sentinels that call it `shop`. */
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { ADMIN_PASSWORD, freeNames, LENIENT_MS, monitorOf, portOf, RedisServers, targetAt } from './redis-servers'
 
 export class RedisSentinel extends RedisServers {

@@ -3,7 +3,7 @@
  * guide.
  */
 import path from 'node:path'
-import type { Target } from '../../../../src/contract/engines'
+import type { Target } from '#contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'

@@ -1,4 +1,4 @@
-import { currentPrograms } from '../../../../scripts/setup/engines.mjs'
+import { currentPrograms } from '#scripts/setup/engines.mjs'
 
 type Package =
   | 'kubernetes-client'

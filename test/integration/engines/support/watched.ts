@@ -1,8 +1,8 @@
 /** A real engine attached to a real console, as a window sees it. */
 import { expect } from 'vitest'
-import type { Target } from '../../../../src/contract/engines'
-import type { ClusterView } from '../../../../src/contract/clusters'
-import { formatInEnglish } from '../../../../src/main/console/platform/messages'
+import type { Target } from '#contract/engines'
+import type { ClusterView } from '#contract/clusters'
+import { formatInEnglish } from '#console/platform/messages'
 import { startConsole, value } from '../../support/console'
 import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'

@@ -1,6 +1,6 @@
 /** An etcd with one pod on each node. The test takes the place of the scheduler and of the StatefulSet's controller. */
-import type { Servers } from '../../../integration/engines/support/servers'
-import { processTree } from '../../../integration/support/processes'
+import type { Servers } from '#test/integration/engines/support/servers'
+import { processTree } from '#test/integration/support/processes'
 import { IMAGE, nodeName, stableAddress } from './kubelets'
 
 export const NAMESPACE = 'shop'

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { chmodSync, cpSync, readFileSync, realpathSync } from 'node:fs'
 import path from 'node:path'
-import { currentPrograms } from '../../../../scripts/setup/engines.mjs'
-import { unpackedRoot } from '../../../../scripts/setup/unpacked.mjs'
-import type { Servers } from '../../../integration/engines/support/servers'
+import { currentPrograms } from '#scripts/setup/engines.mjs'
+import { unpackedRoot } from '#scripts/setup/unpacked.mjs'
+import type { Servers } from '#test/integration/engines/support/servers'
 import { isIsolated, PROTECT_KERNEL, UNSHARE } from './isolation'
 
 /** It has busybox and etcd, and is the sandbox image too. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
-import type { AuditEntry } from '../../../../contract/audit'
+import type { AuditEntry } from '#contract/audit'
 import { errorCode } from '../../platform/data-directory'
 
 export const logFile = (directory: string): string => path.join(directory, 'audit.log')

@@ -3,8 +3,8 @@
  * entry, so a crash leaves the log at most one entry ahead.
  */
 import fs from 'node:fs'
-import type { auditContract, AuditEntry, AuditRecord } from '../../../../contract/audit'
-import type { Handlers } from '../../../../wire/handlers'
+import type { auditContract, AuditEntry, AuditRecord } from '#contract/audit'
+import type { Handlers } from '#wire/handlers'
 import { errorCode, flushDirectory, writeDurably, type DataDirectory } from '../../platform/data-directory'
 import {
   EMPTY,

@@ -1,8 +1,8 @@
 /** Lists and verifies the audit log. Both only read, need no lock, and hold a bounded part of the file. */
 import { existsSync } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
-import type { AuditEntry, AuditVerdict } from '../../../../contract/audit'
-import { fail, ok, redactFields, type Result } from '../../../../core/base'
+import type { AuditEntry, AuditVerdict } from '#contract/audit'
+import { fail, ok, redactFields, type Result } from '#core/base'
 import { errorCode } from '../../platform/data-directory'
 import { EMPTY, follow, LINE_BYTES_MAX, logFile, NEWLINE, parseEntry, readHead, type Head } from './chain'
 

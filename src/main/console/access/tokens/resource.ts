@@ -9,9 +9,9 @@ import {
   USER_NAME_RULE,
   type NewToken,
   type TokenInfo,
-} from '../../../../contract/access'
-import { timeMs } from '../../../../contract/fields'
-import { marked } from '../../../../contract/marks'
+} from '#contract/access'
+import { timeMs } from '#contract/fields'
+import { marked } from '#contract/marks'
 import {
   clusterReference,
   instant,
@@ -21,7 +21,7 @@ import {
   secretKeys,
   secretOf,
   type Source,
-} from '../../../config/fields'
+} from '#main/config/fields'
 import { defineResource, enabledKey, listSection } from '../../platform/resources'
 
 export interface Token extends Omit<TokenInfo, 'isDeclared'> {

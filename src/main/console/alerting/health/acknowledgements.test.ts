@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { AlertState } from '../../../../contract/health'
-import { ok } from '../../../../core/base'
+import type { AlertState } from '#contract/health'
+import { ok } from '#core/base'
 import { Acknowledgements } from './acknowledgements'
 
 const OPEN = { id: 'here', clusterId: 'c', issueKey: 'node-failed:n1', acknowledged: null } as AlertState

@@ -1,7 +1,7 @@
 /** Shares acknowledgements between servers. Their alerts have different ids, so cluster and issue identify one. */
 import * as v from 'valibot'
-import type { OpenSharedList, SharedList } from '../../../../contract/ha'
-import type { AlertState } from '../../../../contract/health'
+import type { OpenSharedList, SharedList } from '#contract/ha'
+import type { AlertState } from '#contract/health'
 
 /** An acknowledgement whose alert this server does not have for so long must not cover a later one. */
 const UNMATCHED_MS_MAX = 60_000

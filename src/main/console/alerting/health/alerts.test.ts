@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { HealthIssue } from '../../../../core/observe'
+import type { HealthIssue } from '#core/observe'
 import { ALERT_LIMITS, EMPTY_TRACKER, stepAlerts, type AlertTracker, type AlertStep } from './alerts'
 import { DEFAULT_RULES } from './rules'
 

@@ -6,8 +6,8 @@
  * immediately, without firing. Only observed time counts: timers pause during a gap between steps and briefly after it,
  * so that neither system sleep nor a stalled console fires or resolves an alert.
  */
-import type { AlertRule, AlertState } from '../../../../contract/health'
-import type { HealthIssue } from '../../../../core/observe'
+import type { AlertRule, AlertState } from '#contract/health'
+import type { HealthIssue } from '#core/observe'
 
 export const ALERT_LIMITS = {
   /** A longer interval between two steps is a gap in observation. */

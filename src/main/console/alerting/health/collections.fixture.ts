@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { ok } from '../../../../core/base'
+import { ok } from '#core/base'
 import { Collection, type Resources } from '../../platform/resources'
 
 /** Opens collections in `files`, which survives when a test restarts the console. */

@@ -1,7 +1,7 @@
 /** What the calls on resources do with rules and silences. */
-import type { AlertRule } from '../../../../contract/health'
-import type { Silence } from '../../../../contract/silences'
-import { diff, fail, ok, type Result } from '../../../../core/base'
+import type { AlertRule } from '#contract/health'
+import type { Silence } from '#contract/silences'
+import { diff, fail, ok, type Result } from '#core/base'
 import type { Clusters, Controller } from '../../platform/resources'
 import type { Health } from './health'
 import type { RuleRegistry } from './rule-registry'

@@ -1,5 +1,5 @@
 /** The alerts of all clusters: a tracker for each, the contract handlers, and persistence. */
-import type { EngineRule } from '../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 import {
   CONSOLE_ALERTS_ID,
   isFiringUnsilenced,
@@ -8,18 +8,18 @@ import {
   type AlertRule,
   type AlertState,
   type healthContract,
-} from '../../../../contract/health'
-import { silenceEndMs, type Silence, type silencesContract } from '../../../../contract/silences'
-import { diff, fail, filterByName, ok, type Result } from '../../../../core/base'
+} from '#contract/health'
+import { silenceEndMs, type Silence, type silencesContract } from '#contract/silences'
+import { diff, fail, filterByName, ok, type Result } from '#core/base'
 import {
   DEFAULT_THRESHOLDS,
   sharedRule,
   type ClusterDerivation,
   type HealthIssue,
   type Thresholds,
-} from '../../../../core/observe'
-import type { CommonErrorCode } from '../../../../contract/define'
-import type { CallContext, Handlers } from '../../../../wire/handlers'
+} from '#core/observe'
+import type { CommonErrorCode } from '#contract/define'
+import type { CallContext, Handlers } from '#wire/handlers'
 import type { Resources } from '../../platform/resources'
 import type { ExpiryClock } from '../../platform/time/clock'
 import { Acknowledgements, type Sharing } from './acknowledgements'

@@ -3,12 +3,12 @@
  * global overrides, the cluster's preset rule set, and the user's overrides for that cluster. An override stores only
  * the fields that differ; the others are inherited.
  */
-import { declaredError } from '../../../../contract/declared'
-import type { CommonErrorCode } from '../../../../contract/define'
-import type { EngineRule } from '../../../../contract/engines'
-import type { AlertRule, RuleSetName } from '../../../../contract/health'
-import { diff, fail, ok, type Result } from '../../../../core/base'
-import { sharedRule } from '../../../../core/observe'
+import { declaredError } from '#contract/declared'
+import type { CommonErrorCode } from '#contract/define'
+import type { EngineRule } from '#contract/engines'
+import type { AlertRule, RuleSetName } from '#contract/health'
+import { diff, fail, ok, type Result } from '#core/base'
+import { sharedRule } from '#core/observe'
 import type { Collection } from '../../platform/resources'
 import {
   declaredRules,

@@ -1,9 +1,9 @@
 /** An alert rule, for all clusters or for one. Every rule exists already, so only its overrides are stored. */
 import * as v from 'valibot'
-import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../../contract/health'
-import { marked } from '../../../../contract/marks'
-import type { Spec } from '../../../../contract/resources'
-import { formatExactly, UNIT_MS } from '../../../../core/base'
+import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '#contract/health'
+import { marked } from '#contract/marks'
+import type { Spec } from '#contract/resources'
+import { formatExactly, UNIT_MS } from '#core/base'
 import {
   checkKeys,
   clusterReference,
@@ -12,9 +12,9 @@ import {
   required,
   suggestion,
   type KeyMistake,
-} from '../../../config/fields'
-import { isMapping } from '../../../config/keys'
-import { compact } from '../../../config/write'
+} from '#main/config/fields'
+import { isMapping } from '#main/config/keys'
+import { compact } from '#main/config/write'
 import { ENGINES } from '../../engines/driver-table'
 import { defineResource, type Collection } from '../../platform/resources'
 import { asAlertRule, DEFAULT_RULES } from './rules'

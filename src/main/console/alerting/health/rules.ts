@@ -1,6 +1,6 @@
-import type { EngineRule } from '../../../../contract/engines'
-import type { AlertRule } from '../../../../contract/health'
-import { DEFAULT_THRESHOLDS, SHARED_RULES, sharedRule, type Thresholds } from '../../../../core/observe'
+import type { EngineRule } from '#contract/engines'
+import type { AlertRule } from '#contract/health'
+import { DEFAULT_THRESHOLDS, SHARED_RULES, sharedRule, type Thresholds } from '#core/observe'
 
 export const DEFAULT_RULES: readonly AlertRule[] = SHARED_RULES.map(
   ({ code, enabled = true, pendingForMs, resolveAfterMs, notify, limit }) => ({

@@ -1,7 +1,7 @@
 /** A silence. The configuration file has none: it would soon be out of date there, and no operator could end it. */
 import * as v from 'valibot'
-import { SILENCE_LIMITS, silenceSchema, type Silence } from '../../../../contract/silences'
-import { clusterReference, instant, optional, required, type Source } from '../../../config/fields'
+import { SILENCE_LIMITS, silenceSchema, type Silence } from '#contract/silences'
+import { clusterReference, instant, optional, required, type Source } from '#main/config/fields'
 import { defineResource, enabledKey } from '../../platform/resources'
 
 const { members, rule, reason } = silenceSchema.entries

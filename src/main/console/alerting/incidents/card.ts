@@ -1,6 +1,6 @@
 /** Builds the card of an incident from its record. */
-import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '../../../../contract/incidents'
-import { withoutManagerName, type LocalizedMessage } from '../../../../core/observe'
+import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '#contract/incidents'
+import { withoutManagerName, type LocalizedMessage } from '#core/observe'
 import { adviceOnLoss, hasLostWrites } from './failovers'
 import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'

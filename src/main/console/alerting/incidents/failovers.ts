@@ -2,14 +2,8 @@
  * Determines whether a failover lost writes, by comparing the last seen positions of the former primary and its
  * standbys with the fork point of the new one. Pure.
  */
-import {
-  isUnknown,
-  knownOr,
-  type GroupObservation,
-  type NodeObservation,
-  type Position,
-} from '../../../../core/observation'
-import { formatBytes, isWritableKind, type HealthIssue } from '../../../../core/observe'
+import { isUnknown, knownOr, type GroupObservation, type NodeObservation, type Position } from '#core/observation'
+import { formatBytes, isWritableKind, type HealthIssue } from '#core/observe'
 import { incidentMessage, type RecordedLoss } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { memberName, type IncidentSnapshot } from './symptoms'

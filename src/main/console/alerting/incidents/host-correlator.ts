@@ -1,6 +1,6 @@
 /** Correlates incidents across the clusters that share a host, so that its failure is one incident. Pure. */
-import type { ExpectedMember } from '../../../../core/observation'
-import { createLocator, type LocalizedMessage, type TopologyNode } from '../../../../core/observe'
+import type { ExpectedMember } from '#core/observation'
+import { createLocator, type LocalizedMessage, type TopologyNode } from '#core/observe'
 import { isUnobserved } from './correlation'
 import { incidentMessage, isOutage, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'

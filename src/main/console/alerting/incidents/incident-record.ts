@@ -1,10 +1,10 @@
 /** The record of an incident, in memory and in the history. */
 import * as v from 'valibot'
-import { incidentNoteSchema, INCIDENT_PART_KINDS, type IncidentPart } from '../../../../contract/incidents'
-import { diagnosisSchema } from '../../../../contract/diagnosis'
-import { writesOnHostSchema } from '../../../../contract/lost-writes'
-import type { ConsoleMessageKey } from '../../../../contract/console-messages'
-import type { LocalizedMessage } from '../../../../core/observe'
+import { incidentNoteSchema, INCIDENT_PART_KINDS, type IncidentPart } from '#contract/incidents'
+import { diagnosisSchema } from '#contract/diagnosis'
+import { writesOnHostSchema } from '#contract/lost-writes'
+import type { ConsoleMessageKey } from '#contract/console-messages'
+import type { LocalizedMessage } from '#core/observe'
 import { INCIDENT_LIMITS } from './limits'
 
 /**

@@ -5,11 +5,11 @@
  * confirmed. Until then it collects related symptoms, so that the cause comes first even if an effect is detected
  * earlier. An incident ends when no symptom holds it open.
  */
-import type { IncidentPartKind } from '../../../../contract/incidents'
-import type { LoadSample } from '../../../../contract/load'
-import { isOperationInProgress } from '../../../../contract/managed-change'
-import { managerOf } from '../../../../core/observation'
-import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '../../../../core/observe'
+import type { IncidentPartKind } from '#contract/incidents'
+import type { LoadSample } from '#contract/load'
+import { isOperationInProgress } from '#contract/managed-change'
+import { managerOf } from '#core/observation'
+import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '#core/observe'
 import {
   disruptsQuorum,
   hasActiveCause,

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
-import { INCIDENTS_LISTED_MAX } from '../../../../contract/incidents'
-import { WIRE_LIMITS } from '../../../../wire/messages'
+import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { WIRE_LIMITS } from '#wire/messages'
 import { addPart, createDraftRecord, incidentMessage } from './incident-record'
 import { Incidents } from './incidents'
 

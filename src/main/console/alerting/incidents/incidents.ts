@@ -1,20 +1,20 @@
 /** The incidents of all clusters: a tracker for each, the contract handlers, persistence and notifications. */
 import * as v from 'valibot'
-import type { InputOf } from '../../../../contract/define'
+import type { InputOf } from '#contract/define'
 import {
   affectedClusterIds,
   NOTE_LIMITS,
   type Incident,
   type IncidentNote,
   type incidentsContract,
-} from '../../../../contract/incidents'
-import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
-import type { Diagnosis } from '../../../../contract/diagnosis'
-import type { WritesOnHost } from '../../../../contract/lost-writes'
-import type { LoadSample } from '../../../../contract/load'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { HealthIssue, LocalizedMessage } from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
+} from '#contract/incidents'
+import { isFiringUnsilenced, type AlertState } from '#contract/health'
+import type { Diagnosis } from '#contract/diagnosis'
+import type { WritesOnHost } from '#contract/lost-writes'
+import type { LoadSample } from '#contract/load'
+import { fail, ok, type Result } from '#core/base'
+import type { HealthIssue, LocalizedMessage } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
-import type { AlertState } from '../../../../contract/health'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import type { AlertState } from '#contract/health'
 import {
   knownOr,
   unknown,
@@ -8,10 +8,10 @@ import {
   type GroupObservation,
   type Measured,
   type NodeObservation,
-} from '../../../../core/observation'
-import { derive, eventsBetween, renderMessage, type HealthIssue } from '../../../../core/observe'
-import { responding, expectedMembers, momentOf, NOW, unreachable } from '../../../../core/observe/cluster.fixture'
-import { broker, BROKERS, queueReport } from '../../../../core/observe/groups.fixture'
+} from '#core/observation'
+import { derive, eventsBetween, renderMessage, type HealthIssue } from '#core/observe'
+import { responding, expectedMembers, momentOf, NOW, unreachable } from '#core/observe/cluster.fixture'
+import { broker, BROKERS, queueReport } from '#core/observe/groups.fixture'
 import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'
 

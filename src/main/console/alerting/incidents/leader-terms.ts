@@ -1,5 +1,5 @@
 /** Tracks the leader of a cluster, and reports leaderless periods and elections as symptoms. Pure. */
-import { isOrderedEpoch, leaderOf, isWritableKind, type LocalizedMessage } from '../../../../core/observe'
+import { isOrderedEpoch, leaderOf, isWritableKind, type LocalizedMessage } from '#core/observe'
 import { incidentMessage } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 import { memberName, type IncidentSnapshot, type Symptom } from './symptoms'

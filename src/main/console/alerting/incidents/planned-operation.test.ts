@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Run } from '../../../../contract/plans'
-import type { HealthIssue } from '../../../../core/observe'
+import type { Run } from '#contract/plans'
+import type { HealthIssue } from '#core/observe'
 import { explainsIssues, hasSettled, isHandingOver, unexpectedIssues } from './planned-operation'
 import { SwitchoverTracker } from './switchover'
 

@@ -1,6 +1,6 @@
 /** Keeps the expected effects of an operation from raising alerts, and so from opening an incident. Pure. */
-import { isRunning, type Run } from '../../../../contract/plans'
-import { sharedRule, type ClusterDerivation, type HealthIssue } from '../../../../core/observe'
+import { isRunning, type Run } from '#contract/plans'
+import { sharedRule, type ClusterDerivation, type HealthIssue } from '#core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 
 /** A cluster's latest run, and when it last made progress. */

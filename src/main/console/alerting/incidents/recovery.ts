@@ -1,5 +1,5 @@
 /** Keeps a failure and its recovery in one incident, until the failed members have caught up. Pure. */
-import { CatchUp, isEngineRule, sharedRule } from '../../../../core/observe'
+import { CatchUp, isEngineRule, sharedRule } from '#core/observe'
 import type { TrackedIncident } from './correlation'
 import { isOutage, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'

@@ -1,9 +1,9 @@
 /**
  * Detects the switchovers that an engine marks as planned, and suppresses their alerts while they are on time. Pure.
  */
-import type { AlertState } from '../../../../contract/health'
-import type { ClusterMoment } from '../../../../core/observation'
-import { leaderOf, sharedRule, type ClusterDerivation, type HealthIssue } from '../../../../core/observe'
+import type { AlertState } from '#contract/health'
+import type { ClusterMoment } from '#core/observation'
+import { leaderOf, sharedRule, type ClusterDerivation, type HealthIssue } from '#core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { countWritableGroups } from './leader-terms'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { AlertState } from '../../../../contract/health'
-import { derive } from '../../../../core/observe'
-import { responding, leader, momentOf, NOW } from '../../../../core/observe/cluster.fixture'
+import type { AlertState } from '#contract/health'
+import { derive } from '#core/observe'
+import { responding, leader, momentOf, NOW } from '#core/observe/cluster.fixture'
 import { collectSymptoms } from './symptoms'
 
 test('an alert that only informs is no sign of an incident', () => {

@@ -1,9 +1,9 @@
 /** A symptom is one current problem of a cluster: a lab fault or an open alert. Pure. */
-import type { AlertState } from '../../../../contract/health'
-import type { IncidentChange } from '../../../../contract/incidents'
-import type { ActiveFault, ManagedClusterState } from '../../../../contract/managed'
-import { FINDING_CODES, type ClusterMoment } from '../../../../core/observation'
-import { sharedRule, type ClusterDerivation, type ClusterEvent, type LocalizedMessage } from '../../../../core/observe'
+import type { AlertState } from '#contract/health'
+import type { IncidentChange } from '#contract/incidents'
+import type { ActiveFault, ManagedClusterState } from '#contract/managed'
+import { FINDING_CODES, type ClusterMoment } from '#core/observation'
+import { sharedRule, type ClusterDerivation, type ClusterEvent, type LocalizedMessage } from '#core/observe'
 import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 

@@ -1,6 +1,6 @@
 /** What the former primary's own files add to a loss. Pure. */
-import type { WritesOnHost } from '../../../../contract/lost-writes'
-import { formatBytes, type LocalizedMessage } from '../../../../core/observe'
+import type { WritesOnHost } from '#contract/lost-writes'
+import { formatBytes, type LocalizedMessage } from '#core/observe'
 import { wasLossPolled } from './failovers'
 import { incidentMessage, type RecordedLoss } from './incident-record'
 

@@ -1,15 +1,15 @@
 /** Reads the history of one cluster around an incident. */
-import type { EngineMetric } from '../../../../contract/engines'
-import type { SeriesPoints } from '../../../../contract/history'
-import type { Incident } from '../../../../contract/incidents'
-import { isUnknown, type ClusterMoment } from '../../../../core/observation'
+import type { EngineMetric } from '#contract/engines'
+import type { SeriesPoints } from '#contract/history'
+import type { Incident } from '#contract/incidents'
+import { isUnknown, type ClusterMoment } from '#core/observation'
 import {
   derive,
   INITIAL_DERIVATION_STATE,
   advanceDerivationState,
   type ClusterDerivation,
   type Thresholds,
-} from '../../../../core/observe'
+} from '#core/observe'
 
 /** Deriving a moment costs about one unit of the budget per group and member, and blocks the console. */
 const SAMPLES = { min: 8, max: 160, budget: 1_000 } as const

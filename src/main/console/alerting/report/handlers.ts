@@ -1,18 +1,13 @@
 /** Joins the report of an incident to the history. */
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { hasAccess } from '../../../../contract/define'
-import { visibleEvidence, type Evidence } from '../../../../contract/diagnosis'
-import type { EngineMetric } from '../../../../contract/engines'
-import type { SeriesQuery } from '../../../../contract/history'
-import {
-  affectedClusterIds,
-  visibleIncident,
-  type Incident,
-  type incidentsContract,
-} from '../../../../contract/incidents'
-import { ok } from '../../../../core/base'
-import type { Thresholds } from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
+import type { ClusterInfo } from '#contract/clusters'
+import { hasAccess } from '#contract/define'
+import { visibleEvidence, type Evidence } from '#contract/diagnosis'
+import type { EngineMetric } from '#contract/engines'
+import type { SeriesQuery } from '#contract/history'
+import { affectedClusterIds, visibleIncident, type Incident, type incidentsContract } from '#contract/incidents'
+import { ok } from '#core/base'
+import type { Thresholds } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import { seenBy } from '../../access/seen-by'
 import type { Recorder } from '../../clusters/recorder'
 import type { ConsoleOptions } from '../../options'

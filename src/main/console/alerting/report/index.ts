@@ -6,16 +6,16 @@ import {
   rootCauseOf,
   unreadMessage,
   type Evidence,
-} from '../../../../contract/diagnosis'
-import { entryText } from '../../../../contract/logs'
-import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '../../../../contract/incidents'
-import { CHINESE } from '../../../../contract/zh-CN'
-import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../../core/observe'
+} from '#contract/diagnosis'
+import { entryText } from '#contract/logs'
+import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '#contract/incidents'
+import { CHINESE } from '#contract/zh-CN'
+import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '#core/observe'
 import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
 import { chartsOf, samplesOf, spanOf, type RecordedCluster, type Sample } from './evidence'
-import { html, type Markup } from '../../../../contract/report/html'
-import { STYLE } from '../../../../contract/report/style'
-import { formatDateTime, zoneAt } from '../../../../contract/report/times'
+import { html, type Markup } from '#contract/report/html'
+import { STYLE } from '#contract/report/style'
+import { formatDateTime, zoneAt } from '#contract/report/times'
 import { REPORT_MESSAGES } from './messages'
 
 export type { RecordedCluster } from './evidence'

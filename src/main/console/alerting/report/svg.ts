@@ -1,15 +1,9 @@
 /** Draws lanes, topology and charts as SVG. Shape and text carry the meaning; colour is redundant. */
-import type { SeriesPoints } from '../../../../contract/history'
-import { isUnknown } from '../../../../core/observation'
-import {
-  formatBytes,
-  formatCount,
-  formatTimeOfDay,
-  type LocalizedMessage,
-  type TopologyNode,
-} from '../../../../core/observe'
+import type { SeriesPoints } from '#contract/history'
+import { isUnknown } from '#core/observation'
+import { formatBytes, formatCount, formatTimeOfDay, type LocalizedMessage, type TopologyNode } from '#core/observe'
 import type { Chart, Sample, Span } from './evidence'
-import { html, type Markup } from '../../../../contract/report/html'
+import { html, type Markup } from '#contract/report/html'
 import type { ReportMessages } from './messages'
 
 export const MEMBERS_DRAWN_MAX = 9

@@ -1,7 +1,7 @@
 /** Selects the member that receives canary writes. Pure. */
-import type { ClusterView } from '../../../../contract/clusters'
-import type { NodeObservation } from '../../../../core/observation'
-import { leaderOf } from '../../../../core/observe'
+import type { ClusterView } from '#contract/clusters'
+import type { NodeObservation } from '#core/observation'
+import { leaderOf } from '#core/observe'
 
 /**
  * Returns the agreed leader, or the first writable member if all members accept writes. Returns null if there is none,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { responding, leader, momentOf, NOW, unreachable } from '../../../../core/observe/cluster.fixture'
-import { derive } from '../../../../core/observe'
+import { responding, leader, momentOf, NOW, unreachable } from '#core/observe/cluster.fixture'
+import { derive } from '#core/observe'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
 

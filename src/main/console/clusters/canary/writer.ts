@@ -1,6 +1,6 @@
 /** The canary writes of one cluster: to one member, on one connection, one at a time. */
-import { redactMessage } from '../../../../core/base'
-import type { CanaryResult, NodeObservation } from '../../../../core/observation'
+import { redactMessage } from '#core/base'
+import type { CanaryResult, NodeObservation } from '#core/observation'
 import type { CanaryConnection } from '../../engines'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 

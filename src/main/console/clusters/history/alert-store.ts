@@ -2,8 +2,8 @@
  * Stores the current state of each alert and all of its transitions, so that past moments show the alerts of their
  * time.
  */
-import type { AlertState } from '../../../../contract/health'
-import { redactFields } from '../../../../core/base'
+import type { AlertState } from '#contract/health'
+import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 
 function alertsFrom(texts: readonly unknown[]): AlertState[] {

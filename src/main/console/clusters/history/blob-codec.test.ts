@@ -1,7 +1,7 @@
 import zlib from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { crc32 } from '../../../../core/base'
+import { crc32 } from '#core/base'
 import { addChecksum, verifyChecksum } from './blob-codec'
 
 test('both ways of counting the checksum agree', () => {

@@ -3,7 +3,7 @@
  * 802.3).
  */
 import zlib from 'node:zlib'
-import { crc32 } from '../../../../core/base'
+import { crc32 } from '#core/base'
 
 /** Node's implementation is many times faster, but is missing before version 20.15. */
 const checksum: (bytes: Uint8Array) => number = typeof zlib.crc32 === 'function' ? (bytes) => zlib.crc32(bytes) : crc32

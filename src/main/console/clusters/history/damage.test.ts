@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { seededRandom, type Random } from '../../../../core/base'
+import { seededRandom, type Random } from '#core/base'
 import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from './recorded.fixture'
 import { checkSnapshot } from './snapshot'
 

@@ -1,5 +1,5 @@
 /** Small named documents, cached in memory with write-through. */
-import { fromJson, toJson } from '../../../../core/base'
+import { fromJson, toJson } from '#core/base'
 import type { Sqlite } from './database'
 
 /** The scope of incidents' captures. They are large, so they are not cached. */

@@ -3,8 +3,8 @@
  * each cut: every minute, and on both sides of a state change or a gap. All members have the same cuts, because
  * positions of different ages would look like lag. The polls in between are only counted.
  */
-import { diff } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
+import { diff } from '#core/base'
+import type { NodeObservation } from '#core/observation'
 import { HISTORY_LIMITS } from './limits'
 import { hasFreshCanary, hasFreshCommit, repeatAt, type Retained } from './observation-codec'
 import type { ObservationStore, SegmentRow, Stream } from './observation-store'

@@ -1,5 +1,5 @@
-import { ANOMALY_EVENT_KIND, type EventFilter, type RecordedEvent } from '../../../../contract/history'
-import { redactFields } from '../../../../core/base'
+import { ANOMALY_EVENT_KIND, type EventFilter, type RecordedEvent } from '#contract/history'
+import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 
 interface EventRow {

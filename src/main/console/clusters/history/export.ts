@@ -1,6 +1,6 @@
 /** Exports events as CSV or NDJSON. */
-import type { RecordedEvent } from '../../../../contract/history'
-import { toPublicJson } from '../../../../core/base'
+import type { RecordedEvent } from '#contract/history'
+import { toPublicJson } from '#core/base'
 import type { MessageFormatter } from './event-store'
 import { HISTORY_LIMITS } from './limits'
 

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest'
-import { present, toJson, type Result } from '../../../../core/base'
-import { derive, renderMessage } from '../../../../core/observe'
-import { expectedMembers } from '../../../../core/observe/cluster.fixture'
-import { broker, BROKERS, queueReport } from '../../../../core/observe/groups.fixture'
+import { present, toJson, type Result } from '#core/base'
+import { derive, renderMessage } from '#core/observe'
+import { expectedMembers } from '#core/observe/cluster.fixture'
+import { broker, BROKERS, queueReport } from '#core/observe/groups.fixture'
 import { expandAllGroups, GroupCompactor, narrowToGroup } from './group-compaction'
 import { createTempHistory, START } from './recorded.fixture'
 

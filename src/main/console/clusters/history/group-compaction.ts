@@ -2,15 +2,15 @@
  * Compacts the observations of members with many groups. History retains the role, leader, epoch and members of every
  * group, but metrics for only a few: the metrics of thousands of groups change with every poll and would fill the disk.
  */
-import { FULLY_RECORDED_GROUPS_MAX } from '../../../../contract/history'
-import { GroupFinder, isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
+import { FULLY_RECORDED_GROUPS_MAX } from '#contract/history'
+import { GroupFinder, isUnknown, type GroupObservation, type NodeObservation } from '#core/observation'
 import {
   controlsIsr,
   differsOnlyInPositions,
   createSignatureEncoder,
   reportFactoryOfSignature,
   type ClusterDerivation,
-} from '../../../../core/observe'
+} from '#core/observe'
 
 type Buckets = Readonly<Record<string, Readonly<Record<string, string>>>>
 /**

@@ -1,7 +1,7 @@
 /** Handlers of contract/history.ts. Without a history, queries fail with `unavailable`. */
-import type { historyContract } from '../../../../contract/history'
-import { fail, ok } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+import type { historyContract } from '#contract/history'
+import { fail, ok } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import type { Names } from './export'
 import type { History } from './history'
 

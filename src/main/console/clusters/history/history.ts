@@ -2,14 +2,14 @@
  * The console's history: records observations, samples, events, alerts and incidents, and serves queries about the
  * past.
  */
-import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import { statSync } from 'node:fs'
-import { dailyAvailability, type WriteState } from '../../../../contract/availability'
-import type { AlertState } from '../../../../contract/health'
-import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../../contract/history'
-import { diff, ok, UNIT_MS, type Result } from '../../../../core/base'
-import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
-import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '../../../../core/observe'
+import { dailyAvailability, type WriteState } from '#contract/availability'
+import type { AlertState } from '#contract/health'
+import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '#contract/history'
+import { diff, ok, UNIT_MS, type Result } from '#core/base'
+import type { ClusterMoment, ExpectedMember, NodeObservation } from '#core/observation'
+import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '#core/observe'
 import { GroupCompactor, narrowToGroup, expandAllGroups } from './group-compaction'
 import { checkNativeModule } from './database'
 import { documentText, saveDocument, type Documents } from './documents'

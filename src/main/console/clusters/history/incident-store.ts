@@ -1,8 +1,8 @@
 /** Stores the current state of each incident. The caller validates the rows that it reads. */
 import { deflateSync, inflateSync } from 'node:zlib'
-import type { InputOf } from '../../../../contract/define'
-import type { Incident, incidentsContract } from '../../../../contract/incidents'
-import { redactFields } from '../../../../core/base'
+import type { InputOf } from '#contract/define'
+import type { Incident, incidentsContract } from '#contract/incidents'
+import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 import { CAPTURES, readDocument, saveDocument } from './documents'
 

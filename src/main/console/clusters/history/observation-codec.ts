@@ -1,8 +1,8 @@
 /** Encodes and decodes the observations of one member, as stored in segments and head rows. */
 import { deflateSync, inflateSync } from 'node:zlib'
-import { applyPatch, fromJson, type Patch } from '../../../../core/base'
-import { redactObservation, type GroupObservation, type NodeObservation } from '../../../../core/observation'
-import { CONFIRMED_FOR_MS } from '../../../../core/observe'
+import { applyPatch, fromJson, type Patch } from '#core/base'
+import { redactObservation, type GroupObservation, type NodeObservation } from '#core/observation'
+import { CONFIRMED_FOR_MS } from '#core/observe'
 import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
 
 /** One record: its timestamp, and its delta from the previous record ('' if unchanged). */

@@ -1,7 +1,7 @@
 /** Rebuilds past moments and recordings from the observation store. */
-import { diff, fromJson, toJson } from '../../../../core/base'
-import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
+import { diff, fromJson, toJson } from '#core/base'
+import type { ClusterMoment, ExpectedMember, NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS } from '#core/observe'
 import { narrowToGroup, type RecordedObservation } from './group-compaction'
 import { HISTORY_LIMITS } from './limits'
 import type { ObservationStore, Stream } from './observation-store'

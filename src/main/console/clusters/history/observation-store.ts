@@ -2,8 +2,8 @@
  * Stores every observation as a delta. Each member has sealed segments, each starting with a keyframe, and a head
  * of rows that are not sealed yet. Memory holds only the last observation and the records that await a flush.
  */
-import { diff, toJson, type Patch } from '../../../../core/base'
-import type { ExpectedMember, NodeObservation } from '../../../../core/observation'
+import { diff, toJson, type Patch } from '#core/base'
+import type { ExpectedMember, NodeObservation } from '#core/observation'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
 import {

@@ -1,8 +1,8 @@
 /** Rows with a secret, as earlier releases wrote them. */
 import Database from 'better-sqlite3'
 import { expect, test } from 'vitest'
-import type { AlertState } from '../../../../contract/health'
-import { toJson } from '../../../../core/base'
+import type { AlertState } from '#contract/health'
+import { toJson } from '#core/base'
 import { bodyOf, decodeRecords } from './observation-codec'
 import { ALL_EVENTS, observed } from './recorded.fixture'
 import { MIGRATIONS } from './schema'

@@ -1,5 +1,5 @@
 /** What samples and observations share when they are downsampled. */
-import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
+import { DEFAULT_THRESHOLDS } from '#core/observe'
 import { HISTORY_LIMITS } from './limits'
 
 /** The part of a cluster's history that is downsampled at once. It excludes `toMs`. */

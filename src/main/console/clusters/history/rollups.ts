@@ -2,8 +2,8 @@
  * Downsampled samples. A rollup stands for up to a minute without a gap, and takes three places in a chunk's columns:
  * the times (first, last, last) and the values (minimum, maximum, last).
  */
-import type { Metric } from '../../../../contract/history'
-import { ChunkWriter, type Buckets } from '../../../../core/series'
+import type { Metric } from '#contract/history'
+import { ChunkWriter, type Buckets } from '#core/series'
 import { gapMsOf, intervalOf } from './resolution'
 
 export type Columns = ReturnType<ChunkWriter['columns']>

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { present } from '../../../../core/base'
+import { present } from '#core/base'
 import { openDatabase, type Sqlite } from './database'
 import { createTempHistory, START, type TempHistory } from './recorded.fixture'
 import { SampleStore } from './sample-store'

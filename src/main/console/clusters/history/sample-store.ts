@@ -2,8 +2,8 @@
  * Stores samples: a head of rows for each cluster, sealed into compressed chunks per series. Series sampled at the same
  * times share one timestamp column. Memory holds only the samples that await a flush.
  */
-import type { Metric, SeriesPoints } from '../../../../contract/history'
-import type { Sample } from '../../../../core/observe'
+import type { Metric, SeriesPoints } from '#contract/history'
+import type { Sample } from '#core/observe'
 import {
   aggregateOf,
   Buckets,
@@ -13,7 +13,7 @@ import {
   encodeTimes,
   encodeValues,
   stepFor,
-} from '../../../../core/series'
+} from '#core/series'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
 import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'

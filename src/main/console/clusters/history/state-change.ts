@@ -1,5 +1,5 @@
 /** Tells state changes from changes of metrics. State is written at once, and survives downsampling. */
-import type { Patch } from '../../../../core/base'
+import type { Patch } from '#core/base'
 
 /** Fields of an observation, at any depth, that hold only measurements. */
 const METRIC_FIELDS: ReadonlySet<string> = new Set([

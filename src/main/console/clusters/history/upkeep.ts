@@ -1,7 +1,7 @@
 /** Bounds one history file: by age, by resolution and by size. */
 import * as v from 'valibot'
-import { UNIT_MS } from '../../../../core/base'
-import { formatBytes, type LocalizedMessage } from '../../../../core/observe'
+import { UNIT_MS } from '#core/base'
+import { formatBytes, type LocalizedMessage } from '#core/observe'
 import { readDocument, saveDocument } from './documents'
 import { downsample } from './downsampling'
 import { HISTORY_LIMITS } from './limits'

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { dayBoundaries, DAYS_MAX, formatRatio, type WriteState } from '../../../../contract/availability'
-import { UNIT_MS } from '../../../../core/base'
+import { dayBoundaries, DAYS_MAX, formatRatio, type WriteState } from '#contract/availability'
+import { UNIT_MS } from '#core/base'
 import type { History } from './history'
 import { createTempHistory, START, type TempHistory } from './recorded.fixture'
 

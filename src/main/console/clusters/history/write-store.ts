@@ -2,8 +2,8 @@
  * Stores when each cluster accepted writes, as one document for each span of one state. Time without a span was not
  * observed. As documents, they need no new format of the file.
  */
-import { WRITE_STATES, type Span, type WriteSpan, type WriteState } from '../../../../contract/availability'
-import { UNIT_MS } from '../../../../core/base'
+import { WRITE_STATES, type Span, type WriteSpan, type WriteState } from '#contract/availability'
+import { UNIT_MS } from '#core/base'
 import type { Sqlite } from './database'
 import { saveDocument, WRITES } from './documents'
 

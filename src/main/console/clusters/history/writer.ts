@@ -2,9 +2,9 @@
  * The history writer mediates all disk access: it opens the file, retries after disk errors, replaces a corrupt file at
  * runtime, and buffers data in memory until it can be written. Disk errors never throw.
  */
-import { fail, ok, type Result } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
-import type { Sample, LocalizedMessage } from '../../../../core/observe'
+import { fail, ok, type Result } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import type { Sample, LocalizedMessage } from '#core/observe'
 import { fileIdentity, openDatabase, quarantineFile, classifyDiskError, type DiskError } from './database'
 import { DocumentCache } from './documents'
 import { HISTORY_LIMITS } from './limits'

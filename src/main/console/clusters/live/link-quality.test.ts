@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../core/observe'
-import { leader, link, momentOf, NOW, responding, unreachable } from '../../../../core/observe/cluster.fixture'
+import type { NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
+import { leader, link, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { LinkQuality } from './link-quality'
 
 /** Returns the sentences about links and latency after these observations of n1, ten seconds apart. */

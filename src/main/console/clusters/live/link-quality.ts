@@ -1,7 +1,7 @@
 /** Adds to each observation what the earlier ones show: the member's usual latency, and links that come and go. */
-import { FlapCounter, UsualLatency } from '../../../../core/foresight'
-import { isUnknown, type NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
+import { FlapCounter, UsualLatency } from '#core/foresight'
+import { isUnknown, type NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS } from '#core/observe'
 
 interface Member {
   readonly latency: UsualLatency

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { ViewChange } from '../../../../contract/clusters'
-import { applyPatch } from '../../../../core/base'
-import { unreachableObservation, unknown, type NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, thresholdsFor } from '../../../../core/observe'
+import type { ViewChange } from '#contract/clusters'
+import { applyPatch } from '#core/base'
+import { unreachableObservation, unknown, type NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS, thresholdsFor } from '#core/observe'
 import { createLive, type Live, type ClusterUpdate } from './live'
 
 const none = unknown('not-measured')

@@ -1,8 +1,8 @@
-import { AGENT_LIMITS } from '../../../../contract/agent'
-import { viewChanges, type ClusterView, type ViewChange } from '../../../../contract/clusters'
-import type { DerivationInput } from '../../../../contract/groups'
-import { diff } from '../../../../core/base'
-import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
+import { AGENT_LIMITS } from '#contract/agent'
+import { viewChanges, type ClusterView, type ViewChange } from '#contract/clusters'
+import type { DerivationInput } from '#contract/groups'
+import { diff } from '#core/base'
+import type { ClusterMoment, ExpectedMember, NodeObservation } from '#core/observation'
 import {
   applyChange,
   derive,
@@ -16,7 +16,7 @@ import {
   type ClusterEvent,
   type DerivationState,
   type Thresholds,
-} from '../../../../core/observe'
+} from '#core/observe'
 import { LinkQuality } from './link-quality'
 import { Batches } from './batches'
 

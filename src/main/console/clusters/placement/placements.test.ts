@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { ok } from '../../../../core/base'
-import { locationOf } from '../../../../core/observe'
-import { responding, unreachable } from '../../../../core/observe/cluster.fixture'
+import { ok } from '#core/base'
+import { locationOf } from '#core/observe'
+import { responding, unreachable } from '#core/observe/cluster.fixture'
 import { Collection } from '../../platform/resources'
 import { placementCollection, Placements, type PlacementPorts } from './placements'
 

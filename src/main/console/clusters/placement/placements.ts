@@ -3,18 +3,18 @@
  * the engine's tags, the zone that the user gave its host, the member's SSH host, the member's address.
  */
 import * as v from 'valibot'
-import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../../contract/fields'
-import { byLevel, domainName, type MemberPlacement, type placementContract } from '../../../../contract/placement'
-import { diff, fail, filterByName, ok, type Result } from '../../../../core/base'
+import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '#contract/fields'
+import { byLevel, domainName, type MemberPlacement, type placementContract } from '#contract/placement'
+import { diff, fail, filterByName, ok, type Result } from '#core/base'
 import {
   DOMAIN_LEVELS,
   type DomainLevel,
   type ExpectedMember,
   type MemberLocation,
   type NodeObservation,
-} from '../../../../core/observation'
-import { addressHostOf, locationOf, sshHostOf, withLocation } from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
+} from '#core/observation'
+import { addressHostOf, locationOf, sshHostOf, withLocation } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import { defineCollection, type Collection } from '../../platform/resources'
 
 const entrySchema = v.object({

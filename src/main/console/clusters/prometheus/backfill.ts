@@ -1,7 +1,7 @@
 /** Backfills chart points that the console's own history lacks from Prometheus. */
-import type { Metric, SeriesKey, SeriesPoints, SeriesQuery } from '../../../../contract/history'
-import type { PrometheusBackfill, TimeInterval } from '../../../../contract/prometheus'
-import type { Failure } from '../../../../core/base'
+import type { Metric, SeriesKey, SeriesPoints, SeriesQuery } from '#contract/history'
+import type { PrometheusBackfill, TimeInterval } from '#contract/prometheus'
+import type { Failure } from '#core/base'
 import type { PrometheusMetric } from '../../engines/prometheus-series'
 import { LIMITS } from './limits'
 import { rowsForMember, valuesByTime } from './members'

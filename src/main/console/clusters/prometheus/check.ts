@@ -1,7 +1,7 @@
 /** Checks which metrics a Prometheus server has for each member. */
-import type { Metric } from '../../../../contract/history'
-import type { PrometheusMemberMatch, PrometheusCode } from '../../../../contract/prometheus'
-import { ok, type Result } from '../../../../core/base'
+import type { Metric } from '#contract/history'
+import type { PrometheusMemberMatch, PrometheusCode } from '#contract/prometheus'
+import { ok, type Result } from '#core/base'
 import type { PrometheusMetric } from '../../engines/prometheus-series'
 import { LIMITS } from './limits'
 import { rowsForMember, valuesByTime } from './members'

@@ -1,7 +1,7 @@
 /** Client for the HTTP API of one Prometheus server. Its responses are as untrusted as those of a member. */
 import * as v from 'valibot'
-import type { PrometheusCode, PrometheusSource } from '../../../../contract/prometheus'
-import { fail, ok, type Result } from '../../../../core/base'
+import type { PrometheusCode, PrometheusSource } from '#contract/prometheus'
+import { fail, ok, type Result } from '#core/base'
 import {
   basicAuthorization,
   DeadlineError,
@@ -10,7 +10,7 @@ import {
   ProxyError,
   readBody,
   TooLargeError,
-} from '../../../outgoing'
+} from '#main/outgoing'
 import { loadTls } from '../../engines/connection/tls'
 import type { Tunnel, Tunnels } from '../../engines/ports'
 import { LIMITS } from './limits'

@@ -1,5 +1,5 @@
 /** Assigns the series of a Prometheus response to members. Pure. */
-import type { ExpectedMember } from '../../../../core/observation'
+import type { ExpectedMember } from '#core/observation'
 import { aliasesOf, type QueryScope } from './queries'
 import type { Row } from './client'
 

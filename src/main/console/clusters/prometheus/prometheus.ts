@@ -1,18 +1,18 @@
 /** The Prometheus server that the user has configured for each cluster, and the contract handlers. */
 import * as v from 'valibot'
-import type { ClusterView } from '../../../../contract/clusters'
-import type { Target } from '../../../../contract/engines'
-import { clusterId as clusterIdSchema } from '../../../../contract/fields'
-import type { SeriesPoints, SeriesQuery } from '../../../../contract/history'
-import type { SecretStore } from '../../../../contract/ports'
+import type { ClusterView } from '#contract/clusters'
+import type { Target } from '#contract/engines'
+import { clusterId as clusterIdSchema } from '#contract/fields'
+import type { SeriesPoints, SeriesQuery } from '#contract/history'
+import type { SecretStore } from '#contract/ports'
 import {
   prometheusSourceSchema,
   type ConfiguredPrometheusSource,
   type prometheusContract,
   type PrometheusSource,
-} from '../../../../contract/prometheus'
-import { fail, ok } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+} from '#contract/prometheus'
+import { fail, ok } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import { tunnelsTo, type EnginesPorts } from '../../engines/ports'
 import { engineOf, ENGINES } from '../../engines/driver-table'
 import { defineCollection, type Collection } from '../../platform/resources'

@@ -1,5 +1,5 @@
 /** Builds PromQL for the metrics that an engine's members export. Pure. */
-import type { ExpectedMember } from '../../../../core/observation'
+import type { ExpectedMember } from '#core/observation'
 import type { PrometheusMapping, PrometheusMetric } from '../../engines/prometheus-series'
 import { LIMITS } from './limits'
 

@@ -1,8 +1,8 @@
 /** The stored lists of clusters. */
 import * as v from 'valibot'
-import { clusterId, clusterName, nodeId } from '../../../../contract/fields'
-import { zoneName } from '../../../../contract/system'
-import type { Result } from '../../../../core/base'
+import { clusterId, clusterName, nodeId } from '#contract/fields'
+import { zoneName } from '#contract/system'
+import type { Result } from '#core/base'
 import { defineCollection } from '../../platform/resources'
 
 /** Storage for a list. A data directory document satisfies it. */

@@ -1,14 +1,14 @@
 /** A cluster's address. It may hold a password by mistake, so no message quotes it. */
 import * as v from 'valibot'
-import type { TargetDraft } from '../../../../contract/attaching'
-import { givenEndpointSchema } from '../../../../contract/engines'
-import { marked, type Marker } from '../../../../contract/marks'
+import type { TargetDraft } from '#contract/attaching'
+import { givenEndpointSchema } from '#contract/engines'
+import { marked, type Marker } from '#contract/marks'
 import { draftFromAddress, exampleAddress, parseAddress } from '../../engines/attach/address'
 import { isPemText } from '../../engines/connection/tls'
 import { ENGINES } from '../../engines/driver-table'
 import type { Engine } from '../../engines/engine'
 import { MEMBERS_MAX } from '../../engines/limits'
-import { converting, suggestion } from '../../../config/fields'
+import { converting, suggestion } from '#main/config/fields'
 
 const CHARACTERS_MAX = 16 * 1024
 const SCHEMES = ENGINES.map(({ id }) => id)

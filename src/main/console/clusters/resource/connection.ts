@@ -1,16 +1,9 @@
 /** The keys that say how to connect to a cluster: the options of `quorate cluster attach`. */
 import path from 'node:path'
 import * as v from 'valibot'
-import { targetOfDraft } from '../../../../contract/attaching'
-import {
-  addressOf,
-  TOKEN_USER,
-  loginSchema,
-  targetSchema,
-  usesKubeconfig,
-  type Target,
-} from '../../../../contract/engines'
-import { marked } from '../../../../contract/marks'
+import { targetOfDraft } from '#contract/attaching'
+import { addressOf, TOKEN_USER, loginSchema, targetSchema, usesKubeconfig, type Target } from '#contract/engines'
+import { marked } from '#contract/marks'
 import { PEM_BYTES_MAX } from '../../engines/limits'
 import type { ClusterAddress } from './address'
 import {
@@ -24,7 +17,7 @@ import {
   textFile,
   type KeyMistake,
   type Source,
-} from '../../../config/fields'
+} from '#main/config/fields'
 
 const hasPem = (text: string): boolean => text.includes('-----BEGIN')
 

@@ -1,8 +1,8 @@
 /** Attaches, changes and detaches a cluster by its spec. */
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { PasswordFiles, Target } from '../../../../contract/engines'
-import { isRunning } from '../../../../contract/plans'
-import { fail, ok, type Result } from '../../../../core/base'
+import type { ClusterInfo } from '#contract/clusters'
+import type { PasswordFiles, Target } from '#contract/engines'
+import { isRunning } from '#contract/plans'
+import { fail, ok, type Result } from '#core/base'
 import { overridesOf, ruleResource } from '../../alerting/health/rule-resource'
 import { engineOf, nameTaken } from '../../engines'
 import type { Modules } from '../../module'

@@ -1,5 +1,5 @@
 /** The settings of the declared clusters, as entries of their collections. */
-import type { Login } from '../../../../contract/engines'
+import type { Login } from '#contract/engines'
 import { operationSettingsCollection } from '../../operations/settings'
 import type { Collection, Resources } from '../../platform/resources'
 import { withDeclared } from '../../platform/stored-secret/held'

@@ -1,6 +1,6 @@
 /** A cluster, with all of its settings. Its entry is put together from the collections that store them. */
-import type { Spec } from '../../../../contract/resources'
-import { isMapping } from '../../../config/keys'
+import type { Spec } from '#contract/resources'
+import { isMapping } from '#main/config/keys'
 import { defineResource, listSection } from '../../platform/resources'
 import { clusterCollection } from '../registry'
 import { CONNECTION_KEYS } from './connection'

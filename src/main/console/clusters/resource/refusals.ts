@@ -1,8 +1,8 @@
 /** What a caller may not ask of a cluster, beyond what the marks of its fields decide. */
 import * as v from 'valibot'
-import { isSocketFile, targetSchema, type Target } from '../../../../contract/engines'
-import { commandLine } from '../../../../contract/receivers'
-import { fail, isKubernetesAddress, type Result } from '../../../../core/base'
+import { isSocketFile, targetSchema, type Target } from '#contract/engines'
+import { commandLine } from '#contract/receivers'
+import { fail, isKubernetesAddress, type Result } from '#core/base'
 import type { ChangeContext } from '../../platform/resources'
 import { CONNECTION_KEYS } from './connection'
 import type { ClusterSpec } from './schema'

@@ -1,14 +1,14 @@
 /** The spec of a cluster. */
 import * as v from 'valibot'
-import { loginSchema, TOKEN_USER, type Target } from '../../../../contract/engines'
-import { clusterName } from '../../../../contract/fields'
-import { RULE_SET_NAMES } from '../../../../contract/health'
-import { marked } from '../../../../contract/marks'
-import { managerSettingSchema, MODES, serviceSchema, type NewLogin } from '../../../../contract/operation-settings'
-import { domainName } from '../../../../contract/placement'
-import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema, TENANT } from '../../../../contract/prometheus'
-import { nameKey } from '../../../../core/base'
-import { isEngineRule } from '../../../../core/observe'
+import { loginSchema, TOKEN_USER, type Target } from '#contract/engines'
+import { clusterName } from '#contract/fields'
+import { RULE_SET_NAMES } from '#contract/health'
+import { marked } from '#contract/marks'
+import { managerSettingSchema, MODES, serviceSchema, type NewLogin } from '#contract/operation-settings'
+import { domainName } from '#contract/placement'
+import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema, TENANT } from '#contract/prometheus'
+import { nameKey } from '#core/base'
+import { isEngineRule } from '#core/observe'
 import { engineOf } from '../../engines/driver-table'
 import { CLUSTERS_MAX } from '../../engines/limits'
 import { clusterAddress } from './address'
@@ -33,8 +33,8 @@ import {
   type KeyMistake,
   type Secret,
   type Source,
-} from '../../../config/fields'
-import { isMapping } from '../../../config/keys'
+} from '#main/config/fields'
+import { isMapping } from '#main/config/keys'
 import { rulesSection } from '../../alerting/health/rule-resource'
 
 const SECRET_CHARACTERS_MAX = 64 * 1024

@@ -1,8 +1,8 @@
 /** Describes a cluster in the keys of the configuration file. */
-import { addressOf, type EngineDescription } from '../../../../contract/engines'
-import type { Spec } from '../../../../contract/resources'
-import type { MemberLocation } from '../../../../core/observation'
-import { compact } from '../../../config/write'
+import { addressOf, type EngineDescription } from '#contract/engines'
+import type { Spec } from '#contract/resources'
+import type { MemberLocation } from '#core/observation'
+import { compact } from '#main/config/write'
 import { exportRules, type RuleEntry } from '../../alerting/health/rule-resource'
 import type { EngineRecord } from '../../engines/attach/stored-record'
 import { isPemText } from '../../engines/connection/tls'

@@ -1,5 +1,5 @@
 /** All that is saved about an incident's cause. It is plain JSON, with times on the console's clock. */
-import type { CauseLink, SavedMember, UnreadSource } from '../../../../contract/diagnosis'
+import type { CauseLink, SavedMember, UnreadSource } from '#contract/diagnosis'
 
 /** A period in which a member did not respond to polls. */
 export interface Downtime {

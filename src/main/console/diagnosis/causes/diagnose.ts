@@ -1,6 +1,6 @@
 /** Joins the findings about all members into one chain. A pure function of the capture, so that it can be replayed. */
 import { isDeepStrictEqual } from 'node:util'
-import type { CauseLink, Diagnosis, UnreadSource } from '../../../../contract/diagnosis'
+import type { CauseLink, Diagnosis, UnreadSource } from '#contract/diagnosis'
 import { CONSEQUENCES, type CauseTable } from '../../engines/cause-table'
 import { TIMING, type Capture } from './capture'
 import { explainFailure } from './failure'

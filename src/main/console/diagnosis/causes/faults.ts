@@ -1,5 +1,5 @@
 /** Finds what ails a member that runs. A fault counts only if it can lead to one of the incident's alerts. Pure. */
-import type { BlockingRow, MemberSessions } from '../../../../contract/sessions'
+import type { BlockingRow, MemberSessions } from '#contract/sessions'
 import type { Fault } from '../../engines/cause-table'
 import { TIMING, type Capture } from './capture'
 import { between, cause, firstOf, fullVolume, type Finding, type Member } from './finding'

@@ -1,6 +1,6 @@
 /** What the parts of a diagnosis share. */
-import type { CAUSE_MESSAGES } from '../../../../contract/cause-messages'
-import type { Volume } from '../../../../core/host/member-state'
+import type { CAUSE_MESSAGES } from '#contract/cause-messages'
+import type { Volume } from '#core/host/member-state'
 import type { CauseTable, LineKind } from '../../engines/cause-table'
 import type { CapturedMember } from './capture'
 import type { Line } from './lines'

@@ -1,7 +1,7 @@
 /** Joins the capture of evidence to the other modules. */
-import { visibleIncident, type incidentsContract } from '../../../../contract/incidents'
-import { ok } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+import { visibleIncident, type incidentsContract } from '#contract/incidents'
+import { ok } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import { seenBy } from '../../access/seen-by'
 import { NO_INCIDENT } from '../../alerting/incidents/incidents'
 import type { Modules } from '../../module'

@@ -1,5 +1,5 @@
 /** Recognises log lines by the tables, and chooses those that are saved. Pure. */
-import type { LogEntry } from '../../../../contract/logs'
+import type { LogEntry } from '#contract/logs'
 import type { CauseTable, LineKind, LineOptions, LineRule } from '../../engines/cause-table'
 
 export interface Line extends LogEntry, LineOptions {

@@ -1,8 +1,8 @@
 /** Reads one member's host, logs and sessions, and adds them to what is saved about it. */
-import type { LogEntry, LogExcerpt, LogQuery } from '../../../../contract/logs'
-import type { MemberSessions } from '../../../../contract/sessions'
-import { redactMessage, type Result } from '../../../../core/base'
-import type { MemberHostState } from '../../../../core/host'
+import type { LogEntry, LogExcerpt, LogQuery } from '#contract/logs'
+import type { MemberSessions } from '#contract/sessions'
+import { redactMessage, type Result } from '#core/base'
+import type { MemberHostState } from '#core/host'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
 import { queuesOf } from './faults'

@@ -1,6 +1,6 @@
 /** Remembers from the polls when each member last responded and led, and when each cluster had no quorum. */
-import type { NodeObservation } from '../../../../core/observation'
-import type { ClusterDerivation } from '../../../../core/observe'
+import type { NodeObservation } from '#core/observation'
+import type { ClusterDerivation } from '#core/observe'
 import type { Downtime } from './capture'
 
 interface Sighting {

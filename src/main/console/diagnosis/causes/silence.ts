@@ -1,5 +1,5 @@
 /** Decides whether a log would have told of a shutdown. The wrong file or a raised level is silent too. Pure. */
-import { LOG_SEVERITIES } from '../../../../contract/logs'
+import { LOG_SEVERITIES } from '#contract/logs'
 import { TIMING } from './capture'
 import { between, type Member } from './finding'
 import { isOwn, type Line } from './lines'

@@ -1,8 +1,8 @@
 /** Turns the lines of a source into entries. Nothing leaves here unredacted or unbounded. */
 import { hash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { entryText, type LogEntry, type LogQuery } from '../../../../contract/logs'
-import { escapeControls, oneLine, redactMessage } from '../../../../core/base'
+import { entryText, type LogEntry, type LogQuery } from '#contract/logs'
+import { escapeControls, oneLine, redactMessage } from '#core/base'
 import { structured, type EngineLogs, type LogLine, type ParsedEntry } from '../../engines/log-format'
 import { redactLogFields } from './redact'
 import { LINE_BYTES_MAX, type RawLog } from './source'

@@ -1,8 +1,8 @@
 /** Joins the reader of logs to the other modules, and answers its call. */
-import type { LogEntry, logsContract } from '../../../../contract/logs'
-import { fail, isSameName, ok } from '../../../../core/base'
-import { knownOr, type ExpectedMember } from '../../../../core/observation'
-import type { Handlers } from '../../../../wire/handlers'
+import type { LogEntry, logsContract } from '#contract/logs'
+import { fail, isSameName, ok } from '#core/base'
+import { knownOr, type ExpectedMember } from '#core/observation'
+import type { Handlers } from '#wire/handlers'
 import type { Modules } from '../../module'
 import { Logs } from '.'
 

@@ -3,8 +3,8 @@
  * a digit or a space, so none can pass for a marker, which begins with `@`. Any other line is a program's error.
  */
 import path from 'node:path'
-import type { Service } from '../../../../contract/operation-settings'
-import { shellQuote } from '../../../ssh/shell'
+import type { Service } from '#contract/operation-settings'
+import { shellQuote } from '#main/ssh/shell'
 import { BLOCK_BYTES, SEEK, SELECT, SKEW } from './awk'
 import { LINE_BYTES_MAX, type Selection } from './source'
 

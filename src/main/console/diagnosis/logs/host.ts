@@ -1,8 +1,8 @@
 /** The logs on a member's host: files, the journal, a container's output and the kernel's messages. */
-import type { LogProblem, LogSourceKind } from '../../../../contract/logs'
-import type { Service } from '../../../../contract/operation-settings'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import { missingPermission } from '../../../ssh/shell'
+import type { LogProblem, LogSourceKind } from '#contract/logs'
+import type { Service } from '#contract/operation-settings'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import { missingPermission } from '#main/ssh/shell'
 import type { LogLine } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
 import { hostScript } from './host-script'

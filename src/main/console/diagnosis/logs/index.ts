@@ -7,8 +7,8 @@ import {
   type LogProblem,
   type LogQuery,
   type LogSource,
-} from '../../../../contract/logs'
-import { asSentence, oneLine, redactMessage } from '../../../../core/base'
+} from '#contract/logs'
+import { asSentence, oneLine, redactMessage } from '#core/base'
 import type { Engine } from '../../engines/engine'
 import type { EngineLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'

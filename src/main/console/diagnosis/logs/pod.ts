@@ -1,9 +1,9 @@
 /** The output of a member's container in a pod, and of the one that ran before it. */
 import type { Readable } from 'node:stream'
 import * as v from 'valibot'
-import { ok } from '../../../../core/base'
-import type { ApiClient, ApiFailure, PodReference } from '../../../kubernetes'
-import { readText } from '../../../kubernetes/client'
+import { ok } from '#core/base'
+import type { ApiClient, ApiFailure, PodReference } from '#main/kubernetes'
+import { readText } from '#main/kubernetes/client'
 import type { LogLine } from '../../engines/log-format'
 import { LINE_BYTES_MAX, shifted, terminationLine, unreadable, type RawLog, type Selection } from './source'
 

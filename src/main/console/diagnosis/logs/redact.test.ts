@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LogEntry } from '../../../../contract/logs'
+import type { LogEntry } from '#contract/logs'
 import { engineOf } from '../../engines/driver-table'
 import type { EngineLogs } from '../../engines/log-format'
 import { entriesOf } from './entries'

@@ -1,6 +1,6 @@
 /** Redacts log entries: those that are read, and again those that were saved with an incident. */
-import type { LogEntry } from '../../../../contract/logs'
-import { redactMessage, redactSetting } from '../../../../core/base'
+import type { LogEntry } from '#contract/logs'
+import { redactMessage, redactSetting } from '#core/base'
 import type { EngineLogs } from '../../engines/log-format'
 
 type Format = Pick<EngineLogs, 'quoting' | 'redactField'>

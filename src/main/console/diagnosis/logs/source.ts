@@ -1,5 +1,5 @@
 /** What every source of logs is asked, and what it returns. */
-import type { LogProblem, LogSource, LogSourceKind } from '../../../../contract/logs'
+import type { LogProblem, LogSource, LogSourceKind } from '#contract/logs'
 import type { LogLine } from '../../engines/log-format'
 
 export const LINE_BYTES_MAX = 16_384

@@ -1,7 +1,7 @@
 /** Reads the sessions of a member on demand. */
-import { SESSIONS_TIMEOUT_MS, type MemberSessions, type sessionsContract } from '../../../../contract/sessions'
-import { fail, ok, redactMessage } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+import { SESSIONS_TIMEOUT_MS, type MemberSessions, type sessionsContract } from '#contract/sessions'
+import { fail, ok, redactMessage } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import type { Modules } from '../../module'
 import { summarize } from './summary'
 

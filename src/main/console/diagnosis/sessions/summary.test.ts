@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { redactStatement } from '../../../../core/base'
+import { redactStatement } from '#core/base'
 import type { RawSession } from '../../engines/sessions/driver'
 import { summarize } from './summary'
 

@@ -1,5 +1,5 @@
 /** Condenses a member's sessions to a result of bounded size. Pure. */
-import type { MemberSessions, SessionCounts } from '../../../../contract/sessions'
+import type { MemberSessions, SessionCounts } from '#contract/sessions'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,

@@ -1,5 +1,5 @@
 /** Decides between an engine and its fork, which users name by the same scheme. */
-import type { Target } from '../../../../contract/engines'
+import type { Target } from '#contract/engines'
 import { loadTls } from '../connection/tls'
 import { withTunnel } from '../connection/tunnel'
 import { engineOf } from '../driver-table'

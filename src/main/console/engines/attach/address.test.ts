@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { targetOfDraft } from '../../../../contract/attaching'
-import { present } from '../../../../core/base'
+import { targetOfDraft } from '#contract/attaching'
+import { present } from '#core/base'
 import { draftFromAddress, describeAddressFormats, parseAddress } from './address'
 import type { EngineSpec } from '../engine'
 

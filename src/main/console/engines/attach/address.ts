@@ -1,14 +1,14 @@
 /** The address format of all engines: `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`. */
 import { isIPv6 } from 'node:net'
-import type { TargetDraft } from '../../../../contract/attaching'
+import type { TargetDraft } from '#contract/attaching'
 import {
   addressOf,
   isSocketFile,
   placeholderEndpoint,
   type EngineDescription,
   type TargetField,
-} from '../../../../contract/engines'
-import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
+} from '#contract/engines'
+import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '#core/base'
 import type { AddressParts, EngineSpec } from '../engine'
 
 export interface Address extends AddressParts {

@@ -1,7 +1,7 @@
 /** One attached cluster: its stored record, its secrets in memory, and the `ObservedCluster` that polls its members. */
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { Target } from '../../../../contract/engines'
+import type { ClusterInfo } from '#contract/clusters'
+import type { Target } from '#contract/engines'
 import { isUnsaved } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
 import { Backlog } from '../polling/backlog'

@@ -1,6 +1,6 @@
 /** Recognises a cluster that is attached a second time. */
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { isSameName, type Result } from '../../../../core/base'
+import type { ClusterInfo } from '#contract/clusters'
+import { isSameName, type Result } from '#core/base'
 import type { EngineRecord } from './stored-record'
 
 /** Identifies a cluster. Contains no login and no secret. */

@@ -5,11 +5,11 @@ import {
   type ConnectionTestStep,
   type ConnectionErrorCode,
   type Target,
-} from '../../../../contract/engines'
-import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
-import { SSH_ERROR_CODES } from '../../../../contract/ssh-connection'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
+} from '#contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
+import { SSH_ERROR_CODES } from '#contract/ssh-connection'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import type { NodeObservation } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, Engine } from '../engine'
 import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'

@@ -1,8 +1,8 @@
 /** Tests a target and makes its record, for a new cluster or an attached one. It stores nothing. */
 import { randomBytes } from 'node:crypto'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { ConnectionErrorCode, PasswordFiles, Target } from '../../../../contract/engines'
-import { fail, ok, type Result } from '../../../../core/base'
+import type { ClusterInfo } from '#contract/clusters'
+import type { ConnectionErrorCode, PasswordFiles, Target } from '#contract/engines'
+import { fail, ok, type Result } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { unknownEngineError } from '../connection/errors'
 import { engineOf } from '../driver-table'

@@ -1,7 +1,7 @@
 /** How an engine is recognised in pasted text and on a host. Each driver defines this in its own `discovery.ts`. */
-import type { Result } from '../../../../core/base'
-import type { ProcessSignature } from '../../../../core/host'
-import type { ConnectionErrorCode } from '../../../../contract/engines'
+import type { Result } from '#core/base'
+import type { ProcessSignature } from '#core/host'
+import type { ConnectionErrorCode } from '#contract/engines'
 import type { ParsedSetting, CliTool } from './shell-parser'
 import type { Tunnels } from '../ports'
 

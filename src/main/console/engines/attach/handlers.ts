@@ -1,8 +1,8 @@
 /** Handlers of the attaching contract: the steps before a target exists. */
-import type { attachingContract, DetectedEngine } from '../../../../contract/attaching'
-import type { ConnectionErrorCode, Target } from '../../../../contract/engines'
-import { fail, ok, type Result } from '../../../../core/base'
-import { isLocalUser, type Handlers } from '../../../../wire/handlers'
+import type { attachingContract, DetectedEngine } from '#contract/attaching'
+import type { ConnectionErrorCode, Target } from '#contract/engines'
+import { fail, ok, type Result } from '#core/base'
+import { isLocalUser, type Handlers } from '#wire/handlers'
 import { withPort } from './address'
 import type { PendingSecrets } from './pending-secrets'
 import { loadTls } from '../connection/tls'

@@ -4,9 +4,9 @@
  */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import type { DiscoveredEngine } from '../../../../contract/attaching'
-import { givenEndpointSchema, type ConnectionErrorCode } from '../../../../contract/engines'
-import { fail, ok, type Result } from '../../../../core/base'
+import type { DiscoveredEngine } from '#contract/attaching'
+import { givenEndpointSchema, type ConnectionErrorCode } from '#contract/engines'
+import { fail, ok, type Result } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { HostSignature } from './discovery'
 import type { Engine } from '../engine'

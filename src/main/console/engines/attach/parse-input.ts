@@ -3,9 +3,9 @@
  * Pure, except for reading the path of the home folder.
  */
 import { homedir } from 'node:os'
-import { MASK, type TargetDraft } from '../../../../contract/attaching'
-import { isSocketFile } from '../../../../contract/engines'
-import { fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
+import { MASK, type TargetDraft } from '#contract/attaching'
+import { isSocketFile } from '#contract/engines'
+import { fail, ok, splitAddresses, type Failure, type Result } from '#core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
 import type { Engine } from '../engine'

@@ -1,8 +1,8 @@
 /** Holds the secrets found in pasted text until the cluster is attached. The renderer knows only their ids. */
 import { randomBytes } from 'node:crypto'
-import type { Target } from '../../../../contract/engines'
-import type { SecretStore } from '../../../../contract/ports'
-import { fail, ok, type Result } from '../../../../core/base'
+import type { Target } from '#contract/engines'
+import type { SecretStore } from '#contract/ports'
+import { fail, ok, type Result } from '#core/base'
 
 interface Secrets {
   /** The values that the masks in the text replace. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { Kubernetes } from '../../../kubernetes'
-import { MockApiServer, nodeOf, podOf, type PodOptions } from '../../../kubernetes/mock.fixture'
+import { Kubernetes } from '#main/kubernetes'
+import { MockApiServer, nodeOf, podOf, type PodOptions } from '#main/kubernetes/mock.fixture'
 import { findEnginesOnHost } from './handlers'
 
 let mock: MockApiServer

@@ -2,10 +2,10 @@
  * Finds engines in pods by image, program and port, groups the pods into clusters, and confirms each cluster by
  * connecting to one of them. Changes nothing, and sends no password.
  */
-import type { DiscoveredEngine } from '../../../../contract/attaching'
-import type { ConnectionErrorCode } from '../../../../contract/engines'
-import { fail, KUBERNETES_SCHEME, ok, present, type Result } from '../../../../core/base'
-import { hasEnded, stableHostOf, type Container, type Pod, type Scope } from '../../../kubernetes'
+import type { DiscoveredEngine } from '#contract/attaching'
+import type { ConnectionErrorCode } from '#contract/engines'
+import { fail, KUBERNETES_SCHEME, ok, present, type Result } from '#core/base'
+import { hasEnded, stableHostOf, type Container, type Pod, type Scope } from '#main/kubernetes'
 import type { Engine } from '../engine'
 import { MEMBERS_MAX } from '../limits'
 import type { Tunnels } from '../ports'

@@ -2,7 +2,7 @@
  * Parses pasted shell text into values that retain their source offsets, so that passwords can be masked in place.
  * Nothing is ever executed.
  */
-import { lineAt } from '../../../../core/base'
+import { lineAt } from '#core/base'
 
 export interface SourceText {
   readonly text: string

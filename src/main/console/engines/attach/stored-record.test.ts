@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Target } from '../../../../contract/engines'
+import type { Target } from '#contract/engines'
 import { newMembership } from '../polling/membership'
 import { sealSecrets, secretsOf, unsealSecrets, withoutSecrets, withSecrets } from './stored-record'
 

@@ -1,7 +1,7 @@
 /** The stored record of an attached cluster. Contains no plaintext secret. */
 import * as v from 'valibot'
-import { targetSchema, type PasswordFiles, type Target } from '../../../../contract/engines'
-import type { SecretStore } from '../../../../contract/ports'
+import { targetSchema, type PasswordFiles, type Target } from '#contract/engines'
+import type { SecretStore } from '#contract/ports'
 import { passwordFileOf, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
 import { sealAndHold } from '../../platform/stored-secret/held'
 import type { Membership } from '../polling/membership'

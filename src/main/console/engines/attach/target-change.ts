@@ -1,8 +1,8 @@
 /** Decides whether a changed target still leads to its cluster. */
 import { isDeepStrictEqual } from 'node:util'
-import { isSocketFile, type ConnectionTestReport, type Target } from '../../../../contract/engines'
-import { isLoopbackHost } from '../../../../contract/loopback'
-import { fail, ok, type Result } from '../../../../core/base'
+import { isSocketFile, type ConnectionTestReport, type Target } from '#contract/engines'
+import { isLoopbackHost } from '#contract/loopback'
+import { fail, ok, type Result } from '#core/base'
 import { canonicalEndpoint, canonicalHost, newMembership, type Membership } from '../polling/membership'
 import { identityOf } from './cluster-identity'
 import type { EngineRecord } from './stored-record'

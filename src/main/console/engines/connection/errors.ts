@@ -6,10 +6,10 @@ import {
   type ConnectionTestStep,
   type ConnectionErrorCode,
   type Target,
-} from '../../../../contract/engines'
-import { redactMessage, type Failure } from '../../../../core/base'
-import type { Reachability } from '../../../../core/observation'
-import { formatBytes } from '../../../../core/observe'
+} from '#contract/engines'
+import { redactMessage, type Failure } from '#core/base'
+import type { Reachability } from '#core/observation'
+import { formatBytes } from '#core/observe'
 import type { RouteFailure, TunnelFailure } from '../ports'
 
 export interface ConnectionError {

@@ -5,7 +5,7 @@
 import { connect, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
-import { resetOnDestroy } from '../../../ssh/reset'
+import { resetOnDestroy } from '#main/ssh/reset'
 import type { ConnectionConfig } from '../engine'
 import type { Destination } from '../ports'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'

@@ -1,7 +1,7 @@
 /** The client's side of SCRAM (RFC 5802 and 7677). The caller prepares the password as its engine does. */
 import { createHash, createHmac, pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { Login } from '../../../../contract/engines'
+import type { Login } from '#contract/engines'
 
 const SCRAM_HASHES = { 'SCRAM-SHA-512': 'sha512', 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-1': 'sha1' } as const
 export type ScramMechanism = keyof typeof SCRAM_HASHES

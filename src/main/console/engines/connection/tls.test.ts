@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../../../../test/integration/support/folders'
+import { temporaryFolder } from '#test/integration/support/folders'
 import { loadTls } from './tls'
 
 test("the CA `system` means the system's authorities, with the name checked", async () => {

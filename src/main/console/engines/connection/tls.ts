@@ -2,10 +2,10 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
-import type { Target, Verification } from '../../../../contract/engines'
-import { fail, ok, type Result } from '../../../../core/base'
-import { readTextFile } from '../../../text-file'
-import { withAuthorities } from '../../../outgoing'
+import type { Target, Verification } from '#contract/engines'
+import { fail, ok, type Result } from '#core/base'
+import { readTextFile } from '#main/text-file'
+import { withAuthorities } from '#main/outgoing'
 import { PEM_BYTES_MAX } from '../limits'
 
 export interface TlsMaterial {

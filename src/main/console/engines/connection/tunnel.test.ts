@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import type { SshRouteFailure } from '../../../../contract/ssh-connection'
+import type { SshRouteFailure } from '#contract/ssh-connection'
 import type { ConnectionConfig, Engine, MemberClient } from '../engine'
 import type { Tunnel, Tunnels } from '../ports'
 import { connectMember } from './tunnel'

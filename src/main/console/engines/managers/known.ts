@@ -1,5 +1,5 @@
 /** The managers that Quorate knows by name. Their marks are in `pod-marks.ts`, and in the drivers' `managers.ts`. */
-import type { Manager } from '../../../../core/observation'
+import type { Manager } from '#core/observation'
 
 const PATRONICTL = { command: 'patronictl switchover', address: 'patroni://HOST:8008' }
 /** Words of names that do not tell which manager is meant. */

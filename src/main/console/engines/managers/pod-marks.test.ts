@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { responding } from '../../../../core/observe/cluster.fixture'
+import { responding } from '#core/observe/cluster.fixture'
 import { declaredManager, detectedManager } from './known'
 import { withPodManager } from './pod-marks'
 

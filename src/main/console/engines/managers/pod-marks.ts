@@ -1,5 +1,5 @@
 /** Recognises an operator or a chart by the labels and the owner of a member's pod, for every engine. Pure. */
-import { managerOf, type Manager, type NodeObservation } from '../../../../core/observation'
+import { managerOf, type Manager, type NodeObservation } from '#core/observation'
 import type { PodReference } from '../ports'
 import { detectedManager, type ManagerName } from './known'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { thresholdsFor } from '../../../../core/observe'
+import { thresholdsFor } from '#core/observe'
 import { Backlog } from './backlog'
 
 test('an observation does not go stale while its rounds are skipped, nor during the next poll', () => {

@@ -2,7 +2,7 @@
  * A request that timed out may still occupy the server, so repeating it could use up the server's threads. Costly
  * requests back off. A driver's cheapest status request never does, so that a recovery is noticed at once.
  */
-import { nextBackoff } from '../../../../core/base'
+import { nextBackoff } from '#core/base'
 import type { ConnectionConfig } from '../engine'
 import { POLL_TIMEOUT_MS } from '../limits'
 

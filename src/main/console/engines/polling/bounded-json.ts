@@ -3,7 +3,7 @@
  * parsed or fails validation.
  */
 import * as v from 'valibot'
-import { parseExactJson } from '../../../../core/base'
+import { parseExactJson } from '#core/base'
 
 /** How often each delimiter may occur. A response with 50,000 groups has about half as many. */
 const DELIMITER_LIMITS = [

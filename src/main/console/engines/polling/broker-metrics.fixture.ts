@@ -1,8 +1,8 @@
 /** Derives the state of a message broker from rounds of member observations. */
-import { messagesOfRules } from '../../../../contract/engines'
-import { unreachableObservation, type NodeObservation, type ProgressFacts } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../core/observe'
-import { ProgressTracker } from '../../../../core/progress'
+import { messagesOfRules } from '#contract/engines'
+import { unreachableObservation, type NodeObservation, type ProgressFacts } from '#core/observation'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
+import { ProgressTracker } from '#core/progress'
 import type { EngineSpec } from '../engine'
 import { buildObservation } from './observation-builders'
 

@@ -1,6 +1,6 @@
 /** Helpers shared by the message broker drivers. Pure. */
-import type { EngineMetric } from '../../../../contract/engines'
-import type { EngineMetricName } from '../../../../core/observation'
+import type { EngineMetric } from '#contract/engines'
+import type { EngineMetricName } from '#core/observation'
 
 /** Returns the client with the most connections as `38 × billing 10.0.0.5`; undefined if there is none. */
 export function mostFrequent(clients: readonly string[]): string | undefined {

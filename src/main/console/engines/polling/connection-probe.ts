@@ -2,7 +2,7 @@
  * A session that stays open does not notice that new clients are turned away, by a limit or an expired certificate. So
  * a second connection is opened now and then, in the background.
  */
-import { backoff } from '../../../../core/base'
+import { backoff } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { timeoutError, type ConnectionError } from '../connection/errors'
 import { MemberConnection } from '../connection/member-connection'

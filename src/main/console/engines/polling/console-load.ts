@@ -1,6 +1,6 @@
 /** Keeps the delays of an overloaded console from being blamed on a member. */
 import { performance } from 'node:perf_hooks'
-import { unknown } from '../../../../core/observation'
+import { unknown } from '#core/observation'
 import type { PollResult } from '../engine'
 
 /** Above this event loop utilization, a response may have been waiting to be read for most of a poll. */

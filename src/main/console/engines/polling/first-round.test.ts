@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { NodeObservation } from '../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { FirstRound } from './first-round'
 
 function start(): (nodeId: string, atMs: number) => string[] {

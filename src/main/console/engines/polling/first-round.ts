@@ -2,7 +2,7 @@
  * Holds back the first observations of a cluster until every member has one. A member whose first poll is still under
  * way would otherwise be reported as not responding.
  */
-import type { ExpectedMember, NodeObservation } from '../../../../core/observation'
+import type { ExpectedMember, NodeObservation } from '#core/observation'
 
 /** A failed poll is an observation too, so this passes only if an overloaded console discards timeouts. */
 const HOLD_MS_MAX = 20_000

@@ -2,7 +2,7 @@
  * Caches the groups of one member between polls. Derivation skips a group object that it has seen before, so unchanged
  * groups reuse their object.
  */
-import type { GroupObservation, Ineligibility, ReportedMember } from '../../../../core/observation'
+import type { GroupObservation, Ineligibility, ReportedMember } from '#core/observation'
 
 /** `key` covers all inputs of the group, so `make` is called only when the group has changed. */
 export interface GroupDraft {

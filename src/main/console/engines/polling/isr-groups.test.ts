@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeObservation } from '../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import {
   advanceDerivationState,
   CatchUp,
@@ -10,8 +10,8 @@ import {
   INITIAL_DERIVATION_STATE,
   lossOf,
   renderMessage,
-} from '../../../../core/observe'
-import { expectedMembers, momentOf, NOW, responding, unreachable } from '../../../../core/observe/cluster.fixture'
+} from '#core/observe'
+import { expectedMembers, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { costOfStopping } from '../../operations/restart/readiness'
 import { IsrGroups, type IsrGroup } from './isr-groups'
 

@@ -1,5 +1,5 @@
 /** Builds a member's reports on groups with in-sync replicas, which `core/observe/isr.ts` judges. */
-import { present } from '../../../../core/base'
+import { present } from '#core/base'
 import {
   GroupFinder,
   isUnknown,
@@ -10,7 +10,7 @@ import {
   type GroupObservation,
   type Measured,
   type Position,
-} from '../../../../core/observation'
+} from '#core/observation'
 import { buildLag } from './observation-builders'
 
 /** A group in the cluster's metadata. Members are given by id. */

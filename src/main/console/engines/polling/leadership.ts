@@ -1,6 +1,6 @@
 /** What in the members' observations shows that a failover may be in progress. Pure. */
-import { diff } from '../../../../core/base'
-import type { GroupObservation, NodeObservation } from '../../../../core/observation'
+import { diff } from '#core/base'
+import type { GroupObservation, NodeObservation } from '#core/observation'
 
 /** `liveness`: a member has failed or returned. `leadership`: a role, leader, epoch or replication link has changed. */
 export type Change = 'liveness' | 'leadership'

@@ -1,5 +1,5 @@
 /** A server logs each rejected login or handshake, and may lock the account or block the host. */
-import { nextBackoff } from '../../../../core/base'
+import { nextBackoff } from '#core/base'
 import type { ConnectionError } from '../connection/errors'
 import type { EngineSpec, MemberClient, PollResult } from '../engine'
 

@@ -3,8 +3,8 @@
  * dead members, and each member knows only its own list. So a member is removed only when a majority reports it gone,
  * or by the user if the engine has no agreed member list.
  */
-import { crc32, diff, utf8Encode } from '../../../../core/base'
-import type { ExpectedMember } from '../../../../core/observation'
+import { crc32, diff, utf8Encode } from '#core/base'
+import type { ExpectedMember } from '#core/observation'
 import { MEMBERS_MAX, REMOVED_MAX } from '../limits'
 import { memoized } from './text'
 

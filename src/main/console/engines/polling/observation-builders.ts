@@ -3,7 +3,7 @@
  * `timed`.
  */
 import * as v from 'valibot'
-import { domainName } from '../../../../contract/placement'
+import { domainName } from '#contract/placement'
 import {
   DOMAIN_LEVELS,
   unknown,
@@ -12,8 +12,8 @@ import {
   type LogObservation,
   type Measured,
   type NodeObservation,
-} from '../../../../core/observation'
-import { provenOffsetMs } from '../../../../core/series'
+} from '#core/observation'
+import { provenOffsetMs } from '#core/series'
 import type { MemberResponse } from '../engine'
 
 export const NOT_REPORTED = unknown('not-reported')

@@ -1,6 +1,6 @@
 /** An engine that forgets its members, played by a table of answers. */
 import { expect, onTestFinished, test } from 'vitest'
-import { derive, renderMessage } from '../../../../core/observe'
+import { derive, renderMessage } from '#core/observe'
 import type { MemberResponse, Engine } from '../engine'
 import { HINT_RETRY_MS } from '../limits'
 import { ObservedCluster } from './observed-cluster'

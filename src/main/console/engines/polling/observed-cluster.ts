@@ -1,7 +1,7 @@
 /** An externally run cluster. Each member is polled separately, and each observation is published as it arrives. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Target } from '../../../../contract/engines'
-import { diff } from '../../../../core/base'
+import type { Target } from '#contract/engines'
+import { diff } from '#core/base'
 import {
   redactObservation,
   unreachableObservation,
@@ -10,9 +10,9 @@ import {
   type NodeObservation,
   type ProgressFacts,
   type Reading,
-} from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
-import { ProgressTracker } from '../../../../core/progress'
+} from '#core/observation'
+import { DEFAULT_THRESHOLDS } from '#core/observe'
+import { ProgressTracker } from '#core/progress'
 import { withPodManager } from '../managers/pod-marks'
 import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
@@ -37,7 +37,7 @@ import {
 } from './membership'
 import type { TlsMaterial } from '../connection/tls'
 import { pathOf, type PodReference, type Tunnels } from '../ports'
-import type { ApiClient } from '../../../kubernetes'
+import type { ApiClient } from '#main/kubernetes'
 import { namesPod, podAtEndpoint } from '../connection/pod-addresses'
 import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'

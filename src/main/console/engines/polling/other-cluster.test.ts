@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { GroupObservation } from '../../../../core/observation'
+import type { GroupObservation } from '#core/observation'
 import type { EngineSpec, MemberResponse } from '../engine'
 import { buildLogObservation, buildObservation } from './observation-builders'
 import { replayCluster } from './replay.fixture'

@@ -1,5 +1,5 @@
 /** Tells a member from a server at its address that has formed a cluster of its own. Pure. */
-import { knownOr, type NodeObservation } from '../../../../core/observation'
+import { knownOr, type NodeObservation } from '#core/observation'
 import type { MemberResponse } from '../engine'
 import { memberListKey, type MembershipReport } from './membership'
 

@@ -1,5 +1,5 @@
 /** The learnt timeout of one member's polls. */
-import { AdaptiveTimeout, TIMEOUT_BOUNDS_MS } from '../../../../core/foresight'
+import { AdaptiveTimeout, TIMEOUT_BOUNDS_MS } from '#core/foresight'
 
 export class PollTimeout {
   readonly #learnt = new AdaptiveTimeout()

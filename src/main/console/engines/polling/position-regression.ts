@@ -3,8 +3,8 @@
  * and so has that of every other responding member. Each member is compared only with itself, so a failover to a
  * lagging member does not count. Pure.
  */
-import type { EngineRule } from '../../../../contract/engines'
-import type { Reading } from '../../../../core/observation'
+import type { EngineRule } from '#contract/engines'
+import type { Reading } from '#core/observation'
 
 type Counts = Readonly<Record<string, bigint>>
 

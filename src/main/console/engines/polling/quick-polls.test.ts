@@ -1,6 +1,6 @@
 /** A toy engine under a fake clock. Its regular rounds are 5 s apart, as on a server with many clusters. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import type { NodeObservation } from '../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { connectionError, connectionRefusedError, DriverError } from '../connection/errors'
 import type { Engine } from '../engine'
 import { buildLogObservation, buildObservation } from './observation-builders'

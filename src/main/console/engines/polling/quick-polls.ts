@@ -4,7 +4,7 @@
  * A quick poll is published only if it shows a change, or belongs to the round that follows one. So history, trends and
  * pending times see the regular polls and the changes, however many quick polls it took to find them.
  */
-import type { NodeObservation } from '../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { watchOwnLoad } from './console-load'
 import { changeBetween, lacksLeader, leadsAnyGroup, type Change } from './leadership'
 

@@ -3,8 +3,8 @@
  */
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
-import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../core/observe'
-import { messagesOfRules } from '../../../../contract/engines'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
+import { messagesOfRules } from '#contract/engines'
 import type { MemberResponse, Driver, EngineSpec, MemberClient } from '../engine'
 import type { KnownMember } from './membership'
 import { ObservedCluster } from './observed-cluster'

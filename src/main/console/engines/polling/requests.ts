@@ -1,5 +1,5 @@
 /** The optional requests to one member. A failure makes only that value unknown, and is kept as evidence. */
-import type { RequestOutcome } from '../../../../core/observation'
+import type { RequestOutcome } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig } from '../engine'
 import { Backoff } from './backoff'

@@ -3,8 +3,8 @@
  * printed. Pure.
  */
 import * as v from 'valibot'
-import { endpointSchema, type EngineDescription } from '../../../../contract/engines'
-import { nodeId } from '../../../../contract/fields'
+import { endpointSchema, type EngineDescription } from '#contract/engines'
+import { nodeId } from '#contract/fields'
 import type { MemberResponse, PollResult } from '../engine'
 import type { KnownMember } from './membership'
 import { memoized } from './text'

@@ -3,7 +3,7 @@
  * reconnecting and error messages are shared by all engines.
  */
 import { isValiError } from 'valibot'
-import { isSocketFile } from '../../../../contract/engines'
+import { isSocketFile } from '#contract/engines'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type {
   ConnectionConfig,

@@ -1,5 +1,5 @@
 /** A fix is pasted as it is. So its commands have no placeholder for a value, and its notes are comments. */
-import type { Translations } from '../../../../contract/engines'
+import type { Translations } from '#contract/engines'
 
 /** A command, or a note. */
 export type Line = string | Translations

@@ -1,8 +1,8 @@
 /** What a driver supplies for readiness: how to read a member, and its checks as data. */
-import type { Translations } from '../../../../contract/engines'
-import type { Failover, Finding, FindingArea } from '../../../../contract/readiness'
-import type { NodeObservation } from '../../../../core/observation'
-import type { Severity } from '../../../../core/observe'
+import type { Translations } from '#contract/engines'
+import type { Failover, Finding, FindingArea } from '#contract/readiness'
+import type { NodeObservation } from '#core/observation'
+import type { Severity } from '#core/observe'
 import type { Fix } from './fix'
 import { identityOf, type Gap, type Sheet, type Words } from './sheet'
 

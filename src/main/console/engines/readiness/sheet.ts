@@ -1,6 +1,6 @@
 /** What was read from one member. Secrets are redacted as they are entered. */
 import { createHmac, randomBytes } from 'node:crypto'
-import { oneLine, redactMessage, redactSecrets, redactSetting } from '../../../../core/base'
+import { oneLine, redactMessage, redactSecrets, redactSetting } from '#core/base'
 
 /** English and Chinese. */
 export type Words = readonly [string, string]

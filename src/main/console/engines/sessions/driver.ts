@@ -1,7 +1,7 @@
 /** What a driver provides for its sessions to be listed and ended. */
-import type { Translations } from '../../../../contract/engines'
-import type { Explanation } from '../../../../contract/plans'
-import type { Session, SessionVerb } from '../../../../contract/sessions'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import type { Session, SessionVerb } from '#contract/sessions'
 import type { Context } from '../../operations/verb'
 
 export const SESSIONS_MAX = 20_000

@@ -1,8 +1,8 @@
 /** A session as users see it: redacted, bounded, and with the verbs that it allows. */
 import { createHash } from 'node:crypto'
-import type { Translations } from '../../../../contract/engines'
-import type { ListedSession, SessionVerb } from '../../../../contract/sessions'
-import { redactMessage } from '../../../../core/base'
+import type { Translations } from '#contract/engines'
+import type { ListedSession, SessionVerb } from '#contract/sessions'
+import { redactMessage } from '#core/base'
 import { text } from '../../operations/verb'
 import { STATEMENT_CHARACTERS_MAX, type EngineSessions, type RawSession, type SessionIdentity } from './driver'
 

@@ -1,8 +1,8 @@
 /** The verbs `cancel` and `terminate`. Viewers can read plans, so no statement enters one. */
-import type { Translations } from '../../../../contract/engines'
-import type { Explanation, VerbDescription } from '../../../../contract/plans'
-import { SESSION_VERBS, type SessionVerb } from '../../../../contract/sessions'
-import { formatDuration } from '../../../../core/observe'
+import type { Translations } from '#contract/engines'
+import type { Explanation, VerbDescription } from '#contract/plans'
+import { SESSION_VERBS, type SessionVerb } from '#contract/sessions'
+import { formatDuration } from '#core/observe'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Verb } from '../../operations/verb'
 import { retry } from '../../platform/time/wait'
 import type { EngineSessions, RawSession, SessionIdentity, SessionServer } from './driver'

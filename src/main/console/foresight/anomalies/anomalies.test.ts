@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
-import { renderMessage } from '../../../../core/observe'
+import type { ClusterMoment, NodeObservation } from '#core/observation'
+import { renderMessage } from '#core/observe'
 import { Anomalies } from '.'
 
 /** The member c has a slow disk while `isSlow`. */

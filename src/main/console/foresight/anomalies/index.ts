@@ -1,16 +1,16 @@
 /** Runs the anomaly detectors on every cluster, and turns their findings into events, issues and incident entries. */
-import { ANOMALY_EVENT_KIND, type RecordedEvent } from '../../../../contract/history'
-import type { IncidentChange } from '../../../../contract/incidents'
-import { UNIT_MS } from '../../../../core/base'
+import { ANOMALY_EVENT_KIND, type RecordedEvent } from '#contract/history'
+import type { IncidentChange } from '#contract/incidents'
+import { UNIT_MS } from '#core/base'
 import {
   changedFirst,
   ClusterWatch,
   describeMetricAnomaly,
   type EngineSignals,
   type MetricAnomaly,
-} from '../../../../core/foresight'
-import type { ClusterMoment } from '../../../../core/observation'
-import type { ClusterDerivation, HealthIssue, HostStatus, LocalizedMessage } from '../../../../core/observe'
+} from '#core/foresight'
+import type { ClusterMoment } from '#core/observation'
+import type { ClusterDerivation, HealthIssue, HostStatus, LocalizedMessage } from '#core/observe'
 
 /** After an operation or a start, members catch up and warm their caches. */
 const SETTLE_MS = 10 * UNIT_MS.s

@@ -1,5 +1,5 @@
 /** Joins the outlook to the live state and the history. */
-import { derive } from '../../../../core/observe'
+import { derive } from '#core/observe'
 import type { Recorder } from '../../clusters'
 import { engineOf } from '../../engines'
 import type { UsedHosts } from '../../hosts/used-hosts'

@@ -1,8 +1,8 @@
 /** Forecasts as sentences and as issues. Pure. */
-import type { OutlookItem } from '../../../../contract/outlook'
-import { UNIT_MS } from '../../../../core/base'
-import { roundUp, type Forecast } from '../../../../core/foresight'
-import type { HealthIssue, LocalizedMessage } from '../../../../core/observe'
+import type { OutlookItem } from '#contract/outlook'
+import { UNIT_MS } from '#core/base'
+import { roundUp, type Forecast } from '#core/foresight'
+import type { HealthIssue, LocalizedMessage } from '#core/observe'
 
 export type Prediction = Omit<OutlookItem, 'sentence'>
 

@@ -1,7 +1,7 @@
 /** Reads a target's series from the history, and forecasts it. */
-import type { SeriesPoints, SeriesQuery } from '../../../../contract/history'
-import { forecast, FORECAST_HISTORY_MS, type Forecast, type Point } from '../../../../core/foresight'
-import { stepFor } from '../../../../core/series'
+import type { SeriesPoints, SeriesQuery } from '#contract/history'
+import { forecast, FORECAST_HISTORY_MS, type Forecast, type Point } from '#core/foresight'
+import { stepFor } from '#core/series'
 import type { Prediction } from './items'
 import type { Target } from './targets'
 

@@ -1,15 +1,9 @@
 /** What can be forecast for a cluster: the series that have a limit. Pure. */
-import type { EngineMetric } from '../../../../contract/engines'
-import { HOSTS_HISTORY_ID } from '../../../../contract/hosts'
-import type { OutlookItem, Trend } from '../../../../contract/outlook'
-import {
-  isUnknown,
-  knownOr,
-  memberMetricOf,
-  type ClusterMoment,
-  type NodeObservation,
-} from '../../../../core/observation'
-import type { ClusterDerivation, FollowerLag, HostStatus } from '../../../../core/observe'
+import type { EngineMetric } from '#contract/engines'
+import { HOSTS_HISTORY_ID } from '#contract/hosts'
+import type { OutlookItem, Trend } from '#contract/outlook'
+import { isUnknown, knownOr, memberMetricOf, type ClusterMoment, type NodeObservation } from '#core/observation'
+import type { ClusterDerivation, FollowerLag, HostStatus } from '#core/observe'
 
 export interface Target extends Pick<OutlookItem, 'kind' | 'nodeId' | 'name' | 'slot'> {
   readonly key: string

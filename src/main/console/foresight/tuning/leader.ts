@@ -1,7 +1,7 @@
 /** Advice on which member should lead. */
-import type { TuningAdvice } from '../../../../contract/tuning'
-import { bestLeader, commitLatencyMs, delayOf, type Voter } from '../../../../core/foresight'
-import type { TopologyNode } from '../../../../core/observe'
+import type { TuningAdvice } from '#contract/tuning'
+import { bestLeader, commitLatencyMs, delayOf, type Voter } from '#core/foresight'
+import type { TopologyNode } from '#core/observe'
 import { ms, text, type Measurements } from './measurements'
 import { TOO_EARLY } from './timeout'
 

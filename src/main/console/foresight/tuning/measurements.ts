@@ -1,8 +1,8 @@
 /** The recorded delays of a cluster's members. */
-import type { Translations } from '../../../../contract/engines'
-import type { Metric, SeriesPoints, SeriesQuery } from '../../../../contract/history'
-import { UNIT_MS } from '../../../../core/base'
-import { delayOf, type Delay } from '../../../../core/foresight'
+import type { Translations } from '#contract/engines'
+import type { Metric, SeriesPoints, SeriesQuery } from '#contract/history'
+import { UNIT_MS } from '#core/base'
+import { delayOf, type Delay } from '#core/foresight'
 
 export const text = (en: string, zh: string): Translations => ({ en, 'zh-CN': zh })
 export const ms = (value: number): string => `${value < 10 ? Number(value.toFixed(1)) : Math.round(value)} ms`

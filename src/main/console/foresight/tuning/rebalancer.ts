@@ -1,10 +1,10 @@
 /** Follows the advice on the spread by itself, one step per interval, for the clusters that have opted in. */
 import * as v from 'valibot'
-import type { Translations } from '../../../../contract/engines'
-import { clusterId as clusterIdSchema } from '../../../../contract/fields'
-import { rebalanceEveryMs, type Rebalancing, type TuningAction, type TuningAdvice } from '../../../../contract/tuning'
-import type { Result } from '../../../../core/base'
-import { SKEW_MAX, skewOf, type LoadedGroup } from '../../../../core/foresight'
+import type { Translations } from '#contract/engines'
+import { clusterId as clusterIdSchema } from '#contract/fields'
+import { rebalanceEveryMs, type Rebalancing, type TuningAction, type TuningAdvice } from '#contract/tuning'
+import type { Result } from '#core/base'
+import { SKEW_MAX, skewOf, type LoadedGroup } from '#core/foresight'
 import { text } from './measurements'
 import { spreadAdvice } from './spread'
 

@@ -1,7 +1,7 @@
 /** Advice on the spread of a sharded cluster's writes and leaders. */
-import type { TuningAdvice } from '../../../../contract/tuning'
-import { leaderStep, skewOf, slotStep, type LoadedGroup } from '../../../../core/foresight'
-import { rangesOf } from '../../../../core/shards'
+import type { TuningAdvice } from '#contract/tuning'
+import { leaderStep, skewOf, slotStep, type LoadedGroup } from '#core/foresight'
+import { rangesOf } from '#core/observation/slots'
 import { text } from './measurements'
 
 const topic = 'spread'

@@ -1,7 +1,7 @@
 /** Advice on the election timeout. */
 import { setImmediate } from 'node:timers/promises'
-import type { Translations } from '../../../../contract/engines'
-import type { TimeoutGuidance, Trial, TuningAdvice } from '../../../../contract/tuning'
+import type { Translations } from '#contract/engines'
+import type { TimeoutGuidance, Trial, TuningAdvice } from '#contract/tuning'
 import {
   delayOf,
   electionTimeoutFor,
@@ -11,9 +11,9 @@ import {
   slowest,
   TUNING_SAMPLES_MIN,
   type Delay,
-} from '../../../../core/foresight'
-import { LEADER_OPTIONS, type ProtocolName, type Timing } from '../../../../core/machine'
-import type { NodeObservation } from '../../../../core/observation'
+} from '#core/foresight'
+import { LEADER_OPTIONS, type ProtocolName, type Timing } from '#managed/core/machine'
+import type { NodeObservation } from '#core/observation'
 import { ms, text, type Measurements } from './measurements'
 
 const topic = 'election-timeout'
@@ -118,7 +118,7 @@ export async function managedTimeoutAdvice(
   const reasons = joined(verdictText(currentMs, advisedMs, isFine), roundTripText(roundTrip), flushText(flushes))
   if (isFine) return { topic, verdict: 'fine', text: reasons, timeout: { currentMs, advisedMs: currentMs } }
 
-  const { replay, REPLAYED_MS } = await import('../../../../sim/replay')
+  const { replay, REPLAYED_MS } = await import('#managed/sim/replay')
   const flushMs = flushes.length === 0 ? 1 : median(flushes.map(({ typicalMs }) => typicalMs))
   const trial = async (timeoutMs: number): Promise<Trial> => {
     const tickMs = Math.ceil(timeoutMs / timing.electionTicks)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { volumesOf, type ProcessSignature } from '../../../../core/host'
+import { volumesOf, type ProcessSignature } from '#core/host'
 import { layoutOf } from './layout'
 import { findProcess, parseProbe } from './probe'
 import { suggestHost } from './suggest'

@@ -4,12 +4,12 @@ import {
   hostedMembersOf,
   type hostAccessContract,
   type ServiceProposal,
-} from '../../../../contract/hosts'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { ExpectedMember } from '../../../../core/observation'
-import { addressHostOf, createLocator, sshHostOf } from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
-import { listHosts } from '../../../ssh'
+} from '#contract/hosts'
+import { fail, ok, type Result } from '#core/base'
+import type { ExpectedMember } from '#core/observation'
+import { addressHostOf, createLocator, sshHostOf } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
+import { listHosts } from '#main/ssh'
 import type { Modules } from '../../module'
 import { findHost } from '../used-hosts'
 import { splitAddress } from './probe'

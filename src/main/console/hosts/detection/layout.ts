@@ -1,8 +1,8 @@
 /** Derives a member's unit or container, directories and log files from its processes. Pure. */
 import { posix } from 'node:path'
 import * as v from 'valibot'
-import { LOG_FILES_MAX, serviceSchema, type Service } from '../../../../contract/operation-settings'
-import { isHostPath, type ProcessLayout } from '../../../../core/host'
+import { LOG_FILES_MAX, serviceSchema, type Service } from '#contract/operation-settings'
+import { isHostPath, type ProcessLayout } from '#core/host'
 import { leadsUnit, processesOf, valuesIn, type Finding, type HostProcess, type Probe, type Sought } from './probe'
 
 export interface Layout {

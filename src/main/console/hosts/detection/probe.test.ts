@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { PRIVILEGES } from '../../../ssh'
+import { PRIVILEGES } from '#main/ssh'
 import { findProcess, parseProbe, probeScript, processesOf } from './probe'
 
 const NAME = `db${process.pid}`

@@ -1,9 +1,9 @@
 /** Lists an engine's processes on a Linux host, and finds the one that listens on a member's address. Pure. */
 import { isIP } from 'node:net'
-import type { ProcessSignature } from '../../../../core/host'
-import { addressHostOf } from '../../../../core/observe'
-import { shellQuote } from '../../../ssh'
-import { SOCKET_UNITS_FUNCTION, socketUnitsIn, type SocketUnit } from '../../../ssh/socket-units'
+import type { ProcessSignature } from '#core/host'
+import { addressHostOf } from '#core/observe'
+import { shellQuote } from '#main/ssh'
+import { SOCKET_UNITS_FUNCTION, socketUnitsIn, type SocketUnit } from '#main/ssh/socket-units'
 
 const PROCESSES_MAX = 256
 /** The patterns of signatures are slow on long texts. */

@@ -1,7 +1,7 @@
 /** Examines the process of a member, and remembers its ids and directories for when it has ended. */
 import { posix } from 'node:path'
-import { dataDirectoryOf, type Service } from '../../../../contract/operation-settings'
-import { fail, ok, type Result } from '../../../../core/base'
+import { dataDirectoryOf, type Service } from '#contract/operation-settings'
+import { fail, ok, type Result } from '#core/base'
 import {
   figuresOf,
   isHostPath,
@@ -10,9 +10,9 @@ import {
   type HostFigures,
   type MemberHostState,
   type ProcessSignature,
-} from '../../../../core/host'
-import { knownOr, type NodeObservation } from '../../../../core/observation'
-import { shellQuote } from '../../../ssh'
+} from '#core/host'
+import { knownOr, type NodeObservation } from '#core/observation'
+import { shellQuote } from '#main/ssh'
 import type { HostedMember, MemberHosts } from '../member-hosts'
 import { findHost } from '../used-hosts'
 import { layoutOf, type Layout } from './layout'

@@ -1,8 +1,8 @@
 /** Turns a member's process into the service to approve, and names the permissions that the SSH user lacks. */
-import type { ServiceProposal } from '../../../../contract/hosts'
-import { isControlled, LOG_FILES_MAX, type Service } from '../../../../contract/operation-settings'
-import { fail, type Failure } from '../../../../core/base'
-import { missingPermission, shellQuote } from '../../../ssh'
+import type { ServiceProposal } from '#contract/hosts'
+import { isControlled, LOG_FILES_MAX, type Service } from '#contract/operation-settings'
+import { fail, type Failure } from '#core/base'
+import { missingPermission, shellQuote } from '#main/ssh'
 import type { MemberHosts } from '../member-hosts'
 import type { Layout } from './layout'
 import type { HostProcess } from './probe'

@@ -1,11 +1,11 @@
 /** Matches members with the hosts of an SSH configuration, without connecting to any. */
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import type { KnownHost } from '../../../../contract/hosts'
-import { isKubernetesAddress, isSameName } from '../../../../core/base'
-import type { ExpectedMember } from '../../../../core/observation'
-import { addressHostOf } from '../../../../core/observe'
-import { awaitWithin } from '../../../ssh'
+import type { KnownHost } from '#contract/hosts'
+import { isKubernetesAddress, isSameName } from '#core/base'
+import type { ExpectedMember } from '#core/observation'
+import { addressHostOf } from '#core/observe'
+import { awaitWithin } from '#main/ssh'
 import { splitAddress } from './probe'
 
 const LOOKUPS_MS = 3_000

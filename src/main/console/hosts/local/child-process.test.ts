@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { AGENT_LIMITS } from '../../../../contract/agent'
-import { REPORTED_TRANSACTION_LIMITS } from '../../../../core/observation'
-import { GROUPS_MAX } from '../../../../core/shards'
+import { AGENT_LIMITS } from '#contract/agent'
+import { REPORTED_TRANSACTION_LIMITS } from '#core/observation'
+import { GROUPS_MAX } from '#managed'
 import { childProcesses } from './child-process'
 
 test('lines that are too long are skipped, and the agent goes on', async () => {

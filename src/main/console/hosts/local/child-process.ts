@@ -2,9 +2,9 @@
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
-import { fail, fromJson, ok, toJson } from '../../../../core/base'
-import { AGENT_LIMITS } from '../../../../contract/agent'
-import { agentArguments } from '../../../installed'
+import { fail, fromJson, ok, toJson } from '#core/base'
+import { AGENT_LIMITS } from '#contract/agent'
+import { agentArguments } from '#main/installed'
 import type { ForkAgent, ForkedProcess } from './local-host'
 
 export interface ChildProcessOptions {

@@ -2,7 +2,7 @@ import { createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto'
 import { chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { fail, ok, type Failure } from '../../../../core/base'
+import { fail, ok, type Failure } from '#core/base'
 import type { Folder, HostCode } from '../host'
 
 /** Keys and credentials are far smaller. */

@@ -4,9 +4,9 @@
  */
 import { readdir } from 'node:fs/promises'
 import path from 'node:path'
-import type { Result } from '../../../../core/base'
-import { fail, ok } from '../../../../core/base'
-import type { FromAgent, ToAgent } from '../../../../contract/agent'
+import type { Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import type { FromAgent, ToAgent } from '#contract/agent'
 import type { Agent, AgentExit, AgentSignal, Host } from '../host'
 import { localFolder } from './folder'
 import { freePort, LOOPBACK, portOwner } from './ports'

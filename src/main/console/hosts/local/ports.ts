@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { readFile, readdir, readlink } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { fail, ok } from '../../../../core/base'
+import { fail, ok } from '#core/base'
 import type { Host } from '../host'
 
 export const LOOPBACK = '127.0.0.1'

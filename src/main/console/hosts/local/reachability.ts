@@ -1,6 +1,6 @@
 /** TCP reachability check from this host, and a temporary listener for checks from other hosts. */
 import { connect, createServer, type Server } from 'node:net'
-import { fail, ok } from '../../../../core/base'
+import { fail, ok } from '#core/base'
 import type { Host, ReachabilityResult } from '../host'
 
 /** A firewall that drops packets sends no error. */

@@ -4,10 +4,10 @@
  * a long time. Timestamps use the daemon's monotonic clock.
  */
 import { deflateSync, inflateSync } from 'node:zlib'
-import { parseFromAgent, type FromAgent } from '../../../../contract/agent'
-import type { BacklogPage } from '../../../../contract/host-daemon'
-import { fromJson, toJson } from '../../../../core/base'
-import { unreachableObservation, type NodeObservation, type Reachability } from '../../../../core/observation'
+import { parseFromAgent, type FromAgent } from '#contract/agent'
+import type { BacklogPage } from '#contract/host-daemon'
+import { fromJson, toJson } from '#core/base'
+import { unreachableObservation, type NodeObservation, type Reachability } from '#core/observation'
 import type { Agent, AgentExit } from '../host'
 
 export const BACKLOG_LIMITS = {

@@ -2,11 +2,11 @@
  * Checks whether the host daemon is reachable right now. Only then is a missing response evidence against the member
  * itself.
  */
-import type { Failure } from '../../../../core/base'
-import type { HostDaemonContract } from '../../../../contract/host-daemon'
-import type { SshRouteFailure } from '../../../../contract/ssh-connection'
-import type { ClientOf } from '../../../../wire/client'
-import { awaitWithin } from '../../../ssh'
+import type { Failure } from '#core/base'
+import type { HostDaemonContract } from '#contract/host-daemon'
+import type { SshRouteFailure } from '#contract/ssh-connection'
+import type { ClientOf } from '#wire/client'
+import { awaitWithin } from '#main/ssh'
 import type { Route } from '../host'
 
 /** A request that every daemon version serves from memory, with an empty result. */

@@ -2,10 +2,10 @@
  * The host daemon supervises a host's members on behalf of all connected consoles. It serves the machine's local `Host`
  * remotely: its agents outlive a console, and the next console adopts them.
  */
-import { fail, ok, type Result } from '../../../../core/base'
-import { parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '../../../../contract/agent'
-import type { EndedAgent, HostDaemonContract, HostDaemonEvent, StartedAgent } from '../../../../contract/host-daemon'
-import type { Handlers, StreamSink } from '../../../../wire/handlers'
+import { fail, ok, type Result } from '#core/base'
+import { parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '#contract/agent'
+import type { EndedAgent, HostDaemonContract, HostDaemonEvent, StartedAgent } from '#contract/host-daemon'
+import type { Handlers, StreamSink } from '#wire/handlers'
 import type { Agent, Host, HostCode } from '../host'
 import { holdPort } from '../local/reachability'
 import { Backlog } from './backlog'

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { fail, ok, type Result } from '../../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import { REMOTE_PATHS } from './paths'
 
 /** Number of hex digits of the SHA-256 used as a folder name. */

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { socketChannel, type Channel } from '../../../../wire/channel'
+import { socketChannel, type Channel } from '#wire/channel'
 
 /** Total size of all lines: login shell output plus bootstrap messages. */
 const PREAMBLE_BYTES_MAX = 256 * 1024

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { temporaryFolder } from '../../../../../test/integration/support/folders'
-import { serveHttp } from '../../../../../test/integration/support/mock-servers'
+import { temporaryFolder } from '#test/integration/support/folders'
+import { serveHttp } from '#test/integration/support/mock-servers'
 import { packageFor, readNode } from './node-package'
 
 it('a host gets the Node of the lockfile for its processor, if its C library is new enough', () => {

@@ -9,9 +9,9 @@ import { createRequire } from 'node:module'
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { fail, ok, type Result } from '../../../../core/base'
-import { isPackaged } from '../../../installed'
-import { download } from '../../../outgoing'
+import { fail, ok, type Result } from '#core/base'
+import { isPackaged } from '#main/installed'
+import { download } from '#main/outgoing'
 
 export interface NodePackage {
   readonly name: string

@@ -1,6 +1,6 @@
 /** A remote machine as a `Host`, accessed through its host daemon. Responses are untrusted and are validated. */
 import * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
+import { fail, ok, type Failure, type Result } from '#core/base'
 import {
   AGENT_LIMITS,
   parseFromAgent,
@@ -8,11 +8,11 @@ import {
   type FromAgent,
   type NodeStart,
   type ToAgent,
-} from '../../../../contract/agent'
-import type { CallName, InputOf } from '../../../../contract/define'
-import type { EndedAgent, HostDaemonContract, HostDaemonEvent } from '../../../../contract/host-daemon'
-import type { Channel } from '../../../../wire/channel'
-import { createClient, type ClientOf } from '../../../../wire/client'
+} from '#contract/agent'
+import type { CallName, InputOf } from '#contract/define'
+import type { EndedAgent, HostDaemonContract, HostDaemonEvent } from '#contract/host-daemon'
+import type { Channel } from '#wire/channel'
+import { createClient, type ClientOf } from '#wire/client'
 import {
   isHostAccessError,
   type Agent,

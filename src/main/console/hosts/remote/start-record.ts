@@ -3,7 +3,7 @@
  * daemon version and survives a reboot.
  */
 import * as v from 'valibot'
-import type { EndedAgent } from '../../../../contract/host-daemon'
+import type { EndedAgent } from '#contract/host-daemon'
 import type { Host } from '../host'
 
 const FILE = 'started.json'

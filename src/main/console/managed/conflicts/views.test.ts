@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Conflict, Excerpt } from '../../../../core/statemachine'
+import type { Conflict, Excerpt } from '#managed/core/statemachine'
 import { mergeConflictLists, versionView } from './views'
 
 const version = (writer: string, value: Uint8Array = Buffer.from('tea'), bytes = value.length): Excerpt => ({

@@ -1,7 +1,7 @@
 /** Converts member responses into views for the window. Pure. */
-import { CONFLICT_LIMITS, type ConflictList, type ConflictView, type VersionView } from '../../../../contract/conflicts'
-import { dotText, memberOf } from '../../../../core/clock'
-import type { Conflict, Reply, Version } from '../../../../core/statemachine'
+import { CONFLICT_LIMITS, type ConflictList, type ConflictView, type VersionView } from '#contract/conflicts'
+import { dotText, memberOf } from '#managed/core/clock'
+import type { Conflict, Reply, Version } from '#managed/core/statemachine'
 
 /** Characters that a text field would hide or change. */
 const UNPRINTABLE = /[^\P{Cc}\n\t]|\uFFFD/u

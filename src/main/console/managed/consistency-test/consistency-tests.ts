@@ -1,15 +1,15 @@
 /** Holds the latest consistency test of each cluster and implements the `probe.*` calls. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import { isOperationInProgress } from '#contract/managed-change'
 import type {
   consistencyTestContract,
   ConsistencyTestErrorCode,
   ConsistencyTestRun,
   ConsistencyTestInput,
-} from '../../../../contract/consistency-test'
-import { fail, ok, type Result } from '../../../../core/base'
-import { offersLevel, PROTOCOLS } from '../../../../core/protocols'
-import type { Handlers } from '../../../../wire/handlers'
+} from '#contract/consistency-test'
+import { fail, ok, type Result } from '#core/base'
+import { offersLevel, PROTOCOLS } from '#managed/core/protocols'
+import type { Handlers } from '#wire/handlers'
 import { ConsistencyTestRunner } from './run'
 import type { ConsistencyTestTarget } from './target'
 

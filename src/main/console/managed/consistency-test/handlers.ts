@@ -1,6 +1,6 @@
 /** Connects consistency tests to clusters, events and alerts. */
-import { verdictOf, type ConsistencyTestRun } from '../../../../contract/consistency-test'
-import { ok } from '../../../../core/base'
+import { verdictOf, type ConsistencyTestRun } from '#contract/consistency-test'
+import { ok } from '#core/base'
 import type { Health } from '../../alerting/health'
 import type { Live } from '../../clusters/live'
 import { ConsistencyTests, type ConsistencyTestTarget } from '.'

@@ -1,13 +1,13 @@
 /** Fault injection for a consistency test: one fault at a time, with fault-free intervals in between. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import { isOperationInProgress } from '#contract/managed-change'
 import type {
   ConsistencyTestFault,
   ConsistencyTestFaultKind,
   ConsistencyTestSettings,
-} from '../../../../contract/consistency-test'
-import type { ManagedClusterState } from '../../../../contract/managed'
-import type { Random } from '../../../../core/base'
+} from '#contract/consistency-test'
+import type { ManagedClusterState } from '#contract/managed'
+import type { Random } from '#core/base'
 import type { ConsistencyTestTarget } from './target'
 
 const LIMITS = {

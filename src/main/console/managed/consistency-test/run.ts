@@ -6,10 +6,10 @@ import {
   type ConsistencyTestPlan,
   type ConsistencyTestRun,
   type ConsistencyTestSettings,
-} from '../../../../contract/consistency-test'
-import { seededRandom } from '../../../../core/base'
-import { CONSISTENCY_TEST_KEY_PREFIX } from '../../../../core/observation'
-import { optionsOf } from '../../../../core/protocols'
+} from '#contract/consistency-test'
+import { seededRandom } from '#core/base'
+import { CONSISTENCY_TEST_KEY_PREFIX } from '#core/observation'
+import { optionsOf } from '#managed/core/protocols'
 import { electionTimeoutMs, runNemesis } from './nemesis'
 import type { ClientProcess, ConsistencyTestTarget } from './target'
 

@@ -1,8 +1,8 @@
 /** The interface that a consistency test needs from its cluster. */
-import type { FromAgent, ToAgent } from '../../../../contract/agent'
-import type { ConsistencyTestPlan } from '../../../../contract/consistency-test'
-import type { Fault, ManagedClusterState } from '../../../../contract/managed'
-import type { Result } from '../../../../core/base'
+import type { FromAgent, ToAgent } from '#contract/agent'
+import type { ConsistencyTestPlan } from '#contract/consistency-test'
+import type { Fault, ManagedClusterState } from '#contract/managed'
+import type { Result } from '#core/base'
 
 /** The process that runs the test's clients. */
 export interface ClientProcess {

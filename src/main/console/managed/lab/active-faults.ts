@@ -1,5 +1,5 @@
 /** Active link, process and Byzantine faults, each with the id that removes it. Pure. */
-import type { Fault, ActiveFault, ByzantineBehaviour, ManagedClusterState } from '../../../../contract/managed'
+import type { Fault, ActiveFault, ByzantineBehaviour, ManagedClusterState } from '#contract/managed'
 import { faultWithoutNode } from './link-rules'
 
 /** Fault id prefixes, followed by the node id. */

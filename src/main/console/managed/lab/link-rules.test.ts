@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Fault, LinkFault } from '../../../../contract/managed'
+import type { Fault, LinkFault } from '#contract/managed'
 import { linkRulesFor } from './link-rules'
 
 const NODES = ['n1', 'n2', 'n3'] as const

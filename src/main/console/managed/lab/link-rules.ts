@@ -1,6 +1,6 @@
 /** Converts active link faults and partitions into the rules that each node applies to its outgoing messages. Pure. */
-import type { LinkRule } from '../../../../contract/agent'
-import type { Fault, LinkFault, PartitionFault } from '../../../../contract/managed'
+import type { LinkRule } from '#contract/agent'
+import type { Fault, LinkFault, PartitionFault } from '#contract/managed'
 
 function crosses(fault: PartitionFault, from: string, to: string): boolean {
   return !fault.groups.some((group) => group.includes(from) && group.includes(to))

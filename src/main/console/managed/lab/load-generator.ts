@@ -1,11 +1,11 @@
 /** The load generator of a managed cluster, which runs in its own process. */
-import type { Result } from '../../../../core/base'
-import { fail, ok } from '../../../../core/base'
-import type { ProtocolName } from '../../../../core/machine'
-import { PROTOCOLS } from '../../../../core/protocols'
-import { AGENT_LIMITS, type PeerAddress } from '../../../../contract/agent'
-import { LOAD_DEFAULTS, type LoadSample, type LoadSettings, type LoadState } from '../../../../contract/load'
-import type { Log } from '../../../../contract/ports'
+import type { Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import type { ProtocolName } from '#managed/core/machine'
+import { PROTOCOLS } from '#managed/core/protocols'
+import { AGENT_LIMITS, type PeerAddress } from '#contract/agent'
+import { LOAD_DEFAULTS, type LoadSample, type LoadSettings, type LoadState } from '#contract/load'
+import type { Log } from '#contract/ports'
 import type { Agent, AgentExit, Host } from '../../hosts'
 
 const SAMPLES_MAX = 600

@@ -2,12 +2,12 @@
  * A shard change. The console commits it to the shard table; the members execute it, whether or not a
  * console is connected.
  */
-import { fail, ok, type Result } from '../../../../core/base'
-import type { NodeObservation, ShardTable } from '../../../../core/observation'
-import { placementIn } from '../../../../core/observe'
-import { changeTable, CONFIGURATION_GROUP, groupOf, isPlanRunning, type PlanChange } from '../../../../core/shards'
-import type { ShardsProgress } from '../../../../contract/managed-change'
-import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
+import { fail, ok, type Result } from '#core/base'
+import type { NodeObservation, ShardTable } from '#core/observation'
+import { placementIn } from '#core/observe'
+import { changeTable, CONFIGURATION_GROUP, groupOf, isPlanRunning, type PlanChange } from '#managed/core/shards'
+import type { ShardsProgress } from '#contract/managed-change'
+import type { ShardChange, ShardsPlan } from '#contract/shards'
 import { sleep } from '../../platform/time/wait'
 import type { Cluster } from '../cluster'
 import type { ControlCode } from '../control-requests'

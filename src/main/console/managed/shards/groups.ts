@@ -5,10 +5,10 @@ import {
   type PlacementObservation,
   type ShardEntry,
   type ShardTable,
-} from '../../../../core/observation'
-import { placementIn } from '../../../../core/observe'
-import { CONFIGURATION_GROUP } from '../../../../core/shards'
-import type { ShardsState } from '../../../../contract/shards'
+} from '#core/observation'
+import { placementIn } from '#core/observe'
+import { CONFIGURATION_GROUP } from '#managed/core/shards'
+import type { ShardsState } from '#contract/shards'
 import { leadersFirst } from '../leadership'
 
 export interface ShardGroupState {

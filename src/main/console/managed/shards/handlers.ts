@@ -1,7 +1,7 @@
 /** Handlers of contract/shards.ts. */
-import type { shardsContract } from '../../../../contract/shards'
-import type { Result } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+import type { shardsContract } from '#contract/shards'
+import type { Result } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import { planRecovery, planShards, shardsState, type ManagedClusters } from '..'
 import type { ManagedHandlersOptions } from '../handlers'
 

@@ -1,8 +1,9 @@
 /** Leadership transfer in the groups of a sharded cluster, on operator request or before a node restart. */
-import { fail, ok, type Result } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
-import { placementIn } from '../../../../core/observe'
-import { CONFIGURATION_GROUP, groupOf, rangesOf } from '../../../../core/shards'
+import { fail, ok, type Result } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import { placementIn } from '#core/observe'
+import { CONFIGURATION_GROUP, groupOf } from '#managed/core/shards'
+import { rangesOf } from '#core/observation/slots'
 import type { Cluster } from '../cluster'
 import type { ControlCode } from '../control-requests'
 import { highestCommitted, hasCaughtUp, type RestartStatus } from '../rollout-rules'

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { ok } from '../../../../core/base'
-import type { ManagedMemberChange } from '../../../../contract/managed'
+import { ok } from '#core/base'
+import type { ManagedMemberChange } from '#contract/managed'
 import { startShardedCluster, type FakeShardedCluster } from './sharded-cluster.fixture'
 
 const votersOf = (fleet: FakeShardedCluster): readonly string[] =>

@@ -2,9 +2,9 @@
  * Adds and removes nodes of a sharded cluster. A new node first joins the configuration group as a learner, from which
  * it gets the table.
  */
-import { fail, ok, type Result } from '../../../../core/base'
-import { CONFIGURATION_GROUP, REPLICAS } from '../../../../core/shards'
-import type { ManagedMemberChange } from '../../../../contract/managed'
+import { fail, ok, type Result } from '#core/base'
+import { CONFIGURATION_GROUP, REPLICAS } from '#managed/core/shards'
+import type { ManagedMemberChange } from '#contract/managed'
 import type { Cluster } from '../cluster'
 import type { MemberCode, Poll } from '../add-remove-member'
 import { MANAGED_LIMITS } from '../limits'

@@ -1,23 +1,17 @@
 /** Plans a shard change: its effects, and whether it is allowed now. Pure. */
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import type { NodeObservation, ShardTable } from '../../../../core/observation'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import type { NodeObservation, ShardTable } from '#core/observation'
 import {
   changeTable,
   CONFIGURATION_GROUP,
   groupOf,
-  isUnfinished,
   REPLICAS,
-  slotsIn,
   type PlanChange,
   type ShardNode,
   type TableRefusal,
-} from '../../../../core/shards'
-import {
-  ALREADY_BALANCED_MESSAGE,
-  type ShardChange,
-  type ShardsPlan,
-  type ShardsErrorCode,
-} from '../../../../contract/shards'
+} from '#managed/core/shards'
+import { isUnfinished, slotsIn } from '#core/observation/slots'
+import { ALREADY_BALANCED_MESSAGE, type ShardChange, type ShardsPlan, type ShardsErrorCode } from '#contract/shards'
 import { respondingNodes, groupIn, groupLabel, groupOfEntry, hasMembers, sizeOf } from './groups'
 
 /** Typical overhead of a move on loopback, excluding the data copy, and the copy throughput. */

@@ -1,9 +1,10 @@
 /** Progress of a shard change, and the timeouts for waiting on it. */
-import { fail, ok, type Result } from '../../../../core/base'
-import type { Move, MoveFailure, PlacementObservation, ShardTable } from '../../../../core/observation'
-import { ENGLISH_MESSAGES } from '../../../../core/observe'
-import { isRemovalOpen, isUnfinished, slotsIn } from '../../../../core/shards'
-import type { ShardsProgress } from '../../../../contract/managed-change'
+import { fail, ok, type Result } from '#core/base'
+import type { Move, MoveFailure, PlacementObservation, ShardTable } from '#core/observation'
+import { ENGLISH_MESSAGES } from '#core/observe'
+import { isRemovalOpen } from '#managed/core/shards'
+import { isUnfinished, slotsIn } from '#core/observation/slots'
+import type { ShardsProgress } from '#contract/managed-change'
 import { MANAGED_LIMITS } from '../limits'
 import { groupLabel, hasMembers, type ShardGroupState } from './groups'
 

@@ -2,11 +2,11 @@
  * Reconciles all groups with the cluster's nodes: moves replicas off departing nodes, and gives the configuration group
  * its three or five voters.
  */
-import { fail, ok, type Result } from '../../../../core/base'
-import type { MemberChange } from '../../../../core/machine'
-import type { NodeObservation, ShardEntry } from '../../../../core/observation'
-import { placementIn } from '../../../../core/observe'
-import { CONFIGURATION_GROUP, placeGroups, REPLICAS, type ShardNode } from '../../../../core/shards'
+import { fail, ok, type Result } from '#core/base'
+import type { MemberChange } from '#managed/core/machine'
+import type { NodeObservation, ShardEntry } from '#core/observation'
+import { placementIn } from '#core/observe'
+import { CONFIGURATION_GROUP, placeGroups, REPLICAS, type ShardNode } from '#managed/core/shards'
 import type { Cluster } from '../cluster'
 import { memberAddress } from '../add-remove-member'
 import { respondingNodes, groupIn, groupOfEntry } from './groups'

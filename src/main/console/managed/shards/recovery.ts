@@ -2,11 +2,12 @@
  * Forced recovery of a sharded cluster. Each group that has lost its majority continues from its most up-to-date
  * member.
  */
-import { fail, ok, present, type Result } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
-import { placementIn } from '../../../../core/observe'
-import { CONFIGURATION_GROUP, groupOf, slotsIn } from '../../../../core/shards'
-import type { PartialTransaction, RecoveryLosses } from '../../../../contract/shards'
+import { fail, ok, present, type Result } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import { placementIn } from '#core/observe'
+import { CONFIGURATION_GROUP, groupOf } from '#managed/core/shards'
+import { slotsIn } from '#core/observation/slots'
+import type { PartialTransaction, RecoveryLosses } from '#contract/shards'
 import type { Cluster } from '../cluster'
 import { withRetries } from '../control-requests'
 import { mostUpToDateFirst } from '../leadership'

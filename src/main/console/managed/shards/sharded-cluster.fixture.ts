@@ -2,9 +2,9 @@
  * Fake members of a sharded cluster. They share one table, elect leaders immediately, and move slots when the test
  * requests it.
  */
-import type { GroupControl, ToAgent } from '../../../../contract/agent'
-import { present } from '../../../../core/base'
-import type { ControlOutcome } from '../../../../core/machine'
+import type { GroupControl, ToAgent } from '#contract/agent'
+import { present } from '#core/base'
+import type { ControlOutcome } from '#managed/core/machine'
 import type {
   GroupObservation,
   Move,
@@ -12,8 +12,9 @@ import type {
   NodeObservation,
   PreparedTransactionSummary,
   ShardTable,
-} from '../../../../core/observation'
-import { changeTable, decodeTableChange, isUnfinished, slotsIn, type TableChange } from '../../../../core/shards'
+} from '#core/observation'
+import { changeTable, decodeTableChange, type TableChange } from '#managed/core/shards'
+import { isUnfinished, slotsIn } from '#core/observation/slots'
 import {
   polledManagedClusters,
   FakeAgent,

@@ -1,5 +1,5 @@
 /** Selects the voters of the configuration group. All other nodes are its learners. Pure. */
-import type { ShardNode } from '../../../../core/shards'
+import type { ShardNode } from '#managed/core/shards'
 
 const [VOTERS, VOTERS_LARGE_CLUSTER] = [3, 5]
 

@@ -2,10 +2,10 @@
  * Provides theory runs with a scratch console, which starts processes the same way as this one and sends no
  * notifications.
  */
-import { MEMORY_ONLY_SECRET_STORE } from '../../../../contract/ports'
-import { ok, type Result } from '../../../../core/base'
-import { channelPair, type Channel } from '../../../../wire/channel'
-import { clientOver } from '../../../../wire/client'
+import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
+import { ok, type Result } from '#core/base'
+import { channelPair, type Channel } from '#wire/channel'
+import { clientOver } from '#wire/client'
 import type { ConsoleOptions } from '../../options'
 import { TheoryRuns, type OpenScratch } from '.'
 

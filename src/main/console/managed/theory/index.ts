@@ -1,9 +1,9 @@
 /** Runs theory scenarios on real processes for the window. Each run gets a scratch console in its own folder. */
 import { rm } from 'node:fs/promises'
-import type { theoryContract, TheoryRun, TheoryRunInput } from '../../../../contract/theory'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { ConsoleClient } from '../../../../wire/client'
-import type { Handlers } from '../../../../wire/handlers'
+import type { theoryContract, TheoryRun, TheoryRunInput } from '#contract/theory'
+import { fail, ok, type Result } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
+import type { Handlers } from '#wire/handlers'
 
 export type OpenScratch = () => Promise<
   Result<{ readonly client: ConsoleClient; readonly release: () => Promise<void> }>
@@ -70,7 +70,7 @@ export class TheoryRuns {
   ): Promise<Result<unknown>> {
     // Loaded lazily, because most consoles never need the scenarios and their checkers.
     const [{ canRunOnProcesses, Inquiry, scenarioOf }, { TestCluster: Bench, runOnProcesses: concludeOnProcesses }] =
-      await Promise.all([import('../../../../theory'), import('./run')])
+      await Promise.all([import('#managed/theory'), import('./run')])
     const scenario = scenarioOf(id)
     if (scenario === null) return fail('not-found', 'There is no such scenario.')
     const inquiry = new Inquiry(scenario, question, 'processes')

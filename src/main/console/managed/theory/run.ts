@@ -1,6 +1,6 @@
 /** Runs the sides of a scenario in sequence, and passes their records to the checkers. */
-import type { TheoryRun } from '../../../../contract/theory'
-import { fail, ok, present, type Result, type Failure } from '../../../../core/base'
+import type { TheoryRun } from '#contract/theory'
+import { fail, ok, present, type Result, type Failure } from '#core/base'
 import {
   judgeRecords,
   procedureOf,
@@ -14,11 +14,11 @@ import {
   type ProcessSide,
   type ProcessStep,
   type Sight,
-} from '../../../../theory'
+} from '#managed/theory'
 import { RunAbortedError, type TestCluster } from './test-cluster'
-import { isOperationInProgress } from '../../../../contract/managed-change'
-import type { Fault, LinkFault } from '../../../../contract/managed'
-import { leaderOf } from '../../../../core/observe'
+import { isOperationInProgress } from '#contract/managed-change'
+import type { Fault, LinkFault } from '#contract/managed'
+import { leaderOf } from '#core/observe'
 import { ScenarioClients } from './clients'
 
 export { TestCluster } from './test-cluster'

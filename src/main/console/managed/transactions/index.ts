@@ -1,19 +1,15 @@
 /** Runs the transactions and sagas that the window submits. */
 import type { Duplex } from 'node:stream'
-import type { ManagedClusterState } from '../../../../contract/managed'
-import {
-  TRANSACTION_CALL_LIMITS,
-  type TransactionResult,
-  type transactionsContract,
-} from '../../../../contract/transactions'
-import { fail, ok, type Result } from '../../../../core/base'
-import { PROTOCOLS } from '../../../../core/protocols'
-import { parseSaga, parseTransaction, SAGA_NEEDS_SHARDS, type TransactionOutcome } from '../../../../core/shards'
-import type { Transaction } from '../../../../core/statemachine'
-import { connectCluster, runSaga, transact, type OperationClient } from '../../../../runtime/client'
-import { commandSigner, readPrivateKey } from '../../../../runtime/signer'
-import { readCredentials } from '../../../../runtime/trust'
-import type { Handlers } from '../../../../wire/handlers'
+import type { ManagedClusterState } from '#contract/managed'
+import { TRANSACTION_CALL_LIMITS, type TransactionResult, type transactionsContract } from '#contract/transactions'
+import { fail, ok, type Result } from '#core/base'
+import { PROTOCOLS } from '#managed/core/protocols'
+import { parseSaga, parseTransaction, SAGA_NEEDS_SHARDS, type TransactionOutcome } from '#managed/core/shards'
+import type { Transaction } from '#managed/core/statemachine'
+import { connectCluster, runSaga, transact, type OperationClient } from '#managed/runtime/client'
+import { commandSigner, readPrivateKey } from '#managed/runtime/signer'
+import { readCredentials } from '#trust/credentials'
+import type { Handlers } from '#wire/handlers'
 
 export interface TransactionsOptions {
   readonly managed: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }

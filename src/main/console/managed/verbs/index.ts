@@ -1,5 +1,5 @@
 /** Gives operations their handle on a managed cluster. */
-import type { ClusterInfo, ClusterView } from '../../../../contract/clusters'
+import type { ClusterInfo, ClusterView } from '#contract/clusters'
 import type { OperableCluster } from '../../operations/ports'
 import { OperationError, text } from '../../operations/verb'
 import type { ManagedClusters } from '../managed-clusters'

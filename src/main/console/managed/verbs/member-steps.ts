@@ -1,7 +1,7 @@
 /** The steps of a membership change. The group ignores a request that it has carried out, so each can be repeated. */
-import type { ManagedMemberChange, MemberChanged } from '../../../../contract/managed'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { MemberKind } from '../../../../core/machine'
+import type { ManagedMemberChange, MemberChanged } from '#contract/managed'
+import { fail, ok, type Result } from '#core/base'
+import type { MemberKind } from '#managed/core/machine'
 import type { HostSpec } from '../../hosts'
 import { OperationError, text, type Context, type Step } from '../../operations/verb'
 import { addMember, checkRoom, nextNodeId, removeMember, risksWrites, startJoiningNode } from '../add-remove-member'

@@ -1,5 +1,5 @@
 /** What verbs read from the members' latest observations. */
-import { derive, leaderOf } from '../../../../core/observe'
+import { derive, leaderOf } from '#core/observe'
 import { retry } from '../../platform/time/wait'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'

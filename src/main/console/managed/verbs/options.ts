@@ -1,8 +1,8 @@
 /** Changes the protocol options. They are saved before any member gets them, and applied by a rolling restart. */
-import type { OptionsPlan } from '../../../../contract/managed'
-import { parseAssignments } from '../../../../contract/option-values'
-import { ok, toJson, type Failure } from '../../../../core/base'
-import { optionChanges, type ProtocolOptions } from '../../../../core/protocols'
+import type { OptionsPlan } from '#contract/managed'
+import { parseAssignments } from '#contract/option-values'
+import { ok, toJson, type Failure } from '#core/base'
+import { optionChanges, type ProtocolOptions } from '#managed/core/protocols'
 import type { DirectPlan } from '../../operations/planner'
 import { text, type Condition, type Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'

@@ -1,7 +1,7 @@
 /** Changes the groups and slots of a sharded cluster. The members carry it out, also without a console. */
-import type { Translations } from '../../../../contract/engines'
-import type { ShardChange } from '../../../../contract/shards'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
+import type { Translations } from '#contract/engines'
+import type { ShardChange } from '#contract/shards'
+import { fail, ok, type Failure, type Result } from '#core/base'
 import type { DirectPlan } from '../../operations/planner'
 import { CANCELLED } from '../../operations/execution'
 import { OperationError, text, type Condition, type Step } from '../../operations/verb'

@@ -1,8 +1,8 @@
 /** The steps that restart one member of a managed cluster. */
-import { AGENT_LIMITS } from '../../../../contract/agent'
-import { fail, ok, present } from '../../../../core/base'
-import { derive, renderMessage } from '../../../../core/observe'
-import { supported } from '../../../../core/protocols'
+import { AGENT_LIMITS } from '#contract/agent'
+import { fail, ok, present } from '#core/base'
+import { derive, renderMessage } from '#core/observe'
+import { supported } from '#managed/core/protocols'
 import { text, type Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'

@@ -1,10 +1,10 @@
 /**
  * Restarts members one at a time, the leader last. A restarted member runs this console's program, so it is upgraded.
  */
-import type { Translations } from '../../../../contract/engines'
-import type { Explanation } from '../../../../contract/plans'
-import { hasConfigurationGroup, supported } from '../../../../core/protocols'
-import { AGENT_LIMITS } from '../../../../contract/agent'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { hasConfigurationGroup, supported } from '#managed/core/protocols'
+import { AGENT_LIMITS } from '#contract/agent'
 import type { DirectPlan } from '../../operations/planner'
 import { inTurn, RESTART_VERB, type MemberRestart } from '../../operations/restart/rolling'
 import { text, type ClusterSnapshot, type Condition, type Procedure, type Step } from '../../operations/verb'

@@ -1,5 +1,5 @@
 /** What the steps of managed clusters share: they report to the run in progress, and end with it. */
-import { fail, type Result } from '../../../../core/base'
+import { fail, type Result } from '#core/base'
 import { CANCELLED } from '../../operations/execution'
 import { OperationError, type Context } from '../../operations/verb'
 import { sleep } from '../../platform/time/wait'

@@ -1,8 +1,9 @@
 /** Transfers leadership. The protocol stops writes, brings the candidate level, and gives up by itself. */
-import type { Translations } from '../../../../contract/engines'
-import type { Refusal } from '../../../../contract/operations'
-import type { NodeObservation } from '../../../../core/observation'
-import { CONFIGURATION_GROUP, rangesOf } from '../../../../core/shards'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { NodeObservation } from '#core/observation'
+import { CONFIGURATION_GROUP } from '#managed/core/shards'
+import { rangesOf } from '#core/observation/slots'
 import { stalledLast } from '../../operations/stalled-members'
 import { text, type ClusterSnapshot, type Condition, type Procedure } from '../../operations/verb'
 import type { DirectPlan } from '../../operations/planner'

@@ -1,7 +1,7 @@
 /** How many failures a managed cluster tolerates with other members. Pure. */
-import type { MemberKind } from '../../../../core/machine'
-import { quorumSizeOf } from '../../../../core/observe'
-import { PROTOCOLS } from '../../../../core/protocols'
+import type { MemberKind } from '#managed/core/machine'
+import { quorumSizeOf } from '#core/observe'
+import { PROTOCOLS } from '#managed/core/protocols'
 import type { ClusterFile } from '../cluster-file'
 
 export interface Member {

@@ -1,16 +1,9 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { AuditRecord } from '../../../../contract/audit'
-import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
-import { unknown, type NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE, renderMessage } from '../../../../core/observe'
-import {
-  expectedMembers,
-  leader,
-  momentOf,
-  NOW,
-  responding,
-  unreachable,
-} from '../../../../core/observe/cluster.fixture'
+import type { AuditRecord } from '#contract/audit'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { unknown, type NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE, renderMessage } from '#core/observe'
+import { expectedMembers, leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import type { SharedKeys } from './grants'
 import { DrainGuard, type DrainGuardPorts, type Eviction } from './index'
 import type { Attached } from './pod-clusters'

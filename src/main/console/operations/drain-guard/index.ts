@@ -2,13 +2,13 @@
  * The drain guard: decides, counts and records the evictions that an API server submits
  * (docs/reference/drain-guard.md).
  */
-import type { AuditRecord } from '../../../../contract/audit'
-import { DRAIN_GUARD_PATH, type drainGuardContract } from '../../../../contract/drain-guard'
-import type { RecordedEvent } from '../../../../contract/history'
-import { nameKey, ok } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
-import type { ImpactSubject, LocalizedMessage } from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
+import type { AuditRecord } from '#contract/audit'
+import { DRAIN_GUARD_PATH, type drainGuardContract } from '#contract/drain-guard'
+import type { RecordedEvent } from '#contract/history'
+import { nameKey, ok } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import type { ImpactSubject, LocalizedMessage } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import { retry } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { Grants, type SharedKeys } from './grants'

@@ -1,5 +1,5 @@
 /** The attached clusters that are observed through port-forward, with the pods of their members. */
-import { isKubernetesAddress, KUBERNETES_SCHEME } from '../../../../core/base'
+import { isKubernetesAddress, KUBERNETES_SCHEME } from '#core/base'
 import type { Member, Pod } from './verdict'
 
 interface Scope {

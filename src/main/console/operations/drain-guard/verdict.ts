@@ -1,6 +1,6 @@
 /** Whether one cluster can do without a pod. */
-import type { ConsoleMessageKey } from '../../../../contract/console-messages'
-import { formatNames, lossOf, type ImpactSubject, type LocalizedMessage } from '../../../../core/observe'
+import type { ConsoleMessageKey } from '#contract/console-messages'
+import { formatNames, lossOf, type ImpactSubject, type LocalizedMessage } from '#core/observe'
 
 export interface Pod {
   readonly namespace: string

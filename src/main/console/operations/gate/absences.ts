@@ -1,6 +1,6 @@
 /** The rules for members that a step takes out: all that depends on them now must do without. Pure. */
-import { listFirstNames } from '../../../../core/base'
-import { lossOf } from '../../../../core/observe'
+import { listFirstNames } from '#core/base'
+import { lossOf } from '#core/observe'
 import { membersIn, ofKind, type Effect, type EffectOf } from '../effects'
 import { costOfStopping, groupsLedBy, responds } from '../restart/readiness'
 import { noSpareReason, SPARE_REPLICAS } from '../spare-replicas'

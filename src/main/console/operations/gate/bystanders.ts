@@ -1,7 +1,7 @@
 /** Starts a member again that went down with the stop command of another on its host. */
-import { isControlled } from '../../../../contract/operation-settings'
-import type { Explanation } from '../../../../contract/plans'
-import { isDown } from '../../../../core/observation'
+import { isControlled } from '#contract/operation-settings'
+import type { Explanation } from '#contract/plans'
+import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import { groupsLedBy, observationOf, responds } from '../restart/readiness'

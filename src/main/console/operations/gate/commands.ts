@@ -1,6 +1,6 @@
 /** Finds host commands that would stop or start another member, of any cluster. Pure. */
-import { dataDirectoryOf, type ControlledService } from '../../../../contract/operation-settings'
-import { sshHostOf } from '../../../../core/observe'
+import { dataDirectoryOf, type ControlledService } from '#contract/operation-settings'
+import { sshHostOf } from '#core/observe'
 import { ofKind } from '../effects'
 import { addressOf, splitEndpoint } from '../repair/address'
 import { reactivationBy } from '../restart/transition'

@@ -1,6 +1,6 @@
 /** What the gate needs of the other domains: everything around a cluster. */
-import type { ProcessSignature } from '../../../../core/host'
-import type { ImpactSubject } from '../../../../core/observe'
+import type { ProcessSignature } from '#core/host'
+import type { ImpactSubject } from '#core/observe'
 import type { ClusterSnapshot } from '../verb'
 import type { Server, Situation } from './situation'
 

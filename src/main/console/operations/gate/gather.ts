@@ -1,5 +1,5 @@
 /** Gathers the situation in which effects are judged. It only reads. */
-import type { Service } from '../../../../contract/operation-settings'
+import type { Service } from '#contract/operation-settings'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { membersIn, ofKind, type Effect } from '../effects'
 import type { OperationsPorts } from '../ports'

@@ -1,7 +1,7 @@
 /** Joins the gate to the other modules. */
-import type { ProcessSignature } from '../../../../core/host'
-import { isDown } from '../../../../core/observation'
-import { sshHostOf } from '../../../../core/observe'
+import type { ProcessSignature } from '#core/host'
+import { isDown } from '#core/observation'
+import { sshHostOf } from '#core/observe'
 import { impactSubjectOf } from '../../clusters/placement'
 import { ENGINES } from '../../engines'
 import type { Modules } from '../../module'

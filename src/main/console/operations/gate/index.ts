@@ -1,5 +1,5 @@
 /** The gate of one plan: it gathers the situation, and has the effects of the plan's steps judged in it. */
-import type { Explanation } from '../../../../contract/plans'
+import type { Explanation } from '#contract/plans'
 import { retry, sleep } from '../../platform/time/wait'
 import { ofKind, type Effect } from '../effects'
 import { SETTLING } from '../restart/hand-over'

@@ -1,14 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE } from '../../../../core/observe'
-import {
-  expectedMembers,
-  leader,
-  momentOf,
-  NOW,
-  responding,
-  unreachable,
-} from '../../../../core/observe/cluster.fixture'
-import { unknown } from '../../../../core/observation'
+import { DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE } from '#core/observe'
+import { expectedMembers, leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
+import { unknown } from '#core/observation'
 import { judge } from './judge'
 import { parseProbe } from './probe'
 import { whyEnd } from './watch'

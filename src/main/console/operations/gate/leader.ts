@@ -1,6 +1,6 @@
 /** A member gives way only to the primary that the resolver has accepted. Pure. */
-import type { Explanation } from '../../../../contract/plans'
-import { isUnknown, type GroupObservation } from '../../../../core/observation'
+import type { Explanation } from '#contract/plans'
+import { isUnknown, type GroupObservation } from '#core/observation'
 import { ofKind } from '../effects'
 import { groupsLedBy, responds } from '../restart/readiness'
 import { joined, memberName, text, type ClusterSnapshot } from '../verb'

@@ -1,7 +1,7 @@
 /** The script by which the gate reads a host, and its output. It only reads. Pure. */
-import type { ProcessSignature } from '../../../../core/host'
-import { PRIVILEGES, shellQuote } from '../../../ssh/shell'
-import { socketUnitsIn } from '../../../ssh/socket-units'
+import type { ProcessSignature } from '#core/host'
+import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
+import { socketUnitsIn } from '#main/ssh/socket-units'
 import { HAS_ADDRESS } from '../repair/shell'
 import type { HostReading, Server, Volume } from './situation'
 

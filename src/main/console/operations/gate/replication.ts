@@ -1,5 +1,5 @@
 /** Reads from observations who replicates from whom, where members are promoted and not elected. Pure. */
-import { isDown, isUnknown, type ClusterMoment, type GroupObservation } from '../../../../core/observation'
+import { isDown, isUnknown, type ClusterMoment, type GroupObservation } from '#core/observation'
 import { observationOf, responds } from '../restart/readiness'
 
 const NUMBERED_MAX = 100

@@ -1,9 +1,9 @@
 /** What the gate knows of a cluster and its surroundings at one time, and the form of its rules. Pure. */
-import type { Translations } from '../../../../contract/engines'
-import type { Service } from '../../../../contract/operation-settings'
-import type { NodeObservation } from '../../../../core/observation'
-import type { ImpactSubject } from '../../../../core/observe'
-import type { SocketUnit } from '../../../ssh/socket-units'
+import type { Translations } from '#contract/engines'
+import type { Service } from '#contract/operation-settings'
+import type { NodeObservation } from '#core/observation'
+import type { ImpactSubject } from '#core/observe'
+import type { SocketUnit } from '#main/ssh/socket-units'
 import type { Effect } from '../effects'
 import { text, type ClusterSnapshot, type Reason } from '../verb'
 

@@ -1,6 +1,6 @@
 /** Whether a cluster can spare some members, besides those that are already out. Pure. */
-import type { ClusterMoment, GroupObservation } from '../../../../core/observation'
-import { lossOf, type ImpactSubject } from '../../../../core/observe'
+import type { ClusterMoment, GroupObservation } from '#core/observation'
+import { lossOf, type ImpactSubject } from '#core/observe'
 import { responds } from '../restart/readiness'
 import { joined, memberName, text, type Reason } from '../verb'
 

@@ -1,6 +1,6 @@
 /** What steps write must fit, and leave a reserve to the other servers on its volume. Pure. */
-import type { Translations } from '../../../../contract/engines'
-import { formatBytes } from '../../../../core/observe'
+import type { Translations } from '#contract/engines'
+import { formatBytes } from '#core/observe'
 import { ofKind, reserveOf, type Effect, type EffectOf } from '../effects'
 import { joined, text } from '../verb'
 import { directoryOf } from './commands'

@@ -1,6 +1,6 @@
 /** Why a copy, a rewind or a save must end before it is done. Pure. */
-import type { FindingKind } from '../../../../core/observation'
-import { formatBytes } from '../../../../core/observe'
+import type { FindingKind } from '#core/observation'
+import { formatBytes } from '#core/observe'
 import { ofKind, reserveOf, type Effect, type EffectOf } from '../effects'
 import { observationOf } from '../restart/readiness'
 import { memberName, text } from '../verb'

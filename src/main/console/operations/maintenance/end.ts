@@ -1,8 +1,8 @@
 /** The tasks that bring a host back. They wait for as long as the request allows. */
-import type { MaintainedMember } from '../../../../contract/maintenance'
-import type { Service } from '../../../../contract/operation-settings'
-import type { Explanation } from '../../../../contract/plans'
-import { CatchUp } from '../../../../core/observe'
+import type { MaintainedMember } from '#contract/maintenance'
+import type { Service } from '#contract/operation-settings'
+import type { Explanation } from '#contract/plans'
+import { CatchUp } from '#core/observe'
 import { waitUntil } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { namesOf } from '../members'

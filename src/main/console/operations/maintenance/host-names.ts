@@ -1,5 +1,5 @@
 /** Finds all members of a host, whichever of its names each is known by. Pure. */
-import { nameKey } from '../../../../core/base'
+import { nameKey } from '#core/base'
 
 export interface PlacedMember {
   readonly clusterId: string

@@ -1,8 +1,8 @@
 /** Starts and ends host maintenance (docs/guide/maintenance.md). Requests are decided one at a time. */
 import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { needsApproval } from '../../../../contract/approvals'
-import { HA_CONDITION } from '../../../../contract/ha'
+import { needsApproval } from '#contract/approvals'
+import { HA_CONDITION } from '#contract/ha'
 import {
   isInProgress,
   isReserved,
@@ -14,13 +14,13 @@ import {
   type Reservation,
   type Started,
   type StartRequest,
-} from '../../../../contract/maintenance'
-import type { Refusable, Refusal } from '../../../../contract/operations'
-import { isRunning, needsDecision, type Explanation } from '../../../../contract/plans'
-import { confirmsName, nameKey, ok } from '../../../../core/base'
-import { lossOf } from '../../../../core/observe'
-import type { CallContext, Caller, Handlers } from '../../../../wire/handlers'
-import { createTopic } from '../../../../wire/topic'
+} from '#contract/maintenance'
+import type { Refusable, Refusal } from '#contract/operations'
+import { isRunning, needsDecision, type Explanation } from '#contract/plans'
+import { confirmsName, nameKey, ok } from '#core/base'
+import { lossOf } from '#core/observe'
+import type { CallContext, Caller, Handlers } from '#wire/handlers'
+import { createTopic } from '#wire/topic'
 import { waitUntil } from '../../platform/time/wait'
 import { responds } from '../restart/readiness'
 import { whyNotActive } from '../shared'

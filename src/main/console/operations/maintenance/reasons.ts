@@ -1,8 +1,8 @@
 /** Why a maintenance is refused or stops, and what approvers read. Pure. */
-import type { Translations } from '../../../../contract/engines'
-import type { Refusal } from '../../../../contract/operations'
-import type { Explanation } from '../../../../contract/plans'
-import { formatDuration } from '../../../../core/observe'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { formatDuration } from '#core/observe'
 import { joined, OperationError, text } from '../verb'
 
 const HOSTS_LISTED_MAX = 20

@@ -1,10 +1,10 @@
 /** What an engine gives to `start` and `rejoin`. It builds its steps from the other files of this folder. */
-import type { Translations } from '../../../../contract/engines'
-import type { FoundWrites } from '../../../../contract/lost-writes'
-import type { ControlledService } from '../../../../contract/operation-settings'
-import type { Refusal } from '../../../../contract/operations'
-import type { Explanation } from '../../../../contract/plans'
-import type { NodeObservation } from '../../../../core/observation'
+import type { Translations } from '#contract/engines'
+import type { FoundWrites } from '#contract/lost-writes'
+import type { ControlledService } from '#contract/operation-settings'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import type { NodeObservation } from '#core/observation'
 import type { ClusterSnapshot, Condition, Context, Procedure, Step, VerbRequest } from '../verb'
 
 export interface Named {

@@ -1,7 +1,7 @@
 /** Reads and changes a member's files on its host. `shell.ts` has what the scripts can use. */
 import * as v from 'valibot'
-import { dataDirectoryOf } from '../../../../contract/operation-settings'
-import { missingPermission } from '../../../ssh/shell'
+import { dataDirectoryOf } from '#contract/operation-settings'
+import { missingPermission } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
 import { observationOf } from '../restart/readiness'
 import { joined, OperationError, text, type Context } from '../verb'

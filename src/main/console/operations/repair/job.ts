@@ -1,5 +1,5 @@
 /** A long script that runs detached on a host, so that it outlives the connection and the console. */
-import { shellQuote } from '../../../ssh/shell'
+import { shellQuote } from '#main/ssh/shell'
 import { sleep } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { COPIED_KEY } from '../progress'

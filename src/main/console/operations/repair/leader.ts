@@ -1,6 +1,6 @@
 /** Which other member a repair is planned against. The gate judges whether a member may give way to it. Pure. */
-import type { Explanation } from '../../../../contract/plans'
-import type { GroupObservation } from '../../../../core/observation'
+import type { Explanation } from '#contract/plans'
+import type { GroupObservation } from '#core/observation'
 import { groupsLedBy } from '../restart/readiness'
 import { memberName, text, type ClusterSnapshot } from '../verb'
 import type { Named } from './hook'

@@ -2,8 +2,8 @@
  * The members that a bootstrap has left out. Their group gives the numbers of their lost transactions to new ones, so
  * no comparison of positions shows that they have diverged: only the journal knows.
  */
-import type { Translations } from '../../../../contract/engines'
-import type { Run } from '../../../../contract/plans'
+import type { Translations } from '#contract/engines'
+import type { Run } from '#contract/plans'
 import type { Participant } from '../participants'
 import { joined, memberName, OperationError, text } from '../verb'
 

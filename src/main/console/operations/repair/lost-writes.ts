@@ -1,7 +1,7 @@
 /** After a failover, counts the former primary's lost writes as soon as its host answers. It only reads. */
-import type { Incident } from '../../../../contract/incidents'
-import { LISTED_WRITES_MAX, type FoundWrites, type WritesOnHost } from '../../../../contract/lost-writes'
-import type { Run } from '../../../../contract/plans'
+import type { Incident } from '#contract/incidents'
+import { LISTED_WRITES_MAX, type FoundWrites, type WritesOnHost } from '#contract/lost-writes'
+import type { Run } from '#contract/plans'
 import { sleep } from '../../platform/time/wait'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import { observationOf } from '../restart/readiness'

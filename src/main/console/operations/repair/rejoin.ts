@@ -1,5 +1,5 @@
 /** The verb `rejoin`. The engine chooses the steps; here is what holds for all engines. */
-import type { Refusal } from '../../../../contract/operations'
+import type { Refusal } from '#contract/operations'
 import type { Effect } from '../effects'
 import { whyLeaderGone, whyNotFollow } from '../gate/leader'
 import { firstReason, mergeConditions } from '../restart/hand-over'

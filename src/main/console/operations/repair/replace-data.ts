@@ -1,8 +1,8 @@
 /** Replaces a member's data. The directory itself stays, and the new files get its group, ACLs and label. */
-import type { Translations } from '../../../../contract/engines'
-import type { VerbInput } from '../../../../contract/plans'
-import { formatBytes } from '../../../../core/observe'
-import { shellQuote } from '../../../ssh/shell'
+import type { Translations } from '#contract/engines'
+import type { VerbInput } from '#contract/plans'
+import { formatBytes } from '#core/observe'
+import { shellQuote } from '#main/ssh/shell'
 import { reserveOf } from '../effects'
 import { joined, text, type Condition } from '../verb'
 import type { RepairStep, Target } from './hook'

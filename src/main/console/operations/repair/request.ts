@@ -1,6 +1,6 @@
 /** What the verbs of a repair derive from their request. Pure. */
-import type { Refusal } from '../../../../contract/operations'
-import type { Explanation } from '../../../../contract/plans'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
 import { lacksCommands } from '../restart'
 import { memberName, text, type ClusterSnapshot, type VerbRequest } from '../verb'
 import { rateOf } from './replace-data'

@@ -1,5 +1,5 @@
 /** The frame of every script of a repair. It runs as the owner of the data. Pure. */
-import { PRIVILEGES, shellQuote } from '../../../ssh/shell'
+import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import type { Target } from './hook'
 import { SPACE } from './space'
 

@@ -1,7 +1,7 @@
 /** For engines whose role at a start comes from a configuration file, and not from an election. */
-import type { Refusal } from '../../../../contract/operations'
-import type { NodeObservation } from '../../../../core/observation'
-import { shellQuote } from '../../../ssh/shell'
+import type { Refusal } from '#contract/operations'
+import type { NodeObservation } from '#core/observation'
+import { shellQuote } from '#main/ssh/shell'
 import { responds } from '../restart/readiness'
 import {
   joined,

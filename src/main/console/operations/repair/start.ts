@@ -1,5 +1,5 @@
 /** The verb `start` for any engine. The engine's hooks keep it from starting a second primary. */
-import type { ClusterMoment } from '../../../../core/observation'
+import type { ClusterMoment } from '#core/observation'
 import type { RestartHook } from '../restart/hook'
 import { firstReason, mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'

@@ -1,8 +1,8 @@
 /** The steps and conditions from which engines build their repairs. */
-import type { Translations } from '../../../../contract/engines'
-import { LISTED_WRITES_MAX, type FoundWrites } from '../../../../contract/lost-writes'
-import { formatBytes } from '../../../../core/observe'
-import { shellQuote } from '../../../ssh/shell'
+import type { Translations } from '#contract/engines'
+import { LISTED_WRITES_MAX, type FoundWrites } from '#contract/lost-writes'
+import { formatBytes } from '#core/observe'
+import { shellQuote } from '#main/ssh/shell'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
 import type { Effect } from '../effects'
 import { SAVED_WRITES_KEY } from '../progress'

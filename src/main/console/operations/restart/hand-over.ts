@@ -1,8 +1,8 @@
 /** Embeds the engine's switchover in a restart, so that a leader is stopped only after it has handed over. */
 import { isDeepStrictEqual } from 'node:util'
-import type { Explanation } from '../../../../contract/plans'
-import { fromJson, present, toJson } from '../../../../core/base'
-import { knownOr } from '../../../../core/observation'
+import type { Explanation } from '#contract/plans'
+import { fromJson, present, toJson } from '#core/base'
+import { knownOr } from '#core/observation'
 import { retry } from '../../platform/time/wait'
 import {
   memberName,

@@ -1,6 +1,6 @@
 /** What an engine gives to the verbs that stop a member, and to a reboot of its host. */
-import type { Translations } from '../../../../contract/engines'
-import type { Explanation } from '../../../../contract/plans'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
 import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
 
 /** What an engine adds to the restart of one member, for state that does not survive it. */

@@ -1,6 +1,6 @@
 /** The verb `restart` for any engine, through the members' host commands. It judges by observations alone. */
-import type { Refusal } from '../../../../contract/operations'
-import type { Explanation } from '../../../../contract/plans'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
 import { memberName, text, type ClusterSnapshot, type Condition, type Verb, type VerbRequest } from '../verb'
 import {
   embed,

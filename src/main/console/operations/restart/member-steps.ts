@@ -1,11 +1,11 @@
 /** The steps that stop one member, start it, and wait until it has caught up. */
-import type { ControlledService } from '../../../../contract/operation-settings'
-import type { Explanation } from '../../../../contract/plans'
-import { isDown } from '../../../../core/observation'
+import type { ControlledService } from '#contract/operation-settings'
+import type { Explanation } from '#contract/plans'
+import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Step } from '../verb'
-import { CatchUp } from '../../../../core/observe'
+import { CatchUp } from '#core/observe'
 import { observationOf, responds } from './readiness'
 import { runStart, runStop, untilUnitStops } from './transition'
 

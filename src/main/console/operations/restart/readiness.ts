@@ -1,12 +1,12 @@
 /** Reads from observations which members lead, which can be stopped, and which have caught up. Pure. */
-import type { ClusterView } from '../../../../contract/clusters'
+import type { ClusterView } from '#contract/clusters'
 import {
   unreachableObservation,
   type ClusterMoment,
   type GroupObservation,
   type NodeObservation,
-} from '../../../../core/observation'
-import { derive, storesNothing, type ClusterDerivation } from '../../../../core/observe'
+} from '#core/observation'
+import { derive, storesNothing, type ClusterDerivation } from '#core/observe'
 
 type View = Pick<ClusterView, 'moment' | 'derivation'>
 

@@ -1,14 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeObservation } from '../../../../core/observation'
-import { derive, CatchUp } from '../../../../core/observe'
-import {
-  expectedMembers,
-  leader,
-  momentOf,
-  NOW,
-  responding,
-  unreachable,
-} from '../../../../core/observe/cluster.fixture'
+import type { NodeObservation } from '#core/observation'
+import { derive, CatchUp } from '#core/observe'
+import { expectedMembers, leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { text, type ClusterSnapshot, type Context, type Procedure, type VerbRequest } from '../verb'
 import { restartVerb } from '.'
 import type { Switchover } from './hand-over'

@@ -2,10 +2,10 @@
  * Runs a planned stop or start, and keeps its step waiting while the host is seen at work on it. systemd enforces a
  * unit's own limits, which a server may also extend, so they are not read. Fencing must not wait like this.
  */
-import type { ControlledService, Service } from '../../../../contract/operation-settings'
-import type { Explanation } from '../../../../contract/plans'
-import { shellQuote } from '../../../ssh/shell'
-import { SOCKET_UNITS_FUNCTION, socketUnitsIn, type SocketUnit } from '../../../ssh/socket-units'
+import type { ControlledService, Service } from '#contract/operation-settings'
+import type { Explanation } from '#contract/plans'
+import { shellQuote } from '#main/ssh/shell'
+import { SOCKET_UNITS_FUNCTION, socketUnitsIn, type SocketUnit } from '#main/ssh/socket-units'
 import { sleep } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { OperationError, text, type Context, type ShellResult } from '../verb'

@@ -1,10 +1,10 @@
 /** What operations may do on each cluster: its mode, the logins for changes, and the approved host commands. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { CommonErrorCode } from '../../../../contract/define'
-import { loginSchema, type Login } from '../../../../contract/engines'
-import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../../contract/fields'
+import type { ClusterInfo } from '#contract/clusters'
+import type { CommonErrorCode } from '#contract/define'
+import { loginSchema, type Login } from '#contract/engines'
+import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '#contract/fields'
 import {
   isControlled,
   managerSettingSchema,
@@ -17,13 +17,13 @@ import {
   type OperationSettings,
   type operationSettingsContract,
   type Service,
-} from '../../../../contract/operation-settings'
-import type { SecretStore } from '../../../../contract/ports'
-import { commandLine } from '../../../../contract/receivers'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { ExpectedMember } from '../../../../core/observation'
-import { isLocalUser, type Caller, type Handlers } from '../../../../wire/handlers'
-import { runScript, sshError, type SshConnectionPool } from '../../../ssh'
+} from '#contract/operation-settings'
+import type { SecretStore } from '#contract/ports'
+import { commandLine } from '#contract/receivers'
+import { fail, ok, type Result } from '#core/base'
+import type { ExpectedMember } from '#core/observation'
+import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
+import { runScript, sshError, type SshConnectionPool } from '#main/ssh'
 import type { Logins, OperationsPorts } from '../ports'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'

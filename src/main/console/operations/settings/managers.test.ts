@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Manager, NodeObservation } from '../../../../core/observation'
-import { responding, unreachable } from '../../../../core/observe/cluster.fixture'
+import type { Manager, NodeObservation } from '#core/observation'
+import { responding, unreachable } from '#core/observe/cluster.fixture'
 import { Managers, type ManagerPorts } from './managers'
 
 const MAXSCALE: Manager = { name: 'MaxScale', failsOver: true, source: 'detected' }

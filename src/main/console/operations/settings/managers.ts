@@ -1,8 +1,8 @@
 /** Puts a cluster's manager on the observations of all its members: the declared one, or else the last one detected. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import { clusterId as clusterIdSchema } from '../../../../contract/fields'
-import { managerOf, type Manager, type NodeObservation } from '../../../../core/observation'
+import { clusterId as clusterIdSchema } from '#contract/fields'
+import { managerOf, type Manager, type NodeObservation } from '#core/observation'
 
 /** A session that marks a manager is missing while that restarts, and for a while after its server has. */
 const FORGET_AFTER_MS = 300_000

@@ -1,7 +1,7 @@
 /** Backs up a data directory. It takes no lock, so a console may be running. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { fail, ok, type Result } from '../../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import { errorCode, flushDirectory, writeDurably } from '../data-directory'
 import { checkFormat } from '../data-directory/format'
 import { InvalidArchive, readArchive, writeArchive } from './tar'

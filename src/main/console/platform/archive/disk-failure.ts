@@ -1,4 +1,4 @@
-import { fail, type Result } from '../../../../core/base'
+import { fail, type Result } from '#core/base'
 import { errorCode, isDiskFull } from '../data-directory/durable-files'
 
 /** Describes an exception of the file system or of SQLite. `outcome` starts the sentence. */

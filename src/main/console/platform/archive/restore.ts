@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { fail, ok, type Result } from '../../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import { flushDirectory, writeDurably } from '../data-directory'
 import { checkFormat, FORMAT } from '../data-directory/format'
 import { acquireLock } from '../data-directory/lock'

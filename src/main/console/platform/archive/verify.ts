@@ -1,7 +1,7 @@
 /** Checks the files of a backup, before they replace an earlier backup or a data directory. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { decodeText } from '../../../../core/base'
+import { decodeText } from '#core/base'
 import { DATABASES, TOP_FILES } from './contents'
 
 /** Describes the damage of a database, or returns null. Throws if it cannot be checked. */

@@ -1,7 +1,7 @@
 /** Says what a reload has changed. It names entries, and never a value, which may be secret. */
 import { isDeepStrictEqual } from 'node:util'
-import type { Config } from '../../../config'
-import { ANY_REQUEST } from '../../../config/fields'
+import type { Config } from '#main/config'
+import { ANY_REQUEST } from '#main/config/fields'
 import { clusterResource } from '../../clusters/resource'
 import { nameOf, sectionOf, type Resources } from '../resources'
 

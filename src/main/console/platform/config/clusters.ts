@@ -1,7 +1,7 @@
 /** Hands the settings of the declared clusters to the domains that use them. */
-import { kubernetesAddressesOf } from '../../../../contract/engines'
-import { nameKey } from '../../../../core/base'
-import type { Config } from '../../../config'
+import { kubernetesAddressesOf } from '#contract/engines'
+import { nameKey } from '#core/base'
+import type { Config } from '#main/config'
 import { declaredClusters } from '../../clusters/resource'
 import { declareSettings } from '../../clusters/resource/declared'
 import type { DeclaredCluster } from '../../clusters/resource/schema'

@@ -3,8 +3,8 @@
  */
 import { statSync } from 'node:fs'
 import path from 'node:path'
-import { createTopic } from '../../../../wire/topic'
-import type { Config, Mistake, Unavailable } from '../../../config'
+import { createTopic } from '#wire/topic'
+import type { Config, Mistake, Unavailable } from '#main/config'
 import { declaredOutboxes } from '../../alerting/health/receivers/settings'
 import type { Modules } from '../../module'
 import { runInBackground } from '../background'
@@ -112,7 +112,7 @@ export class Reloader {
     const { options, notices } = this.#modules.platform
     const file = options.config?.file
     if (file === undefined) return null
-    const { loadConfig } = await import('../../../config')
+    const { loadConfig } = await import('#main/config')
     const loaded = await loadConfig(file, process.env, this.#isKnown)
     if (!loaded.ok) return this.#refuse(file, loaded.mistakes)
     const section = this.#lostSection(loaded.value)
@@ -128,7 +128,7 @@ export class Reloader {
   }
 
   async #refuse(file: string, mistakes: readonly Mistake[]): Promise<null> {
-    const [{ formatMistake }, { options, notices }] = [await import('../../../config'), this.#modules.platform]
+    const [{ formatMistake }, { options, notices }] = [await import('#main/config'), this.#modules.platform]
     options.log.error(`${file} is invalid, so the running configuration stays in force.`)
     for (const mistake of mistakes.slice(0, MISTAKES_LOGGED_MAX)) options.log.error(formatMistake(file, mistake))
     if (this.#isIncomplete) return null
@@ -159,7 +159,7 @@ export class Reloader {
     const retry = async (): Promise<void> => {
       const found = versionOfFiles(config)
       if (this.#current?.config !== config || found === version) return
-      const { resolveConfig } = await import('../../../config')
+      const { resolveConfig } = await import('#main/config')
       const next = resolveConfig(config.written, config.file, process.env, this.#isKnown).config
       if (next === undefined) return
       version = found

@@ -3,7 +3,7 @@ import { accessSync, chmodSync, constants, existsSync, mkdirSync, rmSync, statSy
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import type * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
+import { fail, ok, type Failure, type Result } from '#core/base'
 import { openDocument, type Document } from './document'
 import { errorCode, isDiskFull, writeFailure, type WriteCode } from './durable-files'
 import { checkFormat, CLUSTERS_FILE, FORMAT, HISTORY_FILE, MARKER_FILE } from './format'

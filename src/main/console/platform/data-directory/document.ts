@@ -1,7 +1,7 @@
 /** A small JSON file that is read once and replaced atomically: a crash leaves either the old or the new content. */
 import { readFileSync, renameSync } from 'node:fs'
 import type * as v from 'valibot'
-import { decodeText, fromJson, ok, parseExactJson, toJson, type Result } from '../../../../core/base'
+import { decodeText, fromJson, ok, parseExactJson, toJson, type Result } from '#core/base'
 import { errorCode, replaceFile, type WriteCode } from './durable-files'
 import { parseStored, type StoredContent } from './stored-content'
 

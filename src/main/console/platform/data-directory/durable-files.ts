@@ -1,6 +1,6 @@
 /** File writes that survive a crash. */
 import fs from 'node:fs'
-import { fail, ok, type Result } from '../../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 
 export type WriteCode = 'no-space' | 'write-failed'
 

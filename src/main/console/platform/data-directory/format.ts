@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
-import { decodeText, fail, ok, type Result } from '../../../../core/base'
+import { decodeText, fail, ok, type Result } from '#core/base'
 import { historySchemaVersion } from './history-header'
 
 /** Increment it, and extend migration.ts, for any change that the previous release would misread. */

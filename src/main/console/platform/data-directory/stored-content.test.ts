@@ -1,6 +1,6 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { SETTINGS_DEFAULTS, settingsSchema } from '../../../../contract/system'
+import { SETTINGS_DEFAULTS, settingsSchema } from '#contract/system'
 import { parseStored } from './stored-content'
 
 const entry = v.object({

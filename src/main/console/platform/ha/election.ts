@@ -1,6 +1,6 @@
 /** This server's connection to etcd, its lease, and its bid for the election key. */
 import * as v from 'valibot'
-import type { HaRole, HaServer } from '../../../../contract/ha'
+import type { HaRole, HaServer } from '#contract/ha'
 import { sleep } from '../time/wait'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { Comparison, Store } from './ports'

@@ -4,9 +4,9 @@
  */
 import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { HaRole, HaStatus, OpenSharedList } from '../../../../contract/ha'
-import { createTopic } from '../../../../wire/topic'
+import type { ClusterInfo } from '#contract/clusters'
+import type { HaRole, HaStatus, OpenSharedList } from '#contract/ha'
+import { createTopic } from '#wire/topic'
 import { waitUntil } from '../time/wait'
 import { withTimeoutOr } from '../time/with-timeout'
 import { Election } from './election'

@@ -1,5 +1,5 @@
 /** The local copy of the keys in etcd, which a watch keeps current. It outlasts connections. */
-import { createTopic } from '../../../../wire/topic'
+import { createTopic } from '#wire/topic'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { KeyValue, Store, Transaction } from './ports'
 

@@ -1,6 +1,6 @@
 /** The values in etcd: JSON, compressed if it is long. */
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { fromJson, toJson } from '../../../../core/base'
+import { fromJson, toJson } from '#core/base'
 
 const PLAIN_BYTES_MAX = 4 * 1024
 /** etcd accepts requests of 1.5 MB by default. */

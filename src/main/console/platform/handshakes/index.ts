@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import net from 'node:net'
 import { Duplex } from 'node:stream'
 import tls from 'node:tls'
-import type { Handshake } from '../../../../contract/system'
-import { newAuthority } from '../../../../runtime/trust'
+import type { Handshake } from '#contract/system'
+import { newAuthority } from '#trust/credentials'
 
 const GROUPS = ['X25519', 'X25519MLKEM768']
 /** The fastest handshake is reported, because the first one also loads code. */

@@ -1,8 +1,8 @@
-import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
-import { inTermsOf, messagesOfRules, type EngineTerms } from '../../../../contract/engines'
-import type { Settings } from '../../../../contract/system'
-import { CHINESE } from '../../../../contract/zh-CN'
-import { renderMessage, type LocalizedMessage } from '../../../../core/observe'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { inTermsOf, messagesOfRules, type EngineTerms } from '#contract/engines'
+import type { Settings } from '#contract/system'
+import { CHINESE } from '#contract/zh-CN'
+import { renderMessage, type LocalizedMessage } from '#core/observe'
 import { ENGINES } from '../../engines/driver-table'
 
 const RULES = ENGINES.flatMap(({ rules }) => rules)

@@ -1,5 +1,5 @@
 /** The metrics of the console itself. Pure. */
-import { faultCode, type SystemNotice } from '../../../../contract/system'
+import { faultCode, type SystemNotice } from '#contract/system'
 import type { MetricFamily } from './exposition'
 
 interface ConsoleState {

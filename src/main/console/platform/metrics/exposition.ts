@@ -2,7 +2,7 @@
  * The Prometheus text format 0.0.4 and OpenMetrics 1.0.0. A metric is a counter if its name ends in `_total`, and
  * otherwise a gauge. Pure.
  */
-import { isUnknown, type Measured } from '../../../../core/observation'
+import { isUnknown, type Measured } from '#core/observation'
 
 export type Labels = Readonly<Record<string, string>>
 /** One sample. An unknown value is omitted from the output. */

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive } from '../../../../core/observe'
-import { responding, leader, momentOf, NOW, peer, unreachable } from '../../../../core/observe/cluster.fixture'
+import type { ClusterInfo } from '#contract/clusters'
+import type { NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS, derive } from '#core/observe'
+import { responding, leader, momentOf, NOW, peer, unreachable } from '#core/observe/cluster.fixture'
 import { metricFamilies, GROUPS_MAX } from './families'
 import { exposition, negotiateFormat } from './exposition'
 

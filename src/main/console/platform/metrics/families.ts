@@ -1,7 +1,7 @@
 /** The Prometheus metrics that Quorate exports, as a table. Unknown and stale values are omitted. Pure. */
-import type { ClusterInfo, ClusterView } from '../../../../contract/clusters'
-import { HA_ROLES, type HaStatus } from '../../../../contract/ha'
-import type { AlertState } from '../../../../contract/health'
+import type { ClusterInfo, ClusterView } from '#contract/clusters'
+import { HA_ROLES, type HaStatus } from '#contract/ha'
+import type { AlertState } from '#contract/health'
 import {
   isUnknown,
   knownOr,
@@ -9,7 +9,7 @@ import {
   type Measured,
   type NodeObservation,
   type MemberMetricName,
-} from '../../../../core/observation'
+} from '#core/observation'
 import {
   withStaleness,
   isMoveFinished,
@@ -22,7 +22,7 @@ import {
   type GroupTotals,
   type ShardGroup,
   type ShardsDerivation,
-} from '../../../../core/observe'
+} from '#core/observe'
 import type { MetricFamily, Labels, MetricSample } from './exposition'
 
 export interface ScrapeInput {

@@ -1,9 +1,9 @@
 /** The entries of one kind: those that the configuration file declares, over those that are stored. */
 import { isDeepStrictEqual } from 'node:util'
-import { declaredError } from '../../../../contract/declared'
-import type { CommonErrorCode } from '../../../../contract/define'
-import { fail, ok, type Result } from '../../../../core/base'
-import { createTopic } from '../../../../wire/topic'
+import { declaredError } from '#contract/declared'
+import type { CommonErrorCode } from '#contract/define'
+import { fail, ok, type Result } from '#core/base'
+import { createTopic } from '#wire/topic'
 import { clusterOf, isEnabled, nameOf, type CollectionDefinition, type StoredList } from './define'
 
 export const staleError = (what: string): Result<never, 'stale'> =>

@@ -1,14 +1,14 @@
 /** What a kind of resource is made of. Its YAML, export, backup, commands, HTTP routes and audit derive from this. */
 import * as v from 'valibot'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { Access } from '../../../../contract/define'
-import type { OpenSharedList } from '../../../../contract/ha'
-import { marked } from '../../../../contract/marks'
-import type { Spec } from '../../../../contract/resources'
-import type { Result } from '../../../../core/base'
-import type { CallContext } from '../../../../wire/handlers'
-import { optional, type Source } from '../../../config/fields'
-import type { Variables } from '../../../config/write'
+import type { ClusterInfo } from '#contract/clusters'
+import type { Access } from '#contract/define'
+import type { OpenSharedList } from '#contract/ha'
+import { marked } from '#contract/marks'
+import type { Spec } from '#contract/resources'
+import type { Result } from '#core/base'
+import type { CallContext } from '#wire/handlers'
+import { optional, type Source } from '#main/config/fields'
+import type { Variables } from '#main/config/write'
 import type { OpenDocument } from '../data-directory'
 
 export interface StoredList<Entry> {

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
-import { marked } from '../../../../contract/marks'
-import { STORED } from '../../../../contract/resources'
-import { ANY_REQUEST, filePath, secretKeys } from '../../../config/fields'
+import { marked } from '#contract/marks'
+import { STORED } from '#contract/resources'
+import { ANY_REQUEST, filePath, secretKeys } from '#main/config/fields'
 import { Edit } from './edit'
 import { difference, KeptSecret, patched, revisionOf } from './spec'
 

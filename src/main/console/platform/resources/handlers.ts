@@ -1,8 +1,8 @@
 /** Handlers of contract/resources.ts. */
-import type { resourcesContract } from '../../../../contract/resources'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { CallContext, Handlers } from '../../../../wire/handlers'
-import { ANY_REQUEST } from '../../../config/fields'
+import type { resourcesContract } from '#contract/resources'
+import { fail, ok, type Result } from '#core/base'
+import type { CallContext, Handlers } from '#wire/handlers'
+import { ANY_REQUEST } from '#main/config/fields'
 import { ResourceCalls, type CallsPorts } from './calls'
 
 interface OfKind {
@@ -40,7 +40,7 @@ export function resourceHandlers(ports: HandlerPorts): Handlers<typeof resources
 
   return {
     'resources.kinds': async () => {
-      const { jsonSchemaOf } = await import('../../../config/json-schema')
+      const { jsonSchemaOf } = await import('#main/config/json-schema')
       return ok(
         kinds.map((each) => {
           const { kind, plural, access, canDisable } = each

@@ -1,10 +1,10 @@
 /** Every collection of the console, and what happens to all of them: a reload, a detach, an export. */
 import * as v from 'valibot'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { OpenSharedList } from '../../../../contract/ha'
-import type { Spec } from '../../../../contract/resources'
-import { fail, isSameName, ok } from '../../../../core/base'
-import type { Variables } from '../../../config/write'
+import type { ClusterInfo } from '#contract/clusters'
+import type { OpenSharedList } from '#contract/ha'
+import type { Spec } from '#contract/resources'
+import { fail, isSameName, ok } from '#core/base'
+import type { Variables } from '#main/config/write'
 import type { OpenDocument } from '../data-directory'
 import { Collection } from './collection'
 import {

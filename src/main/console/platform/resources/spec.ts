@@ -1,10 +1,10 @@
 /** Specs as values: their secrets, revisions, patches and differences. */
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import type { SecretStore } from '../../../../contract/ports'
-import { stemOf, STORED, type Spec } from '../../../../contract/resources'
-import { isMapping } from '../../../config/keys'
-import type { Variables } from '../../../config/write'
+import type { SecretStore } from '#contract/ports'
+import { stemOf, STORED, type Spec } from '#contract/resources'
+import { isMapping } from '#main/config/keys'
+import type { Variables } from '#main/config/write'
 
 type Path = readonly string[]
 

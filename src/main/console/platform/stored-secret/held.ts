@@ -1,7 +1,7 @@
 /** The text of stored secrets. It is held with the object that stores one, so it comes and goes with that entry. */
 import { createHmac, randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import type { SecretStore } from '../../../../contract/ports'
+import type { SecretStore } from '#contract/ports'
 import { isUnsaved, passwordFileOf, sealSecret, secretVersion, unsealSecret, type StoredSecret } from '.'
 
 /** A secret as fields of its entry. */

@@ -1,8 +1,8 @@
 /** How a secret is stored: sealed by the system's secret store, or else as a reference to the user's password file. */
 import path from 'node:path'
 import * as v from 'valibot'
-import type { SecretStore } from '../../../../contract/ports'
-import { readTextFile } from '../../../text-file'
+import type { SecretStore } from '#contract/ports'
+import { readTextFile } from '#main/text-file'
 
 /** Random. It tells apart two secrets of which nothing else is stored. */
 export const secretVersion = v.exactOptional(v.string())

@@ -1,8 +1,8 @@
 /** The secret store of a console without a desktop: AES-256-GCM, under a key that the data directory does not hold. */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
-import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '../../../../contract/ports'
-import { fail, ok, type Result } from '../../../../core/base'
-import { readTextFile } from '../../../text-file'
+import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '#contract/ports'
+import { fail, ok, type Result } from '#core/base'
+import { readTextFile } from '#main/text-file'
 
 const VARIABLE = 'QUORATE_SECRET_KEY_FILE'
 const KEY_CHARACTERS_MIN = 32

@@ -1,7 +1,7 @@
 /** The expiry of the server's own certificate. */
 import { X509Certificate } from 'node:crypto'
-import type { SystemNotice } from '../../../../contract/system'
-import { UNIT_MS } from '../../../../core/base'
+import type { SystemNotice } from '#contract/system'
+import { UNIT_MS } from '#core/base'
 
 const LEFT_MS = { warning: 14 * UNIT_MS.d, critical: UNIT_MS.d } as const
 

@@ -1,6 +1,6 @@
 /** Reports a data directory that cannot be written, and holds what pages depend on in memory until it can. */
-import { ok, type Result } from '../../../../core/base'
-import { createTopic } from '../../../../wire/topic'
+import { ok, type Result } from '#core/base'
+import { createTopic } from '#wire/topic'
 import type { DataDirectory, OpenDocument } from '../data-directory'
 import type { Notices } from './notices'
 

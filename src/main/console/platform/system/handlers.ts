@@ -1,10 +1,10 @@
 /** Handlers of contract/system.ts. */
-import { fail, ok } from '../../../../core/base'
-import type { systemContract, SystemStatus } from '../../../../contract/system'
-import type { Handlers } from '../../../../wire/handlers'
+import { fail, ok } from '#core/base'
+import type { systemContract, SystemStatus } from '#contract/system'
+import type { Handlers } from '#wire/handlers'
 import { measureHandshakes } from '../handshakes'
 import type { Notices, SettingsStore } from '.'
-import type { Topic } from '../../../../wire/topic'
+import type { Topic } from '#wire/topic'
 
 export interface SystemHandlersOptions {
   readonly notices: Notices

@@ -3,9 +3,9 @@
  * here, and becomes an alert, a metric and a line of `quorate status`.
  */
 import { isDeepStrictEqual } from 'node:util'
-import type { Log } from '../../../../contract/ports'
-import { isFault, type SystemNotice } from '../../../../contract/system'
-import { createTopic } from '../../../../wire/topic'
+import type { Log } from '#contract/ports'
+import { isFault, type SystemNotice } from '#contract/system'
+import { createTopic } from '#wire/topic'
 import { formatInEnglish } from '../messages'
 
 /** Bounds memory in a console that runs for months. */

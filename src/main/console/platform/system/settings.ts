@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Result } from '../../../../core/base'
-import { fail, ok } from '../../../../core/base'
-import { declaredError } from '../../../../contract/declared'
-import type { Settings } from '../../../../contract/system'
-import { postQuantumFailure, requirePostQuantum } from '../../../../runtime/trust'
+import type { Result } from '#core/base'
+import { fail, ok } from '#core/base'
+import { declaredError } from '#contract/declared'
+import type { Settings } from '#contract/system'
+import { postQuantumFailure, requirePostQuantum } from '#trust/key-exchange'
 
 /** Storage for the settings. A data directory document satisfies it. */
 export interface SettingsDocument {

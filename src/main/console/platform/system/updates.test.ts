@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { expect, it } from 'vitest'
-import { serveHttp } from '../../../../../test/integration/support/mock-servers'
-import { SETTINGS_DEFAULTS, settingsSchema } from '../../../../contract/system'
+import { serveHttp } from '#test/integration/support/mock-servers'
+import { SETTINGS_DEFAULTS, settingsSchema } from '#contract/system'
 import { createNotices } from './notices'
 import { UpdateChecker } from './updates'
 

@@ -3,8 +3,8 @@
  * 25).
  */
 import * as v from 'valibot'
-import type { Settings } from '../../../../contract/system'
-import { readBody, send } from '../../../outgoing'
+import type { Settings } from '#contract/system'
+import { readBody, send } from '#main/outgoing'
 import type { Notices } from './notices'
 
 const LIMITS = { everyMs: 24 * 3_600_000, timeoutMs: 30_000, bytesMax: 64 * 1024, linkCharactersMax: 2_048 } as const

@@ -1,6 +1,6 @@
 /** Notices when the wall clock is set, by comparing it with the monotonic clock, and tells that from system sleep. */
 import { uptime } from 'node:os'
-import { createTopic } from '../../../../wire/topic'
+import { createTopic } from '#wire/topic'
 
 export const CLOCK_LIMITS = {
   /** Smaller steps are ordinary corrections. */

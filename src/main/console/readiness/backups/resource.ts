@@ -1,17 +1,9 @@
 /** Where a cluster's backups are, and how old the newest may be. A cluster has at most one source. */
 import * as v from 'valibot'
-import { BACKUP_TOOLS } from '../../../../contract/backups'
-import { clusterId } from '../../../../contract/fields'
-import { marked } from '../../../../contract/marks'
-import {
-  checkKeys,
-  clusterReference,
-  duration,
-  filePath,
-  optional,
-  required,
-  type Source,
-} from '../../../config/fields'
+import { BACKUP_TOOLS } from '#contract/backups'
+import { clusterId } from '#contract/fields'
+import { marked } from '#contract/marks'
+import { checkKeys, clusterReference, duration, filePath, optional, required, type Source } from '#main/config/fields'
 import { defineResource, listSection } from '../../platform/resources'
 
 const HOUR_MS = 3_600_000

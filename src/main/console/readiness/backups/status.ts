@@ -1,8 +1,8 @@
 /** Combines what was read and what was reported into the state of a cluster's backups. Pure. */
-import { BACKUP_REPORTS, type BackupEvent, type Backups, type BackupSource } from '../../../../contract/backups'
-import type { Finding } from '../../../../contract/readiness'
-import { commandLine } from '../../../../contract/receivers'
-import { formatDuration, type HealthIssue } from '../../../../core/observe'
+import { BACKUP_REPORTS, type BackupEvent, type Backups, type BackupSource } from '#contract/backups'
+import type { Finding } from '#contract/readiness'
+import { commandLine } from '#contract/receivers'
+import { formatDuration, type HealthIssue } from '#core/observe'
 import { backupFinding, type BackupsReading } from '../../engines/backups'
 import { text } from '../../operations/verb'
 

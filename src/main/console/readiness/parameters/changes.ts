@@ -1,6 +1,6 @@
 /** Notices changes of a cluster's parameters from one check to the next. */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import type { IncidentChange } from '../../../../contract/incidents'
+import type { IncidentChange } from '#contract/incidents'
 import type { Member } from '../../engines/readiness'
 
 type Entry = readonly [name: string, value: string, digest?: string]

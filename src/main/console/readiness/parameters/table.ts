@@ -1,5 +1,5 @@
 /** The members' parameters side by side. Pure. */
-import { SEVERITY_ORDER, type Finding, type ParameterRow, type Parameters } from '../../../../contract/readiness'
+import { SEVERITY_ORDER, type Finding, type ParameterRow, type Parameters } from '#contract/readiness'
 import { identityOf, type Member, type ReadinessRules } from '../../engines/readiness'
 import { deviates, settingNames } from '../members'
 

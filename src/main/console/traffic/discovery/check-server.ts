@@ -1,7 +1,7 @@
 /** The check for load balancers: 200 if a member has a role, else 503. It needs no login, and reveals nothing else. */
-import { isServiceRole, parseLagLimit, type HostPort, type Query } from '../../../../contract/discovery'
-import { filterByName } from '../../../../core/base'
-import { listen } from '../../../listening'
+import { isServiceRole, parseLagLimit, type HostPort, type Query } from '#contract/discovery'
+import { filterByName } from '#core/base'
+import { listen } from '#main/listening'
 import { listenError, type Directory, type RunningPublisher } from './directory'
 
 const USAGE = 'Request /check/NAME/ROLE/MEMBER, optionally with ?group= and ?max-lag=.'

@@ -1,8 +1,8 @@
 /** Runs the resolver on every update of a cluster, and keeps each result as the memory for the next. */
-import type { ClusterQuery } from '../../../../contract/discovery'
-import type { Run } from '../../../../contract/plans'
-import { fail, filterByName, ok, type Result } from '../../../../core/base'
-import type { ClusterMoment } from '../../../../core/observation'
+import type { ClusterQuery } from '#contract/discovery'
+import type { Run } from '#contract/plans'
+import { fail, filterByName, ok, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
 import {
   answerOf,
   defaultGroupId,
@@ -15,7 +15,7 @@ import {
   type Designation,
   type Resolution,
   type ResolverInput,
-} from '../../../../core/observe'
+} from '#core/observe'
 import { Incumbents, type IncumbentPorts } from './incumbents'
 import { promotionBy } from './promotions'
 import { recall, withMemory, type Past } from './recall'

@@ -1,6 +1,6 @@
 /** The verb by which the user decides on the primary. It changes the answer, and sends nothing to a member. */
-import type { Explanation } from '../../../../contract/plans'
-import type { Resolution } from '../../../../core/observe'
+import type { Explanation } from '#contract/plans'
+import type { Resolution } from '#core/observe'
 import { memberName, OperationError, text, type Verb } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import { FIRST_POLLS_MS, type ClusterResolutions } from './cluster-resolutions'

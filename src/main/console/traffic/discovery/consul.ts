@@ -4,9 +4,9 @@
  */
 import { hostname } from 'node:os'
 import * as v from 'valibot'
-import type { DiscoveryName } from '../../../../contract/discovery'
-import { oneLine } from '../../../../core/base'
-import { readBody, reasonOf, send, TooLargeError } from '../../../outgoing'
+import type { DiscoveryName } from '#contract/discovery'
+import { oneLine } from '#core/base'
+import { readBody, reasonOf, send, TooLargeError } from '#main/outgoing'
 import { publishableEndpoints, type Directory, type RunningPublisher } from './directory'
 
 const MARK = { 'external-source': 'quorate' } as const

@@ -1,13 +1,7 @@
 /** What DNS, the HTTP checks and Consul read. */
-import {
-  isUnspecifiedHost,
-  parseHostPort,
-  type DiscoveryName,
-  type HostPort,
-  type Query,
-} from '../../../../contract/discovery'
-import { isLoopbackHost } from '../../../../contract/loopback'
-import { sshHostOf, type Answer } from '../../../../core/observe'
+import { isUnspecifiedHost, parseHostPort, type DiscoveryName, type HostPort, type Query } from '#contract/discovery'
+import { isLoopbackHost } from '#contract/loopback'
+import { sshHostOf, type Answer } from '#core/observe'
 import type { ResolveResult } from './cluster-resolutions'
 import type { Named } from './labels'
 

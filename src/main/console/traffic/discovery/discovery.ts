@@ -1,8 +1,8 @@
 /** Answers queries for clusters and services alike, and tells subscribers and publishers of each change. */
-import { DNS_ZONE, type discoveryContract, type DiscoveryName, type Query } from '../../../../contract/discovery'
-import { ok, type Result } from '../../../../core/base'
-import { emptyAnswer, type Answer, type HealthIssue } from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
+import { DNS_ZONE, type discoveryContract, type DiscoveryName, type Query } from '#contract/discovery'
+import { ok, type Result } from '#core/base'
+import { emptyAnswer, type Answer, type HealthIssue } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import type { ClusterSnapshot } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import {

@@ -1,7 +1,7 @@
 import packets, { type RecordType } from 'dns-packet'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { leader, momentOf, responding } from '../../../../core/observe/cluster.fixture'
+import { leader, momentOf, responding } from '#core/observe/cluster.fixture'
 import type { DiscoveryPorts } from './discovery'
 import { startDiscovery } from './discovery.fixture'
 import { respond } from './dns-server'

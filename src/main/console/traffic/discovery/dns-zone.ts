@@ -2,8 +2,8 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { Answer as DnsRecord, Question } from 'dns-packet'
-import { DNS_ZONE, isServiceRole, type Query } from '../../../../contract/discovery'
-import { renderMessage, type Answer } from '../../../../core/observe'
+import { DNS_ZONE, isServiceRole, type Query } from '#contract/discovery'
+import { renderMessage, type Answer } from '#core/observe'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { isPublishable, publishableEndpoints, type Directory } from './directory'
 

@@ -1,6 +1,6 @@
 /** Joins discovery to the domains that observe and record. */
-import { CONSOLE_ALERTS_ID } from '../../../../contract/health'
-import type { Run } from '../../../../contract/plans'
+import { CONSOLE_ALERTS_ID } from '#contract/health'
+import type { Run } from '#contract/plans'
 import type { Health } from '../../alerting/health'
 import type { Recorder } from '../../clusters'
 import { pastDerivationInput } from '../../clusters/group-handlers'

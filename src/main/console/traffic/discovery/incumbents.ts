@@ -1,10 +1,10 @@
 /** Stores the primary of each cluster without elections, and the histories that its answer has left. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import type { SharedList } from '../../../../contract/ha'
-import { ok, type Result } from '../../../../core/base'
-import type { ClusterMoment } from '../../../../core/observation'
-import { AUTHORITIES, type Resolution } from '../../../../core/observe'
+import type { SharedList } from '#contract/ha'
+import { ok, type Result } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
+import { AUTHORITIES, type Resolution } from '#core/observe'
 import type { Remembered } from './recall'
 
 const FORMER_MAX = 32

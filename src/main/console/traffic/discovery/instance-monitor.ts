@@ -1,6 +1,6 @@
 /** The health of one instance, from its checks or heartbeats. */
-import type { Instance, InstanceStatus } from '../../../../contract/discovery'
-import { formatDuration } from '../../../../core/observe'
+import type { Instance, InstanceStatus } from '#contract/discovery'
+import { formatDuration } from '#core/observe'
 import type { Probe, ProbedCheck } from './probe'
 
 export interface MonitorPorts {

@@ -1,6 +1,6 @@
 /** The alerts of discovery. Pure. */
-import { commandLine } from '../../../../contract/receivers'
-import type { HealthIssue, Resolution } from '../../../../core/observe'
+import { commandLine } from '#contract/receivers'
+import type { HealthIssue, Resolution } from '#core/observe'
 
 export const SERVICE_DOWN = 'service-down'
 

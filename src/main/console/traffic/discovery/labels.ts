@@ -1,6 +1,6 @@
 /** Gives every cluster and service a DNS label. Pure. */
 import { domainToASCII } from 'node:url'
-import { DNS_LABEL } from '../../../../contract/discovery'
+import { DNS_LABEL } from '#contract/discovery'
 
 export interface Named {
   readonly name: string

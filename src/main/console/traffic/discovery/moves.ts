@@ -1,7 +1,7 @@
 /** Records each move of a name as an event. The events of a service are also its history. */
-import { MOVE_EVENT } from '../../../../contract/discovery'
-import type { EventFilter, RecordedEvent } from '../../../../contract/history'
-import type { Answer } from '../../../../core/observe'
+import { MOVE_EVENT } from '#contract/discovery'
+import type { EventFilter, RecordedEvent } from '#contract/history'
+import type { Answer } from '#core/observe'
 
 /** Replicas near the lag limit can change with every poll. Their moves are recorded at most this often. */
 const REPLICA_INTERVAL_MS = 10_000

@@ -1,7 +1,7 @@
 /** One TCP or HTTP check. It reads no response body, follows no redirect and uses no proxy. */
-import { parseHostPort, type ServiceCheck } from '../../../../contract/discovery'
-import { formatDuration } from '../../../../core/observe'
-import { DeadlineError, openConnection, reasonOf, send } from '../../../outgoing'
+import { parseHostPort, type ServiceCheck } from '#contract/discovery'
+import { formatDuration } from '#core/observe'
+import { DeadlineError, openConnection, reasonOf, send } from '#main/outgoing'
 
 export type ProbedCheck = Extract<ServiceCheck, { kind: 'tcp' | 'http' }>
 /** Resolves with null if the check passes, else with the reason. It never rejects. */

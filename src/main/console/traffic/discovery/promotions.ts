@@ -1,7 +1,7 @@
 /** Reads from an operation's run which member it has made the primary. Pure. */
-import type { Run } from '../../../../contract/plans'
-import type { ClusterMoment } from '../../../../core/observation'
-import type { Designation } from '../../../../core/observe'
+import type { Run } from '#contract/plans'
+import type { ClusterMoment } from '#core/observation'
+import type { Designation } from '#core/observe'
 
 export interface Promotion extends Designation {
   /** Tells it from every other promotion. */

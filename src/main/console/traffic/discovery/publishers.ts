@@ -1,7 +1,7 @@
 /** Starts and stops DNS, the HTTP checks and the publication to Consul, as they are stored or declared. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import { declaredError } from '../../../../contract/declared'
+import { declaredError } from '#contract/declared'
 import {
   PUBLISHERS,
   publishingSchema,
@@ -9,10 +9,10 @@ import {
   type DiscoveryStatus,
   type Publisher,
   type Publishing,
-} from '../../../../contract/discovery'
-import type { Log, SecretStore } from '../../../../contract/ports'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+} from '#contract/discovery'
+import type { Log, SecretStore } from '#contract/ports'
+import { fail, ok, type Result } from '#core/base'
+import type { Handlers } from '#wire/handlers'
 import { sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
 import type { Notices } from '../../platform/system'
 import type { ConsulTarget } from './consul'

@@ -1,13 +1,7 @@
 /** Resolves a moment for which no previous result is at hand: a past one, or the first after a start. */
-import type { DerivationInput } from '../../../../contract/groups'
-import { UNIT_MS, type Result } from '../../../../core/base'
-import {
-  resolveCluster,
-  type Resolution,
-  type ResolverInput,
-  type Succession,
-  UNKNOWN_LAG,
-} from '../../../../core/observe'
+import type { DerivationInput } from '#contract/groups'
+import { UNIT_MS, type Result } from '#core/base'
+import { resolveCluster, type Resolution, type ResolverInput, type Succession, UNKNOWN_LAG } from '#core/observe'
 
 export type Past = (clusterId: string, atMs: number) => Result<DerivationInput, 'not-found' | 'unavailable'>
 

@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { expect, it } from 'vitest'
-import { ok } from '../../../../core/base'
-import { ANY_REQUEST } from '../../../config/fields'
+import { ok } from '#core/base'
+import { ANY_REQUEST } from '#main/config/fields'
 import type { Clusters } from '../../platform/resources'
 import { serviceResource, withStoredQueries } from './resource'
 

@@ -10,14 +10,14 @@ import {
   serviceName,
   serviceTag,
   type Instance,
-} from '../../../../contract/discovery'
-import type { SharedList } from '../../../../contract/ha'
-import { marked } from '../../../../contract/marks'
-import { STORED, type Spec } from '../../../../contract/resources'
-import { fail, formatExactly, ok, type Result } from '../../../../core/base'
-import { checkKeys, converting, duration, optional, required } from '../../../config/fields'
-import { isMapping } from '../../../config/keys'
-import { compact, type Mapping } from '../../../config/write'
+} from '#contract/discovery'
+import type { SharedList } from '#contract/ha'
+import { marked } from '#contract/marks'
+import { STORED, type Spec } from '#contract/resources'
+import { fail, formatExactly, ok, type Result } from '#core/base'
+import { checkKeys, converting, duration, optional, required } from '#main/config/fields'
+import { isMapping } from '#main/config/keys'
+import { compact, type Mapping } from '#main/config/write'
 import { defineResource, enabledKey, listSection, type StoredList } from '../../platform/resources'
 
 export interface Service {

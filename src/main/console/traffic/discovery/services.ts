@@ -1,22 +1,16 @@
 /** The user's own services: their registered and declared instances, and the answers for them. */
 import { isDeepStrictEqual } from 'node:util'
-import type { CommonErrorCode } from '../../../../contract/define'
+import type { CommonErrorCode } from '#contract/define'
 import {
   INSTANCES_MAX,
   SERVICE_INSTANCES_MAX,
   type discoveryContract,
   type Instance,
   type InstanceStatus,
-} from '../../../../contract/discovery'
-import { fail, ok, type Result } from '../../../../core/base'
-import {
-  UNKNOWN_LAG,
-  type Answer,
-  type Candidate,
-  type Endpoint,
-  type LocalizedMessage,
-} from '../../../../core/observe'
-import type { Handlers } from '../../../../wire/handlers'
+} from '#contract/discovery'
+import { fail, ok, type Result } from '#core/base'
+import { UNKNOWN_LAG, type Answer, type Candidate, type Endpoint, type LocalizedMessage } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import type { Collection, Controller } from '../../platform/resources'
 import { InstanceMonitor } from './instance-monitor'
 import type { Probe } from './probe'

@@ -1,5 +1,5 @@
 /** What the proxies' own checks say of the members. */
-import type { OutsideEvidence } from '../../../../core/observe'
+import type { OutsideEvidence } from '#core/observe'
 
 export type ProxyStatus = NonNullable<OutsideEvidence['proxyStatus']>
 

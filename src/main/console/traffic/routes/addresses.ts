@@ -3,7 +3,7 @@
  * configuration, and a text that a member reports never reaches that.
  */
 import { isIP } from 'node:net'
-import { isLoopbackHost } from '../../../../contract/loopback'
+import { isLoopbackHost } from '#contract/loopback'
 import type { Place, ProxyHost } from './ports'
 
 const LOOKUP_AGE_MAX_MS = 10_000

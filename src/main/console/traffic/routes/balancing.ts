@@ -1,5 +1,5 @@
 /** Which backend each qualifying member belongs to, and its weight there. Pure. */
-import type { Route } from '../../../../contract/routes'
+import type { Route } from '#contract/routes'
 import { backendsOf } from './configuration'
 import type { Destination } from './ports'
 

@@ -3,7 +3,7 @@
  * change through the runtime API; everything else is the skeleton, which takes a reload.
  */
 import { createHash } from 'node:crypto'
-import type { RoleCheck, Route } from '../../../../contract/routes'
+import type { RoleCheck, Route } from '#contract/routes'
 import type { SteeringSetup } from './steering/setup'
 
 export const FRONTEND = 'route'

@@ -1,6 +1,6 @@
 /** Whether the routes to a primary can follow an operation that moves it, and whether they did. */
-import type { Translations } from '../../../../contract/engines'
-import type { Route } from '../../../../contract/routes'
+import type { Translations } from '#contract/engines'
+import type { Route } from '#contract/routes'
 import type { PlannedOperation } from '../../operations'
 import { joined, memberName, OperationError, text, type Condition } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'

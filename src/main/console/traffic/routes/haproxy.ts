@@ -1,7 +1,7 @@
 /** The HAProxy of one route: a daemon in master-worker mode, with a private folder. Nothing ties it to the console. */
 import { createHash } from 'node:crypto'
-import { isUnspecifiedHost, parseHostPort } from '../../../../contract/discovery'
-import { shellQuote } from '../../../ssh'
+import { isUnspecifiedHost, parseHostPort } from '#contract/discovery'
+import { shellQuote } from '#main/ssh'
 import { retry } from '../../platform/time/wait'
 import { RouteError, type ProxyHost } from './ports'
 import { parseProcesses, parseSessions, parseWorker, steeringIdIn, type ProxyState } from './runtime'

@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process'
 import { lookup } from 'node:dns/promises'
 import { connect, isIP } from 'node:net'
-import { shellQuote, type Connection, type SshConnectionPool } from '../../../ssh'
-import { runScript } from '../../../ssh/run-script'
+import { shellQuote, type Connection, type SshConnectionPool } from '#main/ssh'
+import { runScript } from '#main/ssh/run-script'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { RouteError, type ProxyHost } from './ports'
 

@@ -1,6 +1,6 @@
 /** Routes: the stored and declared ones, each with a HAProxy of its own, so that a fault in one touches no other. */
 import * as v from 'valibot'
-import type { CommonErrorCode } from '../../../../contract/define'
+import type { CommonErrorCode } from '#contract/define'
 import {
   routeName,
   routeSchema,
@@ -9,10 +9,10 @@ import {
   type RouteErrorCode,
   type routesContract,
   type RouteStatus,
-} from '../../../../contract/routes'
-import { fail, ok, type Result } from '../../../../core/base'
-import type { NodeObservation } from '../../../../core/observation'
-import type { CallContext, Handlers } from '../../../../wire/handlers'
+} from '#contract/routes'
+import { fail, ok, type Result } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import type { CallContext, Handlers } from '#wire/handlers'
 import type { Participant } from '../../operations'
 import { isEnabled, type Clusters, type Collection, type Controller } from '../../platform/resources'
 import { withTimeoutOr } from '../../platform/time/with-timeout'

@@ -1,5 +1,5 @@
 /** What routes add to operations: new connections wait while writes pause, and a member is drained before a restart. */
-import type { Route } from '../../../../contract/routes'
+import type { Route } from '#contract/routes'
 import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../../operations'
 import { ROUTE_IN_DOUBT_KEY } from '../../operations/progress'
 import { memberName, OperationError, text } from '../../operations/verb'

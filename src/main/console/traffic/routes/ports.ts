@@ -1,9 +1,9 @@
 /** What routes need of the rest of the console. */
 import type { Duplex } from 'node:stream'
-import type { Verification } from '../../../../contract/engines'
-import type { AuthorityCheck, RoleCheck, Route, RouteErrorCode } from '../../../../contract/routes'
-import type { Failure } from '../../../../core/base'
-import type { LocalizedMessage } from '../../../../core/observe'
+import type { Verification } from '#contract/engines'
+import type { AuthorityCheck, RoleCheck, Route, RouteErrorCode } from '#contract/routes'
+import type { Failure } from '#core/base'
+import type { LocalizedMessage } from '#core/observe'
 
 /** A member or an instance that qualifies. */
 export interface Destination {

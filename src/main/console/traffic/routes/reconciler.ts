@@ -2,10 +2,10 @@
  * Keeps the proxy of one route as the resolver says. Each pass compares what HAProxy reports with what is wanted, so
  * one path starts a proxy, adopts that of an earlier console, and repairs one that was killed or changed.
  */
-import type { Route, RouteErrorCode, RouteStatus } from '../../../../contract/routes'
-import { formatAddress } from '../../../../contract/loopback'
-import { nextBackoff, type Failure } from '../../../../core/base'
-import type { RouteFault } from '../../../../core/observation'
+import type { Route, RouteErrorCode, RouteStatus } from '#contract/routes'
+import { formatAddress } from '#contract/loopback'
+import { nextBackoff, type Failure } from '#core/base'
+import type { RouteFault } from '#core/observation'
 import { Addresses } from './addresses'
 import { assign, type Assignment } from './balancing'
 import { configurationOf, skeletonOf, type Check, type ProxySettings, type RouteExtension } from './configuration'

@@ -1,6 +1,6 @@
 /** Which changes a running route does not take. Pure. */
-import type { Route, RouteStatus } from '../../../../contract/routes'
-import { fail, type Result } from '../../../../core/base'
+import type { Route, RouteStatus } from '#contract/routes'
+import { fail, type Result } from '#core/base'
 import type { Resolution } from './ports'
 
 const TARGET_FIELDS = ['clusterId', 'service', 'group', 'to', 'callAs'] as const

@@ -1,7 +1,7 @@
 /** A route: a port of HAProxy that leads to a cluster's members or a service's instances. */
 import * as v from 'valibot'
-import { LISTEN_RULE } from '../../../../contract/discovery'
-import { marked } from '../../../../contract/marks'
+import { LISTEN_RULE } from '#contract/discovery'
+import { marked } from '#contract/marks'
 import {
   parseListen,
   ROUTE_LIMITS,
@@ -10,7 +10,7 @@ import {
   routeSchema,
   whyInconsistent,
   type Route,
-} from '../../../../contract/routes'
+} from '#contract/routes'
 import {
   checkKeys,
   clusterReference,
@@ -20,7 +20,7 @@ import {
   required,
   requireOneOf,
   type Source,
-} from '../../../config/fields'
+} from '#main/config/fields'
 import { defineResource, enabledKey, isEnabled, listSection, type Clusters } from '../../platform/resources'
 
 /** `id` is the name. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseListen, parseSplit, type Route } from '../../../../contract/routes'
+import { parseListen, parseSplit, type Route } from '#contract/routes'
 import { Addresses } from './addresses'
 import { assign, sharesOf } from './balancing'
 import { configurationOf, skeletonOf, type ProxySettings, type Server } from './configuration'

@@ -1,5 +1,5 @@
 /** HAProxy's runtime API: the parsers of its responses, and the commands that change its servers. Pure. */
-import type { Traffic } from '../../../../contract/routes'
+import type { Traffic } from '#contract/routes'
 import { FRONTEND, NOT_PRIMARY, serverName, serverOptions, type ProxySettings, type Server } from './configuration'
 
 export interface ServerState {

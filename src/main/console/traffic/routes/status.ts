@@ -1,14 +1,7 @@
 /** Describes a route from what its proxy and the resolver last reported. Pure. */
-import type {
-  PastRoute,
-  Route,
-  RouteErrorCode,
-  RouteState,
-  RouteStatus,
-  RouteTarget,
-} from '../../../../contract/routes'
-import type { Failure } from '../../../../core/base'
-import type { RouteFault } from '../../../../core/observation'
+import type { PastRoute, Route, RouteErrorCode, RouteState, RouteStatus, RouteTarget } from '#contract/routes'
+import type { Failure } from '#core/base'
+import type { RouteFault } from '#core/observation'
 import { assign, sharesOf } from './balancing'
 import type { Server } from './configuration'
 import { isKeyWithheld, withRole, type Destination, type PrimaryChecks, type Resolution } from './ports'

@@ -1,6 +1,6 @@
 /** Commands and connections multiplexed over a master `ssh` (ControlPath). Each has its own process. */
 import { spawn } from 'node:child_process'
-import { fail, ok, type Result } from '../../../../core/base'
+import { fail, ok, type Result } from '#core/base'
 import type { RemoteProcess } from '../../connection'
 import { SSH_LIMITS } from '../../limits'
 import { ProcessStream } from './process-stream'

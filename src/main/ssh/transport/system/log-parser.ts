@@ -2,8 +2,8 @@
  * Parses the log of a connecting `ssh` (LogLevel DEBUG1) into trace steps and failures. Text from the server may be
  * mixed in: it is displayed, but never affects host key decisions.
  */
-import { ok, type Failure } from '../../../../core/base'
-import type { SshErrorCode, SshRouteFailure } from '../../../../contract/ssh-connection'
+import { ok, type Failure } from '#core/base'
+import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import { traceStep, type Step } from '../../connection'
 import {
   acceptedKeyMessage,

@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect as connectTo, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import type { SshErrorCode } from '../../../../contract/ssh-connection'
+import { fail, ok, type Failure, type Result } from '#core/base'
+import type { SshErrorCode } from '#contract/ssh-connection'
 import {
   traceStep,
   type Connection,

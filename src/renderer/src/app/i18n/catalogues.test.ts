@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
-import { MESSAGE_PARAMETERS, sharedRuleMessages } from '../../../../core/observe'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { MESSAGE_PARAMETERS, sharedRuleMessages } from '#core/observe'
 import chinese from './zh-CN'
 import english from './en'
 import { createAppI18n, setLanguage, systemLanguage } from './index'

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { AgentFailureCode } from '../../../../contract/agent'
-import { consoleContract } from '../../../../contract/console'
-import type { CallDefinition, CommonErrorCode, Contract } from '../../../../contract/define'
-import { desktopContract } from '../../../../contract/desktop'
+import type { AgentFailureCode } from '#contract/agent'
+import { consoleContract } from '#contract/console'
+import type { CallDefinition, CommonErrorCode, Contract } from '#contract/define'
+import { desktopContract } from '#contract/desktop'
 import english from '../../composables/failure/messages.en'
 import chinese from '../../composables/failure/messages.zh-CN'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { kindText } from '../../composables/drawing/drawing'
-import { PROTOCOL_NAMES } from '../../../../core/protocols'
+import { PROTOCOL_NAMES } from '#managed'
 import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from '../../composables/simulation/choices'
 import { faultOf, FAULT_TOOLS } from '../../composables/simulation/faults'
 import simulatorMessages from '../../features/simulator/messages.en'

@@ -1,4 +1,4 @@
-import { CHINESE } from '../../../../contract/zh-CN'
+import { CHINESE } from '#contract/zh-CN'
 import type { UiMessages } from '../../ui'
 
 export default {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { consoleContract } from '../../../../contract/console'
-import { ADVICE_TARGETS } from '../../../../core/observe/advice-targets'
+import { consoleContract } from '#contract/console'
+import { ADVICE_TARGETS } from '#core/observe/advice-targets'
 import { windowText } from '../../composables/message/window-text'
 import { advisedPlace } from '../../composables/operations/advice'
 import audit from '../../features/operations/audit.en'

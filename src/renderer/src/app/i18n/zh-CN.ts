@@ -1,5 +1,5 @@
 /** The Chinese catalogue, loaded on demand: every `*.zh-CN.ts`, and the console's messages. */
-import { CHINESE } from '../../../../contract/zh-CN'
+import { CHINESE } from '#contract/zh-CN'
 import { mergeMessages, type MessageTree } from './merge'
 import ui from './ui-chinese'
 

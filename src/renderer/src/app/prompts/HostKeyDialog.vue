@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ChevronRight, CircleCheck, CircleX } from 'lucide-vue-next'
-import type { HostPrompt } from '../../../../contract/hosts'
+import type { HostPrompt } from '#contract/hosts'
 import { Button, CopyButton, Dialog, Field, TextInput } from '../../ui'
 import { compareFingerprint, fingerprintGroups, hostKeyFileOf } from './fingerprint'
 import { useClickGuard } from './click-guard'

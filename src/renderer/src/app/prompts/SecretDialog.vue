@@ -2,7 +2,7 @@
 /** Prompts for a password, a passphrase or the response to a server's challenge. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { HostPrompt } from '../../../../contract/hosts'
+import type { HostPrompt } from '#contract/hosts'
 import { useSystem } from '../../composables'
 import { Button, Checkbox, Dialog, Field, TextInput } from '../../ui'
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** Prompts for permission to run the local commands of an SSH configuration or a kubeconfig. */
 import { useI18n } from 'vue-i18n'
-import type { HostPrompt } from '../../../../contract/hosts'
-import { isKubernetesAddress } from '../../../../core/base'
+import type { HostPrompt } from '#contract/hosts'
+import { isKubernetesAddress } from '#core/base'
 import { Button, Dialog } from '../../ui'
 import { useClickGuard } from './click-guard'
 

@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { BellOff, Lock } from 'lucide-vue-next'
-import { isRunning } from '../../../../contract/plans'
+import { isRunning } from '#contract/plans'
 import {
   useClusterMoment,
   useClusters,

@@ -5,8 +5,8 @@
  */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { soleLeaderOf } from '../../../../core/observe'
+import type { ClusterInfo } from '#contract/clusters'
+import { soleLeaderOf } from '#core/observe'
 import {
   useAccess,
   useAlerts,

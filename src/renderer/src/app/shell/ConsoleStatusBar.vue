@@ -2,7 +2,7 @@
 /** Status of the console, at the right end of the time bar. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CONDITION_NAMES, CONDITIONS } from '../../../../core/observe'
+import { CONDITION_NAMES, CONDITIONS } from '#core/observe'
 import {
   useAccess,
   useClusters,

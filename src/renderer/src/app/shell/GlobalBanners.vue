@@ -6,10 +6,10 @@
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { History } from 'lucide-vue-next'
-import { fullNameOf } from '../../../../contract/sites'
-import { needsDecision } from '../../../../contract/plans'
-import type { SystemNotice } from '../../../../contract/system'
-import { adviceTargetOf } from '../../../../core/observe/advice-targets'
+import { fullNameOf } from '#contract/sites'
+import { needsDecision } from '#contract/plans'
+import type { SystemNotice } from '#contract/system'
+import { adviceTargetOf } from '#core/observe/advice-targets'
 import {
   useAccess,
   useClusters,

@@ -2,8 +2,8 @@
 /** Asks in one dialog for the passwords that a restart without a secret store has lost. */
 import { reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CHANGE_TIMEOUT_MS, STORED, type ResourceItem } from '../../../../contract/resources'
-import type { Failure } from '../../../../core/base'
+import { CHANGE_TIMEOUT_MS, STORED, type ResourceItem } from '#contract/resources'
+import type { Failure } from '#core/base'
 import BrowseButton from '../../components/editing/BrowseButton.vue'
 import { useClusters, useConsole, useFailureFormatter, useRanking } from '../../composables'
 import { Button, Dialog, FailureNotice, Field, Notice, TextInput } from '../../ui'

@@ -2,7 +2,7 @@
 /** Hosts the operation dialog, and announces the end of a run that the dialog does not show. */
 import { computed, defineAsyncComponent, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isRunning } from '../../../../contract/plans'
+import { isRunning } from '#contract/plans'
 import { useOperations, useToasts, useTranslation } from '../../composables'
 
 const OperationDialog = defineAsyncComponent(() => import('../../components/operations/OperationDialog.vue'))

@@ -5,7 +5,7 @@
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { fullNameOf } from '../../../../contract/sites'
+import { fullNameOf } from '#contract/sites'
 import { useAccess, useClusters, useConnection, useRanking, useMessageFormatter } from '../../composables'
 import { useScenarioCommands } from '../../features/theory/commands'
 import NoAccess from '../../components/access/NoAccess.vue'

@@ -1,7 +1,7 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { present } from '../../../../core/base'
+import { present } from '#core/base'
 import type { PageLink } from '../../components/navigation/page-link'
 import { useClusters, useIncidents, useMoments, type ClusterContext, type ClusterPage } from '../../composables'
 import { useReadinessSummaries } from '../../composables/readiness/summaries'

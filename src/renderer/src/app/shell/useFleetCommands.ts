@@ -1,7 +1,7 @@
 import { shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { fullNameOf } from '../../../../contract/sites'
+import { fullNameOf } from '#contract/sites'
 import { useClusters, useCommands, type Command } from '../../composables'
 import { memberWords } from '../../composables/commands/search'
 import { useMoments } from '../../composables/moments/moments'

@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { fullNameOf } from '../../../../contract/sites'
+import { fullNameOf } from '#contract/sites'
 import {
   useAccess,
   TIME_LIMITS,
@@ -15,7 +15,7 @@ import {
   type KeyBinding,
 } from '../../composables'
 import { clusterWords } from '../../composables/commands/search'
-import type { Settings } from '../../../../contract/system'
+import type { Settings } from '#contract/system'
 import { useClusterTabs } from './useClusterTabs'
 import { useRail } from './useRail'
 import { useSectionTabs } from './useSectionTabs'

@@ -1,5 +1,5 @@
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
-import type { RecordedEvent } from '../../../../contract/history'
+import type { RecordedEvent } from '#contract/history'
 import { useConsole, useMessageFormatter } from '../../composables'
 import { useStable } from '../../composables/moments/useStable'
 import { useInterval } from '../../ui/clock'

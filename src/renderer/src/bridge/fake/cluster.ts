@@ -2,7 +2,7 @@
  * A period in which a member is down. A fake cluster is a function of time: every observation follows from its outages,
  * so its history needs no recording and a scene is reproducible.
  */
-import type { ProtocolName } from '../../../../core/machine'
+import { PROTOCOLS, type ProtocolName } from '#managed'
 import {
   unreachableObservation,
   unknown,
@@ -12,8 +12,7 @@ import {
   type NodeObservation,
   type Position,
   type MemberMetrics,
-} from '../../../../core/observation'
-import { PROTOCOLS } from '../../../../core/protocols'
+} from '#core/observation'
 import { queuesOf } from './queues'
 
 export interface Outage {

@@ -1,9 +1,9 @@
 /** History of a fake cluster, computed on demand from its moments: views, alerts, events and series. */
-import type { ClusterView } from '../../../../contract/clusters'
-import type { DerivationInput } from '../../../../contract/groups'
-import type { AlertState } from '../../../../contract/health'
-import type { EventFilter, Metric, RecordedEvent, SeriesPoints } from '../../../../contract/history'
-import type { ClusterMoment } from '../../../../core/observation'
+import type { ClusterView } from '#contract/clusters'
+import type { DerivationInput } from '#contract/groups'
+import type { AlertState } from '#contract/health'
+import type { EventFilter, Metric, RecordedEvent, SeriesPoints } from '#contract/history'
+import type { ClusterMoment } from '#core/observation'
 import {
   DEFAULT_THRESHOLDS,
   derive,
@@ -13,7 +13,7 @@ import {
   samplesOfLag,
   withShownGroups,
   type DerivationState,
-} from '../../../../core/observe'
+} from '#core/observe'
 import { changeTimesOf, momentOf, observationsOf, memoizeByVersion, type FakeCluster } from './cluster'
 
 const PENDING_MS = 4_000

@@ -1,6 +1,6 @@
 /** Hosts of the fake console: two healthy ones behind a jump host, and one whose host key has changed. */
-import type { HostConnectionTrace, UsedHost } from '../../../../contract/hosts'
-import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/ssh-connection'
+import type { HostConnectionTrace, UsedHost } from '#contract/hosts'
+import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '#contract/ssh-connection'
 
 const GIB = 1024 ** 3
 const passed = (step: SshConnectionStep['step']): SshConnectionStep<string> => ({

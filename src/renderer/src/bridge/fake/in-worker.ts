@@ -1,6 +1,6 @@
-import { ok } from '../../../../core/base'
-import { portChannel } from '../../../../wire/channel'
-import type { Connector } from '../../../../wire/client'
+import { ok } from '#core/base'
+import { portChannel } from '#wire/channel'
+import type { Connector } from '#wire/client'
 
 /**
  * Runs the fake console in a worker so that, like the real one, it does not load the page's thread. The benchmark reads

@@ -1,5 +1,5 @@
 /** The incidents of a fake cluster: one for each member that was killed or paused. */
-import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '../../../../contract/incidents'
+import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '#contract/incidents'
 import { memoizeByVersion, type FakeCluster } from './cluster'
 import { alertsAt, eventsOf } from './history'
 

@@ -1,5 +1,5 @@
 /** Queue names of a fake broker cluster. The last member has lost two queues and is catching up on a third. */
-import { unknown, type GroupObservation, type ReportedMember } from '../../../../core/observation'
+import { unknown, type GroupObservation, type ReportedMember } from '#core/observation'
 
 const TOPICS = ['orders', 'payments', 'invoices', 'mail', 'audit', 'images', 'search', 'stock', 'sessions', 'webhooks']
 const FAULTS = { lost: [11, 32], behind: 43, behindEntries: 48_210 }

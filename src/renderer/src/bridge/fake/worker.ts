@@ -1,7 +1,7 @@
 /**
  * Runs the fake console in a worker named after its scene. Serves each port that it receives, and reports each round.
  */
-import { portChannel } from '../../../../wire/channel'
+import { portChannel } from '#wire/channel'
 import { sceneOf } from './scenes'
 import { createFakeConsole, TICK_MS } from './serve'
 

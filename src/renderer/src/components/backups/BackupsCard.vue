@@ -2,7 +2,7 @@
 /** The three facts of a cluster's backups. What is wrong with them is among the findings. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { BACKUPS_TIMEOUT_MS, TOOL_NAMES } from '../../../../contract/backups'
+import { BACKUPS_TIMEOUT_MS, TOOL_NAMES } from '#contract/backups'
 import { useAccess, useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { Badge, Button, Dialog, FailureNotice, LoadingState, Panel } from '../../ui'
 import DeclaredBadge from '../config/DeclaredBadge.vue'

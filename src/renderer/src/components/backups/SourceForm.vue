@@ -2,7 +2,7 @@
 /** Sets where a cluster's backups are. */
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { TOOL_NAMES, type BackupTool } from '../../../../contract/backups'
+import { TOOL_NAMES, type BackupTool } from '#contract/backups'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, FailureNotice, Field, Select, TextInput } from '../../ui'
 

@@ -2,7 +2,7 @@
 /** One metric of the members over time, with its current value. The slot holds the title. */
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
+import { isUnknown } from '#core/observation'
 import { useTime } from '../../composables'
 import type { ChartMark } from '../../composables/charts/points'
 import { aggregateValues } from '../../composables/metrics/model'

@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { createI18n } from 'vue-i18n'
-import type { EpochTimeline } from '../../../../core/observe/types'
+import type { EpochTimeline } from '#core/observe/types'
 import EpochTimelineView from './EpochTimelineView.vue'
 import { lanesOf } from '../../composables/consensus/lanes'
 

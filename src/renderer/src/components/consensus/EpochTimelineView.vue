@@ -8,7 +8,7 @@ import { useI18n } from 'vue-i18n'
 import { clockText, tickStepMs, tickText, timeTicks } from '../../composables/charts/axis'
 import { useElementSize } from '../../ui/drawing/element-size'
 import { EPOCH_HUES, epochColour } from '../../ui/epoch'
-import { isUnknown, type Epoch, type Measured, type ReplicationRoute } from '../../../../core/observation'
+import { isUnknown, type Epoch, type Measured, type ReplicationRoute } from '#core/observation'
 import { epochNumber, formatEpoch } from '../../composables/epoch/epoch'
 import { messagePath } from '../../composables/message/useMessageFormatter'
 import {

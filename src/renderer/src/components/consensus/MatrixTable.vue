@@ -5,8 +5,8 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { DisagreementMatrix, MatrixCell, MatrixColumn, TopologyNode } from '../../../../core/observe/types'
-import type { Epoch, ReplicationRoute } from '../../../../core/observation'
+import type { DisagreementMatrix, MatrixCell, MatrixColumn, TopologyNode } from '#core/observe/types'
+import type { Epoch, ReplicationRoute } from '#core/observation'
 import { parseEpochNumber } from '../../composables/epoch/epoch'
 import ReportedValue from '../../ui/ReportedValue.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'

@@ -2,8 +2,8 @@
 /** Log positions of each member on a common scale: first, applied, committed, persisted and last. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, positionLabel, type Measured, type Position } from '../../../../core/observation'
-import type { TopologyNode } from '../../../../core/observe'
+import { isUnknown, positionLabel, type Measured, type Position } from '#core/observation'
+import type { TopologyNode } from '#core/observe'
 import { faultTextOf } from '../../composables/drawing/drawing'
 import { namesWidthPx } from '../../composables/format/names'
 import { logEndOf, type PositionBar, type PositionScale } from '../../composables/consensus/positions'

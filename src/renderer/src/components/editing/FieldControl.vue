@@ -2,7 +2,7 @@
 /** The control for a field that has no fields of its own. */
 import { computed, inject } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { present } from '../../../../core/base'
+import { present } from '#core/base'
 import { useClusters } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
 import { Button, Checkbox, Field, Select, DateTimeInput, TextInput } from '../../ui'

@@ -3,7 +3,7 @@
 import { computed, inject, nextTick, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Plus, Trash2 } from 'lucide-vue-next'
-import { present } from '../../../../core/base'
+import { present } from '#core/base'
 import { Button, Checkbox, Field, IconButton, TextInput } from '../../ui'
 import { patchOf } from './changes'
 import FieldControl from './FieldControl.vue'

@@ -3,7 +3,7 @@
 import { computed, defineAsyncComponent, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
-import { CHANGE_TIMEOUT_MS } from '../../../../contract/resources'
+import { CHANGE_TIMEOUT_MS } from '#contract/resources'
 import { useConsole, useRequest, useToasts } from '../../composables'
 import { Button, ConfirmDialog, IconButton } from '../../ui'
 import { LAYOUTS } from './layout'

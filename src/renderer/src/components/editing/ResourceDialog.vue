@@ -2,7 +2,7 @@
 /** Edits one entry of any kind. */
 import { computed, nextTick, provide, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { stemOf } from '../../../../contract/resources'
+import { stemOf } from '#contract/resources'
 import { failureText, useFailureFormatter } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Button, Dialog, FailureNotice, LoadingState, Notice } from '../../ui'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { STORED, type Spec } from '../../../../contract/resources'
-import { present } from '../../../../core/base'
+import { STORED, type Spec } from '#contract/resources'
+import { present } from '#core/base'
 import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
 import { formOf, pathsOf, type FormField, type Schema } from './form'
 

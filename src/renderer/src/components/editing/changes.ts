@@ -1,6 +1,6 @@
 /** What the user has changed in a form, and where the console's objections belong. */
-import { hasFields } from '../../../../contract/marks'
-import { stemOf, type Spec } from '../../../../contract/resources'
+import { hasFields } from '#contract/marks'
+import { stemOf, type Spec } from '#contract/resources'
 import { pathsOf, savedTextOf, wasOn, type FormField } from './form'
 
 const isEmpty = (value: object): boolean => Object.keys(value).length === 0

@@ -1,6 +1,6 @@
 /** The form of a resource: a tree of fields, built from the JSON Schema of its kind and the spec of one entry. */
-import { hasFields, type Mark } from '../../../../contract/marks'
-import { stemOf, STORED, type Spec } from '../../../../contract/resources'
+import { hasFields, type Mark } from '#contract/marks'
+import { stemOf, STORED, type Spec } from '#contract/resources'
 
 export interface Schema {
   readonly type?: string

@@ -1,6 +1,6 @@
 import { watch } from 'vue'
-import type { ResourceItem } from '../../../../contract/resources'
-import { ok, type Result } from '../../../../core/base'
+import type { ResourceItem } from '#contract/resources'
+import { ok, type Result } from '#core/base'
 import { useConsole } from '../../composables'
 
 /** By kind. The rows that appear together share one call. */

@@ -2,11 +2,11 @@
 /** Adds the address of a member that the other members do not advertise. */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
+import { VIA_SSH_TIMEOUT_MS } from '#contract/attaching'
 import { Button, Dialog, Field, TextInput } from '../../ui'
 import { useConsole } from '../../composables/connection/console'
 import { useRequest } from '../../composables/connection/useRequest'
-import { isSocketFile } from '../../../../contract/engines'
+import { isSocketFile } from '#contract/engines'
 import { isEndpoint } from '../../composables/engines/endpoint'
 import FailureAdvice from './FailureAdvice.vue'
 

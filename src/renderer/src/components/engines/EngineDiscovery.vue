@@ -2,9 +2,9 @@
 /** Discovers the engines on a host, or the clusters in pods, and offers to attach each. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '../../../../contract/attaching'
-import { addressOf } from '../../../../contract/engines'
-import { isKubernetesAddress } from '../../../../core/base'
+import { VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '#contract/attaching'
+import { addressOf } from '#contract/engines'
+import { isKubernetesAddress } from '#core/base'
 import { Button } from '../../ui'
 import { useEngines } from '../../composables/clusters/useEngines'
 import { useConsole } from '../../composables/connection/console'

@@ -2,7 +2,7 @@
 /** Shows why a member is unreachable and how to fix it. The hint can be copied, since it may contain a command. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '../../../../core/base'
+import type { Failure } from '#core/base'
 import { CopyButton } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { useConsoleText } from '../../composables'

@@ -2,7 +2,7 @@
 /** Shows a term, ballot or view in an `EpochChip`, labelled with its kind. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Epoch } from '../../../../core/observation'
+import type { Epoch } from '#core/observation'
 import EpochChip from '../../ui/EpochChip.vue'
 import { epochNumber, formatEpoch } from '../../composables/epoch/epoch'
 

@@ -2,7 +2,7 @@
 /** One run. Opening it loads its input and output. */
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { FunctionRun, RunOutcome } from '../../../../contract/functions'
+import type { FunctionRun, RunOutcome } from '#contract/functions'
 import { useConsoleText, useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { Badge, FailureNotice, LoadingState } from '../../ui'
 

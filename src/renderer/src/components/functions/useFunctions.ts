@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
-import type { FunctionsState } from '../../../../contract/functions'
+import type { FunctionsState } from '#contract/functions'
 import { useStream } from '../../composables'
 
 /** The functions of this console, for an admin. `state` is a new object after each change, also of a run. */

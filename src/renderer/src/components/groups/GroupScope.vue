@@ -5,7 +5,7 @@
  */
 import { computed, provide } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { controlsIsr } from '../../../../core/observe'
+import { controlsIsr } from '#core/observe'
 import { Button, FailureNotice, Select } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { SHOWN_GROUP, useMoments } from '../../composables/moments/moments'

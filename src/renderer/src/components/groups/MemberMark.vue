@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useGroupTerm } from '../../composables/groups/useGroupTerm'
-import type { GroupOverview } from '../../../../core/observe'
+import type { GroupOverview } from '#core/observe'
 
 const props = defineProps<{ member: GroupOverview['members'][number]; group?: GroupOverview }>()
 const term = useGroupTerm()

@@ -9,8 +9,8 @@ import {
   savedFacts,
   unreadMessage,
   type Diagnosis,
-} from '../../../../contract/diagnosis'
-import type { Incident } from '../../../../contract/incidents'
+} from '#contract/diagnosis'
+import type { Incident } from '#contract/incidents'
 import { useAccess, useConsole, useFormat, useMessageFormatter, useRequest } from '../../composables'
 import { useConsoleText } from '../../composables/message/useConsoleText'
 import { Button } from '../../ui'

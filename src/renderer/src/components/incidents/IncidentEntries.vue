@@ -2,7 +2,7 @@
 /** Timeline of an incident. Clicking an entry opens its moment; entries after the moment shown are dimmed. */
 import { useI18n } from 'vue-i18n'
 import { Bell, Crown, EyeOff, FlaskConical, Server, Unlink } from 'lucide-vue-next'
-import type { IncidentPart } from '../../../../contract/incidents'
+import type { IncidentPart } from '#contract/incidents'
 import { useFormat } from '../../composables/format/format'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** One-line summary of an incident: start time, headline and duration. */
 import { ChevronRight } from 'lucide-vue-next'
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident } from '#contract/incidents'
 import IncidentMark from './IncidentMark.vue'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 

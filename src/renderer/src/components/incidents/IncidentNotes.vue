@@ -2,7 +2,7 @@
 /** What people have noted about an incident, and the field to add to it. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { NOTE_LIMITS, type Incident } from '../../../../contract/incidents'
+import { NOTE_LIMITS, type Incident } from '#contract/incidents'
 import { useAccess, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { Button, FailureNotice, TextInput } from '../../ui'

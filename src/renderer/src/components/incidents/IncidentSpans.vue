@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident } from '#contract/incidents'
 import { useClusters } from '../../composables/clusters/clusters'
 import { lanesOf, spanStyleOn } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'

@@ -2,7 +2,7 @@
 /** Incidents of the seven days up to the moment shown, on an axis that is bold where history is recorded. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident } from '#contract/incidents'
 import { useClusters } from '../../composables/clusters/clusters'
 import { useTime } from '../../composables/time/time'
 import IncidentSpans from './IncidentSpans.vue'

@@ -2,7 +2,7 @@
 /** The failovers that lost writes, until each is acknowledged. With `clusterId`: its own, unless a card shows them. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { awaitsAcknowledgement } from '../../../../contract/health'
+import { awaitsAcknowledgement } from '#contract/health'
 import {
   useAccess,
   useAlerts,

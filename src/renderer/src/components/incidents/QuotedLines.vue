@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Saved log lines, each with its time, member and program. */
-import type { QuotedLine } from '../../../../contract/diagnosis'
-import { entryText } from '../../../../contract/logs'
+import type { QuotedLine } from '#contract/diagnosis'
+import { entryText } from '#contract/logs'
 import { useFormat } from '../../composables'
 
 defineProps<{ lines: readonly QuotedLine[]; withDetail?: boolean }>()

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { MAINTENANCE_LIMITS } from '../../../../contract/maintenance'
+import { MAINTENANCE_LIMITS } from '#contract/maintenance'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, Checkbox, Dialog, FailureNotice } from '../../ui'
 import ExplanationNotice from '../operations/ExplanationNotice.vue'

@@ -2,7 +2,7 @@
 /** The progress of one maintenance, and whether its host can be rebooted. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isInProgress, isReserved, type Maintenance } from '../../../../contract/maintenance'
+import { isInProgress, isReserved, type Maintenance } from '#contract/maintenance'
 import { useAccess, useFormat, useTranslation } from '../../composables'
 import { useMaintenance } from '../../composables/maintenance/useMaintenance'
 import { Button, Notice, Panel } from '../../ui'

@@ -2,8 +2,8 @@
 /** The one plan for all clusters of a host. It is made at once, and again after each choice that changes it. */
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { MAINTENANCE_LIMITS } from '../../../../contract/maintenance'
-import { confirmsName } from '../../../../core/base'
+import { MAINTENANCE_LIMITS } from '#contract/maintenance'
+import { confirmsName } from '#core/base'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useTranslation } from '../../composables'
 import { useMaintenance } from '../../composables/maintenance/useMaintenance'
 import { Button, Checkbox, Dialog, FailureNotice, Field, LoadingState, Notice, Select, TextInput } from '../../ui'

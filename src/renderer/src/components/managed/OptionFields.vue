@@ -5,9 +5,16 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { supportedOptions } from '../../../../contract/shards'
-import type { OptionValue, ProtocolName } from '../../../../core/machine'
-import { countsMembers, levelsOf, optionOf, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
+import { supportedOptions } from '#contract/shards'
+import {
+  countsMembers,
+  levelsOf,
+  optionOf,
+  type OptionName,
+  type OptionValue,
+  type ProtocolName,
+  type ProtocolOptions,
+} from '#managed'
 import { Field, Notice, NumberInput, Segmented, Switch } from '../../ui'
 import PreferenceList from './PreferenceList.vue'
 

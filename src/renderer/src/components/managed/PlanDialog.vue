@@ -4,7 +4,7 @@
  */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Failure, Result } from '../../../../core/base'
+import type { Failure, Result } from '#core/base'
 import { ConfirmDialog, FailureNotice, Notice } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { failureTextWithDetail } from '../../composables/failure/messages'

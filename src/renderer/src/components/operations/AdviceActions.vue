@@ -2,7 +2,7 @@
 /** The buttons that follow the advice of an incident or alert: the plans that its rules name, or else a place. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AlertState } from '../../../../contract/health'
+import type { AlertState } from '#contract/health'
 import { useAccess, useEngines, useOperations } from '../../composables'
 import { adviceByCluster, advisedPlace, memberNameOf } from '../../composables/operations/advice'
 import { Button } from '../../ui'

@@ -2,7 +2,7 @@
 /** A button for each verb that the rules of these alerts of one cluster advise. Without any, it shows its slot. */
 import { computed } from 'vue'
 import { Wrench } from 'lucide-vue-next'
-import { soleLeaderOf } from '../../../../core/observe'
+import { soleLeaderOf } from '#core/observe'
 import { useDerivation, useOperations, useTranslation } from '../../composables'
 import { advisedInput, memberNameOf, type Advice } from '../../composables/operations/advice'
 import { useVerbs } from '../../composables/operations/useVerbs'

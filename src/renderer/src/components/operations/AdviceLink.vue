@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { AdviceTarget } from '../../../../core/observe/advice-targets'
+import type { AdviceTarget } from '#core/observe/advice-targets'
 import { useAccess, useClusters } from '../../composables'
 import { Button } from '../../ui'
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Shows what happened and what to do about it. */
-import type { Explanation } from '../../../../contract/plans'
+import type { Explanation } from '#contract/plans'
 import { useTranslation } from '../../composables'
 import { Notice } from '../../ui'
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The last lines of the member whose host command has failed. */
-import type { failedStepQuery } from '../../../../contract/logs'
+import type { failedStepQuery } from '#contract/logs'
 import { useAccess, useConsole, useRequest } from '../../composables'
 import QuotedLines from '../incidents/QuotedLines.vue'
 

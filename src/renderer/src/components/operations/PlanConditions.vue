@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { PlanCondition } from '../../../../contract/plans'
+import type { PlanCondition } from '#contract/plans'
 import { useTranslation } from '../../composables'
 import { Badge, Checkbox } from '../../ui'
 import CommandText from './CommandText.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A plan, as the user reviews it before applying it. */
 import { useI18n } from 'vue-i18n'
-import type { Plan } from '../../../../contract/plans'
+import type { Plan } from '#contract/plans'
 import { useTranslation } from '../../composables'
 import { memberNameIn } from '../../composables/operations/runs'
 import PlanConditions from './PlanConditions.vue'

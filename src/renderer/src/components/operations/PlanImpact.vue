@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** What a plan costs: write pause, data loss and fault tolerance, and its warnings. */
 import { useI18n } from 'vue-i18n'
-import { pauseRollsBack, type Plan } from '../../../../contract/plans'
+import { pauseRollsBack, type Plan } from '#contract/plans'
 import { useFormat, useTranslation } from '../../composables'
 import { Notice } from '../../ui'
 

@@ -2,7 +2,7 @@
 /** The steps of a plan with their commands; with `statuses`, those of its run. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Plan, StepStatus } from '../../../../contract/plans'
+import type { Plan, StepStatus } from '#contract/plans'
 import { useTranslation } from '../../composables'
 import { withBudget } from '../../composables/operations/form'
 import { memberNameIn } from '../../composables/operations/runs'

@@ -2,9 +2,9 @@
 /** The buttons that cancel, continue, undo or abandon a run. The slot holds further ones. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { HA_CONDITION } from '../../../../contract/ha'
-import type { Refusal } from '../../../../contract/operations'
-import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
+import { HA_CONDITION } from '#contract/ha'
+import type { Refusal } from '#contract/operations'
+import { isRunning, needsDecision, type Run } from '#contract/plans'
 import {
   useAccess,
   useConnection,

@@ -2,9 +2,9 @@
 /** A run: its state, write pause, results and steps. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { failedStepQuery } from '../../../../contract/logs'
-import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
-import { formatBytes } from '../../../../core/observe'
+import { failedStepQuery } from '#contract/logs'
+import { isRunning, needsDecision, type Run } from '#contract/plans'
+import { formatBytes } from '#core/observe'
 import { useConnection, useFormat, useTranslation } from '../../composables'
 import { RUN_TONES, stepsDone } from '../../composables/operations/runs'
 import { Badge, Notice, Progress } from '../../ui'

@@ -2,7 +2,7 @@
 /** The status of a condition or a step, as a shape with an accessible name. */
 import { useI18n } from 'vue-i18n'
 import { Circle, CircleCheck, CircleEllipsis, CircleHelp, CircleMinus, CircleX, Undo2 } from 'lucide-vue-next'
-import type { ConditionStatus, StepStatus } from '../../../../contract/plans'
+import type { ConditionStatus, StepStatus } from '#contract/plans'
 
 defineProps<{ status: ConditionStatus | StepStatus | 'waived' }>()
 const ICONS = {

@@ -2,7 +2,7 @@
 /** The banner of a run that waits for the user's decision. Its buttons open the dialog, which shows the steps first. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Run } from '../../../../contract/plans'
+import type { Run } from '#contract/plans'
 import { useAccess, useOperations, useTranslation } from '../../composables'
 import { stepsDone } from '../../composables/operations/runs'
 import { Button, Notice } from '../../ui'

@@ -2,10 +2,10 @@
 /** The fields of a verb's inputs. `commit` is emitted when the user picks a value, or presses Enter in a text field. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ClusterView } from '../../../../contract/clusters'
-import type { Plan, VerbDescription } from '../../../../contract/plans'
-import { siteOf } from '../../../../contract/sites'
-import type { TopologyNode } from '../../../../core/observe/types'
+import type { ClusterView } from '#contract/clusters'
+import type { Plan, VerbDescription } from '#contract/plans'
+import { siteOf } from '#contract/sites'
+import type { TopologyNode } from '#core/observe/types'
 import { roleTextOf } from '../../composables/drawing/drawing'
 import {
   canTakeOver,

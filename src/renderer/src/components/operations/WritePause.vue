@@ -2,7 +2,7 @@
 /** The write pause of a run: counting against its budget while it lasts, then its length. */
 import { computed, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { pauseRollsBack, type Run } from '../../../../contract/plans'
+import { pauseRollsBack, type Run } from '#contract/plans'
 import { useFormat } from '../../composables'
 import { isPastPointOfNoReturn } from '../../composables/operations/runs'
 import { Progress } from '../../ui'

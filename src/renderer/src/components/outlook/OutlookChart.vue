@@ -2,7 +2,7 @@
 /** A series with its limit and its forecast. Under a past forecast, the recorded line goes on and shows what came. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { OutlookItem, Trend } from '../../../../contract/outlook'
+import type { OutlookItem, Trend } from '#contract/outlook'
 import { useFormat, useTime } from '../../composables'
 import { pointsWithGaps, type ChartSeries } from '../../composables/charts/points'
 import { useSeries } from '../../composables/charts/useSeries'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A state as a shape and a word. With `bare`, the word is only announced. The slot replaces the word. */
-import { CONDITION_NAMES, type Condition } from '../../../../core/observe'
+import { CONDITION_NAMES, type Condition } from '#core/observe'
 import { useTranslation } from '../../composables/message/useTranslation'
 import { TONES } from '../../composables/ranking/model'
 import { StateMark } from '../../ui'

@@ -2,7 +2,7 @@
 /** Summary of a cluster, with its first sentence in bold. Each part is a separate element, for narrow layouts. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LocalizedMessage } from '../../../../core/observe'
+import type { LocalizedMessage } from '#core/observe'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 
 const props = defineProps<{ sentence: LocalizedMessage | undefined }>()

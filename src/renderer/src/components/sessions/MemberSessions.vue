@@ -8,7 +8,7 @@ import {
   type ClientGroup,
   type ListedSession,
   type SessionVerb,
-} from '../../../../contract/sessions'
+} from '#contract/sessions'
 import { useConsoleText, useFormat, useOperations, useTime, useTranslation } from '../../composables'
 import { useSessions } from '../../composables/sessions/useSessions'
 import { AgeText, DataTable, LoadingState, Notice, Panel, Segmented, TextInput } from '../../ui'

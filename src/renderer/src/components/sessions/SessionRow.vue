@@ -2,7 +2,7 @@
 /** One session on a line, which opens to its details and its verbs. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { SESSION_VERBS, type ListedSession, type SessionVerb } from '../../../../contract/sessions'
+import { SESSION_VERBS, type ListedSession, type SessionVerb } from '#contract/sessions'
 import { useFormat, useTranslation } from '../../composables'
 import { Badge, Button } from '../../ui'
 

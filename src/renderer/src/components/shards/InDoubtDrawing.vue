@@ -5,7 +5,7 @@
  */
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TransactionInDoubt } from '../../../../core/observe'
+import type { TransactionInDoubt } from '#core/observe'
 import { useFormat } from '../../composables/format/format'
 
 const props = defineProps<{ transaction: Omit<TransactionInDoubt, 'id' | 'sinceAtMs'> }>()

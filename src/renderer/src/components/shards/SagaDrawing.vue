@@ -3,8 +3,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, Undo2, X } from 'lucide-vue-next'
-import type { SagaSummary, SagaStepSummary } from '../../../../core/observation'
-import { waitParameters } from '../../../../core/observe'
+import type { SagaSummary, SagaStepSummary } from '#core/observation'
+import { waitParameters } from '#core/observe'
 import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 
 /** `names` replace the default labels "Step 1", "Step 2" and so on. */

@@ -5,8 +5,8 @@
  */
 import { computed, ref, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isGroupUnavailable, isMoveFinished } from '../../../../core/observe'
-import { slotOf, SLOTS, slotsIn } from '../../../../core/shards'
+import { isGroupUnavailable, isMoveFinished } from '#core/observe'
+import { slotOf, SLOTS, slotsIn } from '#core/observation/slots'
 import { useFormat } from '../../composables/format/format'
 import {
   arcsOf,

@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Play } from 'lucide-vue-next'
-import type { ShardsDerivation } from '../../../../core/observe'
+import type { ShardsDerivation } from '#core/observe'
 import { Button, Notice } from '../../ui'
 import { actionsFor } from '../../composables/managed/actions'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'

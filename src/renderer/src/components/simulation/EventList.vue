@@ -2,7 +2,7 @@
 /** Simulation events, newest first. Clicking one seeks to its time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SimulationPlan, TraceEvent } from '../../../../sim'
+import type { SimulationPlan, TraceEvent } from '#managed/sim'
 import { Checkbox } from '../../ui'
 import {
   formatVirtualTime,

@@ -2,7 +2,7 @@
 /** Injects a fault at the current time, which forks the run. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { FaultEvent } from '../../../../sim'
+import type { FaultEvent } from '#managed/sim'
 import { Field, Select } from '../../ui'
 import ForkForm from './ForkForm.vue'
 import { faultOf, NEEDS_NODE, FAULT_TOOLS, type FaultTool } from '../../composables/simulation/faults'

@@ -2,7 +2,7 @@
 /** Logs of all members side by side, one row per index, so that a conflict appears as a row with two hues. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LogRow } from '../../../../sim'
+import type { LogRow } from '#managed/sim'
 import { parseEpochNumber } from '../../composables/epoch/epoch'
 import { epochColour } from '../../ui/epoch'
 import type { NodeLog } from '../../composables/simulation/messages'

@@ -2,7 +2,7 @@
 /** One frame of a simulation, drawn like a real cluster: summary, members, links and in-flight messages. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { derive } from '../../../../core/observe'
+import { derive } from '#core/observe'
 import { StateMark } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { hueOfKind, MESSAGE_SHAPE, type DrawingLink, type DrawingMessage } from '../../ui/drawing/glyphs'

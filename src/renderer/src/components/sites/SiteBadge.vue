@@ -2,7 +2,7 @@
 /** A site's name, with the user's role there, or else why it is not connected. */
 import { useI18n } from 'vue-i18n'
 import { Unplug, Waypoints } from 'lucide-vue-next'
-import type { Site } from '../../../../contract/sites'
+import type { Site } from '#contract/sites'
 import { Badge } from '../../ui'
 
 defineProps<{ site: Site }>()

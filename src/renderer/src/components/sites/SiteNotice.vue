@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Says why a site is not connected, above the pages of its clusters. */
 import { useI18n } from 'vue-i18n'
-import type { Site } from '../../../../contract/sites'
+import type { Site } from '#contract/sites'
 import { failureText, useConsole, useRequest } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Button, Notice } from '../../ui'

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
+import { isFiringUnsilenced, type AlertState } from '#contract/health'
 import { useStream } from '../connection/useStream'
 
 const ORDER = { critical: 0, warning: 1, info: 2 } as const

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
-import type { NewSilence, Silence } from '../../../../contract/silences'
-import { siteOf } from '../../../../contract/sites'
+import type { NewSilence, Silence } from '#contract/silences'
+import { siteOf } from '#contract/sites'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 

@@ -1,6 +1,6 @@
 /** Elements drawn over a chart's lines: event marks, the time bar's position and the crosshair. */
 import type { Chart } from 'chart.js'
-import type { TimeInterval } from '../../../../contract/prometheus'
+import type { TimeInterval } from '#contract/prometheus'
 import { BACKFILL_SOURCE } from './prometheus-backfill'
 import type { ChartMark } from './points'
 import type { ChartColours } from './useThemeTokens'

@@ -1,5 +1,5 @@
 /** A chart point. Points are in time order, and a gap is NaN, never zero. */
-import type { SeriesPoints } from '../../../../contract/history'
+import type { SeriesPoints } from '#contract/history'
 
 export interface ChartPoint {
   readonly x: number

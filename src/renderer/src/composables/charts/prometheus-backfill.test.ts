@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { SeriesPoints } from '../../../../contract/history'
+import type { SeriesPoints } from '#contract/history'
 import { mergeBackfill } from './prometheus-backfill'
 
 const line = (nodeId: string, atMs: number[], stepMs: number): SeriesPoints => ({

@@ -1,7 +1,7 @@
 /** Merges points from Prometheus into recorded series, and exposes their time ranges to charts. */
 import type { InjectionKey, Ref } from 'vue'
-import type { SeriesPoints } from '../../../../contract/history'
-import type { TimeInterval } from '../../../../contract/prometheus'
+import type { SeriesPoints } from '#contract/history'
+import type { TimeInterval } from '#contract/prometheus'
 
 /** Provided by `useSeries` to all descendant charts, so that every chart labels points from Prometheus. */
 export const BACKFILLED_RANGES: InjectionKey<Readonly<Ref<readonly TimeInterval[]>>> = Symbol('borrowed')

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { shallowReactive, shallowRef } from 'vue'
-import type { ConfiguredPrometheusSource } from '../../../../contract/prometheus'
-import type { Failure } from '../../../../core/base'
+import type { ConfiguredPrometheusSource } from '#contract/prometheus'
+import type { Failure } from '#core/base'
 import { useStream } from '../connection/useStream'
 
 /** The Prometheus servers that charts query for data beyond recorded history. */

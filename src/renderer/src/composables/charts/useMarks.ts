@@ -1,6 +1,6 @@
 /** The marks on a cluster's charts: its incidents, its anomalies, and some kinds of events. */
 import { computed, shallowRef, watch, type Ref } from 'vue'
-import { ANOMALY_EVENT_KIND, type RecordedEvent } from '../../../../contract/history'
+import { ANOMALY_EVENT_KIND, type RecordedEvent } from '#contract/history'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useStream } from '../connection/useStream'

@@ -3,9 +3,9 @@
  * afterwards if the cluster has a Prometheus source.
  */
 import { computed, onScopeDispose, provide, shallowRef, toValue, watch, type MaybeRefOrGetter, type Ref } from 'vue'
-import type { Failure } from '../../../../core/base'
-import type { Metric, SeriesPoints, SeriesQuery } from '../../../../contract/history'
-import type { PrometheusBackfill } from '../../../../contract/prometheus'
+import type { Failure } from '#core/base'
+import type { Metric, SeriesPoints, SeriesQuery } from '#contract/history'
+import type { PrometheusBackfill } from '#contract/prometheus'
 import { useConsole } from '../connection/console'
 import { BACKFILLED_RANGES, mergeBackfill } from './prometheus-backfill'
 import type { TimeRange } from './range'

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { fullNameOf } from '../../../../contract/sites'
+import type { ClusterInfo } from '#contract/clusters'
+import { fullNameOf } from '#contract/sites'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 

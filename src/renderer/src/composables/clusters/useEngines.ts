@@ -1,5 +1,5 @@
 import { shallowRef, type ShallowRef } from 'vue'
-import type { EngineDescription } from '../../../../contract/engines'
+import type { EngineDescription } from '#contract/engines'
 import { useConsole } from '../connection/console'
 
 /** Cached because the list is large, never changes, and is needed for a page's first render. */

@@ -1,5 +1,5 @@
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { NodeObservation } from '../../../../core/observation'
+import type { ClusterInfo } from '#contract/clusters'
+import type { NodeObservation } from '#core/observation'
 
 /** A Latin letter or a digit. Chinese has no word boundaries. */
 const WORD = '[a-z0-9]'

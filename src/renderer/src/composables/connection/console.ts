@@ -1,6 +1,6 @@
 import { inject, type App, type InjectionKey } from 'vue'
-import { present } from '../../../../core/base'
-import type { ConsoleClient } from '../../../../wire/client'
+import { present } from '#core/base'
+import type { ConsoleClient } from '#wire/client'
 
 const CONSOLE: InjectionKey<ConsoleClient> = Symbol('console')
 

@@ -1,5 +1,5 @@
 import { onScopeDispose, readonly, shallowRef, type Ref } from 'vue'
-import type { Failure, Result } from '../../../../core/base'
+import type { Failure, Result } from '#core/base'
 
 /** Wraps a call in reactive state: busy, failure and value. The call is cancelled when the component is disposed. */
 export function useRequest<Arguments extends unknown[], Value>(

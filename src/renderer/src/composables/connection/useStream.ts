@@ -1,7 +1,7 @@
 import { onScopeDispose } from 'vue'
-import type { Failure } from '../../../../core/base'
-import type { ConsoleContract } from '../../../../contract/console'
-import type { InputOf, PayloadOf, StreamName } from '../../../../contract/define'
+import type { Failure } from '#core/base'
+import type { ConsoleContract } from '#contract/console'
+import type { InputOf, PayloadOf, StreamName } from '#contract/define'
 import { useConsole } from './console'
 
 /** Opens a stream for the lifetime of the component or store. */

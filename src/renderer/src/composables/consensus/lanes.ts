@@ -1,7 +1,7 @@
 /** A span of the epoch timeline, positioned within a time range. */
-import { isUnknown, type Epoch, type Measured } from '../../../../core/observation'
+import { isUnknown, type Epoch, type Measured } from '#core/observation'
 import { formatEpoch } from '../epoch/epoch'
-import type { EpochTimeline, TimelineMark, TimelineSpan } from '../../../../core/observe/types'
+import type { EpochTimeline, TimelineMark, TimelineSpan } from '#core/observe/types'
 
 export interface LaneSpan extends TimelineSpan {
   /** Fraction of the range, from 0 to 1. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { unknown, type Position } from '../../../../core/observation'
-import type { EpochTimeline, LogPositions, TimelineSpan } from '../../../../core/observe/types'
+import { unknown, type Position } from '#core/observation'
+import type { EpochTimeline, LogPositions, TimelineSpan } from '#core/observe/types'
 import { countElections, spanKindOf, lanesOf, nextChange, spanAt, countLeaderChanges } from './lanes'
 import { positionScale } from './positions'
 

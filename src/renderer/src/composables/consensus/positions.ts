@@ -1,6 +1,6 @@
 /** Part of the logs that the position bars show. Positions are comparable only within one unit and lineage. */
-import { isUnknown, type Measured, type Position } from '../../../../core/observation'
-import type { LogPositions } from '../../../../core/observe/types'
+import { isUnknown, type Measured, type Position } from '#core/observation'
+import type { LogPositions } from '#core/observe/types'
 
 export type Scope = 'tail' | 'whole'
 

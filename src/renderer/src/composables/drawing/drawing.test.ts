@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { unknown } from '../../../../core/observation'
-import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
+import { unknown } from '#core/observation'
+import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import { drawingNodes, faultedLinks, glyphOf, rateText, rttText, weightOf } from './drawing'
 
 const say = (key: string): string => key

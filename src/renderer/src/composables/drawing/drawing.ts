@@ -1,9 +1,9 @@
 /** Maps a derivation to the glyphs, labels and weights of `ui/drawing`, which has no knowledge of clusters. */
 import { epochNumber, formatEpoch } from '../epoch/epoch'
-import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
-import type { ClusterDerivation, ChainPosition, TopologyLink, TopologyNode } from '../../../../core/observe/types'
-import type { ActiveFault, NodeProcessState } from '../../../../contract/managed'
-import { faultTextOf } from '../../../../contract/state-fields'
+import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '#core/observation'
+import type { ClusterDerivation, ChainPosition, TopologyLink, TopologyNode } from '#core/observe/types'
+import type { ActiveFault, NodeProcessState } from '#contract/managed'
+import { faultTextOf } from '#contract/state-fields'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
 import { numberFormat } from '../../ui/intl'
 

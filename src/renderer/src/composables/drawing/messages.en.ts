@@ -1,4 +1,4 @@
-import { FIELD_MESSAGES } from '../../../../contract/field-messages'
+import { FIELD_MESSAGES } from '#contract/field-messages'
 
 export default {
   drawing: {

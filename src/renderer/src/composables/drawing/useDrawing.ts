@@ -4,7 +4,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ActiveFault } from '../../../../contract/managed'
+import type { ActiveFault } from '#contract/managed'
 import { drawingKindOf } from '../../ui/drawing/layout'
 import { useDerivation } from '../moments/moments'
 import { useStable, useStableList } from '../moments/useStable'

@@ -1,4 +1,4 @@
-import { PORT_MAX } from '../../../../contract/fields'
+import { PORT_MAX } from '#contract/fields'
 
 const ENDPOINT = /^(?:\[[0-9a-fA-F:.%]+\]|[^\s:/@]+):(\d{1,5})$/
 

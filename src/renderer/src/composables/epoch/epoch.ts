@@ -1,5 +1,5 @@
 /** Formats epochs and derives the number that selects their hue. Pure. */
-import type { Epoch } from '../../../../core/observation'
+import type { Epoch } from '#core/observation'
 
 /** Formats an epoch in its protocol's notation: a plain number, or a ballot with its owner. */
 export const formatEpoch = (epoch: Pick<Epoch, 'value' | 'label'>): string => epoch.label ?? String(epoch.value)

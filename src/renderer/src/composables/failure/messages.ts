@@ -1,5 +1,5 @@
 /** A failure, formatted for display. */
-import type { Failure } from '../../../../core/base'
+import type { Failure } from '#core/base'
 
 export interface FailureMessage {
   readonly text: string

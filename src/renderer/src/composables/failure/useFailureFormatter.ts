@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '../../../../core/base'
+import type { Failure } from '#core/base'
 import { translateConsoleText } from '../message/console-text'
 import { useConsoleText } from '../message/useConsoleText'
 import { failureDetailOf, type FailureMessage } from './messages'

@@ -1,5 +1,5 @@
-import type { GroupKind } from '../../../../core/observation'
-import { isWritableKind, type GroupTotals } from '../../../../core/observe'
+import type { GroupKind } from '#core/observation'
+import { isWritableKind, type GroupTotals } from '#core/observe'
 
 /**
  * Returns the kind that a cluster's groups are labelled with, if the cluster consists of one kind. Consumers count with

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { GroupOverview } from '../../../../core/observe'
+import type { GroupOverview } from '#core/observe'
 
 /** Translates a key below `groups`, in the terms of a group with in-sync replicas where it has its own. */
 export function useGroupTerm(): (key: string, group: GroupOverview | undefined) => string {

@@ -1,5 +1,5 @@
 import { computed } from 'vue'
-import { withStaleness } from '../../../../core/observe'
+import { withStaleness } from '#core/observe'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useMomentQuery } from './useMomentQuery'

@@ -1,5 +1,5 @@
 import { computed, shallowRef, watch } from 'vue'
-import type { Failure, Result } from '../../../../core/base'
+import type { Failure, Result } from '#core/base'
 import { useRequest } from '../connection/useRequest'
 import { useMoments } from '../moments/moments'
 import { useTime } from '../time/time'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ConsistencyTestRequest } from '../../../../contract/consistency-test'
+import type { ConsistencyTestRequest } from '#contract/consistency-test'
 import { layOutHistory } from './layout'
 
 const request = (

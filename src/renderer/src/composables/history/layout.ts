@@ -2,7 +2,7 @@
  * Lays out a minimal failing history: one lane per client, with requests ordered by their start and end. Distances show
  * order, not time.
  */
-import type { ConsistencyTestRequest } from '../../../../contract/consistency-test'
+import type { ConsistencyTestRequest } from '#contract/consistency-test'
 
 /** A request whose client is identified by number or name. */
 export type DrawnRequest = Omit<ConsistencyTestRequest, 'client' | 'f'> & {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { SshConnectionStep } from '../../../../contract/ssh-connection'
+import type { SshConnectionStep } from '#contract/ssh-connection'
 import { hostConnectionState } from './connection-state'
 
 const step = (

@@ -1,5 +1,5 @@
 /** Derives the state of a host connection from the steps of its trace. Pure. */
-import type { SshConnectionStep } from '../../../../contract/ssh-connection'
+import type { SshConnectionStep } from '#contract/ssh-connection'
 
 /** `asking`: waiting for the user to respond to a prompt. `entering`: logged in, uploading and starting Quorate. */
 export type HostConnectionState = 'waiting' | 'connecting' | 'asking' | 'entering' | 'ready' | 'failed'

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
-import type { HostPrompt, HostConnectionTrace } from '../../../../contract/hosts'
+import type { HostPrompt, HostConnectionTrace } from '#contract/hosts'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 import { hostConnectionState, type HostConnectionState } from './connection-state'

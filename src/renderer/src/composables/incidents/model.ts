@@ -1,7 +1,7 @@
 /** Limits for evaluating incidents at the time bar's moment. In this file `viewMs` is null while live. */
-import { withoutManagerName } from '../../../../core/observe'
-import { alertMembersOf, type AlertState } from '../../../../contract/health'
-import type { Incident, IncidentPart } from '../../../../contract/incidents'
+import { withoutManagerName } from '#core/observe'
+import { alertMembersOf, type AlertState } from '#contract/health'
+import type { Incident, IncidentPart } from '#contract/incidents'
 
 const LIMITS = {
   /** Events later than this after the start are no longer part of the initial failure. */

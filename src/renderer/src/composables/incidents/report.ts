@@ -1,6 +1,6 @@
 /** Formatters used to render an incident as a Markdown report. */
-import { adviceKeysOf, titledMessagesOf, type Incident, type IncidentPart } from '../../../../contract/incidents'
-import type { LocalizedMessage } from '../../../../core/observe'
+import { adviceKeysOf, titledMessagesOf, type Incident, type IncidentPart } from '#contract/incidents'
+import type { LocalizedMessage } from '#core/observe'
 import { omittedPartCount } from './model'
 
 export interface ReportFormatters {

@@ -1,7 +1,7 @@
 /** Incidents and alerts of one cluster at the time bar's moment. */
 import { computed, onScopeDispose, shallowRef, watch } from 'vue'
-import type { AlertState } from '../../../../contract/health'
-import type { Failure } from '../../../../core/base'
+import type { AlertState } from '#contract/health'
+import type { Failure } from '#core/base'
 import { useAlerts } from '../alerts/alerts'
 import { useConnection } from '../connection/connection'
 import { useConsole } from '../connection/console'

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import { titledMessagesOf, type Incident } from '../../../../contract/incidents'
+import { titledMessagesOf, type Incident } from '#contract/incidents'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
 import { useMessageFormatter } from '../message/useMessageFormatter'

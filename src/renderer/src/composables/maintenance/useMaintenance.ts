@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import { isReserved, type Maintenance } from '../../../../contract/maintenance'
-import { nameKey } from '../../../../core/base'
-import { sshHostOf } from '../../../../core/observe'
+import { isReserved, type Maintenance } from '#contract/maintenance'
+import { nameKey } from '#core/base'
+import { sshHostOf } from '#core/observe'
 import { useStream } from '../connection/useStream'
 
 /** The hosts that are reserved for maintenance. */

@@ -1,5 +1,5 @@
 /** An action on a member's process. */
-import type { ActiveFault, NodeProcessState } from '../../../../contract/managed'
+import type { ActiveFault, NodeProcessState } from '#contract/managed'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 const ACTIONS: readonly string[] = [

@@ -1,8 +1,7 @@
 /** The shortcuts from a member of a managed cluster to the verbs that fit its state. */
-import type { VerbInput } from '../../../../contract/plans'
-import type { Operation, ProtocolName } from '../../../../core/machine'
-import { PROTOCOLS, supported } from '../../../../core/protocols'
-import type { TopologyNode } from '../../../../core/observe/types'
+import type { VerbInput } from '#contract/plans'
+import { PROTOCOLS, supported, type Operation, type ProtocolName } from '#managed'
+import type { TopologyNode } from '#core/observe/types'
 
 const ACTIONS = ['lead', 'promote', 'replace', 'rebuild', 'remove'] as const
 export type MemberAction = (typeof ACTIONS)[number]

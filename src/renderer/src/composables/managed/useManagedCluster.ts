@@ -1,16 +1,11 @@
 /** State and actions of a managed cluster, for pages. A failed action shows a toast and returns false. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Failure, Result } from '../../../../core/base'
-import type { Behaviour } from '../../../../contract/agent'
-import { CHANGE_CALL, type CancellableOperation } from '../../../../contract/managed-change'
-import {
-  type NodeProcessState,
-  type Fault,
-  type ActiveFault,
-  type ManagedClusterState,
-} from '../../../../contract/managed'
-import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
+import type { Failure, Result } from '#core/base'
+import type { Behaviour } from '#contract/agent'
+import { CHANGE_CALL, type CancellableOperation } from '#contract/managed-change'
+import { type NodeProcessState, type Fault, type ActiveFault, type ManagedClusterState } from '#contract/managed'
+import { PROTOCOLS, type ProtocolOptions } from '#managed'
 import { useClusters } from '../clusters/clusters'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'

@@ -1,7 +1,7 @@
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { messagesOfRules, type EngineRule } from '../../../../contract/engines'
-import { pluralCount, type LocalizedMessage } from '../../../../core/observe'
+import { messagesOfRules, type EngineRule } from '#contract/engines'
+import { pluralCount, type LocalizedMessage } from '#core/observe'
 import { useFormat } from '../format/format'
 import { windowText } from './window-text'
 

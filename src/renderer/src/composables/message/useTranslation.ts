@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { Translations } from '../../../../contract/engines'
+import type { Translations } from '#contract/engines'
 import { windowText } from './window-text'
 
 /** Returns a function that picks the user's language from a text that the console sends in every language. */

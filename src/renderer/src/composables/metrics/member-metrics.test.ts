@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Metric, SeriesPoints } from '../../../../contract/history'
+import type { Metric, SeriesPoints } from '#contract/history'
 import { pointsWithGaps } from '../charts/points'
 import { pointsOf, aggregateLine } from './model'
 import { DATABASE_ROW } from './rows'

@@ -1,5 +1,5 @@
 /** Converts observations and recorded samples to values and chart lines. Pure. */
-import type { SeriesPoints } from '../../../../contract/history'
+import type { SeriesPoints } from '#contract/history'
 import {
   isUnknown,
   unknown,
@@ -7,7 +7,7 @@ import {
   type EngineMetricName,
   type Measured,
   type NodeObservation,
-} from '../../../../core/observation'
+} from '#core/observation'
 import { pointAt, pointsWithGaps, type ChartPoint } from '../charts/points'
 import type { MetricRow } from './rows'
 

@@ -1,7 +1,7 @@
 /** Units of the metrics shown for each member. */
-import type { EngineMetric } from '../../../../contract/engines'
-import type { IssueCode } from '../../../../core/observe'
-import { MEMBER_METRICS, type EngineMetricName, type MemberMetricName } from '../../../../core/observation'
+import type { EngineMetric } from '#contract/engines'
+import type { IssueCode } from '#core/observe'
+import { MEMBER_METRICS, type EngineMetricName, type MemberMetricName } from '#core/observation'
 
 const UNITS = { ...MEMBER_METRICS, 'rtt-ms': 'ms', 'storage-bytes': 'bytes' } as const
 export type Percentile = 'p50' | 'p99'

@@ -1,8 +1,8 @@
 /** The forecast of the database that is nearest to its quota, as of the moment shown. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { roundUp } from '../../../../core/foresight'
-import { isUnknown } from '../../../../core/observation'
+import { roundUp } from '#core/foresight'
+import { isUnknown } from '#core/observation'
 import { useFormat } from '../format/format'
 import { useClusterMoment } from '../moments/moments'
 import { useOutlook } from '../outlook/useOutlook'

@@ -4,8 +4,8 @@
  */
 import { computed, shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, unknown, type Measured, type UnknownReason } from '../../../../core/observation'
-import { leaderOf } from '../../../../core/observe'
+import { isUnknown, unknown, type Measured, type UnknownReason } from '#core/observation'
+import { leaderOf } from '#core/observe'
 import {
   highestOf,
   niceCeiling,

@@ -13,16 +13,10 @@ import {
   type InjectionKey,
   type MaybeRefOrGetter,
 } from 'vue'
-import type { ClusterView } from '../../../../contract/clusters'
-import { SITE_LIMITS, siteOf } from '../../../../contract/sites'
-import type { ClusterMoment } from '../../../../core/observation'
-import {
-  withStaleness,
-  DEFAULT_THRESHOLDS,
-  derive,
-  type ClusterDerivation,
-  type Thresholds,
-} from '../../../../core/observe'
+import type { ClusterView } from '#contract/clusters'
+import { SITE_LIMITS, siteOf } from '#contract/sites'
+import type { ClusterMoment } from '#core/observation'
+import { withStaleness, DEFAULT_THRESHOLDS, derive, type ClusterDerivation, type Thresholds } from '#core/observe'
 import { useClusters } from '../clusters/clusters'
 import { useSites } from '../sites/sites'
 import { useTime } from '../time/time'

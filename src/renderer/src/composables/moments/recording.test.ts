@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
-import { applyChange } from '../../../../core/observe'
-import { unreachableObservation, type ClusterMoment, type NodeObservation } from '../../../../core/observation'
+import { applyChange } from '#core/observe'
+import { unreachableObservation, type ClusterMoment, type NodeObservation } from '#core/observation'
 import { createRecording, momentAt } from './recording'
 
 const said = (nodeId: string, atMs: number): NodeObservation =>

@@ -1,11 +1,6 @@
 /** A range of recorded history with checkpoints, so that scrubbing finds any moment quickly. Pure. */
-import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
-import {
-  applyChange,
-  INITIAL_DERIVATION_STATE,
-  advanceDerivationState,
-  type DerivationState,
-} from '../../../../core/observe'
+import type { ClusterMoment, NodeObservation } from '#core/observation'
+import { applyChange, INITIAL_DERIVATION_STATE, advanceDerivationState, type DerivationState } from '#core/observe'
 
 /** Interval between checkpoints of the derivation state. */
 const CHECKPOINT_MS = 1_000

@@ -1,8 +1,8 @@
 /** Live views of all clusters. State changes are shown on the next frame; metrics wait for the next clock tick. */
 import { onScopeDispose, shallowReactive, watch } from 'vue'
-import type { ClusterView, ViewChange } from '../../../../contract/clusters'
-import { applyPatch } from '../../../../core/base'
-import type { ClusterDerivation } from '../../../../core/observe'
+import type { ClusterView, ViewChange } from '#contract/clusters'
+import { applyPatch } from '#core/base'
+import type { ClusterDerivation } from '#core/observe'
 import { useNow } from '../../ui/clock'
 import { useConsole } from '../connection/console'
 import { useFrameThrottle } from './useFrameThrottle'

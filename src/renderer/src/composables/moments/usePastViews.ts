@@ -1,7 +1,7 @@
 /** Past views of clusters with many groups. Recordings omit their groups, so the console derives these views. */
 import { shallowReactive, watch } from 'vue'
-import type { ClusterView } from '../../../../contract/clusters'
-import type { Failure } from '../../../../core/base'
+import type { ClusterView } from '#contract/clusters'
+import type { Failure } from '#core/base'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
 

@@ -1,6 +1,6 @@
 /** Limits for fetching the recorded history that the screen needs at the time bar's moment. */
 import { computed, shallowReactive, shallowRef, watch } from 'vue'
-import type { Failure } from '../../../../core/base'
+import type { Failure } from '#core/base'
 import { useClusters } from '../clusters/clusters'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'

@@ -1,5 +1,5 @@
 import { computed, type ComputedRef } from 'vue'
-import { applyPatch, diff } from '../../../../core/base'
+import { applyPatch, diff } from '#core/base'
 
 /**
  * Computes plain data with structural sharing: unchanged parts retain their identity, so that only changed parts render

@@ -1,7 +1,7 @@
 /** What a feature's `pages.ts` declares. The router and the tab bar collect these files (`app/pages.ts`). */
 import type { Component } from 'vue'
 import type { RouteRecordRaw } from 'vue-router'
-import type { ClusterDerivation } from '../../../../core/observe'
+import type { ClusterDerivation } from '#core/observe'
 
 declare module 'vue-router' {
   interface RouteMeta {

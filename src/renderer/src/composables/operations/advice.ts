@@ -1,9 +1,9 @@
 /** The verbs and places that alerts advise. */
-import type { EngineRule } from '../../../../contract/engines'
-import { alertMembersOf, type AlertState } from '../../../../contract/health'
-import type { VerbDescription, VerbInput } from '../../../../contract/plans'
-import { sharedRule } from '../../../../core/observe'
-import { adviceTargetOf, type AdviceTarget } from '../../../../core/observe/advice-targets'
+import type { EngineRule } from '#contract/engines'
+import { alertMembersOf, type AlertState } from '#contract/health'
+import type { VerbDescription, VerbInput } from '#contract/plans'
+import { sharedRule } from '#core/observe'
+import { adviceTargetOf, type AdviceTarget } from '#core/observe/advice-targets'
 
 export interface Advice {
   readonly verb: string

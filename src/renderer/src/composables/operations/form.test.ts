@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { EngineRule } from '../../../../contract/engines'
-import type { AlertState } from '../../../../contract/health'
+import type { EngineRule } from '#contract/engines'
+import type { AlertState } from '#contract/health'
 import { adviceByCluster, advisedInput } from './advice'
 import { draftOf, inputOf, presetForMember } from './form'
 

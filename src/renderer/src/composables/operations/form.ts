@@ -1,13 +1,7 @@
 /** The form of a verb, which is generated from its inputs. */
-import {
-  pauseRollsBack,
-  type InputName,
-  type Plan,
-  type VerbDescription,
-  type VerbInput,
-} from '../../../../contract/plans'
-import { parseDuration } from '../../../../core/base'
-import type { TopologyNode } from '../../../../core/observe/types'
+import { pauseRollsBack, type InputName, type Plan, type VerbDescription, type VerbInput } from '#contract/plans'
+import { parseDuration } from '#core/base'
+import type { TopologyNode } from '#core/observe/types'
 
 type Inputs = VerbDescription['inputs']
 const PAUSE_MS_MAX = 600_000

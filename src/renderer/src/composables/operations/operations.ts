@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, shallowRef } from 'vue'
-import type { OperationSettings } from '../../../../contract/operation-settings'
-import type { Run, VerbInput } from '../../../../contract/plans'
+import type { OperationSettings } from '#contract/operation-settings'
+import type { Run, VerbInput } from '#contract/plans'
 import { useStream } from '../connection/useStream'
 
 export type RunAction = 'continue' | 'undo' | 'cancel'

@@ -1,5 +1,5 @@
 /** How plans and runs are displayed. */
-import type { Plan, Run, RunState } from '../../../../contract/plans'
+import type { Plan, Run, RunState } from '#contract/plans'
 
 export const RUN_TONES = {
   running: 'accent',

@@ -1,5 +1,5 @@
 import { shallowRef, type ShallowRef } from 'vue'
-import type { Approval } from '../../../../contract/approvals'
+import type { Approval } from '#contract/approvals'
 import { useStream } from '../connection/useStream'
 
 /** A cluster's requests for approval, pending or approved. One that has expired stays until the next change. */

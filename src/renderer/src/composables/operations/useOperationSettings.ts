@@ -1,6 +1,6 @@
 import { computed } from 'vue'
-import type { Mode, OperationSettings } from '../../../../contract/operation-settings'
-import type { Result } from '../../../../core/base'
+import type { Mode, OperationSettings } from '#contract/operation-settings'
+import type { Result } from '#core/base'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useOperations } from './operations'

@@ -1,6 +1,6 @@
 import { computed, watch, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { OfferedVerb } from '../../../../contract/plans'
+import type { OfferedVerb } from '#contract/plans'
 import type { MenuEntry } from '../../ui'
 import { useConnection } from '../connection/connection'
 import { useConsole } from '../connection/console'

@@ -1,5 +1,5 @@
 /** The lines that a forecast adds to a chart. */
-import type { OutlookItem } from '../../../../contract/outlook'
+import type { OutlookItem } from '#contract/outlook'
 import type { ChartSeries } from '../charts/points'
 
 /** From the last sample to the limit: the median, and both ends of the range. */

@@ -1,6 +1,6 @@
 /** The forecasts as of the moment shown, soonest first. */
 import { computed, watch, type ComputedRef } from 'vue'
-import type { OutlookItem } from '../../../../contract/outlook'
+import type { OutlookItem } from '#contract/outlook'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useTime } from '../time/time'

@@ -1,7 +1,7 @@
 /** Debounces the ranks of clusters, so that rows do not jump. Pure. */
-import type { Rank } from '../../../../contract/ranking'
+import type { Rank } from '#contract/ranking'
 
-export { worstFirst, type Rank, type RankedCluster } from '../../../../contract/ranking'
+export { worstFirst, type Rank, type RankedCluster } from '#contract/ranking'
 
 /** The suffix of each state's colour token. */
 export const TONES = {

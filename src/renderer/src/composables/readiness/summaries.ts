@@ -1,7 +1,7 @@
 /** The open findings of every cluster, for the overview and the tab's count. */
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
-import type { ReadinessSummary } from '../../../../contract/readiness'
+import type { ReadinessSummary } from '#contract/readiness'
 import { useConnection } from '../connection/connection'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'

@@ -1,6 +1,6 @@
 import { onScopeDispose, shallowRef, watch } from 'vue'
-import type { MemberSessions } from '../../../../contract/sessions'
-import type { Failure } from '../../../../core/base'
+import type { MemberSessions } from '#contract/sessions'
+import type { Failure } from '#core/base'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useOperations } from '../operations/operations'

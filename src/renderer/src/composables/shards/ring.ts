@@ -1,7 +1,7 @@
 /** A group on the ring. Slots run clockwise from the top, each group has a lane, and the centre is at 0, 0. */
-import { knownOr } from '../../../../core/observation'
-import { isGroupUnavailable, isMoveFinished, type ShardGroup, type ShardMove } from '../../../../core/observe'
-import { SLOTS, slotsIn } from '../../../../core/shards'
+import { knownOr } from '#core/observation'
+import { isGroupUnavailable, isMoveFinished, type ShardGroup, type ShardMove } from '#core/observe'
+import { SLOTS, slotsIn } from '#core/observation/slots'
 
 export type RingGroup = Pick<ShardGroup, 'id' | 'slots' | 'state'>
 export type RingMove = Pick<ShardMove, 'slots' | 'from' | 'to' | 'state'> &

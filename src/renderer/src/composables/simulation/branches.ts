@@ -1,5 +1,5 @@
 /** A run and its forks. One is shown; the others advance with it, so that all can be compared up to the same time. */
-import type { FaultEvent } from '../../../../sim'
+import type { FaultEvent } from '#managed/sim'
 import type { Branch } from './messages'
 import { SimulatorSession } from './session'
 

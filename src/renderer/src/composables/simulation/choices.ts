@@ -1,6 +1,6 @@
 /** Builds a simulation plan from the user's choices. Pure. */
-import { failuresTolerated } from '../../../../core/observe'
-import { PROTOCOLS } from '../../../../core/protocols'
+import { failuresTolerated } from '#core/observe'
+import { PROTOCOLS } from '#managed/core/protocols'
 import {
   drawPlan,
   possibleProfiles,
@@ -8,7 +8,7 @@ import {
   type Profile,
   type SimulationPlan,
   type Synchrony,
-} from '../../../../sim'
+} from '#managed/sim'
 
 export type Protocol = SimulationPlan['protocol']
 /** Returns the selectable cluster sizes, excluding a single member, which cannot disagree with anyone. */

@@ -1,6 +1,6 @@
 /** A catalogue key with its parameters, which may be nested phrases. Describes an event or a fault. */
-import { PROTOCOLS } from '../../../../core/protocols'
-import type { FaultEvent, SimulationPlan, TraceEvent } from '../../../../sim'
+import { PROTOCOLS } from '#managed/core/protocols'
+import type { FaultEvent, SimulationPlan, TraceEvent } from '#managed/sim'
 
 export interface Phrase {
   readonly key: string

@@ -1,7 +1,7 @@
 /** Faults that the user injects into a run, and their effect on its drawing. Pure. */
-import { supported } from '../../../../core/protocols'
-import type { FaultEvent, NodeSummary, SimulationPlan } from '../../../../sim'
-import { cutsOf } from '../../../../sim/network'
+import { supported } from '#managed/core/protocols'
+import type { FaultEvent, NodeSummary, SimulationPlan } from '#managed/sim'
+import { cutsOf } from '#managed/sim/network'
 
 /**
  * Returns a plan that permits `fault`, its last fault. If the protocol does not support leadership transfer, the option

@@ -1,6 +1,6 @@
 /** Messages between the page and the simulator's worker. Plain data in both directions. */
-import type { ClusterMoment } from '../../../../core/observation'
-import type { EpochTimeline } from '../../../../core/observe/types'
+import type { ClusterMoment } from '#core/observation'
+import type { EpochTimeline } from '#core/observe/types'
 import type {
   Explanation,
   FaultEvent,
@@ -12,7 +12,7 @@ import type {
   SimulationPlan,
   TraceEvent,
   Violation,
-} from '../../../../sim'
+} from '#managed/sim'
 
 /** A local midnight, so that a simulation starts at 00:00:00. */
 export const ORIGIN_MS = new Date(2000, 0, 1).getTime()

@@ -1,6 +1,6 @@
 /** Limits of a run's recording, from which any past time can be shown without running the simulation. */
-import type { ClusterMoment } from '../../../../core/observation'
-import type { NodeSummary, SimulationCounts, TraceEvent } from '../../../../sim'
+import type { ClusterMoment } from '#core/observation'
+import type { NodeSummary, SimulationCounts, TraceEvent } from '#managed/sim'
 import type { ObservedFault, InFlightMessage, NodeLog } from './messages'
 
 export const RECORDING_LIMITS = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { drawPlan } from '../../../../sim'
-import { PROTOCOL_NAMES } from '../../../../core/protocols'
+import { drawPlan } from '#managed/sim'
+import { PROTOCOL_NAMES } from '#managed/core/protocols'
 import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from './choices'
 import { cutLinks, faultOf, partitionFault } from './faults'
 import { formatVirtualTime } from './event-messages'

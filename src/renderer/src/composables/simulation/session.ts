@@ -3,8 +3,8 @@
  * function of its plan, so seeking backwards replays it from the start, and only events beyond the furthest point are
  * new. The recording is shown until the replay reaches the target.
  */
-import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
-import { startTimeline, type TimelineBuilder } from '../../../../core/observe'
+import type { ClusterMoment, NodeObservation } from '#core/observation'
+import { startTimeline, type TimelineBuilder } from '#core/observe'
 import {
   explain,
   shrink,
@@ -14,7 +14,7 @@ import {
   type SimulationPlan,
   type TraceEvent,
   type Violation,
-} from '../../../../sim'
+} from '#managed/sim'
 import { planAllowing } from './faults'
 import type { NodeLog, RunOutline, ShortestRun, SimulatorFrame } from './messages'
 import { ROUTINE_EVENT_KINDS, RunRecording, type Sample } from './recording'

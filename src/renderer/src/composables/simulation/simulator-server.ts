@@ -3,7 +3,7 @@
  * progress so far. It then runs in time slices, handles requests between them, and publishes the exact frame once it
  * reaches the target.
  */
-import { Simulation, type SimulationPlan } from '../../../../sim'
+import { Simulation, type SimulationPlan } from '#managed/sim'
 import { Branches, FIRST_BRANCH } from './branches'
 import type { SimulatorSession } from './session'
 import type { FromSimulator, ToSimulator } from './messages'

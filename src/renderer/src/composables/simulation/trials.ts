@@ -2,13 +2,13 @@
  * The worker's service for the Theory page: runs scenarios until they have a verdict, and records their runs for
  * playback.
  */
-import { assert, present } from '../../../../core/base'
-import type { ScriptedOperation, SimulationPlan, TraceEvent } from '../../../../sim'
-import type { Question, Scenario, Settings, Verdict } from '../../../../theory'
+import { assert, present } from '#core/base'
+import type { ScriptedOperation, SimulationPlan, TraceEvent } from '#managed/sim'
+import type { Question, Scenario, Settings, Verdict } from '#managed/theory'
 // Not imported through the index: scenarios arrive as data, so the worker's bundle need not include them.
-import { Inquiry } from '../../../../theory/inquiry'
-import type { ShardFork } from '../../../../theory/shards/types'
-import { judgePlans, shardTrial, type PlannedSide, type Trial } from '../../../../theory/trial'
+import { Inquiry } from '#managed/theory/inquiry'
+import type { ShardFork } from '#managed/theory/shards/types'
+import { judgePlans, shardTrial, type PlannedSide, type Trial } from '#managed/theory/trial'
 import { ORIGIN_MS, type InFlightMessage, type SimulatorFrame } from './messages'
 import { SimulatorSession } from './session'
 

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, shallowRef } from 'vue'
-import { siteOf, type Site } from '../../../../contract/sites'
-import type { ClusterSummary } from '../../../../contract/summaries'
+import { siteOf, type Site } from '#contract/sites'
+import type { ClusterSummary } from '#contract/summaries'
 import { useStream } from '../connection/useStream'
 
 /** The console's sites, and the summaries of their clusters. */

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '../../../../core/base'
+import type { Failure } from '#core/base'
 import type { FailureMessage } from '../failure/messages'
 import { useFailureFormatter } from '../failure/useFailureFormatter'
 import { useConsoleText } from '../message/useConsoleText'

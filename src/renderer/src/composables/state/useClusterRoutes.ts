@@ -1,6 +1,6 @@
 import { computed, watch, type ComputedRef } from 'vue'
-import type { RouteStatus } from '../../../../contract/routes'
-import { leaderOf } from '../../../../core/observe'
+import type { RouteStatus } from '#contract/routes'
+import { leaderOf } from '#core/observe'
 import { useInterval } from '../../ui/clock'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'

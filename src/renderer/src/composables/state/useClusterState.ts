@@ -1,7 +1,7 @@
 /** A cluster as its header and the overview show it: state, headline with evidence, remarks, then fields. */
 import { useI18n } from 'vue-i18n'
-import { fieldsOf } from '../../../../contract/state-fields'
-import { conditionOf, remarksOf } from '../../../../core/observe'
+import { fieldsOf } from '#contract/state-fields'
+import { conditionOf, remarksOf } from '#core/observe'
 import { useFormat } from '../format/format'
 import { useDerivation } from '../moments/moments'
 import { useStable } from '../moments/useStable'

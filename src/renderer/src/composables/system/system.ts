@@ -1,13 +1,13 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import { ok, type Result } from '../../../../core/base'
+import { ok, type Result } from '#core/base'
 import {
   isPersonal,
   SETTINGS_DEFAULTS,
   type PersonalSettings,
   type Settings,
   type SystemStatus,
-} from '../../../../contract/system'
+} from '#contract/system'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 import { useAccess } from './access'

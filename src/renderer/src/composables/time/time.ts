@@ -4,7 +4,7 @@
  */
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
-import type { HistoryExtent } from '../../../../contract/history'
+import type { HistoryExtent } from '#contract/history'
 import { useConsole } from '../connection/console'
 import { useInterval, useNow } from '../../ui/clock'
 

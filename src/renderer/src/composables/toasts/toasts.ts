@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
-import type { Failure } from '../../../../core/base'
+import type { Failure } from '#core/base'
 
 export interface Toast {
   readonly id: number

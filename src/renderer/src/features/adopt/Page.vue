@@ -3,7 +3,7 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { CREATE_TIMEOUT_MS } from '../../../../contract/managed'
+import { CREATE_TIMEOUT_MS } from '#contract/managed'
 import { useConsole, useFailureFormatter, useHosts, useRequest, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Panel, TextInput } from '../../ui'
 

@@ -2,8 +2,8 @@
 /** Lists the rules with active alerts at the selected time, and anything that would block a notification. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AlertState } from '../../../../contract/health'
-import { sharedRule } from '../../../../core/observe'
+import type { AlertState } from '#contract/health'
+import { sharedRule } from '#core/observe'
 import { useMessageFormatter, useTime } from '../../composables'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import { Badge, Panel } from '../../ui'

@@ -2,7 +2,7 @@
 /** The pending and firing alerts of a cluster at the selected time, or those of the fleet and the console now. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AlertState } from '../../../../contract/health'
+import type { AlertState } from '#contract/health'
 import {
   useAccess,
   useAlerts,

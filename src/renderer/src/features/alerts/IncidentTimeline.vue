@@ -5,8 +5,8 @@
  */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Incident } from '../../../../contract/incidents'
-import { isMaintenance, type Silence } from '../../../../contract/silences'
+import type { Incident } from '#contract/incidents'
+import { isMaintenance, type Silence } from '#contract/silences'
 import { useTime } from '../../composables'
 import { tickStepMs, tickText, timeTicks } from '../../composables/charts/axis'
 import IncidentSpans from '../../components/incidents/IncidentSpans.vue'

@@ -6,7 +6,7 @@
 import { computed, onScopeDispose, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type LocationQuery } from 'vue-router'
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident } from '#contract/incidents'
 import { useDerivation, useFailureFormatter, useIncidents, useSilences, useTime } from '../../composables'
 import LostWrites from '../../components/incidents/LostWrites.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'

@@ -2,7 +2,7 @@
 /** The report of a period, for a shift handover. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { INCIDENTS_LISTED_MAX } from '../../../../contract/incidents'
+import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
 import { saveFile } from '../../bridge/desktop'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useTime, useToasts } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'

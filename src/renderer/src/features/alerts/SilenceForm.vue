@@ -6,8 +6,8 @@
 import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
-import { allClustersBeside, siteOf } from '../../../../contract/sites'
-import { parseTime, type Result } from '../../../../core/base'
+import { allClustersBeside, siteOf } from '#contract/sites'
+import { parseTime, type Result } from '#core/base'
 import {
   isSilenceActive,
   silenceEndMs,
@@ -15,7 +15,7 @@ import {
   type NewSilence,
   type Silence,
   type SilenceScope as Scope,
-} from '../../../../contract/silences'
+} from '#contract/silences'
 import {
   useAlerts,
   useClusters,

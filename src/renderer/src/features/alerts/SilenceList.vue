@@ -6,8 +6,8 @@
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
-import { isMaintenance, silenceEndMs, type Silence } from '../../../../contract/silences'
-import { siteOf } from '../../../../contract/sites'
+import { isMaintenance, silenceEndMs, type Silence } from '#contract/silences'
+import { siteOf } from '#contract/sites'
 import {
   useAccess,
   useAlerts,

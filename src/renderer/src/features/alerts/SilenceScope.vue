@@ -2,8 +2,8 @@
 /** Edits the matchers of a silence: cluster, members and rule. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SilenceScope } from '../../../../contract/silences'
-import { siteOf } from '../../../../contract/sites'
+import type { SilenceScope } from '#contract/silences'
+import { siteOf } from '#contract/sites'
 import { useAccess, useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
 import { useRules } from './useRules'

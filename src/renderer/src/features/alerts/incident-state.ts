@@ -1,5 +1,5 @@
-import { awaitsAcknowledgement, type AlertState } from '../../../../contract/health'
-import type { Incident } from '../../../../contract/incidents'
+import { awaitsAcknowledgement, type AlertState } from '#contract/health'
+import type { Incident } from '#contract/incidents'
 import { isOpenAt } from '../../composables/incidents/model'
 
 /** In the order of the list. `open` has no alert to acknowledge. */

@@ -1,4 +1,4 @@
-import type { AlertRule } from '../../../../contract/health'
+import type { AlertRule } from '#contract/health'
 
 export type Limit = Pick<NonNullable<AlertRule['limit']>, 'value' | 'unit'>
 

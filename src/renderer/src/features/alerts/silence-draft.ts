@@ -1,6 +1,6 @@
 /** Time helpers for the silence form, and a preview of the alerts that a draft would mute. Pure. */
-import type { AlertState } from '../../../../contract/health'
-import { silenceEndMs, SILENCE_LIMITS, type SilenceScope } from '../../../../contract/silences'
+import type { AlertState } from '#contract/health'
+import { silenceEndMs, SILENCE_LIMITS, type SilenceScope } from '#contract/silences'
 import { dateFormat } from '../../ui/intl'
 
 export const HOUR_MS = 3_600_000

@@ -1,4 +1,4 @@
-import { isEngineRule, sharedRule } from '../../../../core/observe'
+import { isEngineRule, sharedRule } from '#core/observe'
 import { useMessageFormatter, useTranslation } from '../../composables'
 
 /** Returns the localized title and description of a rule, whether it is shared or defined by an engine. */

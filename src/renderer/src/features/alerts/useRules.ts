@@ -1,8 +1,8 @@
 import { shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AlertRule, RuleChange, RuleSetName } from '../../../../contract/health'
-import { allClustersBeside } from '../../../../contract/sites'
-import { ok, type Failure, type Result } from '../../../../core/base'
+import type { AlertRule, RuleChange, RuleSetName } from '#contract/health'
+import { allClustersBeside } from '#contract/sites'
+import { ok, type Failure, type Result } from '#core/base'
 import { useConsole, useToasts } from '../../composables'
 
 /**

@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, X } from 'lucide-vue-next'
-import type { EngineDescription, ConnectionTestReport, ConnectionTestStep } from '../../../../contract/engines'
+import type { EngineDescription, ConnectionTestReport, ConnectionTestStep } from '#contract/engines'
 import { useConsoleText, useMessageFormatter } from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button, Notice } from '../../ui'

@@ -2,8 +2,8 @@
 /** Lists the members that would be observed, each with the status that it reports. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ConnectionTestReport } from '../../../../contract/engines'
-import { knownOr } from '../../../../core/observation'
+import type { ConnectionTestReport } from '#contract/engines'
+import { knownOr } from '#core/observation'
 import { useConsoleText, useFormat } from '../../composables'
 
 const props = defineProps<{ report: ConnectionTestReport }>()

@@ -3,17 +3,17 @@
 import { computed, onMounted, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '../../../../contract/attaching'
+import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '#contract/attaching'
 import {
   addressOf,
   kubernetesAddressesOf,
   localEndpointOf,
   type ConnectionTestReport,
   type ConnectionTestStep,
-} from '../../../../contract/engines'
-import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
-import { CHANGE_TIMEOUT_MS } from '../../../../contract/resources'
-import { isSameName, type Failure, type Result } from '../../../../core/base'
+} from '#contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
+import { CHANGE_TIMEOUT_MS } from '#contract/resources'
+import { isSameName, type Failure, type Result } from '#core/base'
 import {
   failureTextWithDetail,
   useClusters,

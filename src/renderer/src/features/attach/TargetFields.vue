@@ -2,9 +2,9 @@
 /** The parsed connection target, as editable fields. */
 import { computed, shallowRef, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { EngineDescription, TargetField } from '../../../../contract/engines'
-import type { UsedHost } from '../../../../contract/hosts'
-import { KUBERNETES_SCHEME } from '../../../../core/base'
+import type { EngineDescription, TargetField } from '#contract/engines'
+import type { UsedHost } from '#contract/hosts'
+import { KUBERNETES_SCHEME } from '#core/base'
 import { useConsole, useRequest, useStream, useSystem } from '../../composables'
 import PathInput from '../../components/editing/PathInput.vue'
 import { Button, Checkbox, Field, Select, TextInput } from '../../ui'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { EngineDescription } from '../../../../contract/engines'
+import type { EngineDescription } from '#contract/engines'
 import {
   EMPTY_FORM,
   endpointsOf,

@@ -1,6 +1,6 @@
 /** The attach form, and its conversion to and from a target. Pure. */
-import { isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from '../../../../core/base'
-import { targetOfDraft, type ParsedConnectionText } from '../../../../contract/attaching'
+import { isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from '#core/base'
+import { targetOfDraft, type ParsedConnectionText } from '#contract/attaching'
 import {
   isSocketFile,
   placeholderEndpoint,
@@ -9,8 +9,8 @@ import {
   type EngineDescription,
   type Target,
   type Verification,
-} from '../../../../contract/engines'
-import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
+} from '#contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import { isEndpoint } from '../../composables/engines/endpoint'
 
 export interface AttachForm {

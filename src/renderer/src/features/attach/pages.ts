@@ -1,4 +1,4 @@
-import { siteOf } from '../../../../contract/sites'
+import { siteOf } from '#contract/sites'
 import type { FeaturePages } from '../../composables'
 
 export default {

@@ -1,7 +1,7 @@
 /** State of the attach form, completed by the console: parsing of pasted text, and engine detection at a port. */
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
-import { VIA_SSH_TIMEOUT_MS, type DetectedEngine } from '../../../../contract/attaching'
-import { ok, type Result } from '../../../../core/base'
+import { VIA_SSH_TIMEOUT_MS, type DetectedEngine } from '#contract/attaching'
+import { ok, type Result } from '#core/base'
 import { useConsole, useEngines, useRequest } from '../../composables'
 import { EMPTY_FORM, endpointsOf, errorsOf, fieldsOf, targetOf, routeOf, type AttachForm } from './model'
 

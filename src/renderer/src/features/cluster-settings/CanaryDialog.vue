@@ -2,9 +2,9 @@
 /** Enables or disables the canary write of a cluster. */
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CANARY_TIMEOUT_MS } from '../../../../contract/canary'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { EngineDescription } from '../../../../contract/engines'
+import { CANARY_TIMEOUT_MS } from '#contract/canary'
+import type { ClusterInfo } from '#contract/clusters'
+import type { EngineDescription } from '#contract/engines'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, ConfirmDialog, Dialog, FailureNotice, Field, TextInput } from '../../ui'
 

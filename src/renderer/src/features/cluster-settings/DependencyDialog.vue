@@ -2,7 +2,7 @@
 /** Selects the cluster that this one depends on. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ClusterInfo } from '../../../../contract/clusters'
+import type { ClusterInfo } from '#contract/clusters'
 import { useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, Dialog, FailureNotice, Field, Select } from '../../ui'
 

@@ -3,8 +3,8 @@
 import { computed, defineAsyncComponent, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { Result } from '../../../../core/base'
+import type { ClusterInfo } from '#contract/clusters'
+import type { Result } from '#core/base'
 import {
   useAccess,
   failureTextWithDetail,

@@ -2,7 +2,7 @@
 /** Assigns the failure domains of each member. A field is saved on Enter or blur; an empty one shows its default. */
 import { computed, reactive, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { DOMAIN_CHARACTERS_MAX, DOMAIN_LEVELS, type DomainLevel } from '../../../../core/observation'
+import { DOMAIN_CHARACTERS_MAX, DOMAIN_LEVELS, type DomainLevel } from '#core/observation'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import {
   useAccess,

@@ -2,9 +2,9 @@
 /** Configures the Prometheus server that scrapes a cluster's members, and shows the data it has for each member. */
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '../../../../contract/prometheus'
-import { diff } from '../../../../core/base'
+import type { ClusterInfo } from '#contract/clusters'
+import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '#contract/prometheus'
+import { diff } from '#core/base'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useSystem } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
 import { Button, ConfirmDialog, Dialog, FailureNotice, Field, Notice, Switch, TextInput } from '../../ui'

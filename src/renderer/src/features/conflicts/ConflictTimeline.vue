@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ConflictView, VersionView } from '../../../../contract/conflicts'
+import type { ConflictView, VersionView } from '#contract/conflicts'
 import { useDerivation, useFormat, useIncidents, useMessageFormatter, useTime } from '../../composables'
 import { Badge, Button, Panel } from '../../ui'
 import { valueText, resolutionText } from './model'

@@ -3,7 +3,7 @@
 import { computed, nextTick, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, TriangleAlert } from 'lucide-vue-next'
-import { CONFLICT_LIMITS, type ConflictView } from '../../../../contract/conflicts'
+import { CONFLICT_LIMITS, type ConflictView } from '#contract/conflicts'
 import { useConsole, useFailureFormatter, useFormat, useKeys, useTime } from '../../composables'
 import { EmptyState, FailureNotice, LoadingState, Notice, TextInput } from '../../ui'
 import ConflictTimeline from './ConflictTimeline.vue'

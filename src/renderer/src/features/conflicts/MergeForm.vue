@@ -5,7 +5,7 @@
  */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CONFLICT_LIMITS, type ConflictView, type VersionView } from '../../../../contract/conflicts'
+import { CONFLICT_LIMITS, type ConflictView, type VersionView } from '#contract/conflicts'
 import { useAccess, useConsole, useFailureFormatter, useKeys, useTime, useToasts } from '../../composables'
 import { useRequest } from '../../composables/connection/useRequest'
 import { Button, FailureNotice, KeyHint, Notice, Panel, TextInput } from '../../ui'

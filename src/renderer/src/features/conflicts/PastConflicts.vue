@@ -2,7 +2,7 @@
 /** Lists the keys that had siblings at a past moment, as reported by each member. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { unknown } from '../../../../core/observation'
+import { unknown } from '#core/observation'
 import { useClusterMoment, useDerivation } from '../../composables'
 import { FormattedNumber, Panel } from '../../ui'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { VersionView } from '../../../../contract/conflicts'
+import type { VersionView } from '#contract/conflicts'
 import { inStableOrder, resolutionText } from './model'
 
 const at = (nodeId: string, atMs: number): VersionView => ({

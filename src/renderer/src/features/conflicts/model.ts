@@ -1,5 +1,5 @@
 /** Orders the versions of a conflict stably, and explains which one won. Pure. */
-import type { ConflictView, VersionView } from '../../../../contract/conflicts'
+import type { ConflictView, VersionView } from '#contract/conflicts'
 
 type Translate = (key: string, parameters: Readonly<Record<string, string | number>>) => string
 

@@ -1,5 +1,5 @@
 import { shallowRef } from 'vue'
-import type { Failure, Result } from '../../../../core/base'
+import type { Failure, Result } from '#core/base'
 import { useRequest } from '../../composables/connection/useRequest'
 import { useInterval } from '../../ui/clock'
 

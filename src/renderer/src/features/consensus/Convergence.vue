@@ -2,8 +2,8 @@
 /** Replaces the log positions for a leaderless cluster: the quorum rule, and how far the members have converged. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { unknown, type NodeObservation } from '../../../../core/observation'
-import type { LeaderlessDerivation, TopologyNode } from '../../../../core/observe'
+import { unknown, type NodeObservation } from '#core/observation'
+import type { LeaderlessDerivation, TopologyNode } from '#core/observe'
 import { FormattedNumber, Panel } from '../../ui'
 
 const props = defineProps<{

@@ -2,7 +2,7 @@
 /** Leadership history, each member's view of the cluster, and log positions at the selected time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { leaderOf, NO_LEADER } from '../../../../core/observe'
+import { leaderOf, NO_LEADER } from '#core/observe'
 import { useClusterMoment, useDerivation, useFailureFormatter, useMessageFormatter, useTime } from '../../composables'
 import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { Button, EmptyState, FailureNotice, LoadingState, Panel, Segmented } from '../../ui'

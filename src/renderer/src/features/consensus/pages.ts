@@ -1,4 +1,4 @@
-import { watcherIdsOf } from '../../../../core/observe/member-condition'
+import { watcherIdsOf } from '#core/observe/member-condition'
 import type { ClusterContext, FeaturePages } from '../../composables'
 
 /** Where the members elect no leader, the page shows who had which role, as a view of Replication. */

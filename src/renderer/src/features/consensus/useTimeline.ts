@@ -2,9 +2,9 @@
  * The epoch timeline of a time range: history is fetched page by page, and live moments are appended as they arrive.
  */
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
-import type { Failure } from '../../../../core/base'
-import type { ClusterMoment } from '../../../../core/observation'
-import { startTimeline, type EpochTimeline, type TimelineBuilder } from '../../../../core/observe'
+import type { Failure } from '#core/base'
+import type { ClusterMoment } from '#core/observation'
+import { startTimeline, type EpochTimeline, type TimelineBuilder } from '#core/observe'
 import { useConsole } from '../../composables'
 import { useShownGroup } from '../../composables/moments/moments'
 import type { TimeRange } from '../../composables/consensus/lanes'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** One consumer group: its problem, and its worst partitions. */
 import { useI18n } from 'vue-i18n'
-import type { ConsumerGroupRow } from '../../../../core/observe'
+import type { ConsumerGroupRow } from '#core/observe'
 import { useFormat, useMessageFormatter } from '../../composables'
 import { Notice } from '../../ui'
 

@@ -3,7 +3,7 @@
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { consumerGroupsOf, type ConsumerGroupRow } from '../../../../core/observe'
+import { consumerGroupsOf, type ConsumerGroupRow } from '#core/observe'
 import {
   DRAWER_TARGET,
   useClusterMoment,

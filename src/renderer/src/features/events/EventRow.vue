@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleAlert, Dot, OctagonAlert } from 'lucide-vue-next'
-import type { RecordedEvent } from '../../../../contract/history'
+import type { RecordedEvent } from '#contract/history'
 import { useFormat, useMessageFormatter } from '../../composables'
 import { isNewPrimary } from '../../composables/incidents/model'
 import { dateFormat } from '../../ui/intl'

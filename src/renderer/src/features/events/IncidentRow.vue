@@ -2,7 +2,7 @@
 /** The header above an incident's events. It collapses them and links to the incident card. */
 import { useI18n } from 'vue-i18n'
 import { ChevronRight } from 'lucide-vue-next'
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident } from '#contract/incidents'
 import IncidentMark from '../../components/incidents/IncidentMark.vue'
 import { incidentStatusAt } from '../../composables/incidents/model'
 import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentText'

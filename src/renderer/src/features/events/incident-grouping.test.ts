@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { RecordedEvent } from '../../../../contract/history'
-import type { Incident } from '../../../../contract/incidents'
+import type { RecordedEvent } from '#contract/history'
+import type { Incident } from '#contract/incidents'
 import { groupByIncident } from './incident-grouping'
 
 const said = (key: string) => ({ key, parameters: {} })

@@ -1,7 +1,7 @@
 /** Groups events under the incidents that they belong to. Pure. */
-import type { RecordedEvent } from '../../../../contract/history'
-import type { Incident } from '../../../../contract/incidents'
-import { diff } from '../../../../core/base'
+import type { RecordedEvent } from '#contract/history'
+import type { Incident } from '#contract/incidents'
+import { diff } from '#core/base'
 import { kindsOf, startsDay } from './model'
 
 export type Line =

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { RecordedEvent } from '../../../../contract/history'
+import type { RecordedEvent } from '#contract/history'
 import {
   EMPTY_LIST,
   filterOf,

@@ -1,5 +1,5 @@
 /** The list of events and its filters. Pure. */
-import type { EventFilter, RecordedEvent } from '../../../../contract/history'
+import type { EventFilter, RecordedEvent } from '#contract/history'
 
 export type Severity = RecordedEvent['severity']
 

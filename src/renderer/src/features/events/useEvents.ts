@@ -1,7 +1,7 @@
 /** Loads the event history page by page, and follows its live tail. */
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
-import type { RecordedEvent } from '../../../../contract/history'
-import type { Failure } from '../../../../core/base'
+import type { RecordedEvent } from '#contract/history'
+import type { Failure } from '#core/base'
 import { useConsole } from '../../composables'
 import {
   EMPTY_LIST,

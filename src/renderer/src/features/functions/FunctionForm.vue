@@ -3,9 +3,9 @@
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { X } from 'lucide-vue-next'
-import { FUNCTION_LIMITS, FUNCTION_NAME, functionArguments } from '../../../../contract/functions'
-import { commandLine, RECEIVER_LIMITS } from '../../../../contract/receivers'
-import { isStepTrigger, TRIGGER_NAMES, TRIGGERS } from '../../../../contract/triggers'
+import { FUNCTION_LIMITS, FUNCTION_NAME, functionArguments } from '#contract/functions'
+import { commandLine, RECEIVER_LIMITS } from '#contract/receivers'
+import { isStepTrigger, TRIGGER_NAMES, TRIGGERS } from '#contract/triggers'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useSystem, useTranslation } from '../../composables'
 import {
   Button,

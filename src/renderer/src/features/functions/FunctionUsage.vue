@@ -2,7 +2,7 @@
 /** The usage of the last days, with the overall limit and the prices. */
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { FUNCTION_LIMITS, type FunctionsState } from '../../../../contract/functions'
+import { FUNCTION_LIMITS, type FunctionsState } from '#contract/functions'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, NumberInput, TextInput } from '../../ui'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'

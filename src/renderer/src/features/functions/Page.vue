@@ -2,8 +2,8 @@
 /** Lists the functions with their backlogs, above their runs or their usage. */
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formatTriggers, TEST_TIMEOUT_MS, type FunctionInfo, type MissingVeto } from '../../../../contract/functions'
-import { commandLine } from '../../../../contract/receivers'
+import { formatTriggers, TEST_TIMEOUT_MS, type FunctionInfo, type MissingVeto } from '#contract/functions'
+import { commandLine } from '#contract/receivers'
 import { useConsole, useFailureFormatter, useRequest, useToasts } from '../../composables'
 import { Badge, Button, ConfirmDialog, FailureNotice, LoadingState, Notice, Panel, Segmented } from '../../ui'
 import AddButton from '../../components/editing/AddButton.vue'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { functionArguments } from '../../../../contract/functions'
+import { functionArguments } from '#contract/functions'
 import { emptyDraft, toNewFunction, variablesOf } from './draft'
 
 const lineOf = (fields) =>

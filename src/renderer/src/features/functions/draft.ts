@@ -1,6 +1,6 @@
 /** The form of a new function, and what it requests. */
-import { FUNCTION_LIMITS, MIB, type NewFunction } from '../../../../contract/functions'
-import { isStepTrigger, type Trigger } from '../../../../contract/triggers'
+import { FUNCTION_LIMITS, MIB, type NewFunction } from '#contract/functions'
+import { isStepTrigger, type Trigger } from '#contract/triggers'
 
 /** Each field of a limit, with the size of its unit. */
 export const LIMIT_FIELDS = [

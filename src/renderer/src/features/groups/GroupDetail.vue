@@ -2,11 +2,11 @@
 /** Details of one group: its summary, each member's report, and the recommended action. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, type Measured, type Position } from '../../../../core/observation'
+import { isUnknown, type Measured, type Position } from '#core/observation'
 import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
 import { useGroupView } from '../../composables/groups/useGroupView'
-import { conditionOf } from '../../../../core/observe/condition'
+import { conditionOf } from '#core/observe/condition'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import MemberMark from '../../components/groups/MemberMark.vue'

@@ -3,8 +3,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Lock } from 'lucide-vue-next'
-import type { GroupKind } from '../../../../core/observation'
-import type { GroupTotals, TopologyNode } from '../../../../core/observe'
+import type { GroupKind } from '#core/observation'
+import type { GroupTotals, TopologyNode } from '#core/observe'
 import { useFormat } from '../../composables'
 import { StateMark } from '../../ui'
 

@@ -3,7 +3,7 @@
 import { computed, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { GROUP_CONDITIONS } from '../../../../core/observe'
+import { GROUP_CONDITIONS } from '#core/observe'
 import { DRAWER_TARGET, useDerivation, useDrawerContent, useFormat, useKeys } from '../../composables'
 import { displayedGroupKind } from '../../composables/groups/group-kind'
 import { useGroupTerm } from '../../composables/groups/useGroupTerm'

@@ -1,4 +1,4 @@
-import { controlsIsr } from '../../../../core/observe/groups'
+import { controlsIsr } from '#core/observe/groups'
 import type { FeaturePages } from '../../composables'
 import { displayedGroupKind } from '../../composables/groups/group-kind'
 

@@ -1,7 +1,7 @@
 /** Fetches the table rows around the visible range. */
 import { computed, shallowRef, watch, type Ref } from 'vue'
-import { GROUP_ROWS_MAX } from '../../../../contract/groups'
-import type { GroupOverview, GroupQuery } from '../../../../core/observe'
+import { GROUP_ROWS_MAX } from '#contract/groups'
+import type { GroupOverview, GroupQuery } from '#core/observe'
 import { useConsole } from '../../composables'
 import { useMomentQuery } from '../../composables/groups/useMomentQuery'
 

@@ -2,7 +2,7 @@
 /** Each member's values at the crosshair, or at the moment shown. A cell is empty where its metric does not apply. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
+import { isUnknown } from '#core/observation'
 import { useFormat, useTime } from '../../composables'
 import { shortNames } from '../../composables/format/names'
 import { DATABASE_ROW, type MetricRow } from '../../composables/metrics/rows'

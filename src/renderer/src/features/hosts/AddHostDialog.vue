@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { MemberOnHost } from '../../../../contract/hosts'
+import type { MemberOnHost } from '#contract/hosts'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useClusters, useConsole, useRequest } from '../../composables'

@@ -2,8 +2,8 @@
 /** What the loss of each failure domain does, and what that of the selected ones together does to each cluster. */
 import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Impact } from '../../../../contract/placement'
-import { ok } from '../../../../core/base'
+import type { Impact } from '#contract/placement'
+import { ok } from '#core/base'
 import {
   failureTextWithDetail,
   useAccess,

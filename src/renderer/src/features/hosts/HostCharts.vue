@@ -2,8 +2,8 @@
 /** Charts the metrics of a host over time, with a shared time axis and crosshair. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Metric, SeriesPoints } from '../../../../contract/history'
-import { HOSTS_HISTORY_ID } from '../../../../contract/hosts'
+import type { Metric, SeriesPoints } from '#contract/history'
+import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import { useFailureFormatter, useFormat, useTime } from '../../composables'
 import { peaksOf } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'

@@ -2,8 +2,8 @@
 /** The latest figures of a host that its row has no room for. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { HostFigures } from '../../../../core/host'
-import { isUnknown } from '../../../../core/observation'
+import type { HostFigures } from '#core/host'
+import { isUnknown } from '#core/observation'
 import { useFormat } from '../../composables'
 
 const props = defineProps<{ figures: HostFigures }>()

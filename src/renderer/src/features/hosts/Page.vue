@@ -3,7 +3,7 @@
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Plus } from 'lucide-vue-next'
-import type { UsedHost } from '../../../../contract/hosts'
+import type { UsedHost } from '#contract/hosts'
 import MaintenanceCard from '../../components/maintenance/MaintenanceCard.vue'
 import {
   useAccess,

@@ -2,8 +2,8 @@
 /** Shows the usage of a resource as a bar and a percentage. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { shareOf, type Space } from '../../../../core/host'
-import { isUnknown, knownOr, type Measured } from '../../../../core/observation'
+import { shareOf, type Space } from '#core/host'
+import { isUnknown, knownOr, type Measured } from '#core/observation'
 import { useFormat } from '../../composables'
 import { FormattedNumber } from '../../ui'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { SshConnectionStep } from '../../../../contract/ssh-connection'
+import type { SshConnectionStep } from '#contract/ssh-connection'
 import { conditionOf, domainRowsOf, failureOf, hopsOf, machinesOf, reportOf, stateOf } from './model'
 
 const NOW = 1_000_000

@@ -1,20 +1,9 @@
 /** Rows of the host list, and a host's connection trace as hops and steps. Pure. */
-import {
-  HOST_UNREACHABLE_AFTER_MS,
-  type HostConnectionTrace,
-  type MemberOnHost,
-  type UsedHost,
-} from '../../../../contract/hosts'
-import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/ssh-connection'
-import { nameKey, present } from '../../../../core/base'
-import { DOMAIN_LEVELS } from '../../../../core/observation'
-import {
-  IMPACT_OUTCOMES,
-  sshHostOf,
-  type ClusterDomain,
-  type FailureDomain,
-  type ImpactOutcome,
-} from '../../../../core/observe'
+import { HOST_UNREACHABLE_AFTER_MS, type HostConnectionTrace, type MemberOnHost, type UsedHost } from '#contract/hosts'
+import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '#contract/ssh-connection'
+import { nameKey, present } from '#core/base'
+import { DOMAIN_LEVELS } from '#core/observation'
+import { IMPACT_OUTCOMES, sshHostOf, type ClusterDomain, type FailureDomain, type ImpactOutcome } from '#core/observe'
 import type { HostConnectionState } from '../../composables/hosts/connection-state'
 
 const BY_NAME = new Intl.Collator('en', { numeric: true })

@@ -2,9 +2,9 @@
 /** Selects the behaviour of each member of a PBFT cluster: honest, or one of the Byzantine faults. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { BEHAVIOURS, type Behaviour } from '../../../../contract/agent'
-import type { ActiveFault } from '../../../../contract/managed'
-import { failuresTolerated } from '../../../../core/observe'
+import { BEHAVIOURS, type Behaviour } from '#contract/agent'
+import type { ActiveFault } from '#contract/managed'
+import { failuresTolerated } from '#core/observe'
 import { Button, Notice, Select } from '../../ui'
 
 const props = defineProps<{

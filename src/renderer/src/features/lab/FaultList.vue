@@ -5,8 +5,8 @@
  */
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
-import type { Incident } from '../../../../contract/incidents'
-import type { ActiveFault } from '../../../../contract/managed'
+import type { Incident } from '#contract/incidents'
+import type { ActiveFault } from '#contract/managed'
 import { useFormat, useMessageFormatter, useTime } from '../../composables'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Button, Panel } from '../../ui'

@@ -4,7 +4,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ManagedNode } from '../../../../contract/managed'
+import type { ManagedNode } from '#contract/managed'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Button } from '../../ui'

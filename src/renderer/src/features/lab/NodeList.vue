@@ -2,7 +2,7 @@
 /** Lists the cluster's processes and the actions available for each. */
 import { useI18n } from 'vue-i18n'
 import { Users } from 'lucide-vue-next'
-import type { ManagedNode } from '../../../../contract/managed'
+import type { ManagedNode } from '#contract/managed'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import type { MemberAction } from '../../composables/managed/membership'
 import { Badge, Button, CopyButton, DropdownMenu } from '../../ui'

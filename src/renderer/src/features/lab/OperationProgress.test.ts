@@ -2,8 +2,8 @@ import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createPinia } from 'pinia'
 import { createI18n } from 'vue-i18n'
-import { LOOPBACK_TIMING } from '../../../../contract/agent'
-import type { Operation } from '../../../../contract/managed-change'
+import { LOOPBACK_TIMING } from '#contract/agent'
+import type { Operation } from '#contract/managed-change'
 import OperationProgress from './OperationProgress.vue'
 
 const words = {

@@ -10,8 +10,8 @@ import {
   isOperationInProgress,
   type CancellableOperation,
   type Operation,
-} from '../../../../contract/managed-change'
-import type { ManagedClusterState } from '../../../../contract/managed'
+} from '#contract/managed-change'
+import type { ManagedClusterState } from '#contract/managed'
 import { useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Progress } from '../../ui'
 import { outdatedMembers } from './options'

@@ -4,9 +4,9 @@
  */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Result } from '../../../../core/base'
-import type { OptionsPlan, ManagedClusterState } from '../../../../contract/managed'
-import { changedOptions, optionNames, OPTIONS, type ProtocolOptions } from '../../../../core/protocols'
+import type { Result } from '#core/base'
+import type { OptionsPlan, ManagedClusterState } from '#contract/managed'
+import { changedOptions, optionNames, OPTIONS, type ProtocolOptions } from '#managed/core/protocols'
 import OptionFields from '../../components/managed/OptionFields.vue'
 import PlanDialog from '../../components/managed/PlanDialog.vue'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'

@@ -1,9 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createI18n } from 'vue-i18n'
-import { LOOPBACK_TIMING } from '../../../../contract/agent'
-import { optionsOf, type ProtocolOptions } from '../../../../core/protocols'
-import type { ManagedClusterState } from '../../../../contract/managed'
+import { LOOPBACK_TIMING } from '#contract/agent'
+import { optionsOf, type ProtocolOptions } from '#managed/core/protocols'
+import type { ManagedClusterState } from '#contract/managed'
 import OptionsPanel from './OptionsPanel.vue'
 
 const [usual, often] = [optionsOf('raft'), optionsOf('raft', { snapshotAfterEntries: 500 })]

@@ -2,9 +2,9 @@
 /** Shows the effective options of the cluster, based on what each process was started with. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ManagedClusterState } from '../../../../contract/managed'
-import { PROTOCOLS } from '../../../../core/protocols'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import type { ManagedClusterState } from '#contract/managed'
+import { PROTOCOLS } from '#managed/core/protocols'
+import { isOperationInProgress } from '#contract/managed-change'
 import { Badge, Button, Notice } from '../../ui'
 import { optionRows, outdatedMembers, type OptionRow } from './options'
 import { useOptionText } from './useOptionText'

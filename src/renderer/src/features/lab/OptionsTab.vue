@@ -7,7 +7,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { LifeBuoy, Play, Plus, Shuffle, SlidersHorizontal, Square, Trash2 } from 'lucide-vue-next'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import { isOperationInProgress } from '#contract/managed-change'
 import {
   failureTextWithDetail,
   useClusters,

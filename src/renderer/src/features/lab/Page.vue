@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { FlaskConicalOff, HeartPulse } from 'lucide-vue-next'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import { isOperationInProgress } from '#contract/managed-change'
 import {
   useClusters,
   useCommands,

@@ -13,7 +13,7 @@ import {
   singleGroupAssignment,
   type Assignment,
 } from './model'
-import type { PartitionFault } from '../../../../contract/managed'
+import type { PartitionFault } from '#contract/managed'
 
 const props = defineProps<{
   members: readonly { readonly id: string; readonly name: string; readonly voter: boolean; readonly answers: boolean }[]

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { Incident, IncidentCost } from '../../../../contract/incidents'
-import type { LoadSample } from '../../../../contract/load'
+import type { Incident, IncidentCost } from '#contract/incidents'
+import type { LoadSample } from '#contract/load'
 import { costSummary, faultRows } from './faults'
 import { minuteOf } from './meters'
 

@@ -1,6 +1,6 @@
 /** The faults injected in the Lab, each with its impact. Pure. */
-import type { Incident, IncidentCost } from '../../../../contract/incidents'
-import type { ActiveFault } from '../../../../contract/managed'
+import type { Incident, IncidentCost } from '#contract/incidents'
+import type { ActiveFault } from '#contract/managed'
 
 /** Older faults that have ended appear only on the incidents page. */
 const ROWS_MAX = 30

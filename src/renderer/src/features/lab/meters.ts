@@ -1,6 +1,6 @@
 /** Load generator metrics as chart series over one minute. Pure. */
-import type { Metric, SeriesPoints } from '../../../../contract/history'
-import type { LoadSample } from '../../../../contract/load'
+import type { Metric, SeriesPoints } from '#contract/history'
+import type { LoadSample } from '#contract/load'
 import { peaksOf, pointsWithGaps, type ChartPoint } from '../../composables/charts/points'
 
 export const METER_SPAN_MS = 60_000

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { LOAD_DEFAULTS } from '../../../../contract/load'
+import { LOAD_DEFAULTS } from '#contract/load'
 import {
   assignmentOf,
   quorumGroup,

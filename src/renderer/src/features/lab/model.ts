@@ -1,6 +1,6 @@
 /** Converts faults and load settings between their form drafts and the contract's types. Pure. */
-import type { ActiveFault, LinkFault, PartitionFault } from '../../../../contract/managed'
-import type { LoadSettings } from '../../../../contract/load'
+import type { ActiveFault, LinkFault, PartitionFault } from '#contract/managed'
+import type { LoadSettings } from '#contract/load'
 
 export interface LinkDraft {
   readonly from: string

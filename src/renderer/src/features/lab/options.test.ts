@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { LOOPBACK_TIMING } from '../../../../contract/agent'
-import { optionNames, optionsOf, type ProtocolOptions } from '../../../../core/protocols'
-import type { ManagedClusterState } from '../../../../contract/managed'
+import { LOOPBACK_TIMING } from '#contract/agent'
+import { optionNames, optionsOf, type ProtocolOptions } from '#managed/core/protocols'
+import type { ManagedClusterState } from '#contract/managed'
 import { optionRows, outdatedMembers, type OptionRow } from './options'
 
 const [usual, often] = [optionsOf('raft'), optionsOf('raft', { snapshotAfterEntries: 500 })]

@@ -2,7 +2,7 @@
  * The options of a managed cluster as table rows: each member's effective value, the default, and how the option is
  * changed. Pure.
  */
-import { entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '../../../../core/machine'
+import { entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '#managed/core/machine'
 import {
   countsMembers,
   optionChanges,
@@ -11,9 +11,9 @@ import {
   PROTOCOLS,
   type OptionName,
   type ProtocolOptions,
-} from '../../../../core/protocols'
-import type { ManagedClusterState } from '../../../../contract/managed'
-import { supportedOptions } from '../../../../contract/shards'
+} from '#managed/core/protocols'
+import type { ManagedClusterState } from '#contract/managed'
+import { supportedOptions } from '#contract/shards'
 
 /** An option value, tagged with the kind that determines its formatting. */
 export type DisplayValue =

@@ -1,7 +1,7 @@
 /** The live state and controls of a cluster's load generator. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { LOAD_DEFAULTS, type LoadSettings, type LoadState } from '../../../../contract/load'
+import { LOAD_DEFAULTS, type LoadSettings, type LoadState } from '#contract/load'
 import { useConsole, useStream, useToasts } from '../../composables'
 
 export type Load = ReturnType<typeof useLoad>

@@ -2,7 +2,7 @@
 /** Shows what an approval covers. Somebody else approves it here, and an approved plan can be applied. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isSamePerson, type Approval } from '../../../../contract/approvals'
+import { isSamePerson, type Approval } from '#contract/approvals'
 import {
   useAccess,
   useConsole,

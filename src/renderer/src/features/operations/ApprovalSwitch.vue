@@ -2,10 +2,10 @@
 /** The two-person rule. Only a second admin can lift it, so it cannot be turned on without one. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TokenInfo } from '../../../../contract/access'
-import { isSamePerson, needsApproval } from '../../../../contract/approvals'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { isSameName } from '../../../../core/base'
+import type { TokenInfo } from '#contract/access'
+import { isSamePerson, needsApproval } from '#contract/approvals'
+import type { ClusterInfo } from '#contract/clusters'
+import { isSameName } from '#core/base'
 import { useAccess, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { ConfirmDialog, FailureNotice, Field, Switch } from '../../ui'
 

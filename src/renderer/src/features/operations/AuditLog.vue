@@ -2,7 +2,7 @@
 /** The audit log, of this cluster or of the whole console. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AuditEntry } from '../../../../contract/audit'
+import type { AuditEntry } from '#contract/audit'
 import {
   useAccess,
   useConnection,

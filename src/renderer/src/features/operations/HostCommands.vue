@@ -2,7 +2,7 @@
 /** The stop and start commands of each member, including those of members that have left. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { OperationSettings, Service } from '../../../../contract/operation-settings'
+import type { OperationSettings, Service } from '#contract/operation-settings'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useDerivation } from '../../composables'
 import { Button, DataTable, Panel, type Column } from '../../ui'

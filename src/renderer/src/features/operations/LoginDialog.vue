@@ -2,7 +2,7 @@
 /** Sets or removes the operator login or the replication login. */
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Login } from '../../../../contract/engines'
+import type { Login } from '#contract/engines'
 import { useClusters, useConsole, useEngines, useFailureFormatter } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Button, ConfirmDialog, Dialog, FailureNotice, Field, TextInput } from '../../ui'

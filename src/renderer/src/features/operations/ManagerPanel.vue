@@ -2,7 +2,7 @@
 /** Shows and sets the program that decides which member of a cluster is the primary. */
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { MANAGER_CHARACTERS_MAX, type ManagerStatus } from '../../../../contract/operation-settings'
+import { MANAGER_CHARACTERS_MAX, type ManagerStatus } from '#contract/operation-settings'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, FailureNotice, Field, Panel, Select, TextInput } from '../../ui'
 

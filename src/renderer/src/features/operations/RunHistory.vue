@@ -2,7 +2,7 @@
 /** The run that is in progress or unfinished, and all runs of a cluster, newest first. */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isRunning, type Run } from '../../../../contract/plans'
+import { isRunning, type Run } from '#contract/plans'
 import {
   useAccess,
   useConnection,

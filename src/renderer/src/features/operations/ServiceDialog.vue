@@ -2,9 +2,9 @@
 /** Sets or removes the host access of a member. */
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { serviceArguments, type Service } from '../../../../contract/operation-settings'
-import { RECEIVER_LIMITS } from '../../../../contract/receivers'
-import { diff } from '../../../../core/base'
+import { serviceArguments, type Service } from '#contract/operation-settings'
+import { RECEIVER_LIMITS } from '#contract/receivers'
+import { diff } from '#core/base'
 import { useClusters, useConsole, useFailureFormatter } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import CommandLine from '../../components/shards/CommandLine.vue'

@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, type Measured } from '../../../../core/observation'
+import { isUnknown, type Measured } from '#core/observation'
 
 const props = defineProps<{ value: Measured<string> }>()
 const { t } = useI18n()

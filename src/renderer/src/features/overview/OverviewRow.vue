@@ -2,8 +2,8 @@
 /** One cluster in the overview. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { overviewMarginOf, overviewMetricsOf } from '../../../../contract/summaries'
-import { isUnknown, unknown, type Measured } from '../../../../core/observation'
+import { overviewMarginOf, overviewMetricsOf } from '#contract/summaries'
+import { isUnknown, unknown, type Measured } from '#core/observation'
 import {
   useClusterMoment,
   useDerivation,

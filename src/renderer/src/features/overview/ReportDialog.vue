@@ -2,9 +2,9 @@
 /** Saves the report of a period as an HTML file. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { gatherReport, REPORT_CALL } from '../../../../contract/report/gather'
-import { renderReportPage } from '../../../../contract/report/page'
-import { ok, UNIT_MS } from '../../../../core/base'
+import { gatherReport, REPORT_CALL } from '#contract/report/gather'
+import { renderReportPage } from '#contract/report/page'
+import { ok, UNIT_MS } from '#core/base'
 import { saveFile } from '../../bridge/desktop'
 import { useClusters, useConsole, useRequest, useTime, useToasts } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'

@@ -2,7 +2,7 @@
 /** The open incidents that nobody has acknowledged or silenced, worst first. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AlertState } from '../../../../contract/health'
+import type { AlertState } from '#contract/health'
 import { useAccess, useAlerts, useClusters, useConsole, useIncidents, useTime, useToasts } from '../../composables'
 import IncidentMark from '../../components/incidents/IncidentMark.vue'
 import AdviceActions from '../../components/operations/AdviceActions.vue'

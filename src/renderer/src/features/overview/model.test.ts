@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { overviewMetricsOf } from '../../../../contract/summaries'
-import type { AttentionLevel } from '../../../../core/observe'
+import { overviewMetricsOf } from '#contract/summaries'
+import type { AttentionLevel } from '#core/observe'
 import { debounceRank, type RankedCluster, type DebouncedRank } from '../../composables/ranking/model'
 import { changesBetween, linesOf, type Order } from './model'
 

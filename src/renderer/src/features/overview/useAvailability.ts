@@ -1,7 +1,7 @@
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
-import { dayBoundaries, type DailyAvailability } from '../../../../contract/availability'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { UNIT_MS } from '../../../../core/base'
+import { dayBoundaries, type DailyAvailability } from '#contract/availability'
+import type { ClusterInfo } from '#contract/clusters'
+import { UNIT_MS } from '#core/base'
 import { useConnection, useConsole, useTime } from '../../composables'
 
 export const DAYS = 30

@@ -1,5 +1,5 @@
 import { computed, type ComputedRef } from 'vue'
-import type { Wording } from '../../../../contract/report/tables'
+import type { Wording } from '#contract/report/tables'
 import { useFormat, useMessageFormatter } from '../../composables'
 
 /** Words a report in the window's language. */

@@ -3,7 +3,7 @@
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { remedyOf, type ReviewedFinding } from '../../../../contract/readiness'
+import { remedyOf, type ReviewedFinding } from '#contract/readiness'
 import CommandText from '../../components/operations/CommandText.vue'
 import {
   useAccess,

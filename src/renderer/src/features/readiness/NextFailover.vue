@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ShieldCheck, ShieldOff, ShieldQuestion, ShieldX } from 'lucide-vue-next'
-import type { Failover, Finding } from '../../../../contract/readiness'
+import type { Failover, Finding } from '#contract/readiness'
 import { useTranslation } from '../../composables'
 import { Panel } from '../../ui'
 

@@ -3,7 +3,7 @@
 import { reactive, shallowRef, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Webhook } from 'lucide-vue-next'
-import type { Receiver, ReceiverKind } from '../../../../contract/receivers'
+import type { Receiver, ReceiverKind } from '#contract/receivers'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { useConsoleText, useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, LoadingState, Panel } from '../../ui'

@@ -2,7 +2,7 @@
 /** Adds a receiver. If this client may not add a command, shows the equivalent command line for a terminal. */
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { REPORT_LANGUAGES, type ReportLanguage } from '../../../../contract/incidents'
+import { REPORT_LANGUAGES, type ReportLanguage } from '#contract/incidents'
 import {
   commandLine,
   KIND_TRAITS,
@@ -13,7 +13,7 @@ import {
   type NewReceiver,
   type ReceiverKind,
   type ServiceKind,
-} from '../../../../contract/receivers'
+} from '#contract/receivers'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
 import PathInput from '../../components/editing/PathInput.vue'
 import { Button, Checkbox, CopyButton, FailureNotice, Field, NumberInput, Segmented, Select, TextInput } from '../../ui'

@@ -1,5 +1,5 @@
 /** The fields of the form for a new receiver, and the request that they make. */
-import type { ReportLanguage } from '../../../../contract/incidents'
+import type { ReportLanguage } from '#contract/incidents'
 import {
   isMailAddress,
   KIND_TRAITS,
@@ -11,7 +11,7 @@ import {
   type Service,
   type ServiceKind,
   type Severity,
-} from '../../../../contract/receivers'
+} from '#contract/receivers'
 
 export const emptyDraft = () => ({
   name: '',

@@ -2,8 +2,8 @@
 /** The current configuration, the group that decides it, and the previous configurations. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RecordedEvent } from '../../../../contract/history'
-import type { ClusterDerivation, ConfigurationDerivation } from '../../../../core/observe'
+import type { RecordedEvent } from '#contract/history'
+import type { ClusterDerivation, ConfigurationDerivation } from '#core/observe'
 import { useFormat, useMessageFormatter, useTime } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'

@@ -2,8 +2,8 @@
 /** The lag of each follower, now and over time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isDown } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, leaderOf } from '../../../../core/observe'
+import { isDown } from '#core/observation'
+import { DEFAULT_THRESHOLDS, leaderOf } from '#core/observe'
 import { useDerivation, useTime } from '../../composables'
 import { sharedCeiling } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'

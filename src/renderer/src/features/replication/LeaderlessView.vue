@@ -2,7 +2,7 @@
 /** Leaderless clusters: the lag of each pair of members, and the updates that would be lost with a disk. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
+import { isUnknown } from '#core/observation'
 import { useClusterMoment, useDerivation, useFormat, useTime } from '../../composables'
 import { peaksOf } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'

@@ -2,8 +2,8 @@
 /** The current lag between two members. No value is shown for an unreachable member. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, knownOr, unknown } from '../../../../core/observation'
-import type { PairLag } from '../../../../core/observe'
+import { isUnknown, knownOr, unknown } from '#core/observation'
+import type { PairLag } from '#core/observe'
 import { useFormat } from '../../composables'
 import { FormattedNumber } from '../../ui'
 import { currentLagOf, lagText, type LagUnit } from './model'

@@ -2,8 +2,8 @@
 /** The lag between each pair of members: rows are writers, columns are receivers. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, unknown, memberMetricOf, type NodeObservation } from '../../../../core/observation'
-import type { PairLag } from '../../../../core/observe'
+import { isUnknown, unknown, memberMetricOf, type NodeObservation } from '#core/observation'
+import type { PairLag } from '#core/observe'
 import { useFormat } from '../../composables'
 import { FormattedNumber } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'

@@ -2,7 +2,7 @@
 /** One primary with standbys: current and past lag, and the log retained by replication slots. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SeriesPoints } from '../../../../contract/history'
+import type { SeriesPoints } from '#contract/history'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'

@@ -2,14 +2,8 @@
 /** Draws the members of a configuration as a chain or a star, with the lag of each link above its chart. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import {
-  isUnknown,
-  unknown,
-  memberMetricOf,
-  type ClusterMoment,
-  type ReplicationRoute,
-} from '../../../../core/observation'
-import type { ClusterDerivation } from '../../../../core/observe'
+import { isUnknown, unknown, memberMetricOf, type ClusterMoment, type ReplicationRoute } from '#core/observation'
+import type { ClusterDerivation } from '#core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
 import { FormattedNumber } from '../../ui'

@@ -2,8 +2,8 @@
 /** Primary-backup and chain replication: the route, the breakdown of write latency, and the membership. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Metric } from '../../../../contract/history'
-import { knownOr } from '../../../../core/observation'
+import type { Metric } from '#contract/history'
+import { knownOr } from '#core/observation'
 import { useClusterMoment, useDerivation, useFormat, useTime } from '../../composables'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'

@@ -2,7 +2,7 @@
 /** The replication slots of all members, and how much log each retains. The order does not depend on the values. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
+import { isUnknown } from '#core/observation'
 import { FormattedNumber, Panel } from '../../ui'
 import { lagText } from './model'
 import type { MemberReport } from './primary'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The icon of a replication stage: a stroke, a ring, a square or a disc. */
-import type { Stage } from '../../../../core/observation'
+import type { Stage } from '#core/observation'
 
 defineProps<{ stage: Stage }>()
 </script>

@@ -4,16 +4,8 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import {
-  isUnknown,
-  knownOr,
-  positionLabel,
-  unknown,
-  type Measured,
-  type Position,
-  type Stage,
-} from '../../../../core/observation'
-import type { ClusterDerivation, FollowerLag } from '../../../../core/observe'
+import { isUnknown, knownOr, positionLabel, unknown, type Measured, type Position, type Stage } from '#core/observation'
+import type { ClusterDerivation, FollowerLag } from '#core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes, faultTextOf } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { unknown } from '../../../../core/observation'
-import type { FollowerLag } from '../../../../core/observe/types'
-import type { SeriesPoints } from '../../../../contract/history'
+import { unknown } from '#core/observation'
+import type { FollowerLag } from '#core/observe/types'
+import type { SeriesPoints } from '#contract/history'
 import { chartedOf, followersOf, lagText, linesOf, lagStatusOf } from './model'
 
 const lag = (over: Partial<FollowerLag> = {}): FollowerLag => ({

@@ -1,7 +1,7 @@
 /** Builds the panels of the replication page from recorded series and current lag. Pure. */
-import { isUnknown, type Measured } from '../../../../core/observation'
-import type { FollowerLag } from '../../../../core/observe'
-import type { Metric, SeriesPoints } from '../../../../contract/history'
+import { isUnknown, type Measured } from '#core/observation'
+import type { FollowerLag } from '#core/observe'
+import type { Metric, SeriesPoints } from '#contract/history'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
 import { numberFormat } from '../../ui/intl'

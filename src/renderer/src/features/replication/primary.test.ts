@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { unknown } from '../../../../core/observation'
-import type { FollowerLag } from '../../../../core/observe'
+import { unknown } from '#core/observation'
+import type { FollowerLag } from '#core/observe'
 import { lagTrendOf, scaleOf, stagesOf } from './primary'
 
 const NONE = unknown('not-reported')

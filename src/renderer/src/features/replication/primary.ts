@@ -8,8 +8,8 @@ import {
   type NodeObservation,
   type Position,
   type Stage,
-} from '../../../../core/observation'
-import { leaderOf, type ClusterDerivation, type FollowerLag } from '../../../../core/observe'
+} from '#core/observation'
+import { leaderOf, type ClusterDerivation, type FollowerLag } from '#core/observe'
 
 type Unit = Position['unit']
 

@@ -1,6 +1,6 @@
 /** Lays out the members of a chain or a star, and traces one write through them. Pure. */
-import type { SeriesPoints } from '../../../../contract/history'
-import type { ReplicationRoute } from '../../../../core/observation'
+import type { SeriesPoints } from '#contract/history'
+import type { ReplicationRoute } from '#core/observation'
 
 /** A disk is the bottleneck if it takes `times` as long as the next slowest, and at least `longerMs` longer. */
 const BOTTLENECK = { times: 3, longerMs: 2 } as const

@@ -2,7 +2,7 @@
 /** A button for each member that claims to be the primary against the answer. It opens the plan. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Answer } from '../../../../core/observe'
+import type { Answer } from '#core/observe'
 import { useAccess, useOperations, useTime } from '../../composables'
 import { Button } from '../../ui'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The latest moves of names up to the time bar's moment. Each leads to its own time. */
 import { useI18n } from 'vue-i18n'
-import { MOVE_EVENT } from '../../../../contract/discovery'
+import { MOVE_EVENT } from '#contract/discovery'
 import { useConsole, useFormat, useMessageFormatter, useTime } from '../../composables'
 import { Button, Panel } from '../../ui'
 import { useTimedQuery } from './useTimedQuery'

@@ -8,9 +8,9 @@ import {
   type discoveryContract,
   type DiscoveryStatus,
   type Publisher,
-} from '../../../../contract/discovery'
-import type { InputOf } from '../../../../contract/define'
-import { ok } from '../../../../core/base'
+} from '#contract/discovery'
+import type { InputOf } from '#contract/define'
+import { ok } from '#core/base'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, Dialog, FailureNotice, Field, TextInput } from '../../ui'
 import { addressOf } from './publishing'

@@ -2,8 +2,8 @@
 /** Registers an instance of a service. */
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CHECK_DEFAULTS, parseInstance, type InstanceDraft } from '../../../../contract/discovery'
-import { splitAddresses } from '../../../../core/base'
+import { CHECK_DEFAULTS, parseInstance, type InstanceDraft } from '#contract/discovery'
+import { splitAddresses } from '#core/base'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, Dialog, FailureNotice, Field, NumberInput, Segmented, TextInput } from '../../ui'
 

@@ -1,5 +1,5 @@
-import type { DiscoveryStatus, Publisher } from '../../../../contract/discovery'
-import { formatAddress } from '../../../../contract/loopback'
+import type { DiscoveryStatus, Publisher } from '#contract/discovery'
+import { formatAddress } from '#contract/loopback'
 
 /** Null if the publisher is off. */
 export function addressOf(status: DiscoveryStatus, publisher: Publisher): string | null {

@@ -1,5 +1,5 @@
 import { shallowRef, watch } from 'vue'
-import type { Result } from '../../../../core/base'
+import type { Result } from '#core/base'
 import { useRequest, useTime } from '../../composables'
 
 /**

@@ -2,7 +2,7 @@
 /** The check of the installation, as `quorate doctor`. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isProblem, worstFirst } from '../../../../contract/doctor'
+import { isProblem, worstFirst } from '#contract/doctor'
 import { useConsole, useFailureFormatter, useMessageFormatter, useRequest } from '../../composables'
 import { Button, FailureNotice, Notice, Panel } from '../../ui'
 

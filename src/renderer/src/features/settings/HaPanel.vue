@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The role of this server and of its peers. */
 import { useI18n } from 'vue-i18n'
-import type { HaStatus } from '../../../../contract/ha'
+import type { HaStatus } from '#contract/ha'
 import { Badge, Panel } from '../../ui'
 
 defineProps<{ status: HaStatus }>()

@@ -2,9 +2,9 @@
 /** The Prometheus scrape endpoint of this console: its port, its token, and a scrape job to copy. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
-import { METRICS_HOSTS, METRICS_DEFAULT_PORT, scrapeConfiguration } from '../../../../contract/metrics'
-import type { Settings } from '../../../../contract/system'
+import { PORT_MAX, PORT_MIN } from '#contract/fields'
+import { METRICS_HOSTS, METRICS_DEFAULT_PORT, scrapeConfiguration } from '#contract/metrics'
+import type { Settings } from '#contract/system'
 import { useConsole, useFailureFormatter, useRequest, useSystem, useToasts } from '../../composables'
 import { Button, ConfirmDialog, CopyButton, FailureNotice, Field, NumberInput, Panel, Select, Switch } from '../../ui'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** How often members are polled, and how much history is kept. */
 import { useI18n } from 'vue-i18n'
-import { isHistorySize } from '../../../../contract/system'
+import { isHistorySize } from '#contract/system'
 import { Field, NumberInput, Panel } from '../../ui'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import TextSetting from './TextSetting.vue'

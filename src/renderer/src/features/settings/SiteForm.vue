@@ -2,7 +2,7 @@
 /** Adds a site, or replaces the token of `site`. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isSiteName, SITE_LIMITS, type Site } from '../../../../contract/sites'
+import { isSiteName, SITE_LIMITS, type Site } from '#contract/sites'
 import { useConsole, useRequest, useSystem } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Button, FailureNotice, Field, TextInput } from '../../ui'

@@ -2,7 +2,7 @@
 /** Lists the servers whose clusters this console shows, with the state of each connection. */
 import { computed, reactive, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Site } from '../../../../contract/sites'
+import type { Site } from '#contract/sites'
 import { failureText, useConsole, useFormat, useRequest, useSites, useToasts } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Badge, Button, Dialog, Panel } from '../../ui'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Metrics, the configuration file, and updates. */
 import { useI18n } from 'vue-i18n'
-import { NODE_FILE, UPDATES_URL } from '../../../../contract/system'
+import { NODE_FILE, UPDATES_URL } from '#contract/system'
 import { useAccess } from '../../composables'
 import { Panel } from '../../ui'
 import ConfigPanel from './ConfigPanel.vue'

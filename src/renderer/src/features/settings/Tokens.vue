@@ -2,8 +2,8 @@
 /** Lists, creates and revokes access tokens. */
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { TOKEN_ROLES, USER_NAME, type NewToken, type TokenRole, type TokenInfo } from '../../../../contract/access'
-import { isSameName } from '../../../../core/base'
+import { TOKEN_ROLES, USER_NAME, type NewToken, type TokenRole, type TokenInfo } from '#contract/access'
+import { isSameName } from '#core/base'
 import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import {

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Settings } from '../../../../contract/system'
+import type { Settings } from '#contract/system'
 import { useSystem, useToasts } from '../../composables'
 
 /** Models of the settings, each saved as it changes. */

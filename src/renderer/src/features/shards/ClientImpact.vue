@@ -2,8 +2,8 @@
 /** Shows the impact of a change on the Lab's load clients. Renders nothing if no load ran during the change. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LoadSample } from '../../../../contract/load'
-import type { Operation } from '../../../../contract/managed-change'
+import type { LoadSample } from '#contract/load'
+import type { Operation } from '#contract/managed-change'
 import { useFormat, useStream } from '../../composables'
 import { clientImpactOf } from './model'
 

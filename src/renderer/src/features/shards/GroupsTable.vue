@@ -3,14 +3,14 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { EllipsisVertical } from 'lucide-vue-next'
-import { isUnknown } from '../../../../core/observation'
+import { isUnknown } from '#core/observation'
 import {
   isGroupUnavailable,
   type ShardGroupStatus,
   type ShardGroup,
   type ShardsDerivation,
   type TopologyNode,
-} from '../../../../core/observe'
+} from '#core/observe'
 import { useFormat } from '../../composables'
 import MemberMark from '../../components/groups/MemberMark.vue'
 import { DropdownMenu, FormattedNumber } from '../../ui'

@@ -2,7 +2,7 @@
 /** The moves of a plan as one bar: done, in progress, pending, stuck and rolled back. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardMove } from '../../../../core/observe'
+import type { ShardMove } from '#core/observe'
 import { useFormat } from '../../composables'
 import { moveSegmentsOf } from './model'
 

@@ -1,11 +1,11 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createI18n } from 'vue-i18n'
-import type { ShardsProgress } from '../../../../contract/managed-change'
-import { present } from '../../../../core/base'
-import type { Move } from '../../../../core/observation'
-import { derive } from '../../../../core/observe'
-import { SHOP, shop } from '../../../../core/observe/shards/shards.fixture'
+import type { ShardsProgress } from '#contract/managed-change'
+import { present } from '#core/base'
+import type { Move } from '#core/observation'
+import { derive } from '#core/observe'
+import { SHOP, shop } from '#core/observe/shards/shards.fixture'
 import MoveCard from './MoveCard.vue'
 
 const i18n = createI18n({

@@ -2,8 +2,8 @@
 /** Prompts for the slots to move and their target group. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardChange } from '../../../../contract/shards'
-import { parseSlots, rangesOf } from '../../../../core/shards'
+import type { ShardChange } from '#contract/shards'
+import { parseSlots, rangesOf } from '#core/observation/slots'
 import { Button, Dialog, Field, Select, TextInput } from '../../ui'
 
 const props = defineProps<{ groups: readonly number[]; firstSlots: string; firstTarget: number }>()

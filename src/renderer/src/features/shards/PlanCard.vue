@@ -2,9 +2,9 @@
 /** Previews a change before it is started. */
 import { onMounted, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
-import type { Failure } from '../../../../core/base'
-import type { ShardMove } from '../../../../core/observe'
+import type { ShardChange, ShardsPlan } from '#contract/shards'
+import type { Failure } from '#core/base'
+import type { ShardMove } from '#core/observe'
 import { useFailureFormatter, useFormat } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, FailureNotice, Panel, Spinner } from '../../ui'

@@ -1,4 +1,4 @@
-import { ALREADY_BALANCED_MESSAGE, THREE_PHASE_WARNING } from '../../../../contract/shards'
+import { ALREADY_BALANCED_MESSAGE, THREE_PHASE_WARNING } from '#contract/shards'
 
 export default {
   shards: {

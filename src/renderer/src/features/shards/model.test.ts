@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { ShardsPlan } from '../../../../contract/shards'
-import { present } from '../../../../core/base'
-import { derive } from '../../../../core/observe'
-import { SHOP, shop } from '../../../../core/observe/shards/shards.fixture'
+import type { ShardsPlan } from '#contract/shards'
+import { present } from '#core/base'
+import { derive } from '#core/observe'
+import { SHOP, shop } from '#core/observe/shards/shards.fixture'
 import { clientImpactOf, moveSegmentsOf, loadOf, withPlan } from './model'
 
 const moment = shop()

@@ -1,10 +1,10 @@
 /** View model of the Shards page, computed from the derivation and a plan. Pure. */
-import type { LoadSample } from '../../../../contract/load'
-import type { Operation } from '../../../../contract/managed-change'
-import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
-import { unknown } from '../../../../core/observation'
-import { isMoveFinished, type ShardGroup, type ShardMove, type ShardsDerivation } from '../../../../core/observe'
-import { boundOf, slotsIn } from '../../../../core/shards'
+import type { LoadSample } from '#contract/load'
+import type { Operation } from '#contract/managed-change'
+import type { ShardChange, ShardsPlan } from '#contract/shards'
+import { unknown } from '#core/observation'
+import { isMoveFinished, type ShardGroup, type ShardMove, type ShardsDerivation } from '#core/observe'
+import { boundOf, slotsIn } from '#core/observation/slots'
 import { moveProgressOf } from '../../composables/shards/ring'
 
 const NONE = unknown('not-measured')

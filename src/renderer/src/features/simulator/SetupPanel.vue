@@ -3,9 +3,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Dices, Play } from 'lucide-vue-next'
-import { failuresTolerated } from '../../../../core/observe'
-import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
-import { PROFILES } from '../../../../sim'
+import { failuresTolerated } from '#core/observe'
+import { PROTOCOL_NAMES, PROTOCOLS } from '#managed/core/protocols'
+import { PROFILES } from '#managed/sim'
 import { Button, Checkbox, Field, IconButton, Notice, NumberInput, Segmented, Select } from '../../ui'
 import {
   FAULT_GROUPS,

@@ -2,7 +2,7 @@
 /** One simulation run: the production protocols on simulated clocks, networks and disks, drawn like a real cluster. */
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { derive, NO_LEADER } from '../../../../core/observe'
+import { derive, NO_LEADER } from '#core/observe'
 import { useKeys } from '../../composables'
 import MatrixTable from '../../components/consensus/MatrixTable.vue'
 import { Badge, EmptyState, FormattedNumber, Notice, Panel, Segmented } from '../../ui'

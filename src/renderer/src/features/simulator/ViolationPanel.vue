@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Scissors, X } from 'lucide-vue-next'
-import type { SimulationPlan, Violation } from '../../../../sim'
+import type { SimulationPlan, Violation } from '#managed/sim'
 import { Button, Notice, Spinner } from '../../ui'
 import type { ShortestRun } from '../../composables/simulation/messages'
 import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/event-messages'

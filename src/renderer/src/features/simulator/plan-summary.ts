@@ -2,8 +2,8 @@
  * Describes a plan's parameters other than its faults, as phrases: the system model, the read mode, Byzantine members
  * and drifting clocks. Pure.
  */
-import { PROTOCOLS } from '../../../../core/protocols'
-import type { SimulationPlan } from '../../../../sim'
+import { PROTOCOLS } from '#managed/core/protocols'
+import type { SimulationPlan } from '#managed/sim'
 import { formatVirtualTime, faultPhrase, type Phrase } from '../../composables/simulation/event-messages'
 
 /** The smallest clock drift that is mentioned. */

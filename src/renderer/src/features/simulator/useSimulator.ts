@@ -1,7 +1,7 @@
 /** The state of the simulator page. It is a Pinia store, so that a run survives navigation. */
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
-import type { FaultEvent, SimulationPlan } from '../../../../sim'
+import type { FaultEvent, SimulationPlan } from '#managed/sim'
 import { DEFAULT_CHOICES, planOf, type Choices } from '../../composables/simulation/choices'
 import { SimulatorClient } from '../../composables/simulation/simulator-client'
 import {

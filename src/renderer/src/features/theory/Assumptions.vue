@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The assumptions of a scenario as switches, sliders and selects. */
 import { RotateCcw, Unlink } from 'lucide-vue-next'
-import type { Assumption, Scenario, Setting, Settings } from '../../../../theory'
+import type { Assumption, Scenario, Setting, Settings } from '#managed/theory'
 import { Button, Select, Slider, Switch } from '../../ui'
 import { variantOf, isSearch } from './model'
 import { useTheoryMessages } from './messages'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The text of a scenario: all of it, or the part for one slide. */
-import type { Scenario } from '../../../../theory'
+import type { Scenario } from '#managed/theory'
 import type { Slide } from './usePresentation'
 import Formula from './Formula.vue'
 import { useTheoryMessages } from './messages'

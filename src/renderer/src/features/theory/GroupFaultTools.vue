@@ -2,7 +2,7 @@
 /** Injects a fault into one group of a sharded cluster at the current time. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardFilm, ShardFork } from '../../../../theory/shards/types'
+import type { ShardFilm, ShardFork } from '#managed/theory/shards/types'
 import { Field, Select } from '../../ui'
 import ForkForm from '../../components/simulation/ForkForm.vue'
 import { useTheoryMessages } from './messages'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The question shown before a run plays. Emits null if the user skips it. */
-import type { Scenario } from '../../../../theory'
+import type { Scenario } from '#managed/theory'
 import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'
 import { useTheoryMessages } from './messages'

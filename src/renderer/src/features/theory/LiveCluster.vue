@@ -2,8 +2,8 @@
 /** The cluster of a run on real processes, displayed like any other cluster. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ClusterMoment } from '../../../../core/observation'
-import { derive, NO_LEADER } from '../../../../core/observe'
+import type { ClusterMoment } from '#core/observation'
+import { derive, NO_LEADER } from '#core/observe'
 import { useMessageFormatter } from '../../composables'
 import MatrixTable from '../../components/consensus/MatrixTable.vue'
 import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The theory page: the catalogue of scenarios, or one scenario. */
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
-import { scenarioOf } from '../../../../theory/catalogue'
+import { scenarioOf } from '#managed/theory/catalogue'
 import { useKeys } from '../../composables'
 import { Notice } from '../../ui'
 import ScenarioCatalogue from './ScenarioCatalogue.vue'

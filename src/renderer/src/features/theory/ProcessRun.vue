@@ -4,8 +4,8 @@
  */
 import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch } from 'vue'
 import { Check, Cpu, Square } from 'lucide-vue-next'
-import type { Scenario, Shared } from '../../../../theory'
-import { needsProcesses, stepsOnProcesses } from '../../../../theory/processes/offer'
+import type { Scenario, Shared } from '#managed/theory'
+import { needsProcesses, stepsOnProcesses } from '#managed/theory/processes/offer'
 import { useAccess, failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
 import { Button, EmptyState, Notice, Panel, Progress, Spinner } from '../../ui'
 import LiveCluster from './LiveCluster.vue'

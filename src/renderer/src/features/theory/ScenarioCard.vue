@@ -2,8 +2,8 @@
 /** The card of one scenario: the outcomes of its `holds` and `breaks` variants, and their duration. */
 import { computed } from 'vue'
 import { Cpu, Play } from 'lucide-vue-next'
-import type { Scenario } from '../../../../theory'
-import { needsProcesses } from '../../../../theory/processes/offer'
+import type { Scenario } from '#managed/theory'
+import { needsProcesses } from '#managed/theory/processes/offer'
 import { IconButton, Spinner } from '../../ui'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'

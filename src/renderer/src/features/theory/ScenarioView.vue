@@ -2,9 +2,9 @@
 /** One scenario: the explanation on the left, the run in the middle, and the verdict below. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, Dices, GitFork } from 'lucide-vue-next'
-import type { Half, Scenario, Settings, Shared } from '../../../../theory'
-import { canRunOnProcesses, needsProcesses } from '../../../../theory/processes/offer'
-import { sensible, settingsOf } from '../../../../theory/settings'
+import type { Half, Scenario, Settings, Shared } from '#managed/theory'
+import { canRunOnProcesses, needsProcesses } from '#managed/theory/processes/offer'
+import { sensible, settingsOf } from '#managed/theory/settings'
 import { useKeys } from '../../composables'
 import PlaybackControls from '../../components/simulation/PlaybackControls.vue'
 import { Button, LoadingState, Notice } from '../../ui'

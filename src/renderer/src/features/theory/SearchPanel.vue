@@ -5,7 +5,7 @@
  */
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { Search } from 'lucide-vue-next'
-import type { Scenario, Verdict } from '../../../../theory'
+import type { Scenario, Verdict } from '#managed/theory'
 import { Button, Progress } from '../../ui'
 import { useResults } from './useResults'
 import { useTheoryMessages } from './messages'

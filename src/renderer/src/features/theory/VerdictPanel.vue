@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The verdict in one sentence, with its minimal evidence. It is greyed out while a newer one is computed. */
 import { computed } from 'vue'
-import type { Verdict } from '../../../../theory'
+import type { Verdict } from '#managed/theory'
 import HistoryDrawing from '../../components/history/HistoryDrawing.vue'
 import { formatVirtualTime } from '../../composables/simulation/event-messages'
 import { Spinner } from '../../ui'

@@ -2,7 +2,7 @@
 import { shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { Scenario } from '../../../../theory'
+import type { Scenario } from '#managed/theory'
 import { useCommands } from '../../composables'
 
 export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
@@ -12,7 +12,7 @@ export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
   watch(
     isPaletteOpen,
     async () => {
-      scenarios.value = (await import('../../../../theory/catalogue')).SCENARIOS
+      scenarios.value = (await import('#managed/theory/catalogue')).SCENARIOS
     },
     { once: true },
   )

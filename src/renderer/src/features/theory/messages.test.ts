@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { readLink } from '../../../../theory/link'
+import { readLink } from '#managed/theory/link'
 import { interpolate } from './messages'
 
 it('fills in the values that are given, and leaves the braces of a link as they are', () => {

@@ -3,7 +3,7 @@
  * page.
  */
 import { useI18n } from 'vue-i18n'
-import type { Text } from '../../../../theory'
+import type { Text } from '#managed/theory'
 
 const MESSAGES = {
   title: { en: 'Theory', zh: '理论' },

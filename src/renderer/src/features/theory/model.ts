@@ -1,7 +1,7 @@
 /** View helpers for scenarios and verdicts. Pure. */
-import { shown, type Operation, type Value } from '../../../../core/checker'
-import type { Half, Scenario, Settings, Verdict } from '../../../../theory'
-import { settingsOf } from '../../../../theory/settings'
+import { shown, type Operation, type Value } from '#managed/core/checker'
+import type { Half, Scenario, Settings, Verdict } from '#managed/theory'
+import { settingsOf } from '#managed/theory/settings'
 import type { DrawnRequest } from '../../composables/history/layout'
 
 /** Returns the variant (`holds` or `breaks`) that has exactly these settings, or null for custom settings. */

@@ -1,7 +1,7 @@
 /** A run on real processes, executed by the console. Only an explicit user action starts one. */
-import type { TheoryRun, TheoryRunInput } from '../../../../contract/theory'
-import type { Failure } from '../../../../core/base'
-import type { Verdict } from '../../../../theory'
+import type { TheoryRun, TheoryRunInput } from '#contract/theory'
+import type { Failure } from '#core/base'
+import type { Verdict } from '#managed/theory'
 import type { useConsole } from '../../composables'
 
 export type RealRun = TheoryRun<Verdict>

@@ -1,5 +1,5 @@
 /** The client of a worker that runs scenarios. The worker starts on the first call, and responds to calls in order. */
-import type { Question, Scenario, Verdict } from '../../../../theory'
+import type { Question, Scenario, Verdict } from '#managed/theory'
 import { startWorker } from '../../composables/simulation/simulator-client'
 import type { Trials, TrialsResponse, TrialsCall } from '../../composables/simulation/trials'
 

@@ -1,7 +1,7 @@
 /** Presents a chapter as slides: for each scenario its paragraphs, the guess, and both variants. */
 import { computed, onScopeDispose, shallowRef } from 'vue'
-import type { Scenario } from '../../../../theory'
-import { SCENARIOS } from '../../../../theory/catalogue'
+import type { Scenario } from '#managed/theory'
+import { SCENARIOS } from '#managed/theory/catalogue'
 
 export type Slide = { readonly scenario: Scenario } & (
   | { readonly kind: 'text'; readonly paragraph: number }

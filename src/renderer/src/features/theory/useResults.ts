@@ -4,8 +4,8 @@
  */
 import { defineStore } from 'pinia'
 import { shallowReactive, shallowRef } from 'vue'
-import type { Half, Scenario, Verdict } from '../../../../theory'
-import { needsProcesses } from '../../../../theory/processes/offer'
+import type { Half, Scenario, Verdict } from '#managed/theory'
+import { needsProcesses } from '#managed/theory/processes/offer'
 import { useConsole } from '../../composables'
 import { runOnProcesses } from './processes'
 import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'

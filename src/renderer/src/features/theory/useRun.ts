@@ -3,9 +3,9 @@
  * computed.
  */
 import { computed, onScopeDispose, shallowRef } from 'vue'
-import type { FaultEvent } from '../../../../sim'
-import type { Question, Scenario, Settings, Verdict } from '../../../../theory'
-import type { ShardFork } from '../../../../theory/shards/types'
+import type { FaultEvent } from '#managed/sim'
+import type { Question, Scenario, Settings, Verdict } from '#managed/theory'
+import type { ShardFork } from '#managed/theory/shards/types'
 import { planAllowing } from '../../composables/simulation/faults'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
 import type { RunReplay } from '../../composables/simulation/trials'

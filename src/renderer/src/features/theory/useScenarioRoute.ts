@@ -4,8 +4,8 @@
  */
 import { shallowRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
-import type { Opened, Shared, Text } from '../../../../theory'
-import { linkOf, readLink } from '../../../../theory/link'
+import type { Opened, Shared, Text } from '#managed/theory'
+import { linkOf, readLink } from '#managed/theory/link'
 
 /** A link is this prefix followed by the page's path. */
 const SCHEME = 'quorate:/'

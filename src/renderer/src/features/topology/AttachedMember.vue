@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { NodeObservation } from '../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { useAccess, useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'

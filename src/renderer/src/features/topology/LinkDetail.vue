@@ -2,8 +2,8 @@
 /** One link in both directions, as measured by each end, with buttons to cut and restore it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, knownOr } from '../../../../core/observation'
-import type { TopologyLink } from '../../../../core/observe/types'
+import { isUnknown, knownOr } from '#core/observation'
+import type { TopologyLink } from '#core/observe/types'
 import { useFormat } from '../../composables'
 import { Button } from '../../ui'
 import { kindText, ratesOf, rttText } from '../../composables/drawing/drawing'

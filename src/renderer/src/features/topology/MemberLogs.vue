@@ -2,7 +2,7 @@
 /** The log of a member, or those of all members and the store. Scrolling up pauses it, so that nothing moves. */
 import { computed, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { entryText, LOG_LIMITS } from '../../../../contract/logs'
+import { entryText, LOG_LIMITS } from '#contract/logs'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useAccess, useConsoleText, useFailureFormatter, useFormat, useTime } from '../../composables'
 import { Button, FailureNotice, LoadingState, Notice, Segmented, TextInput } from '../../ui'

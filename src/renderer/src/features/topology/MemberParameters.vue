@@ -2,7 +2,7 @@
 /** A member's parameters beside those of the others. The differences that matter come first. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CHECK_TIMEOUT_MS } from '../../../../contract/readiness'
+import { CHECK_TIMEOUT_MS } from '#contract/readiness'
 import { useConsole, useConsoleText, useFailureFormatter, useRequest, useTime } from '../../composables'
 import { Badge, Button, FailureNotice, LoadingState, Notice, TextInput } from '../../ui'
 

@@ -2,7 +2,7 @@
 /** Charts of the engine's key metrics. A title opens that chart on the Health page. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { memberMetricOf } from '../../../../core/observation'
+import { memberMetricOf } from '#core/observation'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useTimeRange } from '../../composables/charts/useTimeRange'

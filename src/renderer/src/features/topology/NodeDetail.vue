@@ -2,9 +2,9 @@
 /** Details of one member: each reported value with its source and age, its links, and the available actions. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
-import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
-import type { NodeProcessState } from '../../../../contract/managed'
+import { isUnknown, type GroupObservation, type NodeObservation } from '#core/observation'
+import type { TopologyLink, TopologyNode } from '#core/observe/types'
+import type { NodeProcessState } from '#contract/managed'
 import { useConsoleText, useFormat } from '../../composables'
 import { kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'

@@ -2,8 +2,8 @@
 /** The card of the worst open incident, and a line for each of the next. */
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { AlertState } from '../../../../contract/health'
-import type { Incident } from '../../../../contract/incidents'
+import type { AlertState } from '#contract/health'
+import type { Incident } from '#contract/incidents'
 import IncidentCard from '../../components/incidents/IncidentCard.vue'
 import IncidentLine from '../../components/incidents/IncidentLine.vue'
 import { cardRoute } from '../../composables/incidents/useIncidentText'

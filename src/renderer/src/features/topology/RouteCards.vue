@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The routes to a cluster, and where each leads. */
 import { useI18n } from 'vue-i18n'
-import type { RouteStatus } from '../../../../contract/routes'
+import type { RouteStatus } from '#contract/routes'
 import SideCard from './SideCard.vue'
 
 defineProps<{ routes: readonly RouteStatus[] }>()

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Something that stands beside the members: a route, the store or the watchers. The slot is its first line. */
-import type { Field } from '../../../../contract/state-fields'
+import type { Field } from '#contract/state-fields'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import type { Card } from './useCards'
 

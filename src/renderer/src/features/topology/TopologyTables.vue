@@ -2,8 +2,8 @@
 /** The topology as two tables: members, and links in each direction. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { DOMAIN_LEVELS, isUnknown } from '../../../../core/observation'
-import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
+import { DOMAIN_LEVELS, isUnknown } from '#core/observation'
+import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import { useFormat, useTime } from '../../composables'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { formatEpoch } from '../../composables/epoch/epoch'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { unknown, type GroupObservation, type NodeObservation, type Position } from '../../../../core/observation'
+import { unknown, type GroupObservation, type NodeObservation, type Position } from '#core/observation'
 import { extraName, reportedFieldsOf, searchMembers } from './model'
 
 const none = unknown('not-reported')

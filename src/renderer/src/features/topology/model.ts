@@ -1,11 +1,5 @@
 /** Member search and details for the topology page. Pure. */
-import {
-  isUnknown,
-  positionLabel,
-  type GroupObservation,
-  type Measured,
-  type NodeObservation,
-} from '../../../../core/observation'
+import { isUnknown, positionLabel, type GroupObservation, type Measured, type NodeObservation } from '#core/observation'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 

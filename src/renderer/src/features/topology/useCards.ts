@@ -1,26 +1,14 @@
 /** The texts of each member's card and arrow. A card keeps its identity until one of them changes. */
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { controlsIsr, leaderOf } from '../../../../core/observe/groups'
-import { isUnknown, knownOr, positionLabel, type NodeObservation } from '../../../../core/observation'
-import {
-  sharedRule,
-  type ClusterDerivation,
-  type Condition,
-  type FollowerLag,
-  type TopologyNode,
-} from '../../../../core/observe'
+import { controlsIsr, leaderOf } from '#core/observe/groups'
+import { isUnknown, knownOr, positionLabel, type NodeObservation } from '#core/observation'
+import { sharedRule, type ClusterDerivation, type Condition, type FollowerLag, type TopologyNode } from '#core/observe'
 import { useClusterMoment, useDerivation, useFormat, useMessageFormatter, useTranslation } from '../../composables'
 import { faultTextOf, replicationEdgesOf, roleKeyOf, type ProcessStates } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import { useStable } from '../../composables/moments/useStable'
-import {
-  isLeaderless,
-  issueOf,
-  leads,
-  memberConditionOf,
-  watcherIdsOf,
-} from '../../../../core/observe/member-condition'
+import { isLeaderless, issueOf, leads, memberConditionOf, watcherIdsOf } from '#core/observe/member-condition'
 import { useTerms } from '../../composables/state/useTerms'
 import type { Member } from './layout'
 

@@ -1,5 +1,5 @@
 import { shallowReactive, watch } from 'vue'
-import type { NodeObservation } from '../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { useClusterMoment, useConsole, useTime } from '../../composables'
 
 /** A member is declared down some polls after its last response. */

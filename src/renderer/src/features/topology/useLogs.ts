@@ -1,7 +1,7 @@
 /** The entries of the time bar's range, up to the moment shown. A hidden page reads nothing. */
 import { shallowRef, watch, type Ref } from 'vue'
-import { LOG_LIMITS, nextSinceMs, type LogPage } from '../../../../contract/logs'
-import type { Failure } from '../../../../core/base'
+import { LOG_LIMITS, nextSinceMs, type LogPage } from '#contract/logs'
+import type { Failure } from '#core/base'
 import { useConsole, useTime } from '../../composables'
 
 /** Typing and dragging start no read for each step. */

@@ -2,7 +2,7 @@
 /** The in-doubt transactions, oldest first, with a diagram of the selected one. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardsDerivation, TransactionInDoubt } from '../../../../core/observe'
+import type { ShardsDerivation, TransactionInDoubt } from '#core/observe'
 import { useFormat } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import InDoubtDrawing from '../../components/shards/InDoubtDrawing.vue'

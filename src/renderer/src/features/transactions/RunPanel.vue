@@ -2,8 +2,8 @@
 /** Runs a transaction or a saga that the user writes, and shows its outcome. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '../../../../core/base'
-import { badLineOf } from '../../../../core/shards'
+import type { Failure } from '#core/base'
+import { badLineOf } from '#managed/core/shards'
 import { useConsole, useFailureFormatter } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'

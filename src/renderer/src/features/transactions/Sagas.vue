@@ -2,7 +2,7 @@
 /** Lists the sagas, and shows the steps of the selected one. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isSagaFinished, type ShardSaga, type ShardsDerivation } from '../../../../core/observe'
+import { isSagaFinished, type ShardSaga, type ShardsDerivation } from '#core/observe'
 import { useFormat } from '../../composables'
 import SagaDrawing from '../../components/shards/SagaDrawing.vue'
 import { Badge, Panel } from '../../ui'

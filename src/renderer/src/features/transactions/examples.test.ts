@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { badLineOf, parseSaga, parseTransaction } from '../../../../core/shards'
+import { badLineOf, parseSaga, parseTransaction } from '#managed/core/shards'
 import { EXAMPLES } from './examples'
 
 test.each(Object.entries(EXAMPLES))('the example %s is read as it stands', (_name, { kind, text }) => {

@@ -6,7 +6,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } from 'lucide-vue-next'
-import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
+import { PORT_MAX, PORT_MIN } from '#contract/fields'
 import { useConsoleText, useConsole, useHosts, useRequest } from '../../composables'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
 import { colocatedVoterCount, membersAt, withHosts, type ChosenHost } from './hosts'

@@ -3,10 +3,9 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { CREATE_TIMEOUT_MS } from '../../../../contract/managed'
-import { SHARD_NODES_MIN } from '../../../../contract/shards'
-import type { Failure } from '../../../../core/base'
-import type { ProtocolName } from '../../../../core/machine'
+import { CREATE_TIMEOUT_MS } from '#contract/managed'
+import { SHARD_NODES_MIN } from '#contract/shards'
+import type { Failure } from '#core/base'
 import {
   changedOptions,
   countsMembers,
@@ -16,7 +15,8 @@ import {
   PROTOCOLS,
   toleratedBy,
   witnessesMax,
-} from '../../../../core/protocols'
+  type ProtocolName,
+} from '#managed'
 import { useClusters, useConsole, useEngines, useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Segmented, TextInput } from '../../ui'
 import HostFields from './HostFields.vue'

@@ -5,8 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ProtocolName } from '../../../../core/machine'
-import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
+import { PROTOCOLS, type ProtocolName, type ProtocolOptions } from '#managed'
 import OptionFields from '../../components/managed/OptionFields.vue'
 
 const props = defineProps<{ protocol: ProtocolName; nodes: number; isSharded: boolean }>()

@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { COMMIT_PROTOCOLS, SHARDS_MAX } from '../../../../contract/shards'
+import { COMMIT_PROTOCOLS, SHARDS_MAX } from '#contract/shards'
 import { Field, Notice, Segmented, Select } from '../../ui'
 
 defineProps<{ isOnHosts: boolean }>()

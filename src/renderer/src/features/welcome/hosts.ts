@@ -1,6 +1,6 @@
 /** The hosts of a new cluster, as the form holds them. Pure. */
-import { splitAddresses } from '../../../../core/base'
-import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
+import { splitAddresses } from '#core/base'
+import { PORT_MAX, PORT_MIN } from '#contract/fields'
 
 export interface ChosenHost {
   readonly name: string

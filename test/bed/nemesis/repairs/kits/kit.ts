@@ -1,7 +1,7 @@
 /** What a round needs to know of an engine, to install it as drawn and to examine it afterwards. */
-import type { Database } from '../../../database'
-import type { Engine, Settings } from '../../../engine'
-import type { Declaration } from '../../../site'
+import type { Database } from '#test/bed/database'
+import type { Engine, Settings } from '#test/bed/engine'
+import type { Declaration } from '#test/bed/site'
 import type { RepairDraw, Traits } from '../draw'
 
 export interface Kit {

@@ -1,7 +1,7 @@
 /** MariaDB and MySQL, with asynchronous or semi-synchronous replication. */
-import type { Engine } from '../../../engine'
-import { REPAIRABLE } from '../../../engines/repairable'
-import { DATA } from '../../../host'
+import type { Engine } from '#test/bed/engine'
+import { REPAIRABLE } from '#test/bed/engines/repairable'
+import { DATA } from '#test/bed/host'
 import type { Traits } from '../draw'
 import { PLANTED } from '../leaks'
 import type { Kit } from './kit'

@@ -1,8 +1,8 @@
 /** Redis under Sentinel. */
-import { MEMBERS } from '../../../engine'
-import { REPAIRABLE } from '../../../engines/repairable'
-import { SENTINEL_PORT } from '../../../engines/sentinel'
-import { DATA } from '../../../host'
+import { MEMBERS } from '#test/bed/engine'
+import { REPAIRABLE } from '#test/bed/engines/repairable'
+import { SENTINEL_PORT } from '#test/bed/engines/sentinel'
+import { DATA } from '#test/bed/host'
 import { PLANTED } from '../leaks'
 import type { Kit } from './kit'
 

@@ -1,5 +1,5 @@
 /** Delivers a message to the standard input of a program. */
-import { IN_BACKGROUND, killTree, spawnProgram } from '../../../../programs'
+import { IN_BACKGROUND, killTree, spawnProgram } from '#main/programs'
 import { codeOf, notDelivered, type Delivery } from './delivery'
 
 /** How much of the end of a command's stderr is shown. */

@@ -2,12 +2,12 @@
 import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import type { CommonErrorCode } from '../../../../../contract/define'
-import type { SecretStore } from '../../../../../contract/ports'
-import { commandLine, KIND_TRAITS, type Target } from '../../../../../contract/receivers'
-import { fail, isSameName, ok, type Result } from '../../../../../core/base'
-import type { Caller } from '../../../../../wire/handlers'
-import type { ChangeContext, Clusters, Collection, Saved } from '../../../platform/resources'
+import type { CommonErrorCode } from '#contract/define'
+import type { SecretStore } from '#contract/ports'
+import { commandLine, KIND_TRAITS, type Target } from '#contract/receivers'
+import { fail, isSameName, ok, type Result } from '#core/base'
+import type { Caller } from '#wire/handlers'
+import type { ChangeContext, Clusters, Collection, Saved } from '#console/platform/resources'
 import { referencesOf } from './endpoint'
 import {
   specNameOf,

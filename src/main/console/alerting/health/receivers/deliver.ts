@@ -1,6 +1,6 @@
 /** One attempt to deliver notifications to a receiver of any kind, within a time limit. */
-import type { ReportLanguage } from '../../../../../contract/incidents'
-import type { SecretStore } from '../../../../../contract/ports'
+import type { ReportLanguage } from '#contract/incidents'
+import type { SecretStore } from '#contract/ports'
 import { runCommand } from './command'
 import { codeOf, DELIVERY_TIMEOUT_MS, notDelivered, timedOut, type Delivery } from './delivery'
 import { sendMail } from './email'

@@ -1,8 +1,8 @@
 /** Delivers a page by SMTP. */
 import { Socket } from 'node:net'
 import { unescape } from 'node:querystring'
-import { hostOf, isLoopbackHost } from '../../../../../contract/loopback'
-import { withAuthorities } from '../../../../outgoing'
+import { hostOf, isLoopbackHost } from '#contract/loopback'
+import { withAuthorities } from '#main/outgoing'
 import { codeOf, notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
 import type { Endpoint } from './endpoint'
 import { plainText, type Page } from './page'

@@ -1,6 +1,6 @@
 /** What the end of a page may claim. Only a recovery that was seen is "resolved". */
-import type { AlertState } from '../../../../../contract/health'
-import { SEVERITIES } from '../../../../../contract/receivers'
+import type { AlertState } from '#contract/health'
+import { SEVERITIES } from '#contract/receivers'
 import { severityOf, type Letter } from './message'
 
 export interface Evidence {

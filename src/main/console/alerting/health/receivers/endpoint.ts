@@ -1,9 +1,9 @@
 /** The settings of a service: their checks, their storage, and the resolution of their references. */
 import path from 'node:path'
-import type { SecretStore } from '../../../../../contract/ports'
-import { KIND_TRAITS, type Service, type ServiceKind, type ValueOrReference } from '../../../../../contract/receivers'
-import { fail, ok, type Result } from '../../../../../core/base'
-import { readTextFile } from '../../../../text-file'
+import type { SecretStore } from '#contract/ports'
+import { KIND_TRAITS, type Service, type ServiceKind, type ValueOrReference } from '#contract/receivers'
+import { fail, ok, type Result } from '#core/base'
+import { readTextFile } from '#main/text-file'
 
 /** A service with its secrets in clear. */
 export interface Endpoint extends Pick<Service, 'kind' | 'user' | 'from' | 'to'> {

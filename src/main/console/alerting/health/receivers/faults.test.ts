@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { CONSOLE_ALERTS_ID } from '../../../../../contract/health'
-import type { ServiceKind } from '../../../../../contract/receivers'
+import { CONSOLE_ALERTS_ID } from '#contract/health'
+import type { ServiceKind } from '#contract/receivers'
 import type { Attempt } from './deliver'
 import { notDelivered, refused, type Delivery } from './delivery'
 import { faultIdOf } from './dispatcher'

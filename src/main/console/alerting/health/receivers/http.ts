@@ -1,8 +1,8 @@
 /** One HTTP request to a receiver. No redirect is followed, so the message and its credentials reach no other URL. */
 import type { IncomingMessage } from 'node:http'
-import { hostOf } from '../../../../../contract/loopback'
-import { DeadlineError, ProxyError, readBody, send, TooLargeError } from '../../../../outgoing'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { hostOf } from '#contract/loopback'
+import { DeadlineError, ProxyError, readBody, send, TooLargeError } from '#main/outgoing'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import {
   DELIVERY_TIMEOUT_MS,
   notDelivered,

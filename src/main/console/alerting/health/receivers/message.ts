@@ -1,14 +1,14 @@
 /** What is queued about an alert or an incident, and its form for webhooks and commands. */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
-import { inTermsOf } from '../../../../../contract/engines'
-import { diagnosisMessages, rootCauseOf } from '../../../../../contract/diagnosis'
-import { timeMs } from '../../../../../contract/fields'
-import { alertMembersOf, type AlertState } from '../../../../../contract/health'
-import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
-import { SEVERITIES, type Severity } from '../../../../../contract/receivers'
-import type { LocalizedMessage } from '../../../../../core/observe'
-import { notificationText, termsOf } from '../../../platform/messages'
+import { inTermsOf } from '#contract/engines'
+import { diagnosisMessages, rootCauseOf } from '#contract/diagnosis'
+import { timeMs } from '#contract/fields'
+import { alertMembersOf, type AlertState } from '#contract/health'
+import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '#contract/incidents'
+import { SEVERITIES, type Severity } from '#contract/receivers'
+import type { LocalizedMessage } from '#core/observe'
+import { notificationText, termsOf } from '#console/platform/messages'
 
 /** Go's zero time, used as `endsAt` of an unresolved alert. */
 const NO_END = '0001-01-01T00:00:00Z'

@@ -1,5 +1,5 @@
 /** The delivery metrics of receivers. Pure. */
-import type { MetricFamily, MetricSample } from '../../../platform/metrics/exposition'
+import type { MetricFamily, MetricSample } from '#console/platform/metrics/exposition'
 import type { Outbox } from './outbox'
 
 const FAMILIES: readonly (readonly [name: string, help: string, read: (outbox: Outbox) => MetricSample[1]])[] = [

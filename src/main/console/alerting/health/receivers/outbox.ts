@@ -2,8 +2,8 @@
  * The pending messages of one receiver: the difference between the alerts or incidents that notify and those already
  * delivered to it. Sends one message at a time.
  */
-import { SEVERITIES, type Receiver, type Severity } from '../../../../../contract/receivers'
-import { backoff } from '../../../../../core/base'
+import { SEVERITIES, type Receiver, type Severity } from '#contract/receivers'
+import { backoff } from '#core/base'
 import { notDelivered, type Delivery } from './delivery'
 import { toEntry, type Entry, type Outgoing, type StoredEntry } from './entry'
 import { fingerprintOf, severityOf, type Letter } from './message'

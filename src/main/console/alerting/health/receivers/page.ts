@@ -1,7 +1,7 @@
 /** The text of a message for people, before any service's markup. */
-import type { ReportLanguage } from '../../../../../contract/incidents'
-import type { Severity } from '../../../../../contract/receivers'
-import { oneLine } from '../../../../../core/base'
+import type { ReportLanguage } from '#contract/incidents'
+import type { Severity } from '#contract/receivers'
+import { oneLine } from '#core/base'
 import { severityOf, type Notification } from './message'
 
 export interface Page {

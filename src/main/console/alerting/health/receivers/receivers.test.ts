@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { AlertState } from '../../../../../contract/health'
-import { MEMORY_ONLY_SECRET_STORE } from '../../../../../contract/ports'
+import type { AlertState } from '#contract/health'
+import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
 import { deliver } from './deliver'
 import { DELIVERY_TIMEOUT_MS, notDelivered, refused, type Delivery } from './delivery'
 import { ATTEMPTS_MAX } from './dispatcher'

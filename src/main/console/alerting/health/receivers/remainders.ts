@@ -1,5 +1,5 @@
 /** The e-mails that some recipients have accepted and others have deferred. They hold up no other message. */
-import { backoff } from '../../../../../core/base'
+import { backoff } from '#core/base'
 import type { Delivery, DeliveryFailure } from './delivery'
 import type { Outgoing } from './entry'
 

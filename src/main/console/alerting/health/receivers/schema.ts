@@ -1,8 +1,8 @@
 /** The spec of a receiver, in the configuration file and in a request. */
 import path from 'node:path'
 import * as v from 'valibot'
-import { REPORT_LANGUAGES } from '../../../../../contract/incidents'
-import { marked } from '../../../../../contract/marks'
+import { REPORT_LANGUAGES } from '#contract/incidents'
+import { marked } from '#contract/marks'
 import {
   commandSchema,
   headerName,
@@ -17,7 +17,7 @@ import {
   type Service,
   type ServiceKind,
   type ValueOrReference,
-} from '../../../../../contract/receivers'
+} from '#contract/receivers'
 import {
   checkKeys,
   clusterReference,
@@ -31,8 +31,8 @@ import {
   textFile,
   type Secret,
   type Source,
-} from '../../../../config/fields'
-import { enabledKey } from '../../../platform/resources'
+} from '#main/config/fields'
+import { enabledKey } from '#console/platform/resources'
 import { caMistake, headerMistake, isCredentialHeader, parseUrl } from './endpoint'
 import type { ReceiverSpec } from './settings'
 

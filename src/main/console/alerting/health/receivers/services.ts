@@ -1,8 +1,8 @@
 /** The request that each HTTP service expects. */
 import { createHmac } from 'node:crypto'
-import type { ReportLanguage } from '../../../../../contract/incidents'
-import { KIND_TRAITS, type ReceiverKind, type ServiceKind } from '../../../../../contract/receivers'
-import { basicAuthorization } from '../../../../outgoing'
+import type { ReportLanguage } from '#contract/incidents'
+import { KIND_TRAITS, type ReceiverKind, type ServiceKind } from '#contract/receivers'
+import { basicAuthorization } from '#main/outgoing'
 import { notDelivered, refused, type Delivery } from './delivery'
 import type { Endpoint } from './endpoint'
 import type { HttpRequest } from './http'

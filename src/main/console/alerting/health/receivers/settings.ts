@@ -1,6 +1,6 @@
 /** A receiver's settings: as they are stored, as the configuration file declares them, and as they are shown. */
 import * as v from 'valibot'
-import type { SecretStore } from '../../../../../contract/ports'
+import type { SecretStore } from '#contract/ports'
 import {
   commandLine,
   commandTargetSchema,
@@ -13,9 +13,9 @@ import {
   type Receiver,
   type Target,
   type TargetOutline,
-} from '../../../../../contract/receivers'
-import { fail, nameKey, ok, type Result } from '../../../../../core/base'
-import { defineCollection, enabledKey, isEnabled } from '../../../platform/resources'
+} from '#contract/receivers'
+import { fail, nameKey, ok, type Result } from '#core/base'
+import { defineCollection, enabledKey, isEnabled } from '#console/platform/resources'
 import type { StoredTarget } from './deliver'
 import { destinationOf, resolveEndpoint, sealService, settingsMistake } from './endpoint'
 import { entrySchema } from './entry'

@@ -3,7 +3,7 @@
  * nor omits its end. Each server has its own ids and times, so pages are matched by the keys of their alerts.
  */
 import * as v from 'valibot'
-import type { SharedList } from '../../../../../contract/ha'
+import type { SharedList } from '#contract/ha'
 import { toEntry, type Entry } from './entry'
 import { dateMs, letterSchema, type Letter } from './message'
 

@@ -1,9 +1,9 @@
 /** Routing: which open alerts or incidents concern a receiver, and how they are worded for it. */
-import { rootCauseOf } from '../../../../../contract/diagnosis'
-import { CONSOLE_ALERTS_ID, isFiringUnsilenced, type AlertState } from '../../../../../contract/health'
-import { affectedClusterIds, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
-import { KIND_TRAITS, SEVERITIES, type ReceiverKind, type Severity } from '../../../../../contract/receivers'
-import { isSameName } from '../../../../../core/base'
+import { rootCauseOf } from '#contract/diagnosis'
+import { CONSOLE_ALERTS_ID, isFiringUnsilenced, type AlertState } from '#contract/health'
+import { affectedClusterIds, type Incident, type ReportLanguage } from '#contract/incidents'
+import { KIND_TRAITS, SEVERITIES, type ReceiverKind, type Severity } from '#contract/receivers'
+import { isSameName } from '#core/base'
 import { alertLetter, incidentLetter, type Wording } from './message'
 import type { Subject } from './outbox'
 

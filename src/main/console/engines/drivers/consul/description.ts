@@ -1,4 +1,4 @@
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 import type { EngineSpec } from '../../engine'
 import { agentMetrics, agentRules, describeServers } from '../hashicorp/describe'
 import { CANARY_KEY, PRODUCT } from './product'

@@ -2,7 +2,7 @@
  * The Docker driver: the managers of a Swarm. It sends GET requests for three paths, and never for `/swarm`, which
  * holds the join tokens. All but `/_ping` go to the leader, and hang for up to 20 s without one.
  */
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import { connectionError, DriverError, wrongEngineError } from '../../connection/errors'
 import type { HttpClient, HttpResponse } from '../../connection/http-client'

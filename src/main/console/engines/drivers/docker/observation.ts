@@ -1,5 +1,5 @@
 /** Maps the leader's list of managers to observations. Swarm reports neither terms nor log positions. Pure. */
-import { unknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import { unknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
 import { connectionError } from '../../connection/errors'
 import type { KnownMember } from '../../polling/membership'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ProgressTracker } from '../../../../../core/progress'
+import { ProgressTracker } from '#core/progress'
 import { ProgressReader } from './progress'
 import type { EtcdResponse, MemberStatus } from './response'
 import { availabilityOf } from './availability'

@@ -2,7 +2,7 @@
  * Determines why a member rejects writes although it has a leader, and which voters do not count toward the quorum.
  * Pure.
  */
-import type { GroupObservation, Ineligibility, Reading } from '../../../../../core/observation'
+import type { GroupObservation, Ineligibility, Reading } from '#core/observation'
 import type { EtcdResponse } from './response'
 import type { EtcdMember } from './protocol'
 

@@ -1,6 +1,6 @@
 /** The charts of the Health page. */
-import type { EngineDescription } from '../../../../../contract/engines'
-import type { NodeObservation } from '../../../../../core/observation'
+import type { EngineDescription } from '#contract/engines'
+import type { NodeObservation } from '#core/observation'
 import type { Metrics } from './metrics-parser'
 
 export const CHARTS: NonNullable<EngineDescription['metrics']> = [

@@ -12,9 +12,9 @@ import {
   type ServiceError,
 } from '@grpc/grpc-js'
 import * as v from 'valibot'
-import { fail, ok, type Result } from '../../../../../core/base'
-import { resetOnDestroy } from '../../../../ssh/reset'
-import { secureContextOf } from '../../../../outgoing'
+import { fail, ok, type Result } from '#core/base'
+import { resetOnDestroy } from '#main/ssh/reset'
+import { secureContextOf } from '#main/outgoing'
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
 import type { ConnectionConfig } from '../../engine'
 import { POLL_RESPONSE_BYTES_MAX } from '../../limits'

@@ -1,6 +1,6 @@
 /** Classifies the errors of gRPC calls to etcd. */
 import { status as Code, type ServiceError } from '@grpc/grpc-js'
-import type { ConnectionTestStep } from '../../../../../contract/engines'
+import type { ConnectionTestStep } from '#contract/engines'
 import {
   connectionRefusedError,
   timeoutError,

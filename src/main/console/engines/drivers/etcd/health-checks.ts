@@ -1,6 +1,6 @@
 /** The linearizable reads at one member. Unlike Status, they pass through Raft. */
 import { status as Code } from '@grpc/grpc-js'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { Requests } from '../../polling/requests'
 import { isLeader } from './availability'
 import type { EtcdEndpoint } from './endpoint'

@@ -1,5 +1,5 @@
 /** The etcd v3 driver. */
-import type { ConnectionTestStep } from '../../../../../contract/engines'
+import type { ConnectionTestStep } from '#contract/engines'
 import type { ConnectionConfig, Driver, DriverTestResult, Greeting } from '../../engine'
 import { failedStep, diagnoseFailure, membersStep, passedStep as step } from '../../connection/transport'
 import { wrongEngineError, type ConnectionError } from '../../connection/errors'

@@ -2,14 +2,8 @@
  * Scrapes the metrics of one member from /metrics. A scrape that fails or hangs is no evidence about the member's
  * health.
  */
-import {
-  unknown,
-  MEMBER_METRIC_NAMES,
-  type Measured,
-  type UnknownReason,
-  type MemberMetrics,
-} from '../../../../../core/observation'
-import { HourCount, provenOffsetMs, rounded, SustainedFlushes } from '../../../../../core/series'
+import { unknown, MEMBER_METRIC_NAMES, type Measured, type UnknownReason, type MemberMetrics } from '#core/observation'
+import { HourCount, provenOffsetMs, rounded, SustainedFlushes } from '#core/series'
 import type { HttpResponse, HttpClient } from '../../connection/http-client'
 import { METRICS_INTERVAL_MS, METRICS_KEPT_MS, METRICS_TIMEOUT_MS } from './limits'
 import {

@@ -1,5 +1,5 @@
 /** Parses the required series from /metrics (Prometheus text format) and ignores all other lines. Pure. */
-import type { NodeObservation } from '../../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { detached, matchingLines } from '../../polling/text'
 import { METRIC_LINES_MAX } from './limits'
 

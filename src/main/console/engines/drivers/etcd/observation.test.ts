@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { unknown } from '../../../../../core/observation'
+import { unknown } from '#core/observation'
 import type { EtcdResponse } from './response'
 import { clientUrlAddress, alarmsOf, buildObservation } from './observation'
 import type { EtcdMember, EtcdStatus } from './protocol'

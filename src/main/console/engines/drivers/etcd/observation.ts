@@ -10,8 +10,8 @@ import type {
   Position,
   Reading,
   Role,
-} from '../../../../../core/observation'
-import { knownOr, unknown } from '../../../../../core/observation'
+} from '#core/observation'
+import { knownOr, unknown } from '#core/observation'
 import { isDialable } from '../../polling/sanitize'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'

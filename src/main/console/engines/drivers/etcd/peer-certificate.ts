@@ -1,6 +1,6 @@
 /** The certificate of a member's peer port. Open connections outlive it, so its expiry shows only at a restart. */
 import { connect as connectTls } from 'node:tls'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { certificateChainExpiryMs } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'

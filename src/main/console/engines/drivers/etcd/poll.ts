@@ -1,6 +1,6 @@
 /** Polls one etcd member at its own endpoint. */
 import type { ConnectionConfig, PollResult, MemberClient } from '../../engine'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { createRefreshSchedule } from '../../polling/background-fetch'
 import { timed } from '../../polling/observation-builders'

@@ -1,5 +1,5 @@
 /** Derives the facts of progress from successive responses of one member. */
-import type { ProgressFacts, ProgressReason, Reading, ReplicaFacts } from '../../../../../core/observation'
+import type { ProgressFacts, ProgressReason, Reading, ReplicaFacts } from '#core/observation'
 import { isLeader, isUnstarted } from './availability'
 import { NO_LEADER, parseAlarm } from './protocol'
 import type { EtcdResponse } from './response'

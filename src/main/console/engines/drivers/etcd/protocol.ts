@@ -6,7 +6,7 @@
 import { fromJSON, type ServiceDefinition } from '@grpc/proto-loader'
 import type { MethodDefinition } from '@grpc/grpc-js'
 import * as v from 'valibot'
-import { present } from '../../../../../core/base'
+import { present } from '#core/base'
 
 export const field = (type: string, id: number) => ({ type, id })
 export const repeated = (type: string, id: number) => ({ rule: 'repeated', type, id })

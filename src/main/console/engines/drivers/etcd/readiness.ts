@@ -1,6 +1,6 @@
 /** The readiness checks of etcd. It serves its command line; its environment and file are read on its host. */
 import * as v from 'valibot'
-import { commandLine } from '../../../../../contract/receivers'
+import { commandLine } from '#contract/receivers'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineReadiness } from '../../engine'
 import { parseBoundedJson } from '../../polling/bounded-json'

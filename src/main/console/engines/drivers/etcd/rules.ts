@@ -1,6 +1,6 @@
 /** The alerts of etcd's mixin that Quorate's shared rules do not cover, and the reasons why etcd rejects writes. */
-import type { EngineRule } from '../../../../../contract/engines'
-import { knownOr, type Reading, type MemberMetrics } from '../../../../../core/observation'
+import type { EngineRule } from '#contract/engines'
+import { knownOr, type Reading, type MemberMetrics } from '#core/observation'
 
 const SOURCE = 'etcd, contrib/mixin'
 const QUORATE_RULE = { limit: null, source: 'Quorate' } as const

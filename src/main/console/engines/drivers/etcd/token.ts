@@ -7,7 +7,7 @@ import type { ConnectionError } from '../../connection/errors'
 import { EtcdEndpoint, isLearnerRejection, type CallOutcome } from './endpoint'
 import { classifyGrpcError } from './grpc-errors'
 import { AUTHENTICATE_RETRY_MS, AUTHENTICATE_TIMEOUT_MS } from './limits'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { Backoff } from '../../polling/backoff'
 import { LOGIN_BACKOFF_MS } from '../../polling/login-backoff'
 

@@ -1,7 +1,7 @@
 /** The bodies are shortened recordings of Consul 1.7.3 and Nomad 1.11.3. The transfer follows Consul 1.22's source. */
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { present } from '../../../../../core/base'
-import type { ClusterSnapshot, Context } from '../../../operations/verb'
+import { present } from '#core/base'
+import type { ClusterSnapshot, Context } from '#console/operations/verb'
 import { engineOf } from '../../driver-table'
 import { durationMs } from './api'
 import { hostOf, mockServers, NAMES, TOKEN, type Responder } from './servers.fixture'

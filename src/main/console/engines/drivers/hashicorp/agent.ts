@@ -1,6 +1,6 @@
 /** The driver of Consul and Nomad, whose agents report the statistics of the same Raft library. */
 import * as v from 'valibot'
-import type { GroupObservation, ProgressFacts, Role } from '../../../../../core/observation'
+import type { GroupObservation, ProgressFacts, Role } from '#core/observation'
 import type { Driver, EngineSpec, MemberResponse } from '../../engine'
 import type { HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'

@@ -2,9 +2,9 @@
  * A read at the leader that passes through what every write needs. The status endpoints bypass that, so they go on
  * responding when it fails.
  */
-import type { ProgressFacts, ProgressReason, RequestOutcome } from '../../../../../core/observation'
-import { nextBackoff } from '../../../../../core/base'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { ProgressFacts, ProgressReason, RequestOutcome } from '#core/observation'
+import { nextBackoff } from '#core/base'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { HttpResponse } from '../../connection/http-client'
 import { BACKOFF_MS_MAX } from '../../polling/backoff'
 import { failureText } from '../../polling/requests'

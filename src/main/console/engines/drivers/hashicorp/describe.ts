@@ -1,5 +1,5 @@
 /** What the descriptions of Consul, Nomad and Vault have in common. */
-import { TOKEN_USER, type EngineMetric, type EngineRule } from '../../../../../contract/engines'
+import { TOKEN_USER, type EngineMetric, type EngineRule } from '#contract/engines'
 import type { EngineSpec } from '../../engine'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 

@@ -7,7 +7,7 @@ import type {
   Position,
   Reading,
   ReportedMember,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import type { HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'

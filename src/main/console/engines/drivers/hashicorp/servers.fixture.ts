@@ -2,9 +2,9 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { messagesOfRules } from '../../../../../contract/engines'
-import { present } from '../../../../../core/base'
-import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../../core/observe'
+import { messagesOfRules } from '#contract/engines'
+import { present } from '#core/base'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
 import { engineOf } from '../../driver-table'
 import { ObservedCluster } from '../../polling/observed-cluster'
 

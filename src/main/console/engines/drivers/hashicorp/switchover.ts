@@ -1,10 +1,10 @@
 /** The verb `switchover` of Consul, Nomad and Vault: one request to the leader. Raft loses no acknowledged write. */
-import type { Translations } from '../../../../../contract/engines'
-import type { Refusal } from '../../../../../contract/operations'
-import type { Explanation } from '../../../../../contract/plans'
-import { knownOr, type ClusterMoment } from '../../../../../core/observation'
-import { bystandersCondition, namesOf } from '../../../operations/members'
-import { stalledLast } from '../../../operations/stalled-members'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { knownOr, type ClusterMoment } from '#core/observation'
+import { bystandersCondition, namesOf } from '#console/operations/members'
+import { stalledLast } from '#console/operations/stalled-members'
 import {
   memberName,
   OperationError,
@@ -15,7 +15,7 @@ import {
   type Procedure,
   type Step,
   type Verb,
-} from '../../../operations/verb'
+} from '#console/operations/verb'
 import { MemberConnection } from '../../connection/member-connection'
 import type { ControlConfig } from '../../engine'
 import { Api } from './api'

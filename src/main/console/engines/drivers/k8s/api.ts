@@ -1,8 +1,8 @@
 /** What the sessions of this driver share: clients on the member's route, and their errors. */
 import { connect } from 'node:net'
 import * as v from 'valibot'
-import { present } from '../../../../../core/base'
-import { ApiClient, destinationOf, endpointOf, type Attempt, type Dial, type Login } from '../../../../kubernetes'
+import { present } from '#core/base'
+import { ApiClient, destinationOf, endpointOf, type Attempt, type Dial, type Login } from '#main/kubernetes'
 import { connectionError, DriverError, fromSocketError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'

@@ -1,7 +1,7 @@
 /** The context's own address. It is polled only until it has named the API servers, which are the members. */
-import { splitAddresses } from '../../../../../core/base'
-import type { ApiClient } from '../../../../kubernetes'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { splitAddresses } from '#core/base'
+import type { ApiClient } from '#main/kubernetes'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { withPort } from '../../attach/address'
 import { connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'

@@ -1,5 +1,5 @@
 /** The API servers of a Kubernetes context, and the leases that they store. */
-import { placeholderEndpoint } from '../../../../../contract/engines'
+import { placeholderEndpoint } from '#contract/engines'
 import { createSessionDriver } from '../../polling/session'
 import { ContextSession } from './context-session'
 import { KUBERNETES } from './description'

@@ -1,8 +1,8 @@
 /** Reads the leader election leases, and judges them over time. */
 import * as v from 'valibot'
-import { ok } from '../../../../../core/base'
-import type { GroupFacts, Reading } from '../../../../../core/observation'
-import type { ApiClient, Attempt } from '../../../../kubernetes'
+import { ok } from '#core/base'
+import type { GroupFacts, Reading } from '#core/observation'
+import type { ApiClient, Attempt } from '#main/kubernetes'
 
 const SYSTEM = 'kube-system'
 const CONTROL_PLANE = ['kube-scheduler', 'kube-controller-manager', 'cloud-controller-manager']

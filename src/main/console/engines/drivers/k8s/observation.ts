@@ -1,6 +1,6 @@
 /** Maps what an API server reports to an observation. Pure. */
-import { listFirstNames } from '../../../../../core/base'
-import { unknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import { listFirstNames } from '#core/base'
+import { unknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { compactMetricValues } from '../../polling/broker-metrics'
 import { buildLogObservation, buildObservation, NOT_REPORTED } from '../../polling/observation-builders'

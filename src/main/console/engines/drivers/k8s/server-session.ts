@@ -2,9 +2,9 @@
  * One API server. When it is cut off from its storage, readiness takes seconds to fail and reads hang, so both run in
  * the background, and only the version decides whether it responds.
  */
-import type { MemberLocation } from '../../../../../core/observation'
-import type { ApiClient, Login } from '../../../../kubernetes'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { MemberLocation } from '#core/observation'
+import type { ApiClient, Login } from '#main/kubernetes'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { certificateChainExpiryMs } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'

@@ -1,8 +1,8 @@
 /** Finds the API servers behind a context's address. */
 import * as v from 'valibot'
-import type { MemberLocation } from '../../../../../core/observation'
-import { nodeSchema, type ApiClient, type Attempt } from '../../../../kubernetes'
-import { ok } from '../../../../../core/base'
+import type { MemberLocation } from '#core/observation'
+import { nodeSchema, type ApiClient, type Attempt } from '#main/kubernetes'
+import { ok } from '#core/base'
 import { MEMBERS_MAX } from '../../limits'
 import { joinHostPort } from '../../polling/membership'
 

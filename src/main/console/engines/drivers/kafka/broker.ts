@@ -1,6 +1,6 @@
 /** The polls of one broker. Only ApiVersions decides whether it responds; all else is read beside that. */
-import { unknown, type GroupObservation } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { unknown, type GroupObservation } from '#core/observation'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'
 import { compactMetricValues } from '../../polling/broker-metrics'

@@ -1,5 +1,5 @@
 /** The readings about a cluster's consumer groups. A group whose coordinator fails or moves has not recovered. Pure. */
-import type { Reading } from '../../../../../core/observation'
+import type { Reading } from '#core/observation'
 
 export class ConsumerAlerts {
   readonly #byGroup = new Map<string, { readings: readonly Reading[]; atMs: number; forMs: number }>()

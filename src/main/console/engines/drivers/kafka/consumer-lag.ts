@@ -1,6 +1,6 @@
 /** Judges a consumer group from its offsets over time: one that has stalled is still `Stable`. Pure. */
-import type { ConsumedPartition, ConsumerGroup, Reading } from '../../../../../core/observation'
-import { slopePerSecond } from '../../../../../core/observe/lag'
+import type { ConsumedPartition, ConsumerGroup, Reading } from '#core/observation'
+import { slopePerSecond } from '#core/observe/lag'
 import type { GroupOffsets } from './consumer-requests'
 
 export interface GroupMemory {

@@ -1,4 +1,4 @@
-import type { EngineMetric, EngineRule } from '../../../../../contract/engines'
+import type { EngineMetric, EngineRule } from '#contract/engines'
 
 const COMMON = { severity: 'warning', pendingForMs: 0, opens: 'consumers', source: 'Quorate' } as const
 

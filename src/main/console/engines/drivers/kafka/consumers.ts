@@ -1,6 +1,6 @@
 /** Watches the consumer groups that one broker coordinates. */
-import type { ConsumerGroupList, Reading } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { ConsumerGroupList, Reading } from '#core/observation'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { KafkaClient } from './client'
 import type { Cluster } from './cluster'
 import { judgeGroup, worstFirst, type GroupMemory, type JudgedGroup } from './consumer-lag'

@@ -2,7 +2,7 @@
  * The polls of a controller that is no broker. Its state comes through the brokers. Its own listener is often closed to
  * clients, or secured differently, so that is only asked whether it runs, and gets no password.
  */
-import { unknown } from '../../../../../core/observation'
+import { unknown } from '#core/observation'
 import type { ConnectionConfig, MemberClient, MemberResponse, PollResult } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { buildObservation, NOT_REPORTED, timed } from '../../polling/observation-builders'

@@ -1,5 +1,5 @@
 /** Finds out which broker responds at an endpoint. No request says so directly. */
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { authFailedError, connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { canonicalEndpoint, findMemberByAddress, type KnownMember } from '../../polling/membership'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../../core/observe'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
 import { MemberConnection } from '../../connection/member-connection'
 import { ReadOnlyError } from '../../connection/read-only'
 import { connectToMockMember } from '../../polling/replay.fixture'

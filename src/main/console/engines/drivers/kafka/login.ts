@@ -1,5 +1,5 @@
 /** Opens a channel: negotiates versions, and logs in with SASL. */
-import type { Login } from '../../../../../contract/engines'
+import type { Login } from '#contract/engines'
 import { authFailedError, connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { runScram } from '../../connection/scram'

@@ -1,5 +1,5 @@
 /** The members of a cluster: its brokers, also dead ones, and the voters of its controller quorum. */
-import type { GroupObservation, NodeObservation } from '../../../../../core/observation'
+import type { GroupObservation, NodeObservation } from '#core/observation'
 import { MEMBERS_MAX } from '../../limits'
 import { RACK_NOTE, type KnownMember } from '../../polling/membership'
 import { censusOf } from './census'

@@ -1,6 +1,6 @@
 /** The log ends and high watermarks of one broker's replicas. They show lag, and writes that hang. */
-import type { GroupFacts } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { GroupFacts } from '#core/observation'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { ReplicaOffsets } from '../../polling/isr-groups'
 import { isBelowMinimum } from './census'
 import type { KafkaClient } from './client'

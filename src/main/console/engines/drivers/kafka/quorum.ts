@@ -1,6 +1,6 @@
 /** The controller quorum, as the active controller describes it through any broker. */
-import type { GroupObservation, Measured, Position, ReportedMember } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { GroupObservation, Measured, Position, ReportedMember } from '#core/observation'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { joinHostPort } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import type { KafkaClient } from './client'

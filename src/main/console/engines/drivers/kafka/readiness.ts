@@ -1,6 +1,6 @@
 /** The readiness checks of Kafka. Each broker gives its own settings, and one of them those of the topics. */
-import { listFirstNames } from '../../../../../core/base'
-import { commandLine } from '../../../../../contract/receivers'
+import { listFirstNames } from '#core/base'
+import { commandLine } from '#contract/receivers'
 import type { EngineReadiness } from '../../engine'
 import {
   ALL_SETTINGS,

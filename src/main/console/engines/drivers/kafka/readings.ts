@@ -1,6 +1,6 @@
 /** A broker's readings for the rules of `rules.ts`. */
-import { listFirstNames } from '../../../../../core/base'
-import type { Reading } from '../../../../../core/observation'
+import { listFirstNames } from '#core/base'
+import type { Reading } from '#core/observation'
 import type { KnownMember } from '../../polling/membership'
 import { censusOf, INTERNAL_TOPICS } from './census'
 import type { Cluster } from './cluster'

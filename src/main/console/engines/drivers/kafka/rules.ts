@@ -1,5 +1,5 @@
 /** Offline and under-replicated partitions, and a lost quorum, raise the shared rules. */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 export const RULES: readonly EngineRule[] = [
   {

@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { ActivityTracker } from './activity'
-import { galeraSchema, sourcesSchema } from './responses'
+import { ActivityTracker } from '../mysql-family/activity'
+import { galeraSchema, sourcesSchema } from '../mysql-family/responses'
 import { CONNECTING, SOURCE, SYNCED } from './responses.fixture'
 
 /** Returns the function that gives the same activity at a later time. */

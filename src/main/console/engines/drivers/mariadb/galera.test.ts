@@ -1,9 +1,9 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { galeraSchema } from './responses'
+import { galeraSchema } from '../mysql-family/responses'
 import { DISCONNECTED, NON_PRIMARY, OF_TWO, pollContextAt, deriveAfter, deriveFrom, SYNCED } from './responses.fixture'
 import { buildGaleraResponse, type NodeReports } from './galera'
-import type { PollContext } from './server'
+import type { PollContext } from '../mysql-family/server'
 
 const idOf = (n: number): string => `db${n}:3306`
 const member = (n: number, told: Readonly<Record<string, string>> = {}, round = pollContextAt(n, idOf), weight = 1) =>

@@ -1,17 +1,22 @@
 /** Converts the responses of a Galera node to an observation. Pure. */
-import type { GroupObservation, Ineligibility, Reading } from '../../../../../core/observation'
+import type { GroupObservation, Ineligibility, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { MEMBERS_MAX } from '../../limits'
 import { endpointId, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
-import { resolveReportedEndpoint, serverDisplayName, type GaleraStatus, type ReplicationSource } from './responses'
-import { bootstrapReading, type Candidate } from './bootstrap'
-import { applierStep, progressOf } from './progress'
-import { currentReports } from './topology'
-import { channelReadings, lagMetric } from './channels'
-import { buildServerObservation, versionOf, type PollContext } from './server'
-import { galeraWriteRejection, innodbReadOnlyOption, writeEvidenceOf } from './write-availability'
+import {
+  resolveReportedEndpoint,
+  serverDisplayName,
+  type GaleraStatus,
+  type ReplicationSource,
+} from '../mysql-family/responses'
+import { bootstrapReading, type Candidate } from '../mysql-family/bootstrap'
+import { applierStep, progressOf } from '../mysql-family/progress'
+import { currentReports } from '../mysql-family/topology'
+import { channelReadings, lagMetric } from '../mysql-family/channels'
+import { buildServerObservation, versionOf, type PollContext } from '../mysql-family/server'
+import { galeraWriteRejection, innodbReadOnlyOption, writeEvidenceOf } from '../mysql-family/write-availability'
 
 const DEFAULT_CLUSTER_NAME = 'my_wsrep_cluster'
 

@@ -10,8 +10,8 @@ import { timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { missingPrivilegeError, versionTooOldError, connectionError, DriverError } from '../../connection/errors'
 import { isVersionAtLeast } from '../../versions'
-import { ActivityTracker } from './activity'
-import { canaryOf } from './canary'
+import { ActivityTracker } from '../mysql-family/activity'
+import { canaryOf } from '../mysql-family/canary'
 import {
   clockSchema,
   commitLockTestSql,
@@ -26,18 +26,18 @@ import {
   type ReplicationStatus,
   type ServerStatus,
   type ReplicationSource,
-} from './responses'
-import { ignoreErrnos, ignoreServerError, openClient, probeLogin, type Client } from './connection'
-import { MARIADB_DIALECT, otherServerError } from './dialect'
+} from '../mysql-family/responses'
+import { ignoreErrnos, ignoreServerError, openClient, probeLogin, type Client } from '../mysql-family/connection'
+import { MARIADB_DIALECT, otherServerError } from '../mysql-family/dialect'
 import { MARIADB } from './description'
 import { buildGaleraResponse, type NodeReports } from './galera'
-import { ManagerMarks } from './managers'
-import { OptionalReads } from './optional-reads'
-import { AGED_SECONDS, ProcessList } from './process-list'
-import { buildReplicationResponse } from './replication'
-import { describeClient, isNearLimit, versionOf, type Evidence, type PollContext } from './server'
-import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'
-import { Waits, withHolders } from './waits'
+import { ManagerMarks } from '../mysql-family/managers'
+import { OptionalReads } from '../mysql-family/optional-reads'
+import { AGED_SECONDS, ProcessList } from '../mysql-family/process-list'
+import { buildReplicationResponse } from '../mysql-family/replication'
+import { describeClient, isNearLimit, versionOf, type Evidence, type PollContext } from '../mysql-family/server'
+import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from '../mysql-family/topology'
+import { Waits, withHolders } from '../mysql-family/waits'
 
 const MIN_VERSION = '10.5'
 const [ACCESS_DENIED, UNKNOWN_VARIABLE, LOCK_TIMEOUT] = [1227, 1193, 1205]

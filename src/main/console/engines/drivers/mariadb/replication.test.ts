@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { replayCluster } from '../../polling/replay.fixture'
-import { resolveReportedEndpoint, replicasSchema, replicationSchema, sourcesSchema } from './responses'
+import { resolveReportedEndpoint, replicasSchema, replicationSchema, sourcesSchema } from '../mysql-family/responses'
 import {
   CONNECTING,
   PRIMARY,
@@ -14,9 +14,9 @@ import {
   SQL_FAILED,
 } from './responses.fixture'
 import { MARIADB } from './description'
-import { buildReplicationResponse } from './replication'
-import type { PollContext } from './server'
-import { sharedReportsFor, type ServerReports } from './topology'
+import { buildReplicationResponse } from '../mysql-family/replication'
+import type { PollContext } from '../mysql-family/server'
+import { sharedReportsFor, type ServerReports } from '../mysql-family/topology'
 
 type Told = Readonly<Record<string, string | null>>
 

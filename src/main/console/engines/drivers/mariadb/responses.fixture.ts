@@ -1,12 +1,12 @@
 /** Responses of MariaDB 10.11.19 and Galera 26.4.23, trimmed to the fields that are read. */
 import * as v from 'valibot'
-import { messagesOfRules } from '../../../../../contract/engines'
-import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '../../../../../core/observe'
-import { unreachableObservation, type NodeObservation } from '../../../../../core/observation'
-import { ProgressTracker } from '../../../../../core/progress'
+import { messagesOfRules } from '#contract/engines'
+import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '#core/observe'
+import { unreachableObservation, type NodeObservation } from '#core/observation'
+import { ProgressTracker } from '#core/progress'
 import type { MemberResponse } from '../../engine'
-import { RULES } from './rules'
-import type { PollContext } from './server'
+import { RULES } from '../mysql-family/rules'
+import type { PollContext } from '../mysql-family/server'
 
 export const NOW = 1_798_224_234_013
 const SERVER = {

@@ -1,10 +1,10 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { HiddenWaits, type Work } from './hidden-waits'
-import type { Threads } from './process-list'
-import { serverSchema } from './responses'
+import { HiddenWaits, type Work } from '../mysql-family/hidden-waits'
+import type { Threads } from '../mysql-family/process-list'
+import { serverSchema } from '../mysql-family/responses'
 import { PRIMARY } from './responses.fixture'
-import { Waits } from './waits'
+import { Waits } from '../mysql-family/waits'
 
 const IDLE: Work = { running: 0, begun: 0, prepares: 0, commits: 0, rowsChanged: 0, rowsRead: 0 }
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { Binary, type Document } from 'bson'
 import * as v from 'valibot'
-import type { Login } from '../../../../../contract/engines'
+import type { Login } from '#contract/engines'
 import { authFailedError, connectionError, DriverError } from '../../connection/errors'
 import type { ConnectionConfig } from '../../engine'
 import { hasCode, type Client } from './client'

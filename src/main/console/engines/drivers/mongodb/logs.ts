@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { isShapeOfDocument, shapeOfDocument } from '../../../../../core/base'
+import { isShapeOfDocument, shapeOfDocument } from '#core/base'
 import { jsonObject, severityOf, textOf, type EngineLogs, type LogParser } from '../../log-format'
 import type { MongoControl } from './operations/control'
 

@@ -2,8 +2,8 @@
  * Converts one member's replies to an observation. Pure. The difference of two optimes counts no entries, so they are
  * reported as extras and not as log positions.
  */
-import type { GroupObservation, Ineligibility, NodeObservation, Reading, Role } from '../../../../../core/observation'
-import { PATIENCE_MS } from '../../../../../core/progress'
+import type { GroupObservation, Ineligibility, NodeObservation, Reading, Role } from '#core/observation'
+import { PATIENCE_MS } from '#core/progress'
 import type { MemberResponse } from '../../engine'
 import { memberIdFromName, type KnownMember } from '../../polling/membership'
 import {

@@ -1,5 +1,5 @@
 /** The facts from which the core judges a member's progress. Pure. */
-import type { ProgressFacts, ReplicaFacts } from '../../../../../core/observation'
+import type { ProgressFacts, ReplicaFacts } from '#core/observation'
 import { delaySecondsOf, positionOf } from './replication'
 import { STATE, type Hello, type MemberConfig, type Status } from './responses'
 import type { Sampled } from './sampler'

@@ -1,6 +1,6 @@
 /** The readiness checks of a MongoDB replica set. */
 import * as v from 'valibot'
-import { commandLine } from '../../../../../contract/receivers'
+import { commandLine } from '#contract/receivers'
 import type { EngineReadiness } from '../../engine'
 import {
   ALL_SETTINGS,

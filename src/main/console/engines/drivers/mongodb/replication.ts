@@ -1,5 +1,5 @@
 /** What a primary knows of its secondaries: their lag, and whether enough of them can acknowledge a write. Pure. */
-import type { GroupObservation, Ineligibility, PeerObservation, Reading } from '../../../../../core/observation'
+import type { GroupObservation, Ineligibility, PeerObservation, Reading } from '#core/observation'
 import { memberIdFromName } from '../../polling/membership'
 import { buildLag, NOT_REPORTED } from '../../polling/observation-builders'
 import {

@@ -1,5 +1,5 @@
 /** What the shared rules do not cover: write concern, rollbacks and the oplog. */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 const COMMUNITY = 'Awesome Prometheus alerts, MongoDB'
 const LAYOUT = { severity: 'info', limit: null, pendingForMs: 60_000, isLayout: true, source: 'Quorate' } as const

@@ -1,9 +1,9 @@
 /** The operations, transactions and idle connections of a member. MongoDB names no blocker, so each is inferred. */
 import { Binary, UUID } from 'bson'
 import * as v from 'valibot'
-import type { Session, SessionVerb } from '../../../../../contract/sessions'
-import { redactDocument } from '../../../../../core/base'
-import { text } from '../../../operations/verb'
+import type { Session, SessionVerb } from '#contract/sessions'
+import { redactDocument } from '#core/base'
+import { text } from '#console/operations/verb'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,

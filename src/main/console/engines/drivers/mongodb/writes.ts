@@ -2,8 +2,8 @@
  * The writes of a primary, from its successive samples: MongoDB neither counts acknowledged writes, nor dates a wait.
  * Pure.
  */
-import type { GroupFacts, WaitingWrites } from '../../../../../core/observation'
-import { PATIENCE_MS } from '../../../../../core/progress'
+import type { GroupFacts, WaitingWrites } from '#core/observation'
+import { PATIENCE_MS } from '#core/progress'
 import type { Blocking } from './current-operations'
 import { positionOf } from './replication'
 import type { ServerStatus, Status } from './responses'

@@ -1,5 +1,5 @@
 import type { CauseTable } from '../../cause-table'
-import { SHARED_LINES } from '../mariadb/causes'
+import { SHARED_LINES } from '../mysql-family/causes'
 
 /** Codes are the same in every language. */
 export const CAUSES: CauseTable = {

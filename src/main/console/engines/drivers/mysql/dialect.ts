@@ -7,8 +7,8 @@ import { createHash, createPublicKey, randomBytes } from 'node:crypto'
 import { authPlugins, type AuthPlugin } from 'mysql2'
 import { DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
-import { authError } from '../mariadb/connection'
-import { rejectingPlugin, type Dialect } from '../mariadb/dialect'
+import { authError } from '../mysql-family/connection'
+import { rejectingPlugin, type Dialect } from '../mysql-family/dialect'
 import { PUBLIC_KEY, SPEC } from './spec'
 
 const HASH = /^[\da-f]{32,64}$/

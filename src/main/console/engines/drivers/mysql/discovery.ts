@@ -1,5 +1,5 @@
 import type { EngineDiscovery } from '../../attach/discovery'
-import { DISCOVERY as MARIADB } from '../mariadb/discovery'
+import { DISCOVERY as MARIADB } from '../mysql-family/discovery'
 import { PUBLIC_KEY } from './spec'
 
 export const DISCOVERY: EngineDiscovery = {

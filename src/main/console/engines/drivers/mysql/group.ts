@@ -2,16 +2,16 @@
  * Converts the responses of a Group Replication member to an observation. Pure. A change of primary does not change the
  * view, so a single-primary group has no epoch.
  */
-import type { GroupFacts, GroupObservation, Ineligibility, Reading } from '../../../../../core/observation'
+import type { GroupFacts, GroupObservation, Ineligibility, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
-import { bootstrapReading } from '../mariadb/bootstrap'
-import { applierStep, progressOf } from '../mariadb/progress'
-import { currentReports } from '../mariadb/topology'
-import { channelReadings, lagMetric } from '../mariadb/channels'
-import { buildServerObservation, versionOf, type PollContext } from '../mariadb/server'
-import { writeEvidenceOf } from '../mariadb/write-availability'
+import { bootstrapReading } from '../mysql-family/bootstrap'
+import { applierStep, progressOf } from '../mysql-family/progress'
+import { currentReports } from '../mysql-family/topology'
+import { channelReadings, lagMetric } from '../mysql-family/channels'
+import { buildServerObservation, versionOf, type PollContext } from '../mysql-family/server'
+import { writeEvidenceOf } from '../mysql-family/write-availability'
 import { countOf, positionOf, subtract, type GtidSet } from './gtid'
 import type { GroupRow, ServerStatus, Status } from './responses'
 import { commonExtras, identityOf, nameOf, offlineRejection, reportedMember } from './server'

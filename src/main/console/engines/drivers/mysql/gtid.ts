@@ -1,5 +1,5 @@
 /** GTID sets, such as `UUID:1-53:60:tag:1,UUID2:1`. Pure. */
-import type { Position } from '../../../../../core/observation'
+import type { Position } from '#core/observation'
 
 type Interval = readonly [first: bigint, last: bigint]
 /** By `UUID` or `UUID:tag`: its ascending, disjoint intervals. */

@@ -1,6 +1,6 @@
 /** The MySQL driver. It shares its connection, and what both engines report alike, with MariaDB's. */
 import { createSessionDriver } from '../../polling/session'
-import { canaryOf } from '../mariadb/canary'
+import { canaryOf } from '../mysql-family/canary'
 import { MYSQL } from './description'
 import { DIALECT } from './dialect'
 import { MysqlSession } from './session'

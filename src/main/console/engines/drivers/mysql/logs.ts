@@ -1,12 +1,12 @@
 import * as v from 'valibot'
 import { prefixed, type EngineLogs } from '../../log-format'
-import { LOGS as MARIADB } from '../mariadb/logs'
-import type { MariadbControl } from '../mariadb/operations/control'
+import { LOGS as MARIADB } from '../mysql-family/logs'
+import type { SqlControl } from '../mysql-family/operations/control'
 
 const ROWS_MAX = 2_000
 const rowsSchema = v.array(v.object({ seconds: v.string(), line: v.string() }))
 
-export const LOGS: EngineLogs<MariadbControl> = {
+export const LOGS: EngineLogs<SqlControl> = {
   ...MARIADB,
   parsers: [
     prefixed(/^(?:[\d-]{10}T\S+ \d+ )?\[(?<level>\w+)\] \[(?<code>MY-\d+)?\] \[(?<subsystem>\w*)\] /),

@@ -1,6 +1,6 @@
 /** The charts of the Health page. The last two are Group Replication's. */
-import type { EngineMetric } from '../../../../../contract/engines'
-import { localized, METRICS as MARIADB } from '../mariadb/metrics'
+import type { EngineMetric } from '#contract/engines'
+import { localized, METRICS as MARIADB } from '../mysql-family/metrics'
 import { inOwnTerms, ownName } from './terms'
 
 const SHARED = /\.(queries|connections|threads-running|slow-queries|row-lock-waits|replica-lag)$/

@@ -1,9 +1,9 @@
 /** The readiness checks of MySQL and Group Replication, on top of those that it shares with MariaDB. */
 import type { EngineReadiness } from '../../engine'
 import { between, isSet, linesOf, note, onEach, type Check, type Fix, type Member } from '../../readiness'
-import type { MariadbControl } from '../mariadb/operations/control'
-import { READINESS as SHARED } from '../mariadb/readiness'
-import { assign, saveAll } from '../mariadb/readiness/assign'
+import type { SqlControl } from '../mysql-family/operations/control'
+import { READINESS as SHARED } from '../mysql-family/readiness'
+import { assign, saveAll } from '../mysql-family/readiness/assign'
 
 const GROUP = 'group-replication-system-variables.html'
 /** A member is suspected after this, and expelled later. */
@@ -169,7 +169,7 @@ const CHECKS: readonly Check[] = [
   },
 ]
 
-export const READINESS: EngineReadiness<MariadbControl> = {
+export const READINESS: EngineReadiness<SqlControl> = {
   ...SHARED,
   docs: 'https://dev.mysql.com/doc/refman/8.4/en/server-system-variables.html',
   checks: [...SHARED.checks.map((each) => ({ ...each, source: pageFor(each.source) })), ...CHECKS],

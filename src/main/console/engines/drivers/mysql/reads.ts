@@ -1,7 +1,7 @@
 /** The reads that polls and operations share. */
 import * as v from 'valibot'
-import { ignoreErrnos } from '../mariadb/connection'
-import { DENIED, type Query } from '../mariadb/optional-reads'
+import { ignoreErrnos } from '../mysql-family/connection'
+import { DENIED, type Query } from '../mysql-family/optional-reads'
 import { channelsSchema, executedSchema, heartbeatsSchema, QUERIES, type Channel } from './responses'
 import type { GtidSet } from './gtid'
 

@@ -1,6 +1,6 @@
 /** The queries sent to a server, and the schemas of their results. Every value arrives as text. */
 import * as v from 'valibot'
-import { COMMON, FIELDS, rows, sourceSchema, variableRowsSchema } from '../mariadb/responses'
+import { COMMON, FIELDS, rows, sourceSchema, variableRowsSchema } from '../mysql-family/responses'
 import { parseGtidSet, UUID, type GtidSet } from './gtid'
 
 const { count, digits, flag, name, text } = FIELDS

@@ -1,5 +1,5 @@
 /** InnoDB's counters include temporary tables on disk, and each read of the process list fills one. Pure. */
-import type { Evidence } from '../mariadb/server'
+import type { Evidence } from '../mysql-family/server'
 import type { ServerStatus } from './responses'
 
 /** The process list also has the threads that are no connections. */

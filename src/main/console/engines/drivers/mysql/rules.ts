@@ -1,6 +1,6 @@
 /** The MySQL alerts that Quorate's shared rules do not cover. */
-import type { EngineRule } from '../../../../../contract/engines'
-import { RULES as MARIADB } from '../mariadb/rules'
+import type { EngineRule } from '#contract/engines'
+import { RULES as MARIADB } from '../mysql-family/rules'
 import { inOwnTerms, ownName } from './terms'
 
 const SHARED = [

@@ -1,10 +1,10 @@
 /** What replication and groups have in common. Pure. */
-import type { Ineligibility, Reading } from '../../../../../core/observation'
+import type { Ineligibility, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { splitEndpoint } from '../../connection/transport'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
-import { resolveReportedEndpoint, serverDisplayName } from '../mariadb/responses'
-import type { PollContext } from '../mariadb/server'
+import { resolveReportedEndpoint, serverDisplayName } from '../mysql-family/responses'
+import type { PollContext } from '../mysql-family/server'
 import { countOf, countsBySource, describeSet, labelOf, type GtidSet } from './gtid'
 import type { ServerStatus, Status } from './responses'
 

@@ -1,10 +1,10 @@
 /** Servers 1 to 3 that give recorded responses, observed by the real session, discovery and derivation. */
-import { messagesOfRules } from '../../../../../contract/engines'
-import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../../core/observe'
+import { messagesOfRules } from '#contract/engines'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
 import { connectionRefusedError, DriverError } from '../../connection/errors'
 import { ObservedCluster } from '../../polling/observed-cluster'
 import { createSessionDriver } from '../../polling/session'
-import { PROCESS_QUERIES } from '../mariadb/process-list'
+import { PROCESS_QUERIES } from '../mysql-family/process-list'
 import { MYSQL } from './description'
 import { EVIDENCE_QUERIES } from './evidence'
 import { CHANNEL, COUNTERS, VARIABLES } from './recorded.fixture'

@@ -1,4 +1,4 @@
-import { sessionsIn } from '../mariadb/sessions'
+import { sessionsIn } from '../mysql-family/sessions'
 
 export const SESSIONS = sessionsIn({
   statusTable: 'performance_schema.global_status',

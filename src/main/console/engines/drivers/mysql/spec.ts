@@ -1,6 +1,6 @@
 /** What describes the engine without loading code. The connection needs it for its messages. */
 import type { EngineSpec } from '../../engine'
-import { SPEC as MARIADB } from '../mariadb/spec'
+import { SPEC as MARIADB } from '../mysql-family/spec'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 

@@ -1,5 +1,5 @@
 /** Takes over those of MariaDB's rules and metrics that hold for MySQL too, in MySQL's terms. */
-import type { Translations } from '../../../../../contract/engines'
+import type { Translations } from '#contract/engines'
 
 const TERMS: readonly (readonly [RegExp, string])[] = [
   [/SHOW ALL SLAVES STATUS/g, 'SHOW REPLICA STATUS'],

@@ -8,8 +8,8 @@ import {
   type ProgressFacts,
   type Reading,
   type RequestOutcome,
-} from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+} from '#core/observation'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse, Driver } from '../../engine'
 import { parseWithSchema } from '../../polling/bounded-json'
 import { GroupCache } from '../../polling/group-cache'

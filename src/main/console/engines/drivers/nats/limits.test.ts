@@ -1,6 +1,6 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { parseExactJson } from '../../../../../core/base'
+import { parseExactJson } from '#core/base'
 import { GroupCache } from '../../polling/group-cache'
 import { deriveBrokerState } from '../../polling/broker-metrics.fixture'
 import { NOT_REPORTED } from '../../polling/observation-builders'

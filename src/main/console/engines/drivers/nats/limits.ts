@@ -1,5 +1,5 @@
 /** The limits at which JetStream rejects a publish, in the order in which the server checks them. Pure. */
-import type { GroupObservation } from '../../../../../core/observation'
+import type { GroupObservation } from '#core/observation'
 import type { Account, Jsz, Stream } from './responses'
 
 export type Store = 'file' | 'memory'

@@ -1,4 +1,4 @@
-import type { EngineDescription } from '../../../../../contract/engines'
+import type { EngineDescription } from '#contract/engines'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [

@@ -3,7 +3,7 @@
  * for anyone.
  */
 import * as v from 'valibot'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseBoundedJson } from '../../polling/bounded-json'
 import { ABANDON_AFTER_MS } from '../../limits'
 import type { MemberConnection } from '../../connection/member-connection'

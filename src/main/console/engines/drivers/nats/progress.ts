@@ -1,5 +1,5 @@
 /** The facts of progress of one server's streams and consumers. Times are by the server's clock. */
-import type { GroupFacts, ProgressFacts, ReplicaFacts, StepFacts } from '../../../../../core/observation'
+import type { GroupFacts, ProgressFacts, ReplicaFacts, StepFacts } from '#core/observation'
 import type { ReportedGroup } from './raft-groups'
 import type { Consumer, Stream } from './responses'
 

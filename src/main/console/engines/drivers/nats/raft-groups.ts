@@ -3,7 +3,7 @@
  * state.
  */
 import { createHash } from 'node:crypto'
-import { listFirstNames } from '../../../../../core/base'
+import { listFirstNames } from '#core/base'
 import type {
   GroupKind,
   GroupObservation,
@@ -12,7 +12,7 @@ import type {
   PeerObservation,
   Position,
   Reading,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import type { GroupDraft, GroupCache } from '../../polling/group-cache'
 import { MEMBERS_MAX } from '../../limits'
 import { memberIdFromName, type KnownMember } from '../../polling/membership'

@@ -1,5 +1,5 @@
 /** NATS publishes no alerts of its own. */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 const COMMUNITY = 'Awesome Prometheus alerts, NATS'
 

@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { text } from '../../../operations/verb'
+import { text } from '#console/operations/verb'
 import type { EngineOperations } from '../../engine'
 import { parseBody, tryParseBody } from '../hashicorp/api'
 import { Control, switchoverVerb } from '../hashicorp/switchover'

@@ -1,5 +1,5 @@
 /** The REST client of one node, and the meaning of its error responses. */
-import { TOKEN_USER } from '../../../../../contract/engines'
+import { TOKEN_USER } from '#contract/engines'
 import {
   authFailedError,
   connectionError,

@@ -1,6 +1,6 @@
 /** Snapshots count as backups, whether manual or created by a policy. */
 import * as v from 'valibot'
-import { text } from '../../../operations/verb'
+import { text } from '#console/operations/verb'
 import { backupFinding, type BackupsReading, type EngineBackups } from '../../backups'
 import { reasonOf } from '../../readiness'
 import type { Api } from './api'

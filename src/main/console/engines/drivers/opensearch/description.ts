@@ -1,4 +1,4 @@
-import { TOKEN_USER } from '../../../../../contract/engines'
+import { TOKEN_USER } from '#contract/engines'
 import type { EngineSpec } from '../../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'

@@ -1,6 +1,6 @@
 /** Builds one node's observation and progress facts from what was read. */
-import { listFirstNames } from '../../../../../core/base'
-import { unknown, type GroupFacts, type GroupObservation, type Reading } from '../../../../../core/observation'
+import { listFirstNames } from '#core/base'
+import { unknown, type GroupFacts, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { Fetched } from '../../polling/background-fetch'
 import { compactMetricValues } from '../../polling/broker-metrics'

@@ -1,5 +1,5 @@
 /** The readiness checks of a node's settings, and of the cluster's indices. */
-import { listFirstNames } from '../../../../../core/base'
+import { listFirstNames } from '#core/base'
 import type { EngineReadiness } from '../../engine'
 import { HARMS, isSet, listOf, named, note, type Check } from '../../readiness'
 import type { Api } from './api'

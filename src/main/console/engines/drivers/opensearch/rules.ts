@@ -1,4 +1,4 @@
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 const OWN = { limit: null, source: 'Quorate' }
 

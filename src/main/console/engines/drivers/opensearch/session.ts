@@ -2,7 +2,7 @@
  * The session with one endpoint. The head of the node's own cluster state is the liveness check. All else is read in
  * the background, since it is large, or waits for other nodes.
  */
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { connectionError, DriverError, notRelayedError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse, PollResult } from '../../engine'

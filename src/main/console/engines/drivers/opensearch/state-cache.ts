@@ -1,5 +1,5 @@
 /** Nodes that have applied the same cluster state share one read of it. */
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { Api } from './api'
 import { clusterStateOf, type ClusterState } from './cluster-state'
 import { STATE } from './responses'

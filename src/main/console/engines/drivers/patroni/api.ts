@@ -2,7 +2,7 @@
  * Polls one member's REST API: its own status in every poll, and the DCS (distributed configuration store)
  * periodically.
  */
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { isDialable } from '../../polling/sanitize'
 import type { MemberResponse } from '../../engine'
 import type { HttpClient } from '../../connection/http-client'

@@ -1,7 +1,7 @@
 /** The connection to a member's PostgreSQL, which the PostgreSQL driver polls. */
 import { once } from 'node:events'
-import { targetOfDraft } from '../../../../../contract/attaching'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { targetOfDraft } from '#contract/attaching'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { ConnectionConfig, PollResult, CanaryConnection, Driver, MemberClient } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import type { KnownMember } from '../../polling/membership'

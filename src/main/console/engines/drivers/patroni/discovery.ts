@@ -4,8 +4,8 @@
  */
 import * as v from 'valibot'
 import { isScalar, isSeq, parseDocument, visit, type Document, type YAMLError } from 'yaml'
-import { endpointSchema, type ConnectionErrorCode } from '../../../../../contract/engines'
-import { fail, lineAt, ok, type Result } from '../../../../../core/base'
+import { endpointSchema, type ConnectionErrorCode } from '#contract/engines'
+import { fail, lineAt, ok, type Result } from '#core/base'
 import { parseAddress, withPort } from '../../attach/address'
 import type { EngineDiscovery } from '../../attach/discovery'
 import { HttpClient } from '../../connection/http-client'

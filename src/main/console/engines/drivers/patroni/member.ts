@@ -1,5 +1,5 @@
 /** Polls one member: its REST API, and its PostgreSQL if there is a login or the API does not respond. */
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, MemberClient } from '../../engine'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { createSessionDriver } from '../../polling/session'

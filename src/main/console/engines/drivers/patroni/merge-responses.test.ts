@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { GroupObservation } from '../../../../../core/observation'
+import type { GroupObservation } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
 import { NOW_MS } from '../../polling/replay.fixture'
 import { buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'

@@ -2,7 +2,7 @@
  * Merges the reports of Patroni and its PostgreSQL into one observation. PostgreSQL is authoritative for WAL and
  * writes, Patroni for failover. Pure.
  */
-import { isUnknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import { isUnknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
 import type { ConnectionError } from '../../connection/errors'
 import { PATRONI } from './description'

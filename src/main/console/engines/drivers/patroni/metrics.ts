@@ -1,6 +1,6 @@
 /** The charts whose data comes from the REST API. */
-import type { EngineMetric } from '../../../../../contract/engines'
-import type { NodeObservation } from '../../../../../core/observation'
+import type { EngineMetric } from '#contract/engines'
+import type { NodeObservation } from '#core/observation'
 import { acceptsWrites, walEndOf } from './responses'
 import { dcsAgeMs, type ApiPollResult } from './poll-result'
 

@@ -9,8 +9,8 @@ import {
   type Reading,
   type Role,
   type SyncState,
-} from '../../../../../core/observation'
-import { formatBytes } from '../../../../../core/observe'
+} from '#core/observation'
+import { formatBytes } from '#core/observe'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import {

@@ -1,5 +1,5 @@
 /** The facts of progress in the REST API: positions only, since WAL also grows without commits. Pure. */
-import type { ProgressFacts } from '../../../../../core/observation'
+import type { ProgressFacts } from '#core/observation'
 import type { ApiPollResult } from './poll-result'
 import { failoverTagBlocker } from './promotion'
 import { acceptsWrites, walEndOf } from './responses'

@@ -2,7 +2,7 @@
  * Determines which members Patroni would promote, following `is_healthiest_node` in patroni/ha.py and patroni/tags.py.
  * Pure.
  */
-import type { GroupObservation, Ineligibility } from '../../../../../core/observation'
+import type { GroupObservation, Ineligibility } from '#core/observation'
 import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus, type Tags } from './responses'
 import { memberIdOf, dcsUnreachableForMs, type ApiPollResult } from './poll-result'
 

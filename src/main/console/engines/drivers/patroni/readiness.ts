@@ -1,7 +1,7 @@
 /** The readiness checks of Patroni, on top of those of PostgreSQL. */
 import * as v from 'valibot'
-import { commandLine } from '../../../../../contract/receivers'
-import { shellQuote } from '../../../../ssh/shell'
+import { commandLine } from '#contract/receivers'
+import { shellQuote } from '#main/ssh/shell'
 import type { EngineReadiness } from '../../engine'
 import { parseBoundedJson } from '../../polling/bounded-json'
 import {

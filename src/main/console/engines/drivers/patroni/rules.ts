@@ -2,7 +2,7 @@
  * Patroni publishes no alert rules. Its one limit, the lag beyond which it promotes no standby, is read from the
  * cluster.
  */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 export const RULES: readonly EngineRule[] = [
   {

@@ -1,7 +1,7 @@
 /** The sessions of a member's PostgreSQL. */
-import type { Explanation } from '../../../../../contract/plans'
-import type { SessionVerb } from '../../../../../contract/sessions'
-import { text } from '../../../operations/verb'
+import type { Explanation } from '#contract/plans'
+import type { SessionVerb } from '#contract/sessions'
+import { text } from '#console/operations/verb'
 import type { EngineSessions, RawSession, SessionServer } from '../../sessions/driver'
 import type { PostgresControl } from '../postgres/operations/control'
 import { SESSIONS as POSTGRES } from '../postgres/sessions'

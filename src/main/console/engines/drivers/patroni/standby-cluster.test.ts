@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeObservation } from '../../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import type { KnownMember } from '../../polling/membership'
 import { NOW_MS } from '../../polling/replay.fixture'
 import { buildMemberResponse } from './observation'

@@ -1,5 +1,5 @@
 /** A standby cluster and its source. Pure. */
-import { knownOr, type NodeObservation, type Reading } from '../../../../../core/observation'
+import { knownOr, type NodeObservation, type Reading } from '#core/observation'
 import type { EngineSpec } from '../../engine'
 import type { ApiPollResult } from './poll-result'
 

@@ -1,11 +1,5 @@
 /** Builds the report of a member whose PostgreSQL responds while its Patroni does not. Pure. */
-import {
-  knownOr,
-  unknown,
-  type GroupObservation,
-  type PeerObservation,
-  type Reading,
-} from '../../../../../core/observation'
+import { knownOr, unknown, type GroupObservation, type PeerObservation, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { canonicalHost, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'

@@ -3,7 +3,7 @@
  * primary sees a standby's host but not its port, so such addresses are guesses: they are listed for the user and never
  * contacted. Pure.
  */
-import type { Reading } from '../../../../../core/observation'
+import type { Reading } from '#core/observation'
 import { joinHostPort, findMemberByAddress } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
 import { POSTGRES } from './description'

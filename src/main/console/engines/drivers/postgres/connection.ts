@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import pg from 'pg'
-import { addressOf } from '../../../../../contract/engines'
+import { addressOf } from '#contract/engines'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
   badResponseError,

@@ -1,5 +1,5 @@
 /** The part of the description that connections and verbs need. They cannot import the rest, which loads them. */
-import type { EngineDescription } from '../../../../../contract/engines'
+import type { EngineDescription } from '#contract/engines'
 import { RULES } from './rules'
 
 /** The server responds to SSLRequest with one letter, before any authentication. */

@@ -1,9 +1,9 @@
 /** What a console derives from recorded responses. */
 import * as v from 'valibot'
-import { messagesOfRules } from '../../../../../contract/engines'
-import { unreachableObservation, type NodeObservation } from '../../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '../../../../../core/observe'
-import { ProgressTracker } from '../../../../../core/progress'
+import { messagesOfRules } from '#contract/engines'
+import { unreachableObservation, type NodeObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '#core/observe'
+import { ProgressTracker } from '#core/progress'
 import { applyMembershipReport, expectedMembersOf, knownMembersOf, newMembership } from '../../polling/membership'
 import { P1, P2, P3 } from './responses.fixture'
 import type { Diagnosis } from './diagnosis'

@@ -1,5 +1,5 @@
 /** The PostgreSQL driver: one connection per server, and two queries per poll. */
-import { unknown, type Measured } from '../../../../../core/observation'
+import { unknown, type Measured } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { HINT_RETRY_MS } from '../../limits'
 import type { MemberConnection } from '../../connection/member-connection'

@@ -1,6 +1,6 @@
 /** Which writes wait for locks, and the session at the head of each queue. Pure. */
 import * as v from 'valibot'
-import type { WaitingWrites } from '../../../../../core/observation'
+import type { WaitingWrites } from '#core/observation'
 import { json, ms, name, number, rows, rowsAsJson } from './queries'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so it is called for this many waiters only. */

@@ -1,6 +1,6 @@
 /** The formats `stderr` with any `log_line_prefix`, `csvlog` and `jsonlog`. */
-import type { LogSeverity } from '../../../../../contract/logs'
-import { redactMessage, redactStatement } from '../../../../../core/base'
+import type { LogSeverity } from '#contract/logs'
+import { redactMessage, redactStatement } from '#core/base'
 import { jsonObject, severityOf, textOf, type EngineLogs, type LogParser, type ParsedEntry } from '../../log-format'
 
 const program = 'postgres'

@@ -1,5 +1,5 @@
 /** Computes the values of the metrics. */
-import { knownOr } from '../../../../../core/observation'
+import { knownOr } from '#core/observation'
 import { createRates } from '../../polling/rates'
 import type { METRICS } from './metrics'
 import { walBytesAfter, walEndOf } from './wal-positions'

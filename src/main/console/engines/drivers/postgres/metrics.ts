@@ -1,5 +1,5 @@
 /** The charts of the Health page. */
-import type { EngineMetric } from '../../../../../contract/engines'
+import type { EngineMetric } from '#contract/engines'
 
 export const METRICS = [
   {

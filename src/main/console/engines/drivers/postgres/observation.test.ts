@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { positionLabel, unknown, type Position } from '../../../../../core/observation'
+import { positionLabel, unknown, type Position } from '#core/observation'
 import {
   ARCHIVER,
   IDLE_SLOT,

@@ -7,7 +7,7 @@ import {
   type Measured,
   type NodeObservation,
   type Reading,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { detectedManager } from '../../managers/known'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'

@@ -8,7 +8,7 @@ import {
   type PeerObservation,
   type Position,
   type Reading,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import type { KnownMember } from '../../polling/membership'
 import { buildLag } from '../../polling/observation-builders'
 import { noteOf, unknownPeerIdentity } from './identity'

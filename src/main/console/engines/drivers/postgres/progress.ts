@@ -1,5 +1,5 @@
 /** The facts of progress in a server's status. Pure. */
-import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '../../../../../core/observation'
+import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '#core/observation'
 import type { Diagnosis } from './diagnosis'
 import { headOf, lockWaitsOf } from './lock-queues'
 import type { Status } from './queries'

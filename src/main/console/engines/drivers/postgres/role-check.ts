@@ -1,4 +1,4 @@
-import type { RoleCheck } from '../../../../../contract/routes'
+import type { RoleCheck } from '#contract/routes'
 import type { ConnectionConfig } from '../../engine'
 import { DEFAULTS } from './constants'
 

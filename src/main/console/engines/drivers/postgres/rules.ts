@@ -1,5 +1,5 @@
 /** PostgreSQL itself publishes no alerts. Those of its Prometheus exporter are used where they exist. */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 const MIXIN = 'postgres_exporter, postgres_mixin'
 const QUORATE_SOURCE = 'Quorate'

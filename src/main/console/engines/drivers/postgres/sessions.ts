@@ -1,8 +1,8 @@
 /** The backends and prepared transactions of a server, with their blockers. */
 import * as v from 'valibot'
-import type { Session } from '../../../../../contract/sessions'
-import { redactStatement } from '../../../../../core/base'
-import { text } from '../../../operations/verb'
+import type { Session } from '#contract/sessions'
+import { redactStatement } from '#core/base'
+import { text } from '#console/operations/verb'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,

@@ -1,6 +1,6 @@
 /** Replication slots and their problems. Pure. */
-import { isUnknown, type EngineRuleCode, type Reading, type SlotObservation } from '../../../../../core/observation'
-import { formatBytes } from '../../../../../core/observe'
+import { isUnknown, type EngineRuleCode, type Reading, type SlotObservation } from '#core/observation'
+import { formatBytes } from '#core/observe'
 import { walBytesAfter } from './wal-positions'
 import { isTableCopy, type Status } from './queries'
 

@@ -1,6 +1,6 @@
 /** Reads a server's status in one statement, leaving out the parts that fail and those that are still fresh. */
 import * as v from 'valibot'
-import { nextBackoff } from '../../../../../core/base'
+import { nextBackoff } from '#core/base'
 import { DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { parseWithSchema } from '../../polling/bounded-json'

@@ -1,5 +1,5 @@
 /** Determines whether commits wait for standbys, and which standbys can acknowledge them. Pure. */
-import type { SyncStandbyRequirement } from '../../../../../core/observation'
+import type { SyncStandbyRequirement } from '#core/observation'
 import { noteOf } from './identity'
 import type { Liveness } from './liveness'
 import type { Downstream } from './peers'

@@ -1,5 +1,5 @@
 /** WAL positions of one server. Pure. */
-import type { Measured, Position } from '../../../../../core/observation'
+import type { Measured, Position } from '#core/observation'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 import type { Status } from './queries'
 

@@ -1,6 +1,6 @@
 /** Determines why a primary rejects or blocks writes. Pure. */
-import type { EngineRuleCode, GroupObservation, Reading } from '../../../../../core/observation'
-import { PATIENCE_MS } from '../../../../../core/progress'
+import type { EngineRuleCode, GroupObservation, Reading } from '#core/observation'
+import { PATIENCE_MS } from '#core/progress'
 import { syncWaitMs, type WorkHistory } from './work-history'
 import { keepsAborting, type Diagnosis } from './diagnosis'
 import type { Downstream } from './peers'

@@ -1,5 +1,5 @@
 /** Counts deliveries. Each node counts those to its own consumers, and only a queue's statistics have the sum. */
-import type { StepFacts } from '../../../../../core/observation'
+import type { StepFacts } from '#core/observation'
 import { DriverError } from '../../connection/errors'
 import type { ManagementApi } from './management-api'
 import { DELIVERY_COLUMNS, type ApiResponse, type Queue } from './responses'

@@ -1,5 +1,5 @@
 /** The charts of the Health page, and their values. Pure. */
-import type { EngineDescription } from '../../../../../contract/engines'
+import type { EngineDescription } from '#contract/engines'
 import { compactMetricValues, defineBrokerMetrics } from '../../polling/broker-metrics'
 import type { Node } from './responses'
 import type { GaugeScrape } from './gauges'

@@ -1,5 +1,5 @@
 /** The facts of progress of one member of a queue, from its gauges. Pure. */
-import type { GroupFacts } from '../../../../../core/observation'
+import type { GroupFacts } from '#core/observation'
 import type { Gauges } from './gauges'
 import type { Queue } from './responses'
 

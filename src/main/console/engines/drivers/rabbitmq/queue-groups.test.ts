@@ -1,8 +1,8 @@
 /** What the three nodes say of their queues, and what follows from it. */
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { unreachableObservation, type NodeObservation, type Reachability } from '../../../../../core/observation'
-import { derive } from '../../../../../core/observe'
+import { unreachableObservation, type NodeObservation, type Reachability } from '#core/observation'
+import { derive } from '#core/observe'
 import { buildObservation } from '../../polling/observation-builders'
 import { buildQueueList, QUEUES_MAX, SCHEMAS } from './responses'
 import { parseGauges } from './gauges'

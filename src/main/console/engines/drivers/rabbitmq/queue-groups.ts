@@ -3,7 +3,7 @@
  * leader, and the node's gauges each term. They are sampled at different times, and pairing a leader with the wrong
  * term would show two leaders in one term. The value that lags behind the other is therefore reported as unknown.
  */
-import { listFirstNames } from '../../../../../core/base'
+import { listFirstNames } from '#core/base'
 import {
   unknown,
   type GroupFacts,
@@ -12,7 +12,7 @@ import {
   type Measured,
   type Position,
   type Reading,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import { GroupCache, type GroupDraft } from '../../polling/group-cache'
 import { memberIdFromName } from '../../polling/membership'
 import type { Fetched } from '../../polling/background-fetch'

@@ -1,4 +1,4 @@
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 
 const OPERATOR = 'RabbitMQ, rules of the cluster operator'
 

@@ -2,9 +2,9 @@
  * The session with one node. A cheap request that it serves locally is the liveness check. Everything else is read in
  * the background, because one hung node stalls those requests on all nodes.
  */
-import { listFirstNames } from '../../../../../core/base'
-import { unknown, type ProgressFacts, type Reading } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { listFirstNames } from '#core/base'
+import { unknown, type ProgressFacts, type Reading } from '#core/observation'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import type { HttpClient } from '../../connection/http-client'
 import { MEMBERS_MAX } from '../../limits'

@@ -3,7 +3,7 @@
  * Pure.
  */
 import * as v from 'valibot'
-import type { GroupObservation } from '../../../../../core/observation'
+import type { GroupObservation } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { findMemberByAddress } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation, type Timed } from '../../polling/observation-builders'

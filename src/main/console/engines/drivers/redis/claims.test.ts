@@ -1,6 +1,6 @@
 /** The claims on writes and on the margin, for each reason that Redis has. */
 import { describe, expect, test } from 'vitest'
-import { present } from '../../../../../core/base'
+import { present } from '#core/base'
 import { draftFromAddress, parseAddress } from '../../attach/address'
 import { REDIS } from './description'
 import {

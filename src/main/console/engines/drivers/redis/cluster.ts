@@ -1,5 +1,5 @@
 /** Builds the report of a Redis Cluster node from its CLUSTER NODES and CLUSTER INFO. Pure. */
-import { knownOr, type Ineligibility, type LinkObservation, type Reading } from '../../../../../core/observation'
+import { knownOr, type Ineligibility, type LinkObservation, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { MEMBERS_MAX } from '../../limits'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'

@@ -3,7 +3,7 @@
  * as an invalid response.
  */
 import * as v from 'valibot'
-import { knownOr, type Measured } from '../../../../../core/observation'
+import { knownOr, type Measured } from '#core/observation'
 import { joinHostPort } from '../../polling/membership'
 import { memoized } from '../../polling/text'
 import { NOT_REPORTED } from '../../polling/observation-builders'

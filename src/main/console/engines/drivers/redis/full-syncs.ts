@@ -1,5 +1,5 @@
 /** Tells the full syncs of each replica apart. Redis counts them only for all replicas of a server together. Pure. */
-import type { ReplicaFacts } from '../../../../../core/observation'
+import type { ReplicaFacts } from '#core/observation'
 import { numericField, type Fields } from './fields'
 import { replicasOf } from './replica-list'
 

@@ -1,6 +1,6 @@
 /** The Redis driver. Polls one server, whose INFO shows whether it is a sentinel, a cluster node or neither. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Measured, Reading } from '../../../../../core/observation'
+import type { Measured, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import { POLL_RESPONSE_BYTES_MAX } from '../../limits'

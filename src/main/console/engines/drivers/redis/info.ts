@@ -1,5 +1,5 @@
 /** The input of every report, and the values derived from several INFO fields. Pure. */
-import type { Measured } from '../../../../../core/observation'
+import type { Measured } from '#core/observation'
 import type { KnownMember } from '../../polling/membership'
 import type { Timed } from '../../polling/observation-builders'
 import type { Activity } from './activity'

@@ -1,5 +1,5 @@
 /** Derives peer liveness from the heartbeats between members. Pure. */
-import type { NodeObservation } from '../../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 
 /** Default periods: a replica's acknowledgements and a sentinel's pings, and a primary's pings to its replicas. */
 export const HEARTBEAT_MS = { acknowledgement: 1_000, sentinel: 1_000, primary: 10_000 } as const

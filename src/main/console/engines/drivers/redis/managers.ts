@@ -1,5 +1,5 @@
 /** The marks that managers leave in INFO. Pure. */
-import type { NodeObservation } from '../../../../../core/observation'
+import type { NodeObservation } from '#core/observation'
 import { detectedManager } from '../../managers/known'
 import type { Fields } from './fields'
 

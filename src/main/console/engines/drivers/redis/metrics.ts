@@ -1,5 +1,5 @@
 /** The charts of the Health page. */
-import type { EngineDescription, EngineMetric } from '../../../../../contract/engines'
+import type { EngineDescription, EngineMetric } from '#contract/engines'
 
 type ChartText = readonly [title: string, help: string]
 

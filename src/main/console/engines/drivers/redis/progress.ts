@@ -5,7 +5,7 @@ import {
   type ProgressFacts,
   type ReplicaFacts,
   type WaitingWrites,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { errorCount } from './activity'
 import { arePostponedWriters, postponedClients } from './clients'

@@ -1,7 +1,7 @@
 /** Replies of Redis 7.0.15, trimmed to the fields that are read, and a console that receives them. */
-import { present } from '../../../../../core/base'
-import { derive, DEFAULT_THRESHOLDS, renderMessage } from '../../../../../core/observe'
-import { messagesOfRules } from '../../../../../contract/engines'
+import { present } from '#core/base'
+import { derive, DEFAULT_THRESHOLDS, renderMessage } from '#core/observe'
+import { messagesOfRules } from '#contract/engines'
 import type { MemberResponse } from '../../engine'
 import { ObservedCluster } from '../../polling/observed-cluster'
 import { NOT_REPORTED } from '../../polling/observation-builders'

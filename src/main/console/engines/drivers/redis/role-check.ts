@@ -1,4 +1,4 @@
-import { literalPattern, type AuthorityCheck, type RoleCheck } from '../../../../../contract/routes'
+import { literalPattern, type AuthorityCheck, type RoleCheck } from '#contract/routes'
 import type { ConnectionConfig } from '../../engine'
 import type { Membership } from '../../polling/membership'
 import { authAttempts } from './auth-attempts'

@@ -2,7 +2,7 @@
  * The Redis alerts that Quorate's shared rules do not cover. Redis itself publishes no thresholds; its Prometheus
  * exporter does.
  */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 import { positionRegressionRule } from '../../polling/position-regression'
 
 const MIXIN = 'redis_exporter, contrib/redis-mixin'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { present } from '../../../../../core/base'
+import { present } from '#core/base'
 import { authFailedError, DriverError } from '../../connection/errors'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 import {

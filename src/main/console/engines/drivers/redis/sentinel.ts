@@ -1,12 +1,5 @@
 /** One primary with its replicas, and the sentinels that may monitor it. Pure. */
-import {
-  isUnknown,
-  knownOr,
-  unknown,
-  type GroupObservation,
-  type Ineligibility,
-  type Reading,
-} from '../../../../../core/observation'
+import { isUnknown, knownOr, unknown, type GroupObservation, type Ineligibility, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { MEMBERS_MAX } from '../../limits'
 import { canonicalEndpoint, endpointId, findMemberByAddress, type KnownMember } from '../../polling/membership'

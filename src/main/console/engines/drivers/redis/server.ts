@@ -10,7 +10,7 @@ import {
   type PeerObservation,
   type Position,
   type Reading,
-} from '../../../../../core/observation'
+} from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import {

@@ -1,5 +1,5 @@
 /** The clients of a server. Redis has no locks, so no client is another's blocker. */
-import type { SessionVerb } from '../../../../../contract/sessions'
+import type { SessionVerb } from '#contract/sessions'
 import { SESSIONS_MAX, type EngineSessions, type RawSession } from '../../sessions/driver'
 import { ErrorReply } from './connection'
 import { numericField, parseFields, parseString, type Fields } from './fields'

@@ -1,5 +1,5 @@
 /** Determines why a server rejects or blocks writes, following `processCommand` in the Redis source. Pure. */
-import { isUnknown, knownOr, type GroupObservation, type Reading } from '../../../../../core/observation'
+import { isUnknown, knownOr, type GroupObservation, type Reading } from '#core/observation'
 import { errorCount } from './activity'
 import { numericField, type Fields } from './fields'
 import { maxmemoryUsedBytes, keyCounts, type PollContext } from './info'

@@ -2,7 +2,7 @@
  * The Vault driver, for integrated storage. Role and log positions are each member's own report, and need no token. The
  * member list is the active node's, whoever is asked.
  */
-import { unknown, type GroupObservation, type ProgressFacts, type Reading } from '../../../../../core/observation'
+import { unknown, type GroupObservation, type ProgressFacts, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'

@@ -1,6 +1,6 @@
 import * as v from 'valibot'
-import type { RestartHook } from '../../../operations/restart/hook'
-import { OperationError, text } from '../../../operations/verb'
+import type { RestartHook } from '#console/operations/restart/hook'
+import { OperationError, text } from '#console/operations/verb'
 import type { EngineOperations } from '../../engine'
 import { parseBody, tryParseBody } from '../hashicorp/api'
 import { Control, switchoverVerb } from '../hashicorp/switchover'

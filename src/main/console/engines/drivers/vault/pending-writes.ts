@@ -1,6 +1,6 @@
 /** A write that waits for the active node's own disk is not in its log yet. Only the requests in flight show it. */
 import * as v from 'valibot'
-import type { WaitingWrites } from '../../../../../core/observation'
+import type { WaitingWrites } from '#core/observation'
 import { tryParseBody, type Api } from '../hashicorp/api'
 
 const PATH = 'sys/in-flight-req'

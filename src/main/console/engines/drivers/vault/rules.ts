@@ -1,4 +1,4 @@
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 import { autopilotRules } from '../hashicorp/describe'
 
 export const RULES: readonly EngineRule[] = [

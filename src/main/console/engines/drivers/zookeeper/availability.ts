@@ -1,5 +1,5 @@
 /** Determines why a leader rejects writes, and which servers it is connected to. Pure. */
-import type { GroupObservation, NodeObservation, Reading } from '../../../../../core/observation'
+import type { GroupObservation, NodeObservation, Reading } from '#core/observation'
 import { packetCounterName, QUOTA_ERRORS, type MetricsSample } from './mntr-samples'
 import type { Configuration } from './four-letter-words'
 

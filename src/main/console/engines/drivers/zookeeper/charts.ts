@@ -1,6 +1,6 @@
 /** The charts of the Health page. */
-import type { EngineDescription, EngineMetric } from '../../../../../contract/engines'
-import type { NodeObservation } from '../../../../../core/observation'
+import type { EngineDescription, EngineMetric } from '#contract/engines'
+import type { NodeObservation } from '#core/observation'
 import type { MetricsSample } from './mntr-samples'
 
 type Chart = EngineMetric & { readonly of: (sample: MetricsSample) => number | undefined }

@@ -1,6 +1,6 @@
 /** The ZooKeeper driver. Polls one server with four-letter words, and opens a session if `conf` is not allowed. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { KnownMember } from '../../polling/membership'

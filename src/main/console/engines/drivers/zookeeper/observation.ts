@@ -1,5 +1,5 @@
 /** Converts one server's responses to an observation. Pure. */
-import type { GroupObservation, Position, Reading, Role, MemberMetrics } from '../../../../../core/observation'
+import type { GroupObservation, Position, Reading, Role, MemberMetrics } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { joinHostPort, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'

@@ -1,5 +1,5 @@
 /** The facts of progress of one server. Pure. */
-import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '../../../../../core/observation'
+import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '#core/observation'
 import type { SrvrStatus } from './four-letter-words'
 import { ZXID_COUNTER, type MetricsSample } from './mntr-samples'
 

@@ -2,7 +2,7 @@
  * The example alerts of ZooKeeper's Monitor Guide that Quorate's shared rules do not cover, layout notices, and the
  * reasons for rejected writes. Thresholds that healthy ensembles often exceed have the severity info.
  */
-import type { EngineRule } from '../../../../../contract/engines'
+import type { EngineRule } from '#contract/engines'
 import { positionRegressionRule } from '../../polling/position-regression'
 
 const PUBLISHED = { pendingForMs: 60_000, source: 'ZooKeeper, Monitor Guide' }

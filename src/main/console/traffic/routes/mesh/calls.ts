@@ -1,5 +1,5 @@
 /** Counts the callers of one route in HAProxy's tables, and closes the connections of those that are now denied. */
-import type { CallCounts } from '../../../../../contract/mesh'
+import type { CallCounts } from '#contract/mesh'
 import type { Haproxy } from '../haproxy'
 import { parseProcesses } from '../runtime'
 import { CALLS_TABLE, OPEN_TABLE } from './extension'

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { fail, ok, UNIT_MS } from '../../../../../core/base'
+import { fail, ok, UNIT_MS } from '#core/base'
 import { Certificates, NO_MESH_KEYS, type CertificatePorts } from './certificates'
 
 type Authorities = ReturnType<CertificatePorts['authorities']['get']>

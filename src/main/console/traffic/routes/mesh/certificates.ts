@@ -5,9 +5,10 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import * as v from 'valibot'
-import type { SharedList } from '../../../../../contract/ha'
-import { UNIT_MS, type Result } from '../../../../../core/base'
-import { issueCertificate, newAuthority, newKeyPair, readAuthority } from '../../../../../runtime/trust'
+import type { SharedList } from '#contract/ha'
+import { UNIT_MS, type Result } from '#core/base'
+import { issueCertificate, newKeyPair } from '#trust/certificate'
+import { newAuthority, readAuthority } from '#trust/credentials'
 
 export const LIFETIME_MS = 30 * UNIT_MS.d
 /** A certificate is renewed once less is left, so the proxies go on for this long without a console. */

@@ -1,6 +1,6 @@
 /** What the mesh adds to HAProxy's configuration. Pure. Identities are DNS labels, so they need no quoting. */
-import type { Route } from '../../../../../contract/routes'
-import { ANY_IDENTITY, verdictOf, type MeshRule, type Verdict } from '../../../../../core/mesh'
+import type { Route } from '#contract/routes'
+import { ANY_IDENTITY, verdictOf, type MeshRule, type Verdict } from '#core/mesh'
 import { CONNECTIONS_MAX, type RouteExtension } from '../configuration'
 import type { Destination } from '../ports'
 import { HOLD_MS_MAX } from '../reconciler'

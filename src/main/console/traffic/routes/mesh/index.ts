@@ -2,14 +2,14 @@
  * The service mesh. A route that serves as an identity accepts only mutual TLS, and enforces the rules. A route that
  * calls as an identity leads to the routes that serve as its service.
  */
-import type { CommonErrorCode } from '../../../../../contract/define'
-import type { MeshCall, meshContract, MeshStatus, RuleChange } from '../../../../../contract/mesh'
-import type { Route } from '../../../../../contract/routes'
-import { fail, ok, UNIT_MS, type Result } from '../../../../../core/base'
-import { ANY_IDENTITY, verdictOf, type MeshRule } from '../../../../../core/mesh'
-import type { Handlers } from '../../../../../wire/handlers'
-import type { Collection, Controller } from '../../../platform/resources'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { CommonErrorCode } from '#contract/define'
+import type { MeshCall, meshContract, MeshStatus, RuleChange } from '#contract/mesh'
+import type { Route } from '#contract/routes'
+import { fail, ok, UNIT_MS, type Result } from '#core/base'
+import { ANY_IDENTITY, verdictOf, type MeshRule } from '#core/mesh'
+import type { Handlers } from '#wire/handlers'
+import type { Collection, Controller } from '#console/platform/resources'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { RouteExtension } from '../configuration'
 import type { Destination } from '../ports'
 import type { Reconciler, ReconcilerPorts } from '../reconciler'

@@ -1,12 +1,12 @@
 /** A rule of the mesh: whether one identity may call another. */
 import * as v from 'valibot'
-import { marked } from '../../../../../contract/marks'
-import { MESH_RULES_MAX, meshRuleSchema, ruleEnd } from '../../../../../contract/mesh'
-import type { Spec } from '../../../../../contract/resources'
-import type { MeshRule } from '../../../../../core/mesh'
-import { optional, required } from '../../../../config/fields'
-import type { OpenDocument } from '../../../platform/data-directory'
-import { defineResource } from '../../../platform/resources'
+import { marked } from '#contract/marks'
+import { MESH_RULES_MAX, meshRuleSchema, ruleEnd } from '#contract/mesh'
+import type { Spec } from '#contract/resources'
+import type { MeshRule } from '#core/mesh'
+import { optional, required } from '#main/config/fields'
+import type { OpenDocument } from '#console/platform/data-directory'
+import { defineResource } from '#console/platform/resources'
 
 export type StoredRule = MeshRule & { readonly id: string }
 

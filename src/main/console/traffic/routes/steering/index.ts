@@ -1,5 +1,5 @@
 /** The console's side of a proxy that chooses its primary itself: whom it may ask, and what the console tells it. */
-import { formatAddress } from '../../../../../contract/loopback'
+import { formatAddress } from '#contract/loopback'
 import type { Addresses } from '../addresses'
 import type { Destination, PrimaryChecks, Resolution } from '../ports'
 import { leadsTo, type ProxyState } from '../runtime'

@@ -2,7 +2,7 @@
  * The Lua script by which a proxy chooses the one server that it leads to. HAProxy's own checks cannot do that: they
  * have no memory, end at a reload, and give a handshake only one interval. It expects the table `settings` before it.
  */
-import { shellQuote } from '../../../../ssh'
+import { shellQuote } from '#main/ssh'
 
 /** What the proxy has decided. It outlasts reloads and restarts, and former workers follow it. */
 export const MEMORY_FILE = 'memory'

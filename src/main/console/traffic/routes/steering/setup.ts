@@ -1,7 +1,7 @@
 /** What steering adds to a proxy's configuration: its script with its settings, and a relay for each TLS peer. Pure. */
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
-import { formatAddress } from '../../../../../contract/loopback'
+import { formatAddress } from '#contract/loopback'
 import type { IpAddress } from '../addresses'
 import type { PrimaryChecks } from '../ports'
 import { SCRIPT } from './script'

@@ -2,8 +2,8 @@
 /** Charts the injected faults and the responses per second over the duration of a consistency test. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ConsistencyTestRun } from '../../../../../contract/consistency-test'
-import { useFormat } from '../../../composables'
+import type { ConsistencyTestRun } from '#contract/consistency-test'
+import { useFormat } from '#renderer/composables'
 
 const props = defineProps<{ run: ConsistencyTestRun | null; seconds: number }>()
 const { t } = useI18n()

@@ -3,9 +3,9 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Play, X } from 'lucide-vue-next'
-import { CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_MODELS } from '../../../../../contract/consistency-test'
-import { LEVELS } from '../../../../../core/machine'
-import { Button, ConfirmDialog, Select } from '../../../ui'
+import { CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_MODELS } from '#contract/consistency-test'
+import { LEVELS } from '#managed/core/machine'
+import { Button, ConfirmDialog, Select } from '#renderer/ui'
 import type { ConsistencyTestControls } from './useConsistencyTest'
 
 const props = defineProps<{ probe: ConsistencyTestControls; disabled: boolean }>()

@@ -3,11 +3,11 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Download, History, StepForward } from 'lucide-vue-next'
-import { verdictOf, type ConsistencyTestRun } from '../../../../../contract/consistency-test'
-import { saveFile } from '../../../bridge/desktop'
-import { useConsoleText, useFormat, useTime, useToasts } from '../../../composables'
-import { Button, Panel } from '../../../ui'
-import HistoryDrawing from '../../../components/history/HistoryDrawing.vue'
+import { verdictOf, type ConsistencyTestRun } from '#contract/consistency-test'
+import { saveFile } from '#renderer/bridge/desktop'
+import { useConsoleText, useFormat, useTime, useToasts } from '#renderer/composables'
+import { Button, Panel } from '#renderer/ui'
+import HistoryDrawing from '#renderer/components/history/HistoryDrawing.vue'
 import VerdictMark from './VerdictMark.vue'
 
 const props = defineProps<{ run: ConsistencyTestRun }>()

@@ -5,11 +5,11 @@ import {
   CONSISTENCY_TEST_DEFAULTS,
   type ConsistencyTestRun,
   type ConsistencyTestSettings,
-} from '../../../../../contract/consistency-test'
-import type { ManagedClusterState } from '../../../../../contract/managed'
-import { LEVELS } from '../../../../../core/machine'
-import { levelsOf, PROTOCOLS } from '../../../../../core/protocols'
-import { useConsole, useStream, useToasts } from '../../../composables'
+} from '#contract/consistency-test'
+import type { ManagedClusterState } from '#contract/managed'
+import { LEVELS } from '#managed/core/machine'
+import { levelsOf, PROTOCOLS } from '#managed/core/protocols'
+import { useConsole, useStream, useToasts } from '#renderer/composables'
 
 export type ConsistencyTestControls = ReturnType<typeof useConsistencyTest>
 

@@ -2,11 +2,11 @@
 /** Sets a rule of the mesh. */
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isRuleEnd, type RuleChange } from '../../../../../contract/mesh'
-import { ROUTE_LIMITS } from '../../../../../contract/routes'
-import type { MeshRule } from '../../../../../core/mesh'
-import { useConsole, useFailureFormatter, useRequest } from '../../../composables'
-import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '../../../ui'
+import { isRuleEnd, type RuleChange } from '#contract/mesh'
+import { ROUTE_LIMITS } from '#contract/routes'
+import type { MeshRule } from '#core/mesh'
+import { useConsole, useFailureFormatter, useRequest } from '#renderer/composables'
+import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '#renderer/ui'
 
 const ENDS = ['from', 'to'] as const
 

@@ -10,9 +10,9 @@ import {
   type RouteStatus,
   type RouteTarget,
   type Traffic,
-} from '../../../../../contract/routes'
-import { ok } from '../../../../../core/base'
-import DeclaredBadge from '../../../components/config/DeclaredBadge.vue'
+} from '#contract/routes'
+import { ok } from '#core/base'
+import DeclaredBadge from '#renderer/components/config/DeclaredBadge.vue'
 import {
   useAccess,
   useClusters,
@@ -20,11 +20,11 @@ import {
   useFailureFormatter,
   useFormat,
   useMessageFormatter,
-} from '../../../composables'
-import { Badge, DataTable, FailureNotice, IconButton } from '../../../ui'
-import DisabledBadge from '../../../components/editing/DisabledBadge.vue'
-import ResourceActions from '../../../components/editing/ResourceActions.vue'
-import type { Column } from '../../../ui/data-table'
+} from '#renderer/composables'
+import { Badge, DataTable, FailureNotice, IconButton } from '#renderer/ui'
+import DisabledBadge from '#renderer/components/editing/DisabledBadge.vue'
+import ResourceActions from '#renderer/components/editing/ResourceActions.vue'
+import type { Column } from '#renderer/ui/data-table'
 import { useTimedQuery } from '../useTimedQuery'
 
 const TONES = {

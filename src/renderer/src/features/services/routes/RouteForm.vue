@@ -2,13 +2,13 @@
 /** Adds a route to a cluster or a service. */
 import { computed, reactive, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { parseLagLimit, type DiscoveryName } from '../../../../../contract/discovery'
-import { isIdentity } from '../../../../../contract/mesh'
-import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '../../../../../contract/routes'
-import { SERVICE_ROLES } from '../../../../../core/observe'
-import PathInput from '../../../components/editing/PathInput.vue'
-import { useClusters, useConsole, useFailureFormatter, useRequest } from '../../../composables'
-import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '../../../ui'
+import { parseLagLimit, type DiscoveryName } from '#contract/discovery'
+import { isIdentity } from '#contract/mesh'
+import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '#contract/routes'
+import { SERVICE_ROLES } from '#core/observe'
+import PathInput from '#renderer/components/editing/PathInput.vue'
+import { useClusters, useConsole, useFailureFormatter, useRequest } from '#renderer/composables'
+import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '#renderer/ui'
 
 const MESH_ROLES = ['none', 'serve', 'call'] as const
 

@@ -6,8 +6,8 @@
 import { computed, onMounted, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Dices } from 'lucide-vue-next'
-import { PROTOCOL_NAMES } from '../../../../../core/protocols'
-import { BANDS, COMPARED_MS } from '../../../../../sim'
+import { PROTOCOL_NAMES } from '#managed/core/protocols'
+import { BANDS, COMPARED_MS } from '#managed/sim'
 import {
   Button,
   Checkbox,
@@ -20,8 +20,8 @@ import {
   Progress,
   Select,
   Switch,
-} from '../../../ui'
-import { SEED_MAX } from '../../../composables/simulation/choices'
+} from '#renderer/ui'
+import { SEED_MAX } from '#renderer/composables/simulation/choices'
 import { useSimulator } from '../useSimulator'
 import { STEADY_STATE_MS, COLUMNS, letterOf, REQUIREMENTS, pausedMs, type Column, type Requirement } from './metrics'
 import RateStrip from './RateStrip.vue'

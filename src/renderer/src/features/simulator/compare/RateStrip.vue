@@ -4,7 +4,7 @@
  * red.
  */
 import { computed } from 'vue'
-import { BANDS, BUCKET_MS, COMPARED_MS, METERED_FROM_MS, type Figures } from '../../../../../sim'
+import { BANDS, BUCKET_MS, COMPARED_MS, METERED_FROM_MS, type Figures } from '#managed/sim'
 
 const props = defineProps<{ figures: Figures; hasFaults: boolean }>()
 const points = computed(() => {

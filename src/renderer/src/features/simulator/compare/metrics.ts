@@ -1,6 +1,6 @@
 /** The columns of the comparison, the guarantees of each protocol, and the impact of each fault. Pure. */
-import { PROTOCOLS } from '../../../../../core/protocols'
-import { METERED_FROM_MS, type Figures, type SimulationPlan } from '../../../../../sim'
+import { PROTOCOLS } from '#managed/core/protocols'
+import { METERED_FROM_MS, type Figures, type SimulationPlan } from '#managed/sim'
 
 export interface Column {
   readonly name: 'writes' | 'median' | 'p99' | 'without' | 'lost' | 'stale' | 'bytes'

@@ -1,10 +1,10 @@
 /** The state of the comparison. It is a Pinia store, so that the results survive opening one of the runs. */
 import { defineStore } from 'pinia'
 import { onScopeDispose, ref, shallowRef } from 'vue'
-import { PROTOCOL_NAMES } from '../../../../../core/protocols'
-import { comparisonPlan, type Comparison } from '../../../../../sim'
-import { SimulatorClient } from '../../../composables/simulation/simulator-client'
-import type { MeasuredRun } from '../../../composables/simulation/messages'
+import { PROTOCOL_NAMES } from '#managed/core/protocols'
+import { comparisonPlan, type Comparison } from '#managed/sim'
+import { SimulatorClient } from '#renderer/composables/simulation/simulator-client'
+import type { MeasuredRun } from '#renderer/composables/simulation/messages'
 import type { Requirement } from './metrics'
 
 export const LOADS = [

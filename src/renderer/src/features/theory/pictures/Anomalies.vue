@@ -2,11 +2,11 @@
 /** The metrics that the detector sees, with a line for each member. After the guess, its list of what changed first. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { present } from '../../../../../core/base'
-import { describeMetricAnomaly, formatSignal } from '../../../../../core/foresight'
-import { listedChanges } from '../../../../../theory/anomalies/checks'
-import { MEMBER_IDS } from '../../../../../theory/anomalies/hidden-fault'
-import { useMessageFormatter } from '../../../composables'
+import { present } from '#core/base'
+import { describeMetricAnomaly, formatSignal } from '#core/foresight'
+import { listedChanges } from '#managed/theory/anomalies/checks'
+import { MEMBER_IDS } from '#managed/theory/anomalies/hidden-fault'
+import { useMessageFormatter } from '#renderer/composables'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The backlog and the instances of a function over time, with the crash and the bill. */
 import { computed } from 'vue'
-import { present } from '../../../../../core/base'
-import { CRASH_AT_MS, STEP_MS } from '../../../../../theory/serverless/burst'
+import { present } from '#core/base'
+import { CRASH_AT_MS, STEP_MS } from '#managed/theory/serverless/burst'
 import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The requests that the clients of a sharded run have sent so far, and their responses. */
 import { computed } from 'vue'
-import type { ShardFilm } from '../../../../../theory/shards/types'
+import type { ShardFilm } from '#managed/theory/shards/types'
 import { useTheoryMessages } from '../messages'
 
 const props = defineProps<{ film: ShardFilm; nowMs: number }>()

@@ -4,8 +4,8 @@
  * responses to the clients.
  */
 import { computed } from 'vue'
-import type { GroupSpan } from '../../../../../theory/shards/types'
-import InDoubtDrawing from '../../../components/shards/InDoubtDrawing.vue'
+import type { GroupSpan } from '#managed/theory/shards/types'
+import InDoubtDrawing from '#renderer/components/shards/InDoubtDrawing.vue'
 import { useTheoryMessages } from '../messages'
 import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'

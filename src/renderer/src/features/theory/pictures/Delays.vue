@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Draws each message as a bar: its send time and its latency, against the bound Δ. */
 import { computed, useTemplateRef } from 'vue'
-import { useElementSize } from '../../../ui/drawing/element-size'
+import { useElementSize } from '#renderer/ui/drawing/element-size'
 import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'
 

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The leadership timeline of the whole run. */
 import { computed } from 'vue'
-import EpochTimelineView from '../../../components/consensus/EpochTimelineView.vue'
-import { lanesOf } from '../../../composables/consensus/lanes'
-import { ORIGIN_MS } from '../../../composables/simulation/messages'
+import EpochTimelineView from '#renderer/components/consensus/EpochTimelineView.vue'
+import { lanesOf } from '#renderer/composables/consensus/lanes'
+import { ORIGIN_MS } from '#renderer/composables/simulation/messages'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()

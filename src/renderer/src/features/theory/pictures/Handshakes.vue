@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** Makes the console perform real TLS handshakes with itself, and shows their size and duration. */
 import { computed, shallowRef } from 'vue'
-import type { Handshake } from '../../../../../contract/system'
-import { useConsole } from '../../../composables'
-import { Button } from '../../../ui'
+import type { Handshake } from '#contract/system'
+import { useConsole } from '#renderer/composables'
+import { Button } from '#renderer/ui'
 import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The logs of all members, side by side. */
-import LogColumns from '../../../components/simulation/LogColumns.vue'
+import LogColumns from '#renderer/components/simulation/LogColumns.vue'
 import type { PictureProps } from './props'
 
 defineProps<PictureProps>()

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The callers, the proxy of `web` and its two versions, with the rate of each line. A refused line is crossed. */
 import { computed } from 'vue'
-import { present } from '../../../../../core/base'
-import { DURATION_MS } from '../../../../../theory/mesh/traffic'
+import { present } from '#core/base'
+import { DURATION_MS } from '#managed/theory/mesh/traffic'
 import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'
 

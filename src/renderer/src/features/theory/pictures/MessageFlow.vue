@@ -5,9 +5,9 @@
  */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { kindText } from '../../../composables/drawing/drawing'
-import { formatVirtualTime } from '../../../composables/simulation/event-messages'
-import { useElementSize } from '../../../ui/drawing/element-size'
+import { kindText } from '#renderer/composables/drawing/drawing'
+import { formatVirtualTime } from '#renderer/composables/simulation/event-messages'
+import { useElementSize } from '#renderer/ui/drawing/element-size'
 import { valueText, verbOf } from '../model'
 import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The slowest response of every ten minutes under the timeout. Periods with a false suspicion are marked. */
 import { computed } from 'vue'
-import { present } from '../../../../../core/base'
-import { TIMEOUT_BOUNDS_MS } from '../../../../../core/foresight'
+import { present } from '#core/base'
+import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
 import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'
 

@@ -4,15 +4,15 @@
  * handshakes.
  */
 import { computed } from 'vue'
-import { present } from '../../../../../core/base'
-import type { Photon, Polarised } from '../../../../../theory/quantum/experiments'
+import { present } from '#core/base'
+import type { Photon, Polarised } from '#managed/theory/quantum/experiments'
 import {
   CLASSICAL_FIDELITY,
   electionFigures,
   ERROR_RATE_MAX,
   isWrong,
   keyFigures,
-} from '../../../../../theory/quantum/figures'
+} from '#managed/theory/quantum/figures'
 import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 import Handshakes from './Handshakes.vue'

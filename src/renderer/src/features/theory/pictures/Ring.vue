@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The hash ring, the keys of each group, and how many keys each change has moved. */
 import { computed, ref } from 'vue'
-import ShardRing from '../../../components/shards/ShardRing.vue'
+import ShardRing from '#renderer/components/shards/ShardRing.vue'
 import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 import type { PictureProps } from './props'

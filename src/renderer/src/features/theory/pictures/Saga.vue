@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A saga's steps and compensations, beside what readers observed. */
 import { computed } from 'vue'
-import SagaDrawing from '../../../components/shards/SagaDrawing.vue'
+import SagaDrawing from '#renderer/components/shards/SagaDrawing.vue'
 import { useTheoryMessages } from '../messages'
 import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'

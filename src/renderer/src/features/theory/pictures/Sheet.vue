@@ -5,10 +5,10 @@
  */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { derive } from '../../../../../core/observe'
-import type { Text } from '../../../../../theory'
-import { drawingLinks, drawingNodes } from '../../../composables/drawing/drawing'
-import ClusterDrawing from '../../../ui/drawing/ClusterDrawing.vue'
+import { derive } from '#core/observe'
+import type { Text } from '#managed/theory'
+import { drawingLinks, drawingNodes } from '#renderer/composables/drawing/drawing'
+import ClusterDrawing from '#renderer/ui/drawing/ClusterDrawing.vue'
 import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'
 

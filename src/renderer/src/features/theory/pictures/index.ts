@@ -1,5 +1,5 @@
 import type { Component } from 'vue'
-import type { Picture } from '../../../../../theory'
+import type { Picture } from '#managed/theory'
 import Anomalies from './Anomalies.vue'
 import Commit from './Commit.vue'
 import Burst from './Burst.vue'

@@ -1,6 +1,6 @@
 /** The messages exchanged while one request is in flight. Pure. */
-import type { ScriptedOperation } from '../../../../../sim'
-import type { RunReplay } from '../../../composables/simulation/trials'
+import type { ScriptedOperation } from '#managed/sim'
+import type { RunReplay } from '#renderer/composables/simulation/trials'
 
 /** For a long request only the last messages are drawn, since they lead to the response. */
 const MESSAGES_MAX = 120

@@ -1,6 +1,6 @@
-import type { Finding, Scenario, Settings, TrialSide } from '../../../../../theory'
-import type { SimulatorFrame } from '../../../composables/simulation/messages'
-import type { RunReplay } from '../../../composables/simulation/trials'
+import type { Finding, Scenario, Settings, TrialSide } from '#managed/theory'
+import type { SimulatorFrame } from '#renderer/composables/simulation/messages'
+import type { RunReplay } from '#renderer/composables/simulation/trials'
 
 /** The recording of a simulated run, with its current frame. */
 export type PlaybackState = RunReplay & { readonly frame: SimulatorFrame }

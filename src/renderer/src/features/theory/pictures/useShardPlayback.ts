@@ -1,6 +1,6 @@
 /** Returns the part of a sharded run that has happened by the current playback time. */
 import { computed } from 'vue'
-import { present } from '../../../../../core/base'
+import { present } from '#core/base'
 import type { PictureProps } from './props'
 
 export function useShardPlayback(props: PictureProps) {

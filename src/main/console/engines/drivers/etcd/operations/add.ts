@@ -2,12 +2,12 @@
  * The verbs `add` and `promote`. A member joins as a learner, so that it counts toward the quorum only once it runs and
  * has caught up.
  */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
-import { isUnknown, type ClusterMoment } from '../../../../../../core/observation'
-import { OperationError, text, type Procedure, type Verb } from '../../../../operations/verb'
-import { waitUntil } from '../../../../platform/time/wait'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { isUnknown, type ClusterMoment } from '#core/observation'
+import { OperationError, text, type Procedure, type Verb } from '#console/operations/verb'
+import { waitUntil } from '#console/platform/time/wait'
 import { isUnstarted } from '../availability'
 import { decimalId, type EtcdMember } from '../protocol'
 import type { EtcdContext, EtcdControl } from './control'

@@ -1,9 +1,9 @@
 /** The connection of an operation to one voter. A learner rejects all of these calls but Status. */
 import { status as Code, type ServiceError } from '@grpc/grpc-js'
 import * as v from 'valibot'
-import type { Explanation } from '../../../../../../contract/plans'
-import { OperationError, text, type Context } from '../../../../operations/verb'
-import type { ConnectionConfig } from '../../../engine'
+import type { Explanation } from '#contract/plans'
+import { OperationError, text, type Context } from '#console/operations/verb'
+import type { ConnectionConfig } from '#console/engines/engine'
 import { EtcdEndpoint, isAuthDisabled, isStaleToken, type CallOutcome } from '../endpoint'
 import { AUTHENTICATE_TIMEOUT_MS } from '../limits'
 import { METHODS, revisionSchema, type EtcdMember, type EtcdStatus } from '../protocol'

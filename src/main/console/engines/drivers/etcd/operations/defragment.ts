@@ -1,7 +1,7 @@
 /** The verb `defragment`. A member serves no request while it rewrites its database, so they take turns. */
-import type { Refusal } from '../../../../../../contract/operations'
-import { formatBytes } from '../../../../../../core/observe'
-import { text, type ClusterSnapshot, type Procedure, type Verb, type VerbRequest } from '../../../../operations/verb'
+import type { Refusal } from '#contract/operations'
+import { formatBytes } from '#core/observe'
+import { text, type ClusterSnapshot, type Procedure, type Verb, type VerbRequest } from '#console/operations/verb'
 import type { EtcdContext, EtcdControl } from './control'
 import {
   bestOf,

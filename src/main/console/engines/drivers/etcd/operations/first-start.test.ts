@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import type { Repair } from '../../../../operations/repair/hook'
+import type { Repair } from '#console/operations/repair/hook'
 import { flagsScript, parseFlags } from './first-start'
 
 const HOST = `systemctl() { [ "$1" = show ] && echo '/env (ignore_errors=yes)' || echo 'Environment=ETCD_NAME=%H'; }

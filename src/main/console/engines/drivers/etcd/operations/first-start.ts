@@ -2,8 +2,8 @@
  * A new member's first start needs other flags than its service has. So a private etcd, without a client port, joins
  * and fills the directory. Every later start ignores the initial flags. Pure.
  */
-import { shellQuote } from '../../../../../ssh/shell'
-import type { Repair } from '../../../../operations/repair/hook'
+import { shellQuote } from '#main/ssh/shell'
+import type { Repair } from '#console/operations/repair/hook'
 import type { EtcdMember } from '../protocol'
 
 const TLS = [

@@ -1,7 +1,7 @@
 /** The verb `free-space`: compact, defragment, disarm. In any other order the next write raises the alarm again. */
-import type { Refusal } from '../../../../../../contract/operations'
-import { knownOr } from '../../../../../../core/observation'
-import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
+import type { Refusal } from '#contract/operations'
+import { knownOr } from '#core/observation'
+import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { decimalId, type RaisedAlarm } from '../protocol'
 import { isRejection, type EtcdContext, type EtcdControl } from './control'
 import { defragmentation, REWRITE_TIMEOUT_MS, size } from './defragment'

@@ -1,4 +1,4 @@
-import type { EngineOperations } from '../../../engine'
+import type { EngineOperations } from '#console/engines/engine'
 import { ADD, PROMOTE } from './add'
 import { BACKUP } from './save-snapshot'
 import { EtcdControl } from './control'

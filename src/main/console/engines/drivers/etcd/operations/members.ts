@@ -1,10 +1,10 @@
 /** The members as a plan sees them, the questions that all verbs ask them, and the conditions that they share. */
-import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
-import { present } from '../../../../../../core/base'
-import { isUnknown, type ExpectedMember } from '../../../../../../core/observation'
-import { bystandersCondition, mayBystandersHang, noResponse } from '../../../../operations/members'
-import { stalledLast } from '../../../../operations/stalled-members'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { present } from '#core/base'
+import { isUnknown, type ExpectedMember } from '#core/observation'
+import { bystandersCondition, mayBystandersHang, noResponse } from '#console/operations/members'
+import { stalledLast } from '#console/operations/stalled-members'
 import {
   OperationError,
   text,
@@ -12,8 +12,8 @@ import {
   type Condition,
   type Step,
   type VerbRequest,
-} from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
+} from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
 import { NO_LEADER, parseAlarm, type EtcdMember, type EtcdStatus, type RaisedAlarm } from '../protocol'
 import { isRejection, Rejection, type EtcdContext, type EtcdControl } from './control'
 

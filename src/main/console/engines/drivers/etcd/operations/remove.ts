@@ -1,6 +1,6 @@
 /** The verb `remove`. A leader hands over first: its removal would stop writes until an election. */
-import type { Refusal } from '../../../../../../contract/operations'
-import { text, type Procedure, type Verb } from '../../../../operations/verb'
+import type { Refusal } from '#contract/operations'
+import { text, type Procedure, type Verb } from '#console/operations/verb'
 import { decimalId, type EtcdMember } from '../protocol'
 import type { EtcdControl } from './control'
 import {

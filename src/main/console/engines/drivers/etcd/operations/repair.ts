@@ -1,20 +1,14 @@
 /** `start` and `rejoin`. A member that has lost its data must not vote under its old ID, so it returns as a learner. */
-import type { Refusal } from '../../../../../../contract/operations'
-import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
-import { planCopy } from '../../../../operations/repair/replace-data'
-import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '../../../../operations/repair/hook'
-import { directoryOf, fieldsOf, readHost, survey, type Survey } from '../../../../operations/repair/host'
-import { useRejoin } from '../../../../operations/repair/request'
-import { foreignConfiguration, unknownConfiguration } from '../../../../operations/repair/start-role'
-import {
-  HOST_TIMEOUT_MS,
-  provenCondition,
-  replacesData,
-  startStep,
-  stopStep,
-} from '../../../../operations/repair/steps'
-import { responds } from '../../../../operations/restart/readiness'
-import { joined, OperationError, text } from '../../../../operations/verb'
+import type { Refusal } from '#contract/operations'
+import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
+import { planCopy } from '#console/operations/repair/replace-data'
+import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '#console/operations/repair/hook'
+import { directoryOf, fieldsOf, readHost, survey, type Survey } from '#console/operations/repair/host'
+import { useRejoin } from '#console/operations/repair/request'
+import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
+import { HOST_TIMEOUT_MS, provenCondition, replacesData, startStep, stopStep } from '#console/operations/repair/steps'
+import { responds } from '#console/operations/restart/readiness'
+import { joined, OperationError, text } from '#console/operations/verb'
 import { decimalId, type EtcdMember } from '../protocol'
 import { hasCaughtUp, hasPeerUrl, promotion, whyNoRoom } from './add'
 import type { EtcdContext, EtcdControl } from './control'

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import path from 'node:path'
-import type { Refusal } from '../../../../../../contract/operations'
-import { formatBytes } from '../../../../../../core/observe'
-import { text, type Procedure, type Verb } from '../../../../operations/verb'
+import type { Refusal } from '#contract/operations'
+import { formatBytes } from '#core/observe'
+import { text, type Procedure, type Verb } from '#console/operations/verb'
 import type { EtcdControl } from './control'
 import {
   bestOf,

@@ -4,9 +4,9 @@ import { constants, createReadStream, createWriteStream } from 'node:fs'
 import { access, copyFile, link, lstat, rm, stat, statfs } from 'node:fs/promises'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import type { Explanation } from '../../../../../../contract/plans'
-import { formatBytes } from '../../../../../../core/observe'
-import { OperationError, text } from '../../../../operations/verb'
+import type { Explanation } from '#contract/plans'
+import { formatBytes } from '#core/observe'
+import { OperationError, text } from '#console/operations/verb'
 
 const HASH_BYTES = 32
 /** A snapshot holds every secret of the cluster. */

@@ -1,7 +1,7 @@
 /** The verb `switchover`, and the hand-over with which other verbs relieve the leader. Raft itself loses no write. */
-import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
-import { present } from '../../../../../../core/base'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { present } from '#core/base'
 import {
   OperationError,
   text,
@@ -9,7 +9,7 @@ import {
   type Procedure,
   type Verb,
   type VerbRequest,
-} from '../../../../operations/verb'
+} from '#console/operations/verb'
 import { decimalId, NO_LEADER } from '../protocol'
 import type { EtcdControl } from './control'
 import {

@@ -1,7 +1,7 @@
 /** A broker's connection for operations and readiness. Each request has a deadline. */
-import { OperationError, text } from '../../../../operations/verb'
-import { DriverError } from '../../../connection/errors'
-import type { MemberConnection } from '../../../connection/member-connection'
+import { OperationError, text } from '#console/operations/verb'
+import { DriverError } from '#console/engines/connection/errors'
+import type { MemberConnection } from '#console/engines/connection/member-connection'
 import { KafkaClient } from '../client'
 import { API_ERROR, KafkaError, type ApiName, type RequestOf, type ResponseOf } from '../codec'
 

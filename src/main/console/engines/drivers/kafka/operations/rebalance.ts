@@ -1,8 +1,8 @@
 /** The verb `rebalance`: preferred leader elections, for one broker at a time. */
-import { listFirstNames } from '../../../../../../core/base'
-import { observationOf } from '../../../../operations/restart/readiness'
-import { memberName, OperationError, text } from '../../../../operations/verb'
-import type { ClusterSnapshot, Context, Step, Verb } from '../../../../operations/verb'
+import { listFirstNames } from '#core/base'
+import { observationOf } from '#console/operations/restart/readiness'
+import { memberName, OperationError, text } from '#console/operations/verb'
+import type { ClusterSnapshot, Context, Step, Verb } from '#console/operations/verb'
 import { API_ERROR, errorName } from '../codec'
 import { READ_TIMEOUT_MS } from './conditions'
 import { GRANT_ADVICE, REQUEST_TIMEOUT_MS, type Control } from './control'

@@ -2,8 +2,8 @@
  * Reads the cluster for an operation. Polls do not suffice: metadata names dead and isolated nodes as in sync for
  * seconds, so each node has to show progress after the reading began.
  */
-import { joined, OperationError, text, type ClusterSnapshot, type Context } from '../../../../operations/verb'
-import { retry, waitUntil } from '../../../../platform/time/wait'
+import { joined, OperationError, text, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { retry, waitUntil } from '#console/platform/time/wait'
 import { API, KafkaError } from '../codec'
 import { featuresOf, type Features } from '../features'
 import { partitionId, QUORUM_GROUP } from '../identity'

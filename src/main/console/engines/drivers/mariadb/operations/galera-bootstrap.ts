@@ -2,19 +2,25 @@
  * Galera's `bootstrap`. The first node gets a saved primary component of which it is the only member. So its usual
  * start command forms the cluster, and no option remains that could form a second one.
  */
-import { isDown } from '../../../../../../core/observation'
-import type { Target } from '../../../../operations/repair/hook'
-import { changeHost, readHost, survey } from '../../../../operations/repair/host'
-import { jobStep } from '../../../../operations/repair/job'
-import { foreignConfiguration } from '../../../../operations/repair/start-role'
-import { provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
-import { OperationError, text } from '../../../../operations/verb'
-import { sleep } from '../../../../platform/time/wait'
-import { bootstrapOf, repairFor } from './bootstrap'
-import type { MariadbContext, MariadbControl } from './control'
-import { argumentsOf, isSet, readInstallation, targetOf, type Installation } from './installation'
+import { isDown } from '#core/observation'
+import type { Target } from '#console/operations/repair/hook'
+import { changeHost, readHost, survey } from '#console/operations/repair/host'
+import { jobStep } from '#console/operations/repair/job'
+import { foreignConfiguration } from '#console/operations/repair/start-role'
+import { provenCondition, startStep, stopStep } from '#console/operations/repair/steps'
+import { OperationError, text } from '#console/operations/verb'
+import { sleep } from '#console/platform/time/wait'
+import { bootstrapOf, repairFor } from '../../mysql-family/operations/bootstrap'
+import type { SqlContext, SqlControl } from '../../mysql-family/operations/control'
+import {
+  argumentsOf,
+  isSet,
+  readInstallation,
+  targetOf,
+  type Installation,
+} from '../../mysql-family/operations/installation'
 import { MARIADB_REPAIR, primaryComponent, seedsOf, wasGalera, whyStartsAlone } from './mariadb-repair'
-import { observationOf, type Member } from './state'
+import { observationOf, type Member } from '../../mysql-family/operations/state'
 
 const POLL_INTERVAL_MS = 500
 const POSITION = /^(?![0-]+:)[\da-f-]{36}:\d+$/
@@ -55,15 +61,15 @@ printf 'my_uuid: %s\n#vwbeg\nview_id: 3 %s 1\nbootstrap: 0\nmember: %s 0\n#vwend
 
 /** The start command's return says nothing: a node accepts no connection until it has joined. */
 function starting(target: Target, member: Member) {
-  const [start, { name }] = [startStep<MariadbControl>(target), member]
+  const [start, { name }] = [startStep<SqlControl>(target), member]
   let isSent = false
   return {
     command: start.command,
-    async send(context: MariadbContext): Promise<void> {
+    async send(context: SqlContext): Promise<void> {
       isSent = true
       await start.send?.(context)
     },
-    async isDone(context: MariadbContext): Promise<boolean> {
+    async isDone(context: SqlContext): Promise<boolean> {
       const extras = observationOf(await context.observe(), member)?.extras
       if (extras?.['wsrep_cluster_status'] === 'Primary' && extras['wsrep_ready'] === true) return true
       await sleep(POLL_INTERVAL_MS, context.signal)
@@ -99,7 +105,7 @@ export const BOOTSTRAP = bootstrapOf<Installation>({
   },
   participant(cluster, member, installation) {
     const [target, { id, name }] = [targetOf(MARIADB_REPAIR, repairFor(cluster, member), installation), member]
-    const [lead, stop] = [starting(target, member), stopStep<MariadbControl>(target)]
+    const [lead, stop] = [starting(target, member), stopStep<SqlControl>(target)]
     return {
       seeds: seedsOf(installation.options)?.length ?? 0,
       conditions: [

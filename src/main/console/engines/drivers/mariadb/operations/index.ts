@@ -1,17 +1,17 @@
-import type { EngineOperations } from '../../../engine'
-import { MariadbControl } from './control'
+import type { EngineOperations } from '#console/engines/engine'
+import { SqlControl } from '../../mysql-family/operations/control'
 import { MARIADB_COPIER } from './copier/mariadb-copier'
-import { failoverOf } from './failover'
+import { failoverOf } from '../../mysql-family/operations/failover'
 import { BOOTSTRAP } from './galera-bootstrap'
-import { isGalera } from './layout'
+import { isGalera } from '../../mysql-family/operations/layout'
 import { MARIADB_REPLICATION } from './mariadb-dialect'
 import { MARIADB_REPAIR } from './mariadb-repair'
-import { repairHookOf } from './repair'
-import { mayBeFailedPrimary, restartHookOf, restartReplica } from './restart'
-import { switchoverOf } from './switchover'
+import { repairHookOf } from '../../mysql-family/operations/repair'
+import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
+import { switchoverOf } from '../../mysql-family/operations/switchover'
 
-export const OPERATIONS: EngineOperations<MariadbControl> = {
-  openControl: (endpoint, access) => new MariadbControl(endpoint, access),
+export const OPERATIONS: EngineOperations<SqlControl> = {
+  openControl: (endpoint, access) => new SqlControl(endpoint, access),
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
   repairHook: repairHookOf(MARIADB_REPAIR, MARIADB_COPIER),
   restartHook: restartHookOf(MARIADB_REPAIR, (follower) => {

@@ -1,9 +1,9 @@
 /** MariaDB's side of the shared procedures. */
 import * as v from 'valibot'
-import type { Explanation } from '../../../../../../contract/plans'
-import { isUnknown } from '../../../../../../core/observation'
-import { text, type ClusterSnapshot } from '../../../../operations/verb'
-import { waitUntil } from '../../../../platform/time/wait'
+import type { Explanation } from '#contract/plans'
+import { isUnknown } from '#core/observation'
+import { text, type ClusterSnapshot } from '#console/operations/verb'
+import { waitUntil } from '#console/platform/time/wait'
 import {
   formatGtids,
   latestPerDomain,
@@ -12,8 +12,8 @@ import {
   sequenceIn,
   sequencesByDomain,
   type Gtid,
-} from '../gtid'
-import { containsGtid } from '../promotion'
+} from '../../mysql-family/gtid'
+import { containsGtid } from '../../mysql-family/promotion'
 import {
   FIELDS,
   QUERIES,
@@ -22,13 +22,13 @@ import {
   rows,
   sourceSchema,
   variableRowsSchema,
-} from '../responses'
-import { PRIVILEGES, readOnlyBinds, replicationLogin } from './accounts'
-import { quote, type MariadbContext } from './control'
-import { setGlobal, type ReplicationDialect } from './dialect'
-import { isGalera } from './layout'
-import { modeBy, readOnHost, UNKNOWN_MODE } from './start-options'
-import { queryColumn, wrongServerError, type Member } from './state'
+} from '../../mysql-family/responses'
+import { PRIVILEGES, readOnlyBinds, replicationLogin } from '../../mysql-family/operations/accounts'
+import { quote, type SqlContext } from '../../mysql-family/operations/control'
+import { setGlobal, type ReplicationDialect } from '../../mysql-family/operations/dialect'
+import { isGalera } from '../../mysql-family/operations/layout'
+import { modeBy, readOnHost, UNKNOWN_MODE } from '../../mysql-family/operations/start-options'
+import { queryColumn, wrongServerError, type Member } from '../../mysql-family/operations/state'
 
 const DISCONNECT = { timeoutMs: 2_000, intervalMs: 5 }
 const { count, flag, name } = FIELDS
@@ -85,7 +85,7 @@ interface MariadbState {
   readonly sources: readonly v.InferOutput<typeof channelSchema>[]
 }
 
-async function readState(context: MariadbContext, member: Member): Promise<MariadbState> {
+async function readState(context: SqlContext, member: Member): Promise<MariadbState> {
   const connection = context.control(member.id)
   const sources = v.parse(rows(channelSchema), await connection.read(QUERIES.sources))
   const variables = v.parse(variableRowsSchema, await connection.read(SETTINGS))
@@ -119,7 +119,7 @@ const errantGtids = ({ server }: MariadbState, other: MariadbState): Gtid[] =>
     (gtid) => gtid.writer === server.server_id && !containsGtid(other, gtid),
   )
 
-async function whyDiverged(context: MariadbContext, member: Member, source: Member): Promise<Explanation | null> {
+async function whyDiverged(context: SqlContext, member: Member, source: Member): Promise<Explanation | null> {
   const errant = formatGtids(errantGtids(await readState(context, member), await readState(context, source)))
   if (errant === '') return null
   return {
@@ -158,7 +158,7 @@ function whyNoPromotion(cluster: ClusterSnapshot): Explanation | null {
 }
 
 /** Also ends the writes that wait for the lock, and then releases it. */
-async function disconnect(context: MariadbContext, { id }: Member): Promise<void> {
+async function disconnect(context: SqlContext, { id }: Member): Promise<void> {
   const control = context.control(id)
   const clients = `FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID()
         AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') AND COMMAND NOT IN ('Binlog Dump', 'Daemon')

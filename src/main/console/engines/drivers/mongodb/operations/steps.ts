@@ -1,6 +1,6 @@
 /** The steps of a switchover: freeze the other secondaries, step down, elect the candidate, unfreeze. */
-import { retry } from '../../../../platform/time/wait'
-import { OperationError, text, type Context, type Step } from '../../../../operations/verb'
+import { retry } from '#console/platform/time/wait'
+import { OperationError, text, type Context, type Step } from '#console/operations/verb'
 import { primaryOf } from '../observation'
 import { STATE, type Optime } from '../responses'
 import type { MongoControl } from './control'

@@ -2,12 +2,12 @@
  * The verb `switchover`: the primary steps down once a majority holds all its writes, and a chosen secondary is
  * elected.
  */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
-import { knownOr } from '../../../../../../core/observation'
-import { leaderOf } from '../../../../../../core/observe'
-import { stalledLast } from '../../../../operations/stalled-members'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { knownOr } from '#core/observation'
+import { leaderOf } from '#core/observe'
+import { stalledLast } from '#console/operations/stalled-members'
 import {
   memberName,
   text,
@@ -15,7 +15,7 @@ import {
   type Condition,
   type Procedure,
   type Verb,
-} from '../../../../operations/verb'
+} from '#console/operations/verb'
 import { lagMsOf } from '../replication'
 import { STATE } from '../responses'
 import { SET_LOGIN, type MongoControl } from './control'

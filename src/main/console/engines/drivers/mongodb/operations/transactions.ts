@@ -1,8 +1,8 @@
 /** The open transactions that a step-down would abort. */
 import * as v from 'valibot'
-import type { Translations } from '../../../../../../contract/engines'
-import { formatDuration } from '../../../../../../core/observe'
-import { OperationError, text } from '../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import { formatDuration } from '#core/observe'
+import { OperationError, text } from '#console/operations/verb'
 import type { MongoControl } from './control'
 
 const AGE = 'transaction.timeOpenMicros'

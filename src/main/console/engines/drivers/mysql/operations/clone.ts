@@ -1,10 +1,10 @@
 /** MySQL's copy is a clone beside the old data, by a private server, so the member itself needs no plugin. */
 import * as v from 'valibot'
-import type { Explanation } from '../../../../../../contract/plans'
-import { shellQuote } from '../../../../../ssh/shell'
-import { rateOf } from '../../../../operations/repair/replace-data'
-import { OperationError, text } from '../../../../operations/verb'
-import { quote, type MariadbContext } from '../../mariadb/operations/control'
+import type { Explanation } from '#contract/plans'
+import { shellQuote } from '#main/ssh/shell'
+import { rateOf } from '#console/operations/repair/replace-data'
+import { OperationError, text } from '#console/operations/verb'
+import { quote, type SqlContext } from '../../mysql-family/operations/control'
 import {
   FROM_BACKUP,
   tablesUnless,
@@ -12,10 +12,10 @@ import {
   type Copier,
   type Donor,
   type Rebuild,
-} from '../../mariadb/operations/copier/copier'
-import type { MariadbStep } from '../../mariadb/operations/dialect'
-import { queryColumn, readColumn, type Member } from '../../mariadb/operations/state'
-import { FIELDS } from '../../mariadb/responses'
+} from '../../mysql-family/operations/copier/copier'
+import type { SqlStep } from '../../mysql-family/operations/dialect'
+import { queryColumn, readColumn, type Member } from '../../mysql-family/operations/state'
+import { FIELDS } from '../../mysql-family/responses'
 import { QUERIES } from '../responses'
 
 interface MysqlDonor extends Donor {
@@ -48,7 +48,7 @@ const UNCOPIED_FILES = `SELECT CONCAT(NAME, ' (ENCRYPTION)') FROM information_sc
   UNION ALL SELECT FILE_NAME FROM information_schema.FILES WHERE FILE_TYPE = 'TABLESPACE' AND TABLESPACE_NAME <> 'innodb_system'
     AND FILE_NAME LIKE '/%' AND LOCATE(@@datadir, FILE_NAME) <> 1 LIMIT 5`
 
-async function whyInexact(context: MariadbContext, rebuild: Rebuild): Promise<Explanation | null> {
+async function whyInexact(context: SqlContext, rebuild: Rebuild): Promise<Explanation | null> {
   const differs = await whyOtherFormat(context, rebuild)
   if (differs !== null)
     return { message: differs, advice: text('Give it the leader’s value first.', '请先将其改为领导者的值。') }
@@ -69,7 +69,7 @@ async function whyInexact(context: MariadbContext, rebuild: Rebuild): Promise<Ex
   return { message, advice: FROM_BACKUP }
 }
 
-async function readDonor(context: MariadbContext, { leader }: Rebuild): Promise<MysqlDonor> {
+async function readDonor(context: SqlContext, { leader }: Rebuild): Promise<MysqlDonor> {
   const control = context.control(leader.id)
   const values = await readColumn(
     control,
@@ -84,7 +84,7 @@ async function readDonor(context: MariadbContext, { leader }: Rebuild): Promise<
   }
 }
 
-function installPlugin({ id, name }: Member): MariadbStep {
+function installPlugin({ id, name }: Member): SqlStep {
   const command = `INSTALL PLUGIN clone SONAME '${PLUGIN}'`
   const advice = text(
     `Run on ${name} as an administrator, and continue: ${command}`,

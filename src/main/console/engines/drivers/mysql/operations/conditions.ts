@@ -1,9 +1,9 @@
 /** The conditions of a change of the primary that only MySQL has. */
-import { namesOf } from '../../../../operations/members'
-import { OperationError, text, type Condition } from '../../../../operations/verb'
-import { DriverError } from '../../../connection/errors'
-import type { MariadbControl } from '../../mariadb/operations/control'
-import type { Roles, Takeover } from '../../mariadb/operations/dialect'
+import { namesOf } from '#console/operations/members'
+import { OperationError, text, type Condition } from '#console/operations/verb'
+import { DriverError } from '#console/engines/connection/errors'
+import type { SqlControl } from '../../mysql-family/operations/control'
+import type { Roles, Takeover } from '../../mysql-family/operations/dialect'
 import type { Channel } from '../responses'
 import type { MysqlState } from './state'
 
@@ -17,7 +17,7 @@ const AUTO_POSITION = {
 export const usesGtids = ({ Auto_Position }: Channel): boolean => Auto_Position === '1'
 
 /** File names and offsets mean nothing on another source. */
-const autoPosition = ({ primary, candidate, siblings }: Roles<MysqlState>): Condition<MariadbControl> => ({
+const autoPosition = ({ primary, candidate, siblings }: Roles<MysqlState>): Condition<SqlControl> => ({
   ...AUTO_POSITION,
   check() {
     const names = namesOf([
@@ -36,7 +36,7 @@ const autoPosition = ({ primary, candidate, siblings }: Roles<MysqlState>): Cond
 })
 
 /** Otherwise the new primary would acknowledge writes that no replica has. */
-const semiSyncCarriesOver = ({ primary, candidate }: Roles<MysqlState>): Condition<MariadbControl> => ({
+const semiSyncCarriesOver = ({ primary, candidate }: Roles<MysqlState>): Condition<SqlControl> => ({
   code: 'semi-sync-plugins',
   text: text('Replication stays semi-synchronous', '复制仍为半同步'),
   check() {
@@ -53,7 +53,7 @@ const semiSyncCarriesOver = ({ primary, candidate }: Roles<MysqlState>): Conditi
 })
 
 /** Replicas keep their own logins. The old primary has none, and no server reveals a replica's password. */
-function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<MariadbControl>[] {
+function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<SqlControl>[] {
   const command = `quorate cluster operator CLUSTER --replication-user ${candidate.channel.Master_User} --replication-password-file FILE`
   return [
     {
@@ -97,13 +97,13 @@ function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<
   ]
 }
 
-export const switchoverConditions = (roles: Roles<MysqlState>): Condition<MariadbControl>[] => [
+export const switchoverConditions = (roles: Roles<MysqlState>): Condition<SqlControl>[] => [
   autoPosition(roles),
   ...(roles.primary.server.rpl_semi_sync_source_enabled === true ? [semiSyncCarriesOver(roles)] : []),
   ...replicationLogin(roles),
 ]
 
-export const failoverConditions = ({ candidate, siblings }: Takeover<MysqlState>): Condition<MariadbControl>[] => [
+export const failoverConditions = ({ candidate, siblings }: Takeover<MysqlState>): Condition<SqlControl>[] => [
   {
     ...AUTO_POSITION,
     canWaive: true,

@@ -1,15 +1,15 @@
 /** MySQL's side of the shared procedures. */
 import * as v from 'valibot'
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { namesOf } from '../../../../operations/members'
-import { text, type ClusterSnapshot } from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
-import { holdsAny } from '../../mariadb/operations/accounts'
-import { ERRNO, quote, type MariadbContext } from '../../mariadb/operations/control'
-import type { ReplicationDialect, Takeover } from '../../mariadb/operations/dialect'
-import { queryColumn, type Member } from '../../mariadb/operations/state'
-import { CATCH_UP } from '../../mariadb/operations/switchover'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { namesOf } from '#console/operations/members'
+import { text, type ClusterSnapshot } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
+import { holdsAny } from '../../mysql-family/operations/accounts'
+import { ERRNO, quote, type SqlContext } from '../../mysql-family/operations/control'
+import type { ReplicationDialect, Takeover } from '../../mysql-family/operations/dialect'
+import { queryColumn, type Member } from '../../mysql-family/operations/state'
+import { CATCH_UP } from '../../mysql-family/operations/switchover'
 import { countOf, countsBySource, describeSet, formatSet, parseGtidSet, subtract, union } from '../gtid'
 import { withoutWriters, type GtidSet } from '../gtid'
 import { QUERIES, replicasSchema, type Channel } from '../responses'
@@ -25,7 +25,7 @@ const onChannel = (statement: string, { Connection_name }: Channel, rest?: strin
 const receivedBy = ({ executed, sources }: MysqlState): GtidSet =>
   union(parseGtidSet(executed), ...sources.map(({ Retrieved_Gtid_Set }) => parseGtidSet(Retrieved_Gtid_Set)))
 
-async function whyDiverged(context: MariadbContext, member: Member, source: Member): Promise<Explanation | null> {
+async function whyDiverged(context: SqlContext, member: Member, source: Member): Promise<Explanation | null> {
   // A source sends a transaction shortly before it counts it as executed.
   const own = await executedBy(context, member)
   const errant = await retry(
@@ -68,7 +68,7 @@ function whyNoPromotion({ moment: { observations, expected } }: ClusterSnapshot)
       }
 }
 
-async function disconnect(context: MariadbContext, { id }: Member): Promise<void> {
+async function disconnect(context: SqlContext, { id }: Member): Promise<void> {
   const control = context.control(id)
   const spared = ['system user', 'event_scheduler', 'unauthenticated user', control.user].map(quote).join(', ')
   const clients = `FROM information_schema.PROCESSLIST WHERE USER NOT IN (${spared})

@@ -1,18 +1,18 @@
 /** The `bootstrap` of a replication group. */
-import { isDown } from '../../../../../../core/observation'
-import { noResponse } from '../../../../operations/members'
-import type { Target } from '../../../../operations/repair/hook'
-import { readHost } from '../../../../operations/repair/host'
-import { lastReportOf, type Preparation } from '../../../../operations/repair/start-role'
-import { provenCondition, startStep } from '../../../../operations/repair/steps'
-import { responds } from '../../../../operations/restart/readiness'
-import { untilUnitSettles } from '../../../../operations/restart/transition'
-import { OperationError, text, type ClusterSnapshot, type Step } from '../../../../operations/verb'
-import { waitUntil } from '../../../../platform/time/wait'
-import { permitted } from '../../mariadb/operations/accounts'
-import { bootstrapOf, repairFor } from '../../mariadb/operations/bootstrap'
-import type { MariadbContext, MariadbControl } from '../../mariadb/operations/control'
-import { fence, readInstallation, targetOf, type Installation } from '../../mariadb/operations/installation'
+import { isDown } from '#core/observation'
+import { noResponse } from '#console/operations/members'
+import type { Target } from '#console/operations/repair/hook'
+import { readHost } from '#console/operations/repair/host'
+import { lastReportOf, type Preparation } from '#console/operations/repair/start-role'
+import { provenCondition, startStep } from '#console/operations/repair/steps'
+import { responds } from '#console/operations/restart/readiness'
+import { untilUnitSettles } from '#console/operations/restart/transition'
+import { OperationError, text, type ClusterSnapshot, type Step } from '#console/operations/verb'
+import { waitUntil } from '#console/platform/time/wait'
+import { permitted } from '../../mysql-family/operations/accounts'
+import { bootstrapOf, repairFor } from '../../mysql-family/operations/bootstrap'
+import type { SqlContext, SqlControl } from '../../mysql-family/operations/control'
+import { fence, readInstallation, targetOf, type Installation } from '../../mysql-family/operations/installation'
 import {
   observationOf,
   queryColumn,
@@ -20,7 +20,7 @@ import {
   respondsIn,
   stateOrNull,
   type Member,
-} from '../../mariadb/operations/state'
+} from '../../mysql-family/operations/state'
 import { formatSet, parseGtidSet, subtract, union } from '../gtid'
 import { MYSQL_REPLICATION } from './dialect'
 import { BOOTSTRAP_OFF, insideGroup, isOnline, joinGroup, LEAVE_TIMEOUT_MS, leaveGroup, wasGroup } from './group-join'
@@ -41,17 +41,17 @@ interface Facts {
   readonly installation: Installation | null
 }
 
-async function readPosition(context: MariadbContext, member: Member): Promise<string> {
+async function readPosition(context: SqlContext, member: Member): Promise<string> {
   const control = context.control(member.id)
   const received = await readColumn(control, RECEIVED).catch(() => queryColumn(control, RECEIVED))
   return formatSet(union(...[...received, (await readState(context, member)).executed].map(parseGtidSet)))
 }
 
-const countSeeds = async (context: MariadbContext, member: Member): Promise<number> =>
+const countSeeds = async (context: SqlContext, member: Member): Promise<number> =>
   (await readState(context, member)).server.group_replication_group_seeds.split(',').length
 
 /** A server that its host is starting already is waited for. It is then made read-only like any other that responds. */
-const unlessStarting = (target: Target, step: Step<MariadbControl>): Step<MariadbControl> =>
+const unlessStarting = (target: Target, step: Step<SqlControl>): Step<SqlControl> =>
   step.id === 'fence'
     ? {
         ...step,
@@ -71,14 +71,14 @@ function starting(
   member: Member,
   { installation }: Facts,
   mayFail: boolean,
-): Preparation<MariadbControl> {
+): Preparation<SqlControl> {
   const repair = repairFor(cluster, member)
   const target = installation && targetOf(MYSQL_REPAIR, repair, installation)
   const fenced = target && fence(MYSQL_REPAIR, target, installation)
-  const start = startStep<MariadbControl>(repair)
+  const start = startStep<SqlControl>(repair)
   const failed = `start-failed ${member.id}`
   return {
-    conditions: fenced ? [provenCondition<MariadbControl>(target), ...fenced.conditions] : [],
+    conditions: fenced ? [provenCondition<SqlControl>(target), ...fenced.conditions] : [],
     steps: [
       ...(fenced ? fenced.steps.map((step) => unlessStarting(target, step)) : []),
       {
@@ -120,7 +120,7 @@ export const BOOTSTRAP = bootstrapOf<Facts>({
     const { conditions, steps } = respondsIn(cluster, member)
       ? { conditions: [permitted([[member, [...GROUP_PRIVILEGES, 'SYSTEM_VARIABLES_ADMIN']]])], steps: [] }
       : starting(cluster, member, facts, acceptLoss)
-    const isUp = async (context: MariadbContext): Promise<boolean> =>
+    const isUp = async (context: SqlContext): Promise<boolean> =>
       (await stateOrNull(context, MYSQL_REPLICATION, member, 10_000)) !== null
     return {
       seeds: facts.seeds,

@@ -1,10 +1,10 @@
 /** How a member that is outside its group joins it. */
-import { lastReports } from '../../../../operations/repair/start-role'
-import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
-import { sleep } from '../../../../platform/time/wait'
-import type { MariadbContext } from '../../mariadb/operations/control'
-import type { MariadbStep } from '../../mariadb/operations/dialect'
-import type { Member } from '../../mariadb/operations/state'
+import { lastReports } from '#console/operations/repair/start-role'
+import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { sleep } from '#console/platform/time/wait'
+import type { SqlContext } from '../../mysql-family/operations/control'
+import type { SqlStep } from '../../mysql-family/operations/dialect'
+import type { Member } from '../../mysql-family/operations/state'
 import { readGroup } from './group-switchover'
 
 export const BOOTSTRAP_OFF = 'SET GLOBAL group_replication_bootstrap_group = OFF'
@@ -21,14 +21,14 @@ export const wasGroup = (cluster: ClusterSnapshot): boolean | undefined =>
 export const insideGroup = ({ moment }: Pick<ClusterSnapshot, 'moment'>): string[] =>
   moment.observations.flatMap(({ nodeId, extras }) => (INSIDE.includes(extras['member_state']) ? nodeId : []))
 
-const stateOf = async (context: MariadbContext, member: Member): Promise<string | undefined> =>
+const stateOf = async (context: SqlContext, member: Member): Promise<string | undefined> =>
   (await readGroup(context, member)).find(({ MEMBER_ID }) => MEMBER_ID === member.id)?.MEMBER_STATE
 
-export const isOnline = async (context: MariadbContext, member: Member): Promise<boolean> =>
+export const isOnline = async (context: SqlContext, member: Member): Promise<boolean> =>
   (await stateOf(context, member)) === 'ONLINE'
 
 /** Waits for the end of its own attempts. Returns false, and changes nothing, if they have found a group. */
-export async function leaveGroup(context: MariadbContext, member: Member): Promise<boolean> {
+export async function leaveGroup(context: SqlContext, member: Member): Promise<boolean> {
   while (!INSIDE.includes(await stateOf(context, member))) {
     try {
       await context.control(member.id).change(context, BOOTSTRAP_OFF)
@@ -43,7 +43,7 @@ export async function leaveGroup(context: MariadbContext, member: Member): Promi
   return false
 }
 
-export function joinGroup(member: Member): MariadbStep & Required<Pick<MariadbStep, 'send' | 'isDone'>> {
+export function joinGroup(member: Member): SqlStep & Required<Pick<SqlStep, 'send' | 'isDone'>> {
   const [{ id, name }, command] = [member, 'START GROUP_REPLICATION']
   let isSent = false
   return {

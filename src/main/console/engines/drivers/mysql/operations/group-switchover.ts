@@ -1,18 +1,18 @@
 /** Plans the change of a group's primary, which the group carries out itself. */
 import * as v from 'valibot'
-import type { Translations } from '../../../../../../contract/engines'
-import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
-import { leaderOf } from '../../../../../../core/observe'
-import { stalledLast } from '../../../../operations/stalled-members'
-import { memberName, text, type ClusterSnapshot, type Procedure } from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
-import { permitted } from '../../mariadb/operations/accounts'
-import { quote, type MariadbContext, type MariadbControl } from '../../mariadb/operations/control'
-import { membersOf, noCandidate } from '../../mariadb/operations/layout'
-import type { Member } from '../../mariadb/operations/state'
-import { CATCH_UP, LAGS } from '../../mariadb/operations/switchover'
-import { REPLAN } from '../../mariadb/operations/takeover'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { leaderOf } from '#core/observe'
+import { stalledLast } from '#console/operations/stalled-members'
+import { memberName, text, type ClusterSnapshot, type Procedure } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
+import { permitted } from '../../mysql-family/operations/accounts'
+import { quote, type SqlContext, type SqlControl } from '../../mysql-family/operations/control'
+import { membersOf, noCandidate } from '../../mysql-family/operations/layout'
+import type { Member } from '../../mysql-family/operations/state'
+import { CATCH_UP, LAGS } from '../../mysql-family/operations/switchover'
+import { REPLAN } from '../../mysql-family/operations/takeover'
 import { isOnlinePrimary } from '../group'
 import { countOf, subtract } from '../gtid'
 import { groupSchema, QUERIES, type GroupRow } from '../responses'
@@ -27,10 +27,10 @@ const TRANSACTION_SECONDS_MAX = 10
 export const isGroup = ({ moment }: ClusterSnapshot): boolean =>
   moment.observations.some(({ extras }) => 'member_state' in extras)
 
-export const readGroup = async (context: MariadbContext, member: Member): Promise<GroupRow[]> =>
+export const readGroup = async (context: SqlContext, member: Member): Promise<GroupRow[]> =>
   v.parse(groupSchema, await queryOn(context, member)(QUERIES.group))
 
-async function whyNotReady(context: MariadbContext, primary: Member, candidate: Member): Promise<Explanation | null> {
+async function whyNotReady(context: SqlContext, primary: Member, candidate: Member): Promise<Explanation | null> {
   const rows = await readGroup(context, candidate)
   const unready = rows.find(({ MEMBER_STATE }) => MEMBER_STATE !== 'ONLINE')
   if (unready !== undefined) {
@@ -65,7 +65,7 @@ export function planGroupSwitchover(
   cluster: ClusterSnapshot,
   to: string | undefined,
   warnings: readonly Translations[],
-): Procedure<MariadbControl> | Refusal {
+): Procedure<SqlControl> | Refusal {
   const observationOf = (id: string) => cluster.moment.observations.find(({ nodeId }) => nodeId === id)
   const queueOf = ({ id }: Member): number => observationOf(id)?.metrics?.['mysql.applier-queue'] ?? Infinity
   const online = membersOf(cluster).filter(({ id }) => observationOf(id)?.extras['member_state'] === 'ONLINE')

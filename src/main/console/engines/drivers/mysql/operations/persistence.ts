@@ -1,15 +1,15 @@
 /** Persisted variables, which override the option files and the command line at a start. */
 import * as v from 'valibot'
-import { shellQuote } from '../../../../../ssh/shell'
-import type { ClusterSnapshot } from '../../../../operations/verb'
-import { ignoreServerError } from '../../mariadb/connection'
-import type { MariadbContext } from '../../mariadb/operations/control'
-import type { Persistence } from '../../mariadb/operations/dialect'
-import { readOrNull } from '../../mariadb/operations/hazards'
-import { isOn, modeBy, readOnHost, UNKNOWN_MODE } from '../../mariadb/operations/start-options'
-import type { Options, Run, StartMode } from '../../mariadb/operations/start-options'
-import { readColumn, respondsIn, type Member } from '../../mariadb/operations/state'
-import { FIELDS, rows } from '../../mariadb/responses'
+import { shellQuote } from '#main/ssh/shell'
+import type { ClusterSnapshot } from '#console/operations/verb'
+import { ignoreServerError } from '../../mysql-family/connection'
+import type { SqlContext } from '../../mysql-family/operations/control'
+import type { Persistence } from '../../mysql-family/operations/dialect'
+import { readOrNull } from '../../mysql-family/operations/hazards'
+import { isOn, modeBy, readOnHost, UNKNOWN_MODE } from '../../mysql-family/operations/start-options'
+import type { Options, Run, StartMode } from '../../mysql-family/operations/start-options'
+import { readColumn, respondsIn, type Member } from '../../mysql-family/operations/state'
+import { FIELDS, rows } from '../../mysql-family/responses'
 
 type Persisted = Readonly<Record<string, boolean>>
 
@@ -61,11 +61,7 @@ export function modeOf(options: Options, persisted: Persisted): StartMode {
 
 export const optionGroups = (series: string): string[] => ['mysqld', 'server', `mysqld-${series}`]
 
-export async function readStartMode(
-  context: MariadbContext,
-  cluster: ClusterSnapshot,
-  member: Member,
-): Promise<StartMode> {
+export async function readStartMode(context: SqlContext, cluster: ClusterSnapshot, member: Member): Promise<StartMode> {
   const isUp = respondsIn(cluster, member)
   const onHost = await readOnHost(context, cluster, member, optionGroups, async (options, run) => {
     const loads = options.get('persisted_globals_load')

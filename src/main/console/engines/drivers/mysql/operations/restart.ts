@@ -1,10 +1,10 @@
 /** The restart of a group's member. That of a replica is shared with MariaDB. */
-import { text } from '../../../../operations/verb'
-import { permitted } from '../../mariadb/operations/accounts'
-import type { MariadbStep } from '../../mariadb/operations/dialect'
-import { mayBeFailedPrimary, restartHookOf, restartReplica, startReadOnly } from '../../mariadb/operations/restart'
-import type { Follower, RestartPart } from '../../mariadb/operations/restart'
-import { observationOf, respondsIn, type Member } from '../../mariadb/operations/state'
+import { text } from '#console/operations/verb'
+import { permitted } from '../../mysql-family/operations/accounts'
+import type { SqlStep } from '../../mysql-family/operations/dialect'
+import { mayBeFailedPrimary, restartHookOf, restartReplica, startReadOnly } from '../../mysql-family/operations/restart'
+import type { Follower, RestartPart } from '../../mysql-family/operations/restart'
+import { observationOf, respondsIn, type Member } from '../../mysql-family/operations/state'
 import { isInView } from '../group'
 import { GROUP_PRIVILEGES, isGroup, readGroup } from './group-switchover'
 import { MYSQL_REPAIR } from './repair'
@@ -13,7 +13,7 @@ import { readState } from './state'
 /** A join is given up after about a minute. */
 const JOIN_TIMEOUT_MS = 120_000
 
-function rejoin(member: Member): MariadbStep {
+function rejoin(member: Member): SqlStep {
   const { id, name } = member
   const command = 'START GROUP_REPLICATION'
   return {

@@ -1,11 +1,11 @@
 /** What operations read of a server, and how they change its settings. */
 import * as v from 'valibot'
-import type { MariadbContext } from '../../mariadb/operations/control'
-import { wrongServerError, type Member } from '../../mariadb/operations/state'
-import { setGlobal, type Settings } from '../../mariadb/operations/dialect'
-import { variableRowsSchema } from '../../mariadb/responses'
+import type { SqlContext } from '../../mysql-family/operations/control'
+import { wrongServerError, type Member } from '../../mysql-family/operations/state'
+import { setGlobal, type Settings } from '../../mysql-family/operations/dialect'
+import { variableRowsSchema } from '../../mysql-family/responses'
 import { formatSet, type GtidSet } from '../gtid'
-import type { Query } from '../../mariadb/optional-reads'
+import type { Query } from '../../mysql-family/optional-reads'
 import { readChannels, readExecuted } from '../reads'
 import { legacyName, QUERIES, settingsSchema, valuesOf, type Channel } from '../responses'
 
@@ -18,11 +18,11 @@ export interface MysqlState {
 
 /** With the monitoring login. */
 export const queryOn =
-  (context: MariadbContext, { id }: Member): Query =>
+  (context: SqlContext, { id }: Member): Query =>
   (sql) =>
     context.control(id).read(sql)
 
-export async function readState(context: MariadbContext, member: Member): Promise<MysqlState> {
+export async function readState(context: SqlContext, member: Member): Promise<MysqlState> {
   const query = queryOn(context, member)
   const channels = await readChannels(query)
   if (channels === null) throw new Error(`The monitoring user lacks REPLICATION CLIENT on ${member.name}`)
@@ -32,11 +32,11 @@ export async function readState(context: MariadbContext, member: Member): Promis
   throw wrongServerError(member, server.server_uuid)
 }
 
-export const executedBy = (context: MariadbContext, member: Member): Promise<GtidSet> =>
+export const executedBy = (context: SqlContext, member: Member): Promise<GtidSet> =>
   readExecuted(queryOn(context, member))
 
 /** Returns the statements for the settings that this server has, under the names that its plugins use. */
-export async function statementsFor(context: MariadbContext, member: Member, settings: Settings): Promise<string[]> {
+export async function statementsFor(context: SqlContext, member: Member, settings: Settings): Promise<string[]> {
   if (Object.keys(settings).length === 0) return []
   const rows = v.parse(variableRowsSchema, await queryOn(context, member)(QUERIES.variables))
   return setGlobal(

@@ -1,14 +1,14 @@
 /** The verbs `switchover` and `failover`: the shared procedures, unless the cluster is a group. */
-import { knownOr } from '../../../../../../core/observation'
-import { leaderOf } from '../../../../../../core/observe'
-import { text, type ClusterSnapshot, type Verb } from '../../../../operations/verb'
-import { isReplicating } from '../../mariadb/channels'
-import type { MariadbControl } from '../../mariadb/operations/control'
-import { failoverOf } from '../../mariadb/operations/failover'
-import { transactionWarnings } from '../../mariadb/operations/hazards'
-import { membersOf, whyIneligible } from '../../mariadb/operations/layout'
-import { observationOf, type Member, type Server } from '../../mariadb/operations/state'
-import { switchoverOf, type SwitchoverFacts } from '../../mariadb/operations/switchover'
+import { knownOr } from '#core/observation'
+import { leaderOf } from '#core/observe'
+import { text, type ClusterSnapshot, type Verb } from '#console/operations/verb'
+import { isReplicating } from '../../mysql-family/channels'
+import type { SqlControl } from '../../mysql-family/operations/control'
+import { failoverOf } from '../../mysql-family/operations/failover'
+import { transactionWarnings } from '../../mysql-family/operations/hazards'
+import { membersOf, whyIneligible } from '../../mysql-family/operations/layout'
+import { observationOf, type Member, type Server } from '../../mysql-family/operations/state'
+import { switchoverOf, type SwitchoverFacts } from '../../mysql-family/operations/switchover'
 import { MYSQL_REPLICATION } from './dialect'
 import { isGroup, planGroupSwitchover } from './group-switchover'
 import type { MysqlState } from './state'
@@ -35,7 +35,7 @@ function upgrade(cluster: ClusterSnapshot, facts: EarlierFacts): SwitchoverFacts
 
 const toReplica = switchoverOf(MYSQL_REPLICATION)
 
-export const SWITCHOVER: Verb<MariadbControl, SwitchoverFacts | EarlierFacts> = {
+export const SWITCHOVER: Verb<SqlControl, SwitchoverFacts | EarlierFacts> = {
   ...toReplica,
   async inspect(context, cluster, request) {
     if (!isGroup(cluster)) return toReplica.inspect(context, cluster, request)

@@ -1,4 +1,4 @@
-import type { EngineOperations } from '../../../engine'
+import type { EngineOperations } from '#console/engines/engine'
 import { NatsControl } from './control'
 import { SWITCHOVER } from './switchover'
 

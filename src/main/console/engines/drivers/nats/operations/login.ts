@@ -1,6 +1,6 @@
 /** What a server tells the login for changes about itself. */
 import * as v from 'valibot'
-import { OperationError } from '../../../../operations/verb'
+import { OperationError } from '#console/operations/verb'
 import type { NatsControl } from './control'
 
 /** Since 2.10. */

@@ -1,7 +1,7 @@
 /** The verb `switchover`: the leader of the meta group, a stream or a consumer steps down, and NATS elects another. */
-import type { Refusal } from '../../../../../../contract/operations'
-import { listFirstNames } from '../../../../../../core/base'
-import { knownOr } from '../../../../../../core/observation'
+import type { Refusal } from '#contract/operations'
+import { listFirstNames } from '#core/base'
+import { knownOr } from '#core/observation'
 import {
   memberName,
   OperationError,
@@ -10,9 +10,9 @@ import {
   type Procedure,
   type Step,
   type Verb,
-} from '../../../../operations/verb'
-import { memberIdFromName } from '../../../polling/membership'
-import { isVersionAtLeast } from '../../../versions'
+} from '#console/operations/verb'
+import { memberIdFromName } from '#console/engines/polling/membership'
+import { isVersionAtLeast } from '#console/engines/versions'
 import { META } from '../raft-groups'
 import {
   conditionsOf,

@@ -1,7 +1,7 @@
 /** The steps that keep replicas in place while a node restarts. */
 import * as v from 'valibot'
-import { RECOVERS_KEY } from '../../../../operations/progress'
-import { text, type ClusterSnapshot, type Condition, type Context, type Step } from '../../../../operations/verb'
+import { RECOVERS_KEY } from '#console/operations/progress'
+import { text, type ClusterSnapshot, type Condition, type Context, type Step } from '#console/operations/verb'
 import type { Api } from '../api'
 import { ALLOCATION, ALLOCATION_SETTINGS, allocationLimit, request } from '../responses'
 import { currentNode, rethrow } from './current-node'

@@ -1,6 +1,6 @@
 /** Finds the node to which a run sends its requests. The cluster manager changes during a rolling restart. */
-import { text, OperationError, type ClusterSnapshot, type Context } from '../../../../operations/verb'
-import { DriverError } from '../../../connection/errors'
+import { text, OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { DriverError } from '#console/engines/connection/errors'
 import type { Api } from '../api'
 import { BLOCK_IDS, type ClusterState } from '../cluster-state'
 import { HEAD, type Head } from '../responses'

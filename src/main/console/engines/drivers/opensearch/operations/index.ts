@@ -1,5 +1,5 @@
-import { MemberConnection } from '../../../connection/member-connection'
-import type { EngineOperations } from '../../../engine'
+import { MemberConnection } from '#console/engines/connection/member-connection'
+import type { EngineOperations } from '#console/engines/engine'
 import { Api } from '../api'
 import { RESTART, STOP_AND_START } from './restart'
 

@@ -1,11 +1,11 @@
 /** The documented rolling restart, and what `stop` and `start` share with it. */
 import * as v from 'valibot'
-import type { Explanation } from '../../../../../../contract/plans'
-import { listFirstNames } from '../../../../../../core/base'
-import { restartVerb } from '../../../../operations/restart'
-import type { RestartHook } from '../../../../operations/restart/hook'
-import { groupsLedBy, observationOf, responds } from '../../../../operations/restart/readiness'
-import { noSpareReason, SPARE_REPLICAS } from '../../../../operations/spare-replicas'
+import type { Explanation } from '#contract/plans'
+import { listFirstNames } from '#core/base'
+import { restartVerb } from '#console/operations/restart'
+import type { RestartHook } from '#console/operations/restart/hook'
+import { groupsLedBy, observationOf, responds } from '#console/operations/restart/readiness'
+import { noSpareReason, SPARE_REPLICAS } from '#console/operations/spare-replicas'
 import {
   memberName,
   OperationError,
@@ -14,7 +14,7 @@ import {
   type Condition,
   type Context,
   type Step,
-} from '../../../../operations/verb'
+} from '#console/operations/verb'
 import type { Api } from '../api'
 import { formerNodeOf, type Shard } from '../cluster-state'
 import { HEAD, request } from '../responses'

@@ -1,12 +1,12 @@
 /** A base backup for a member of Patroni, with the replication login that its host has. No password leaves the host. */
-import type { Translations } from '../../../../../../contract/engines'
-import { shellQuote } from '../../../../../ssh/shell'
-import type { Repair, Target } from '../../../../operations/repair/hook'
-import { readHost } from '../../../../operations/repair/host'
-import { rateOf } from '../../../../operations/repair/replace-data'
-import { hostStep } from '../../../../operations/repair/steps'
-import { text, type Step } from '../../../../operations/verb'
-import { splitEndpoint } from '../../../connection/transport'
+import type { Translations } from '#contract/engines'
+import { shellQuote } from '#main/ssh/shell'
+import type { Repair, Target } from '#console/operations/repair/hook'
+import { readHost } from '#console/operations/repair/host'
+import { rateOf } from '#console/operations/repair/replace-data'
+import { hostStep } from '#console/operations/repair/steps'
+import { text, type Step } from '#console/operations/verb'
+import { splitEndpoint } from '#console/engines/connection/transport'
 import { formatConninfo, withoutSecrets, type Conninfo } from '../../postgres/conninfo'
 import {
   backupScript,

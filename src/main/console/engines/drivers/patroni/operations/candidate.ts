@@ -2,9 +2,9 @@
  * Whether a standby can take over without a loss. Patroni itself promotes one that has stopped streaming, as long as it
  * lacks less than maximum_lag_on_failover, and then rewinds the members that had the writes.
  */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { text, type ClusterSnapshot } from '../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { text, type ClusterSnapshot } from '#console/operations/verb'
 import { failoverTagBlocker } from '../promotion'
 import { lockHolderOf, type Cluster, type MemberStatus } from '../responses'
 import { ask, type Member, type PatroniContext } from './control'

@@ -1,5 +1,5 @@
 /** What the stop of the primary destroys. The REST API does not show it, so it is read with the database login. */
-import type { ClusterSnapshot } from '../../../../operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import type { Casualties } from '../../postgres/operations/casualties'
 
 export const UNCHECKED: Casualties = { unlogged: null, transactions: null }

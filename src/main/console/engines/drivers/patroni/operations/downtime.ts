@@ -1,8 +1,8 @@
 /** What `restart` and `reinitialize` share: whether a standby can be spared, and the wait until it is back. */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { text, type Condition, type Step } from '../../../../operations/verb'
-import { sleep } from '../../../../platform/time/wait'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { text, type Condition, type Step } from '#console/operations/verb'
+import { sleep } from '#console/platform/time/wait'
 import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
 import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, keepsUp, leads, readStatuses } from './members'
 import { without, type Standby, type Topology } from './members'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { text } from '../../../../operations/verb'
+import { text } from '#console/operations/verb'
 import { planRescue } from './files'
 
 test('unreadable files of a former primary need a waiver, unless the plan states their loss', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { present } from '../../../../../../core/base'
-import { OperationError } from '../../../../operations/verb'
+import { present } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import { parseCluster, parseMemberStatus } from '../responses'
 import { cluster, clusterMember, primary } from '../responses.fixture'
 import type { Answer, PatroniContext, PatroniControl } from './control'

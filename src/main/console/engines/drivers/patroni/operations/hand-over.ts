@@ -2,11 +2,11 @@
  * The hand-over that `switchover` and `restart` share. Patroni stops the primary and promotes the candidate on one
  * request, and finishes without the console. So every check comes before that request, the last one immediately.
  */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { OperationError, text } from '../../../../operations/verb'
-import type { ClusterSnapshot, Condition, Step, VerbRequest } from '../../../../operations/verb'
-import { retry, sleep } from '../../../../platform/time/wait'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { OperationError, text } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition, Step, VerbRequest } from '#console/operations/verb'
+import { retry, sleep } from '#console/platform/time/wait'
 import { casualtyWarnings } from '../../postgres/operations/casualties'
 import { lockHolderOf } from '../responses'
 import { whyDelayed, whyNotReady } from './candidate'

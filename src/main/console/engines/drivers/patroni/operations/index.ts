@@ -1,4 +1,4 @@
-import type { EngineOperations } from '../../../engine'
+import type { EngineOperations } from '#console/engines/engine'
 import { openControl, type PatroniControl } from './control'
 import { PAUSE, RESUME } from './pause'
 import { REINITIALIZE } from './reinitialize'

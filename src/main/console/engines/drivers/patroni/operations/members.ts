@@ -1,11 +1,11 @@
 /**
  * What all verbs read from the members: who leads, and who streams. The DCS is never taken as evidence of streaming.
  */
-import type { Explanation } from '../../../../../../contract/plans'
-import { bystandersCondition } from '../../../../operations/members'
-import { UNARCHIVED_BYTES_MAX } from '../../../../../../core/observe'
-import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
+import type { Explanation } from '#contract/plans'
+import { bystandersCondition } from '#console/operations/members'
+import { UNARCHIVED_BYTES_MAX } from '#core/observe'
+import { OperationError, text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
 import { isNeverSynchronous } from '../promotion'
 import { acceptsWrites, lockHolderOf, walEndOf, type Cluster, type MemberStatus } from '../responses'
 import { ask, type Member, type PatroniContext, type PatroniControl } from './control'

@@ -1,8 +1,8 @@
 /** `pause` and `resume`: Patroni's maintenance mode. Both work without a leader. */
-import type { Explanation } from '../../../../../../contract/plans'
-import { OperationError, text } from '../../../../operations/verb'
-import type { ClusterSnapshot, Condition, Step, Verb } from '../../../../operations/verb'
-import { waitUntil } from '../../../../platform/time/wait'
+import type { Explanation } from '#contract/plans'
+import { OperationError, text } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition, Step, Verb } from '#console/operations/verb'
+import { waitUntil } from '#console/platform/time/wait'
 import { lockHolderOf } from '../responses'
 import { formatChange, mayChange, namesOf, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'

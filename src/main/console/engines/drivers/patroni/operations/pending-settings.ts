@@ -1,7 +1,7 @@
 /** What a restart must know, wait for and check so that pending settings take effect. */
-import type { Translations } from '../../../../../../contract/engines'
-import { OperationError, text, type Condition, type Step } from '../../../../operations/verb'
-import { sleep } from '../../../../platform/time/wait'
+import type { Translations } from '#contract/engines'
+import { OperationError, text, type Condition, type Step } from '#console/operations/verb'
+import { sleep } from '#console/platform/time/wait'
 import { pendingSettings } from '../pending-restart'
 import { walEndOf } from '../responses'
 import { ask, namesOf, type Member, type PatroniControl } from './control'

@@ -1,8 +1,8 @@
 /** Patroni follows, rewinds and copies by itself as it starts. So a repair saves and replaces while it is stopped. */
 import * as v from 'valibot'
-import type { Refusal } from '../../../../../../contract/operations'
-import type { NodeObservation } from '../../../../../../core/observation'
-import { shellQuote } from '../../../../../ssh/shell'
+import type { Refusal } from '#contract/operations'
+import type { NodeObservation } from '#core/observation'
+import { shellQuote } from '#main/ssh/shell'
 import {
   deleteStep,
   deletionLoss,
@@ -13,10 +13,10 @@ import {
   setAsideStep,
   type CopySize,
   type PlannedCopy,
-} from '../../../../operations/repair/replace-data'
-import type { Rejoin, RejoinPart, RepairHook, Target } from '../../../../operations/repair/hook'
-import { fieldsOf, readHost, survey } from '../../../../operations/repair/host'
-import { wholeConditions } from '../../../../operations/repair/start-role'
+} from '#console/operations/repair/replace-data'
+import type { Rejoin, RejoinPart, RepairHook, Target } from '#console/operations/repair/hook'
+import { fieldsOf, readHost, survey } from '#console/operations/repair/host'
+import { wholeConditions } from '#console/operations/repair/start-role'
 import {
   copiesFromLeader,
   HOST_TIMEOUT_MS,
@@ -25,8 +25,8 @@ import {
   startStep,
   stopStep,
   takesSpace,
-} from '../../../../operations/repair/steps'
-import { joined, text, type Condition, type Step } from '../../../../operations/verb'
+} from '#console/operations/repair/steps'
+import { joined, text, type Condition, type Step } from '#console/operations/verb'
 import { copySize, DATA_BYTES, isOwnLink, rewindSpace, type Sizes } from '../../postgres/operations/repair/basebackup'
 import { targetOf } from '../../postgres/operations/repair/directory'
 import { planRelink } from '../../postgres/operations/repair/linked-wal'

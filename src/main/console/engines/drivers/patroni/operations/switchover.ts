@@ -1,4 +1,4 @@
-import { text, type Verb } from '../../../../operations/verb'
+import { text, type Verb } from '#console/operations/verb'
 import type { Casualties } from '../../postgres/operations/casualties'
 import { chooseCandidate, type Choice } from './candidate'
 import { databaseOf } from './casualties'

@@ -1,9 +1,9 @@
 /** The backups of a PostgreSQL cluster: its archiver, and the repository of pgBackRest or Barman. */
 import * as v from 'valibot'
-import type { Unchecked } from '../../../../../../contract/readiness'
-import { text } from '../../../../operations/verb'
-import type { BackupsReading, EngineBackups, Repository } from '../../../backups'
-import { reasonOf } from '../../../readiness'
+import type { Unchecked } from '#contract/readiness'
+import { text } from '#console/operations/verb'
+import type { BackupsReading, EngineBackups, Repository } from '#console/engines/backups'
+import { reasonOf } from '#console/engines/readiness'
 import type { PostgresControl } from '../operations/control'
 import { judgeArchiver, judgeRepository, type Primary } from './judge'
 import { readCatalogue } from './tools'

@@ -1,7 +1,7 @@
 /** Judges an archiver, and a repository against the cluster that it is meant to hold. Pure. */
-import type { Finding } from '../../../../../../contract/readiness'
-import { text } from '../../../../operations/verb'
-import { backupFinding, type BackupsReading } from '../../../backups'
+import type { Finding } from '#contract/readiness'
+import { text } from '#console/operations/verb'
+import { backupFinding, type BackupsReading } from '#console/engines/backups'
 import type { Catalogue } from './tools'
 import { historyFileOf, reachOf, segmentOf, timelineOf, type Archive } from './wal'
 

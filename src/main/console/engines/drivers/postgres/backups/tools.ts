@@ -1,7 +1,7 @@
 /** Reads the catalogues of pgBackRest and Barman. Both pass over a missing segment, so the files are listed. */
 import * as v from 'valibot'
-import { shellQuote } from '../../../../../ssh/shell'
-import type { Repository } from '../../../backups'
+import { shellQuote } from '#main/ssh/shell'
+import type { Repository } from '#console/engines/backups'
 import { timelineOf, type BaseBackup, type WalRange } from './wal'
 
 export interface Catalogue {

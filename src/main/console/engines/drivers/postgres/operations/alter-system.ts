@@ -2,8 +2,8 @@
  * Finds out before a promotion whether the followers can be repointed. SQL does not show whether postgresql.auto.conf
  * is writable, so the plan asks the hosts that it can, and the run first rewrites the file unchanged.
  */
-import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../platform/time/with-timeout'
+import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseConninfo, secretsOf } from '../conninfo'
 import { asOwner, hostOf, runWithPreamble } from './host'
 import type { PgCondition } from './promotion-conditions'

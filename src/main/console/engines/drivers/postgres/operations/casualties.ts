@@ -1,8 +1,8 @@
 /** What does not survive a change of the primary: the rows of unlogged tables, and open transactions. */
 import * as v from 'valibot'
-import type { Translations } from '../../../../../../contract/engines'
-import { text } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../platform/time/with-timeout'
+import type { Translations } from '#contract/engines'
+import { text } from '#console/operations/verb'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { json, rowsAsJson } from '../queries'
 import type { PostgresControl } from './control'
 

@@ -1,12 +1,12 @@
 /** The connection for commands to one server. It reads with the monitoring login, and changes with the operator's. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { CommandTracker } from '../../../../operations/command-tracker'
-import { OperationError, text } from '../../../../operations/verb'
-import { DriverError } from '../../../connection/errors'
-import { MemberConnection } from '../../../connection/member-connection'
-import { assertMaySend } from '../../../connection/read-only'
-import type { ConnectionConfig, ControlConfig } from '../../../engine'
+import { CommandTracker } from '#console/operations/command-tracker'
+import { OperationError, text } from '#console/operations/verb'
+import { DriverError } from '#console/engines/connection/errors'
+import { MemberConnection } from '#console/engines/connection/member-connection'
+import { assertMaySend } from '#console/engines/connection/read-only'
+import type { ConnectionConfig, ControlConfig } from '#console/engines/engine'
 import { classifyServerError, isCannotConnectNow, openPgConnection, type PgConnection } from '../connection'
 import { queryJson } from '../monitoring-connection'
 

@@ -1,6 +1,6 @@
 /** Finds a member's data directory on its host, also while the server is down, and tells how it would start. */
-import type { ControlledService } from '../../../../../../contract/operation-settings'
-import type { ClusterSnapshot } from '../../../../operations/verb'
+import type { ControlledService } from '#contract/operation-settings'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { asOwner, hostOf } from './host'
 import type { Named, PgContext } from './server'
 

@@ -1,5 +1,5 @@
 /** Drops a replication slot that nothing is connected to, which releases the WAL that it retains. */
-import { text, type ClusterSnapshot, type Verb } from '../../../../operations/verb'
+import { text, type ClusterSnapshot, type Verb } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { privilegesCondition, REPLICATION } from './privileges'
 import type { PgCondition } from './promotion-conditions'

@@ -1,19 +1,12 @@
 /** Replaces a primary that is lost. The writes that no standby has received are lost with it. */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { isUnknown } from '../../../../../../core/observation'
-import { formatBytes } from '../../../../../../core/observe'
-import { commandFailure } from '../../../../operations/command-failure'
-import {
-  joined,
-  OperationError,
-  text,
-  type ClusterSnapshot,
-  type Procedure,
-  type Verb,
-} from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../platform/time/with-timeout'
-import { joinHostPort } from '../../../polling/membership'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { isUnknown } from '#core/observation'
+import { formatBytes } from '#core/observe'
+import { commandFailure } from '#console/operations/command-failure'
+import { joined, OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { joinHostPort } from '#console/engines/polling/membership'
 import { addressesOf } from '../conninfo'
 import { DEFAULTS } from '../constants'
 import { ALTER_SYSTEM, alterSystemCondition, alterSystemStep } from './alter-system'

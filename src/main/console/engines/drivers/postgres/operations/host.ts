@@ -1,9 +1,9 @@
 /** The shell commands on a server's host. Each appears verbatim in the plan. */
 import * as v from 'valibot'
-import type { ControlledService } from '../../../../../../contract/operation-settings'
-import { shellQuote } from '../../../../../ssh/shell'
-import { commandFailure } from '../../../../operations/command-failure'
-import { OperationError, type ShellResult } from '../../../../operations/verb'
+import type { ControlledService } from '#contract/operation-settings'
+import { shellQuote } from '#main/ssh/shell'
+import { commandFailure } from '#console/operations/command-failure'
+import { OperationError, type ShellResult } from '#console/operations/verb'
 import { lsn } from '../queries'
 import type { Named, PgContext } from './server'
 

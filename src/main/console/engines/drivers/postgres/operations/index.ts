@@ -1,4 +1,4 @@
-import type { EngineOperations } from '../../../engine'
+import type { EngineOperations } from '#console/engines/engine'
 import { PostgresControl } from './control'
 import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'

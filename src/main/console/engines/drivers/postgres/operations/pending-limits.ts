@@ -1,10 +1,10 @@
 /**
  * A standby does not run with lower limits than its primary, so a restart must apply changed ones in the right order.
  */
-import { managerOf } from '../../../../../../core/observation'
-import { text, type ClusterSnapshot } from '../../../../operations/verb'
-import { shellQuote } from '../../../../../ssh/shell'
-import { withTimeoutOr } from '../../../../platform/time/with-timeout'
+import { managerOf } from '#core/observation'
+import { text, type ClusterSnapshot } from '#console/operations/verb'
+import { shellQuote } from '#main/ssh/shell'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { asOwner, hostOf, runWithPreamble } from './host'
 import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
 import { CAPACITY_SETTINGS } from '../queries'

@@ -1,6 +1,6 @@
 /** The privileges of the operator's role. */
 import * as v from 'valibot'
-import { text, type Condition } from '../../../../operations/verb'
+import { text, type Condition } from '#console/operations/verb'
 import { quoted } from '../connection'
 import { json } from '../queries'
 import type { PostgresControl } from './control'

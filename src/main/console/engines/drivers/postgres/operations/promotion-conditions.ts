@@ -1,6 +1,6 @@
 /** What must hold before a standby is promoted, in a switchover and in a failover. */
-import type { Explanation } from '../../../../../../contract/plans'
-import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
+import type { Explanation } from '#contract/plans'
+import { OperationError, text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
 import { formatConninfo } from '../conninfo'
 import type { PostgresControl } from './control'
 import { alterSystem, privilegesCondition, PROMOTE, RELOAD, REPLICATION, type Privilege } from './privileges'

@@ -1,7 +1,7 @@
 /** The SQL steps that a switchover and a failover share. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { OperationError, text, type Step } from '../../../../operations/verb'
+import { OperationError, text, type Step } from '#console/operations/verb'
 import { formatConninfo, secretsOf, type Conninfo } from '../conninfo'
 import { IN_RECOVERY, type PostgresControl } from './control'
 import { namesOf, readConninfo, readSetting, readStatus, type Named, type PgContext, type SettingName } from './server'

@@ -1,8 +1,8 @@
 /** Keeps a restart from starting a second primary. A server without standby.signal starts as one. */
-import { managerOf, type NodeObservation } from '../../../../../../core/observation'
-import type { RestartHook } from '../../../../operations/restart/hook'
-import { wholeConditions } from '../../../../operations/repair/start-role'
-import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
+import { managerOf, type NodeObservation } from '#core/observation'
+import type { RestartHook } from '#console/operations/restart/hook'
+import { wholeConditions } from '#console/operations/repair/start-role'
+import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { DESCRIBE_DIRECTORY, findDataDirectory } from './data-directory'
 import { limitsCondition, loweredLimits } from './pending-limits'

@@ -1,8 +1,8 @@
 /** What operations read from a server. */
 import * as v from 'valibot'
-import { positionLabel, type NodeObservation } from '../../../../../../core/observation'
-import { memberName, OperationError, text, type ClusterSnapshot, type Context } from '../../../../operations/verb'
-import { waitUntil } from '../../../../platform/time/wait'
+import { positionLabel, type NodeObservation } from '#core/observation'
+import { memberName, OperationError, text, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { waitUntil } from '#console/platform/time/wait'
 import { parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../conninfo'
 import { DEFAULT_APPLICATION_NAME } from '../identity'
 import {

@@ -1,8 +1,8 @@
 /** How the members are configured once a standby has become the primary. Pure. */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { text, type ClusterSnapshot } from '../../../../operations/verb'
-import { splitEndpoint } from '../../../connection/transport'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { text, type ClusterSnapshot } from '#console/operations/verb'
+import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressesOf, type Conninfo } from '../conninfo'
 import { DEFAULTS } from '../constants'
 import { isLocalHost } from '../identity'

@@ -3,12 +3,12 @@
  * shutdown checkpoint, before anything is promoted. So at most one server accepts writes, wherever the run is cut off.
  */
 import * as v from 'valibot'
-import type { Translations } from '../../../../../../contract/engines'
-import type { Refusal } from '../../../../../../contract/operations'
-import { present } from '../../../../../../core/base'
-import { managerOf } from '../../../../../../core/observation'
-import { managedBy } from '../../../../operations/managers'
-import { text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import { present } from '#core/base'
+import { managerOf } from '#core/observation'
+import { managedBy } from '#console/operations/managers'
+import { text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { ALTER_SYSTEM, alterSystemCondition, alterSystemStep } from './alter-system'
 import { casualtyWarnings, readCasualties, type Casualties } from './casualties'
 import type { PostgresControl } from './control'

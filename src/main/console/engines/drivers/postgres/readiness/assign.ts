@@ -1,6 +1,6 @@
 /** Spells the change of a setting for the place where a server has it. */
-import { commandLine } from '../../../../../../contract/receivers'
-import { named, note, RESTART, type Fix, type Line, type Member } from '../../../readiness'
+import { commandLine } from '#contract/receivers'
+import { named, note, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
 
 export const RELOAD = 'SELECT pg_reload_conf();'
 /** ALTER SYSTEM takes their elements one by one. */

@@ -14,7 +14,7 @@ import {
   type Fix,
   type Member,
   type ReadinessRules,
-} from '../../../readiness'
+} from '#console/engines/readiness'
 import { listedCount, requiredCount } from '../operations/sync-names'
 import { assign } from './assign'
 

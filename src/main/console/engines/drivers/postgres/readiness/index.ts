@@ -1,4 +1,4 @@
-import type { EngineReadiness } from '../../../engine'
+import type { EngineReadiness } from '#console/engines/engine'
 import type { PostgresControl } from '../operations/control'
 import { RULES } from './checks'
 import { readServer } from './read'

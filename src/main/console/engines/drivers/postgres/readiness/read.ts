@@ -1,6 +1,6 @@
 /** Reads a server's settings, its configuration files, and the objects that replication does not carry. */
 import * as v from 'valibot'
-import { SAVED_FILES, ALL_SETTINGS, type Gap, type Sheet } from '../../../readiness'
+import { SAVED_FILES, ALL_SETTINGS, type Gap, type Sheet } from '#console/engines/readiness'
 import { parseConninfo } from '../conninfo'
 import type { PostgresControl } from '../operations/control'
 

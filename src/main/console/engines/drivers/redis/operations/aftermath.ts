@@ -1,7 +1,7 @@
 /** The steps that follow a promotion, with or without Sentinel. */
-import type { Translations } from '../../../../../../contract/engines'
-import { askOrNull } from '../../../../operations/members'
-import { OperationError, text, type Step } from '../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import { askOrNull } from '#console/operations/members'
+import { OperationError, text, type Step } from '#console/operations/verb'
 import { isMasterLinkUp, isPrimary } from '../info'
 import { sharesHistory, type Roles, type Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'

@@ -1,7 +1,7 @@
 /** The primary and the replica of a switchover: their choice, their conditions, and the catching up. */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Explanation } from '../../../../../../contract/plans'
-import { askOrFail, askOrNull } from '../../../../operations/members'
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { askOrFail, askOrNull } from '#console/operations/members'
 import {
   OperationError,
   text,
@@ -10,9 +10,9 @@ import {
   type Procedure,
   type Step,
   type VerbRequest,
-} from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
-import { canonicalEndpoint } from '../../../polling/membership'
+} from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
+import { canonicalEndpoint } from '#console/engines/polling/membership'
 import { numericField, type Fields } from '../fields'
 import { isMasterLinkUp, isPrimary, maxmemoryUsedBytes, versionOf, wouldEvict } from '../info'
 import { replicasOf } from '../replica-list'

@@ -1,7 +1,7 @@
 /** The switchover of a Redis Cluster shard. CLUSTER FAILOVER pauses and drains the primary by itself. */
-import { askOrFail } from '../../../../operations/members'
-import { text, type ClusterSnapshot, type Condition, type VerbRequest } from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
+import { askOrFail } from '#console/operations/members'
+import { text, type ClusterSnapshot, type Condition, type VerbRequest } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
 import type { ClusterNode } from '../cluster'
 import { candidateReady, catchUp, primaryCanFollow, whyNotReady, type Handover, type Roles } from './candidate'
 import type { RedisControl } from './control'

@@ -1,11 +1,11 @@
 /** The settings with which a server starts, as read on its host, and its files there. */
-import type { ControlledService } from '../../../../../../contract/operation-settings'
-import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
-import type { Repair, Target } from '../../../../operations/repair/hook'
-import { directoryOf } from '../../../../operations/repair/host'
-import { addressOf } from '../../../../operations/repair/address'
-import { foreignConfiguration, unknownConfiguration } from '../../../../operations/repair/start-role'
-import { responds } from '../../../../operations/restart/readiness'
+import type { ControlledService } from '#contract/operation-settings'
+import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
+import type { Repair, Target } from '#console/operations/repair/hook'
+import { directoryOf } from '#console/operations/repair/host'
+import { addressOf } from '#console/operations/repair/address'
+import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
+import { responds } from '#console/operations/restart/readiness'
 import type { RedisContext } from './control'
 import { readStartup } from './startup'
 

@@ -3,10 +3,10 @@
  * primary is voted out once in two. A manual failover before that pauses writes and moves nothing. Valkey 8.1 has
  * neither limit.
  */
-import { askOrFail } from '../../../../operations/members'
-import { text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
+import { askOrFail } from '#console/operations/members'
+import { text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
 import { numericField } from '../fields'
-import { isVersionAtLeast } from '../../../versions'
+import { isVersionAtLeast } from '#console/engines/versions'
 import type { Roles } from './candidate'
 import type { RedisControl } from './control'
 

@@ -1,9 +1,9 @@
 /** The verb `failover`: replaces the failed primary of a Redis Cluster shard. The other primaries always vote. */
-import type { Explanation } from '../../../../../../contract/plans'
-import { present } from '../../../../../../core/base'
-import { managerOf } from '../../../../../../core/observation'
-import { FENCED, fencedCondition } from '../../../../operations/fenced-condition'
-import { askOrFail, askOrNull, noResponse } from '../../../../operations/members'
+import type { Explanation } from '#contract/plans'
+import { present } from '#core/base'
+import { managerOf } from '#core/observation'
+import { FENCED, fencedCondition } from '#console/operations/fenced-condition'
+import { askOrFail, askOrNull, noResponse } from '#console/operations/members'
 import {
   memberName,
   OperationError,
@@ -13,7 +13,7 @@ import {
   type Step,
   type Verb,
   type VerbRequest,
-} from '../../../../operations/verb'
+} from '#console/operations/verb'
 import { isFailing } from '../cluster'
 import { numericField } from '../fields'
 import { isMasterLinkUp, isPrimary } from '../info'

@@ -1,8 +1,8 @@
 /** The primary and replicas that an operation is about, as the snapshot shows them. Pure. */
-import type { Translations } from '../../../../../../contract/engines'
-import type { Refusal } from '../../../../../../contract/operations'
-import { isUnknown, type GroupObservation } from '../../../../../../core/observation'
-import { memberName, text, type ClusterSnapshot, type VerbRequest } from '../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import { isUnknown, type GroupObservation } from '#core/observation'
+import { memberName, text, type ClusterSnapshot, type VerbRequest } from '#console/operations/verb'
 import { DATA_GROUP_ID } from '../sentinel'
 
 export interface Member {

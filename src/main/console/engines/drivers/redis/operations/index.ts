@@ -1,4 +1,4 @@
-import type { EngineOperations } from '../../../engine'
+import type { EngineOperations } from '#console/engines/engine'
 import { RedisControl } from './control'
 import { FAILOVER } from './failover'
 import { repairHook } from './repair'

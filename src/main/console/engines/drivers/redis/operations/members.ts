@@ -1,13 +1,7 @@
 /** Asking members that may hang, and the conditions that all verbs share. */
-import type { Explanation } from '../../../../../../contract/plans'
-import {
-  askOrFail,
-  askOrNull,
-  bystandersCondition,
-  mayBystandersHang,
-  silentAmong,
-} from '../../../../operations/members'
-import { joined, text, type Condition, type Procedure, type VerbRequest } from '../../../../operations/verb'
+import type { Explanation } from '#contract/plans'
+import { askOrFail, askOrNull, bystandersCondition, mayBystandersHang, silentAmong } from '#console/operations/members'
+import { joined, text, type Condition, type Procedure, type VerbRequest } from '#console/operations/verb'
 import type { Command, RedisContext, RedisControl } from './control'
 import type { Member } from './group'
 

@@ -1,8 +1,8 @@
 /** A switchover without Sentinel. FAILOVER pauses, drains and swaps the roles by itself, so it outlives the console. */
-import { mayBystandersHang } from '../../../../operations/members'
-import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
-import { splitEndpoint } from '../../../connection/transport'
+import { mayBystandersHang } from '#console/operations/members'
+import { OperationError, text, type Step, type VerbRequest } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
+import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressOf } from '../fields'
 import { isPrimary } from '../info'
 import { isFailingOver } from '../switchover'

@@ -1,6 +1,6 @@
 /** SENTINEL FAILOVER takes no target, so the candidate gets the lowest replica-priority for the duration. */
-import { askOrFail } from '../../../../operations/members'
-import { text, type Condition, type Step, type VerbRequest } from '../../../../operations/verb'
+import { askOrFail } from '#console/operations/members'
+import { text, type Condition, type Step, type VerbRequest } from '#console/operations/verb'
 import { numericField } from '../fields'
 import type { Roles, Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'

@@ -1,14 +1,14 @@
 /** `start` and `rejoin`. A server copies the leader by itself, so its files are saved before it hears of one. */
-import type { FoundWrites } from '../../../../../../contract/lost-writes'
-import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
-import { formatBytes } from '../../../../../../core/observe'
-import { askOrNull } from '../../../../operations/members'
-import { setAsideStep } from '../../../../operations/repair/replace-data'
-import type { Rejoin, RejoinPart, Repair, RepairHook } from '../../../../operations/repair/hook'
-import { survey } from '../../../../operations/repair/host'
-import { addressOf } from '../../../../operations/repair/address'
-import { appendSetting, laterLeader, replacedRefusal, wasPrimary } from '../../../../operations/repair/start-role'
+import type { FoundWrites } from '#contract/lost-writes'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { formatBytes } from '#core/observe'
+import { askOrNull } from '#console/operations/members'
+import { setAsideStep } from '#console/operations/repair/replace-data'
+import type { Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
+import { survey } from '#console/operations/repair/host'
+import { addressOf } from '#console/operations/repair/address'
+import { appendSetting, laterLeader, replacedRefusal, wasPrimary } from '#console/operations/repair/start-role'
 import {
   copiesFromLeader,
   provenCondition,
@@ -17,10 +17,10 @@ import {
   stopStep,
   takesSpace,
   type SaveSize,
-} from '../../../../operations/repair/steps'
-import { responds } from '../../../../operations/restart/readiness'
-import { joined, OperationError, text, type Step } from '../../../../operations/verb'
-import { waitUntil } from '../../../../platform/time/wait'
+} from '#console/operations/repair/steps'
+import { responds } from '#console/operations/restart/readiness'
+import { joined, OperationError, text, type Step } from '#console/operations/verb'
+import { waitUntil } from '#console/platform/time/wait'
 import { numericField, type Fields } from '../fields'
 import { follows, saveConfiguration } from './aftermath'
 import { offsetOf } from './candidate'

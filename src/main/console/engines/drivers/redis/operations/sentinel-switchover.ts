@@ -3,11 +3,11 @@
  * first drained and made a replica. From then on no server accepts writes, and if the console exits, the sentinels
  * promote the candidate by themselves.
  */
-import type { Explanation } from '../../../../../../contract/plans'
-import { askOrNull, mayBystandersHang } from '../../../../operations/members'
-import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
-import { sleep } from '../../../../platform/time/wait'
-import { splitEndpoint } from '../../../connection/transport'
+import type { Explanation } from '#contract/plans'
+import { askOrNull, mayBystandersHang } from '#console/operations/members'
+import { OperationError, text, type Step, type VerbRequest } from '#console/operations/verb'
+import { sleep } from '#console/platform/time/wait'
+import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressOf, numericField } from '../fields'
 import { isPrimary } from '../info'
 import { hasFlag, isSwitchingPrimary } from '../sentinel'

@@ -1,7 +1,7 @@
 /** What the sentinels know about a primary, and what must hold before they are asked to replace it. */
-import type { Explanation } from '../../../../../../contract/plans'
-import { askOrFail, askOrNull } from '../../../../operations/members'
-import { OperationError, text, type Condition } from '../../../../operations/verb'
+import type { Explanation } from '#contract/plans'
+import { askOrFail, askOrNull } from '#console/operations/members'
+import { OperationError, text, type Condition } from '#console/operations/verb'
 import { errorReplyOf } from '../connection'
 import { addressOf, numericField, parseRecords, type Fields } from '../fields'
 import { hasFlag } from '../sentinel'

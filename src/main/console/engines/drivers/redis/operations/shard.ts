@@ -1,7 +1,7 @@
 /** What the switchover and the failover of a Redis Cluster shard share. */
-import { askOrFail, askOrNull } from '../../../../operations/members'
-import { OperationError, text, type Condition, type Step, type VerbRequest } from '../../../../operations/verb'
-import { retry } from '../../../../platform/time/wait'
+import { askOrFail, askOrNull } from '#console/operations/members'
+import { OperationError, text, type Condition, type Step, type VerbRequest } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
 import { isFailing, parseNodes, slotOwners, type ClusterNode } from '../cluster'
 import { parseString } from '../fields'
 import { isPrimary } from '../info'

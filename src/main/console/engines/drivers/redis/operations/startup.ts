@@ -1,6 +1,6 @@
 /** What is known about the role in which a server starts. It overwrites its arguments, so its process does not tell. */
-import type { Translations } from '../../../../../../contract/engines'
-import { text, type ClusterSnapshot } from '../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import { text, type ClusterSnapshot } from '#console/operations/verb'
 import { numericField, parseFields, parseString } from '../fields'
 import type { Roles } from './candidate'
 import type { RedisControl } from './control'

@@ -1,6 +1,6 @@
 /** The verb `switchover`. Each of the three ways to run Redis has its own procedure. */
-import type { Refusal } from '../../../../../../contract/operations'
-import { present } from '../../../../../../core/base'
+import type { Refusal } from '#contract/operations'
+import { present } from '#core/base'
 import {
   OperationError,
   text,
@@ -9,7 +9,7 @@ import {
   type Procedure,
   type Verb,
   type VerbRequest,
-} from '../../../../operations/verb'
+} from '#console/operations/verb'
 import { inspectRoles, type Roles } from './candidate'
 import { clusterSwitchover } from './cluster-switchover'
 import type { RedisControl } from './control'

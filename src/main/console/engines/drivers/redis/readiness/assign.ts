@@ -1,6 +1,6 @@
 /** Spells the change of a setting for the place where a server has it. */
-import { commandLine } from '../../../../../../contract/receivers'
-import { linesOf, named, note, type Fix, type Member } from '../../../readiness'
+import { commandLine } from '#contract/receivers'
+import { linesOf, named, note, type Fix, type Member } from '#console/engines/readiness'
 
 export const COPYABLE =
   named(`timeout tcp-keepalive notify-keyspace-events loglevel slowlog-* latency-monitor-threshold hz

@@ -11,7 +11,7 @@ import {
   type Fix,
   type Member,
   type ReadinessRules,
-} from '../../../readiness'
+} from '#console/engines/readiness'
 import { assign, COPYABLE, isDeliberate, quoted, RAISABLE, save } from './assign'
 
 const [EVICTION, REPLICATION, SENTINEL] = [

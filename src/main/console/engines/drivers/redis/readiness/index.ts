@@ -1,7 +1,7 @@
 /** Reads the settings of a server or a sentinel. */
 import * as v from 'valibot'
-import type { EngineReadiness } from '../../../engine'
-import { ALL_SETTINGS, SAVED_FILES } from '../../../readiness'
+import type { EngineReadiness } from '#console/engines/engine'
+import { ALL_SETTINGS, SAVED_FILES } from '#console/engines/readiness'
 import { numericField, parseFields, parsePairs, parseRecords, parseString } from '../fields'
 import { maxmemoryUsedBytes, modeOf, wouldEvict } from '../info'
 import { aclGrantCommand } from '../login'

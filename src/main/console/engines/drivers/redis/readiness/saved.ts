@@ -1,6 +1,6 @@
 /** Compares a server's running settings with its configuration file. */
-import { shellQuote } from '../../../../../ssh/shell'
-import { named, type Sheet } from '../../../readiness'
+import { shellQuote } from '#main/ssh/shell'
+import { named, type Sheet } from '#console/engines/readiness'
 
 const FILES_MAX = 8
 /** What the most important settings return to if no file has them. */

@@ -1,13 +1,23 @@
 /** A copy by `mariadb-dump`, which a private server loads. It is used only for what is known to survive as text. */
-import type { Translations } from '../../../../../../../contract/engines'
-import { shellQuote } from '../../../../../../ssh/shell'
-import { rateOf } from '../../../../../operations/repair/replace-data'
-import { joined, text } from '../../../../../operations/verb'
-import { quote, type MariadbContext, type MariadbControl } from '../control'
-import { readOrNull } from '../hazards'
-import { queryColumn } from '../state'
-import { tablesUnless, USERS_OWN, type CopyMethod, type Rebuild } from './copier'
-import { DISABLE_EVENTS, ON_NEW_DATA, throttle, TRY_SERVER } from './shell'
+import type { Translations } from '#contract/engines'
+import { shellQuote } from '#main/ssh/shell'
+import { rateOf } from '#console/operations/repair/replace-data'
+import { joined, text } from '#console/operations/verb'
+import { quote, type SqlContext, type SqlControl } from '#console/engines/drivers/mysql-family/operations/control'
+import { readOrNull } from '#console/engines/drivers/mysql-family/operations/hazards'
+import { queryColumn } from '#console/engines/drivers/mysql-family/operations/state'
+import {
+  tablesUnless,
+  USERS_OWN,
+  type CopyMethod,
+  type Rebuild,
+} from '#console/engines/drivers/mysql-family/operations/copier/copier'
+import {
+  DISABLE_EVENTS,
+  ON_NEW_DATA,
+  throttle,
+  TRY_SERVER,
+} from '#console/engines/drivers/mysql-family/operations/copier/shell'
 
 const list = (words: string): string => words.split(/\s+/).map(quote).join(', ')
 
@@ -41,7 +51,7 @@ UNION ALL SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, ' (STORED GENERATED)') ${
 const SEQUENCES = `SELECT CONCAT('\`', REPLACE(TABLE_SCHEMA, '\`', '\`\`'), '\`.\`', REPLACE(TABLE_NAME, '\`', '\`\`'), '\`')
   FROM information_schema.TABLES WHERE TABLE_TYPE = 'SEQUENCE' LIMIT 250`
 
-async function readInexact(control: MariadbControl): Promise<string[]> {
+async function readInexact(control: SqlControl): Promise<string[]> {
   const sequences = await queryColumn(control, SEQUENCES)
   // A dump resets the count of cycles.
   const cycled = sequences.map((name) => `SELECT ${quote(`${name} (CYCLE)`)} FROM ${name} WHERE cycle_count > 0`)
@@ -76,7 +86,7 @@ grep -qx loaded "$run/result" ||
 finish; rm -f "$new"/quorate-* "$new"/multi-quorate-*`
 
 /** Behind a broken link, the leader does not learn that the dump has ended, and keeps its locks. */
-async function endSessions(context: MariadbContext, control: MariadbControl, seenAs: string): Promise<void> {
+async function endSessions(context: SqlContext, control: SqlControl, seenAs: string): Promise<void> {
   const sql = `SELECT ID FROM information_schema.PROCESSLIST JOIN information_schema.INNODB_TRX ON trx_mysql_thread_id = ID
     WHERE USER = ${quote(control.user)} AND LOCATE(${quote(`${seenAs}:`)}, HOST) = 1 AND trx_rows_modified = 0 LIMIT 10`
   for (const id of await queryColumn(control, sql)) await control.kill(context, id)

@@ -1,22 +1,40 @@
 /** A physical copy by `mariadb-backup`. It runs on the leader's host, and is prepared on the member's. */
 import * as v from 'valibot'
-import type { Translations } from '../../../../../../../contract/engines'
-import { shellQuote } from '../../../../../../ssh/shell'
-import type { Repair, Target } from '../../../../../operations/repair/hook'
-import { fieldsOf, readHost } from '../../../../../operations/repair/host'
-import { addressOf } from '../../../../../operations/repair/address'
-import { rateOf } from '../../../../../operations/repair/replace-data'
-import { header, piped, proven } from '../../../../../operations/repair/shell'
-import { sendsPassword } from '../../../../../operations/repair/steps'
-import { OperationError, text } from '../../../../../operations/verb'
-import { FIELDS } from '../../responses'
-import type { MariadbContext } from '../control'
-import type { Address } from '../dialect'
-import { isOn, seriesOf } from '../start-options'
-import { memberIn, readInstallation, targetOf, type Installation } from '../installation'
-import { queryColumn, respondsIn } from '../state'
-import { FROM_BACKUP, tablesUnless, whyOtherFormat, type CopyMethod, type Rebuild } from './copier'
-import { DISABLE_EVENTS, GIVE_WAY, ON_NEW_DATA, reachesLeader, secretsOf, TRY_SERVER } from './shell'
+import type { Translations } from '#contract/engines'
+import { shellQuote } from '#main/ssh/shell'
+import type { Repair, Target } from '#console/operations/repair/hook'
+import { fieldsOf, readHost } from '#console/operations/repair/host'
+import { addressOf } from '#console/operations/repair/address'
+import { rateOf } from '#console/operations/repair/replace-data'
+import { header, piped, proven } from '#console/operations/repair/shell'
+import { sendsPassword } from '#console/operations/repair/steps'
+import { OperationError, text } from '#console/operations/verb'
+import { FIELDS } from '#console/engines/drivers/mysql-family/responses'
+import type { SqlContext } from '#console/engines/drivers/mysql-family/operations/control'
+import type { Address } from '#console/engines/drivers/mysql-family/operations/dialect'
+import { isOn, seriesOf } from '#console/engines/drivers/mysql-family/operations/start-options'
+import {
+  memberIn,
+  readInstallation,
+  targetOf,
+  type Installation,
+} from '#console/engines/drivers/mysql-family/operations/installation'
+import { queryColumn, respondsIn } from '#console/engines/drivers/mysql-family/operations/state'
+import {
+  FROM_BACKUP,
+  tablesUnless,
+  whyOtherFormat,
+  type CopyMethod,
+  type Rebuild,
+} from '#console/engines/drivers/mysql-family/operations/copier/copier'
+import {
+  DISABLE_EVENTS,
+  GIVE_WAY,
+  ON_NEW_DATA,
+  reachesLeader,
+  secretsOf,
+  TRY_SERVER,
+} from '#console/engines/drivers/mysql-family/operations/copier/shell'
 import { newCredentials, receive, send, socatAddress, WHOLE } from './stream'
 
 export interface Backup {
@@ -51,7 +69,7 @@ function onLeader({ target: { cluster, request, stamp }, leader }: Rebuild): Rep
 }
 
 /** The leader's files must suit the member's options. Two servers' keys cannot be compared. */
-async function assertSameFormat(context: MariadbContext, rebuild: Rebuild): Promise<void> {
+async function assertSameFormat(context: SqlContext, rebuild: Rebuild): Promise<void> {
   const { target, installation, leader } = rebuild
   const { options } = installation
   const { name } = target.member
@@ -71,7 +89,7 @@ async function assertSameFormat(context: MariadbContext, rebuild: Rebuild): Prom
 /**
  * Only reads. `seenAs` is the member's host as the leader sees it. Throws an OperationError that names what is missing.
  */
-export async function inspectBackup(context: MariadbContext, rebuild: Rebuild, seenAs: string): Promise<Backup> {
+export async function inspectBackup(context: SqlContext, rebuild: Rebuild, seenAs: string): Promise<Backup> {
   const { dialect, target } = rebuild
   const { cluster, member } = target
   const repair = onLeader(rebuild)

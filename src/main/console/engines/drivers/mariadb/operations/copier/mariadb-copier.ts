@@ -1,15 +1,15 @@
 /** MariaDB copies with `mariadb-backup` where it can, and otherwise with a dump. */
 import * as v from 'valibot'
-import { readHost } from '../../../../../operations/repair/host'
-import { OperationError, text } from '../../../../../operations/verb'
-import { withTimeoutOr } from '../../../../../platform/time/with-timeout'
-import { FIELDS, QUERIES } from '../../responses'
-import type { MariadbContext } from '../control'
-import { queryColumn } from '../state'
+import { readHost } from '#console/operations/repair/host'
+import { OperationError, text } from '#console/operations/verb'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { FIELDS, QUERIES } from '#console/engines/drivers/mysql-family/responses'
+import type { SqlContext } from '#console/engines/drivers/mysql-family/operations/control'
+import { queryColumn } from '#console/engines/drivers/mysql-family/operations/state'
 import { backupMethod, inspectBackup, type Backup } from './mariabackup'
-import type { Copier, Donor, Rebuild } from './copier'
+import type { Copier, Donor, Rebuild } from '#console/engines/drivers/mysql-family/operations/copier/copier'
 import { dumpMethod, type DumpFacts } from './dump'
-import { reachesLeader, secretsOf } from './shell'
+import { reachesLeader, secretsOf } from '#console/engines/drivers/mysql-family/operations/copier/shell'
 
 const INSPECT_TIMEOUT_MS = 20_000
 const TABLE_BYTES = 'SELECT SUM(DATA_LENGTH + INDEX_LENGTH) FROM information_schema.TABLES'
@@ -28,7 +28,7 @@ const withoutBackup = (error: unknown): Way => ({
   whyNoBackup: error instanceof OperationError ? error.explanation.message : NO_ANSWER,
 })
 
-async function findWay(context: MariadbContext, rebuild: Rebuild): Promise<Way> {
+async function findWay(context: SqlContext, rebuild: Rebuild): Promise<Way> {
   const script = `${reachesLeader(rebuild)}\nremote "$client" -NBe "SELECT SUBSTRING_INDEX(USER(), '@', -1)"`
   const seenAs = v.parse(
     hostSchema,

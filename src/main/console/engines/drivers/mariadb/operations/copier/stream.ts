@@ -5,10 +5,10 @@
  * other does.
  */
 import { isIP } from 'node:net'
-import { issueCertificate, newKeyPair } from '../../../../../../../runtime/trust/certificate'
-import { shellQuote } from '../../../../../../ssh/shell'
-import type { Address } from '../dialect'
-import { throttle } from './shell'
+import { issueCertificate, newKeyPair } from '#trust/certificate'
+import { shellQuote } from '#main/ssh/shell'
+import type { Address } from '#console/engines/drivers/mysql-family/operations/dialect'
+import { throttle } from '#console/engines/drivers/mysql-family/operations/copier/shell'
 
 const CONNECT_SECONDS = 60
 /** A backup is silent while it lists the tablespaces, and while it waits for a schema change. */

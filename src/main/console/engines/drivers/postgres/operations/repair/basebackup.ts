@@ -1,9 +1,9 @@
 /** The base backup that replaces a member's data, its rehearsal, and the space that a copy or a rewind takes. */
 import * as v from 'valibot'
-import type { Effect } from '../../../../../operations/effects'
-import type { Target } from '../../../../../operations/repair/hook'
-import type { CopySize } from '../../../../../operations/repair/replace-data'
-import { takesSpace } from '../../../../../operations/repair/steps'
+import type { Effect } from '#console/operations/effects'
+import type { Target } from '#console/operations/repair/hook'
+import type { CopySize } from '#console/operations/repair/replace-data'
+import { takesSpace } from '#console/operations/repair/steps'
 import { json } from '../../queries'
 import type { PostgresControl } from '../control'
 import type { OwnFiles } from './own-files'

@@ -1,7 +1,7 @@
 /** The shell functions for a data directory, and the proof of whose it is. Pure. */
-import { shellQuote } from '../../../../../../ssh/shell'
-import type { Repair, Target } from '../../../../../operations/repair/hook'
-import { addressOf } from '../../../../../operations/repair/address'
+import { shellQuote } from '#main/ssh/shell'
+import type { Repair, Target } from '#console/operations/repair/hook'
+import { addressOf } from '#console/operations/repair/address'
 import { isLocalHost } from '../../identity'
 import { OWN_FUNCTIONS } from './own-files'
 

@@ -1,8 +1,8 @@
 /** A copy brings its WAL in a folder of its own. Where the member's is a link, the WAL moves there afterwards. */
-import type { Translations } from '../../../../../../../contract/engines'
-import type { Target } from '../../../../../operations/repair/hook'
-import { hostStep, takesSpace } from '../../../../../operations/repair/steps'
-import { text, type Step } from '../../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import type { Target } from '#console/operations/repair/hook'
+import { hostStep, takesSpace } from '#console/operations/repair/steps'
+import { text, type Step } from '#console/operations/verb'
 import type { Sizes } from './basebackup'
 import type { OwnFiles } from './own-files'
 

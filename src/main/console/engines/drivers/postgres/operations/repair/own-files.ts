@@ -1,8 +1,8 @@
 /** What a data directory holds beside the data. A rewind or a copy would replace that by the primary's. */
-import type { Translations } from '../../../../../../../contract/engines'
-import type { Target } from '../../../../../operations/repair/hook'
-import { fieldsOf, namesOf, readHost } from '../../../../../operations/repair/host'
-import { text, type Condition, type Context } from '../../../../../operations/verb'
+import type { Translations } from '#contract/engines'
+import type { Target } from '#console/operations/repair/hook'
+import { fieldsOf, namesOf, readHost } from '#console/operations/repair/host'
+import { text, type Condition, type Context } from '#console/operations/verb'
 
 const OWN_FOLDERS = String.raw`-name 'log*' -o -name '*_log' -o -name '*.d' -o -name 'conf*' -o -name ssl -o -name tls -o -name 'cert*'`
 const NO_DATA = `! -name base ! -name global ! -name 'pg_*'`

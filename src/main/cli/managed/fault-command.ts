@@ -1,0 +1,140 @@
+/** `quorate cluster fault …` */
+import { Command } from 'commander'
+import type { LinkFault } from '#contract/managed'
+import type { Result } from '#core/base'
+import { EXIT_CODES_HELP } from '../exit-codes'
+import { failed, type Finish } from '../outcome'
+import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from '../parse-values'
+import { addFault, healFaults, runNodeAction, type NodeAction } from './managed-clusters'
+import { clusterOption, dataOption, nodeArgument, type ClusterFlags } from '../flags'
+
+const NODE_ACTIONS: readonly (readonly [NodeAction, string])[] = [
+  ['kill', 'kill its process with SIGKILL'],
+  ['stop', 'shut it down gracefully'],
+  ['start', 'start it again'],
+  ['restart', 'restart it'],
+  ['pause', 'suspend it with SIGSTOP: its connections stay open, and it does not respond'],
+  ['resume', 'resume a paused node'],
+]
+
+const HEALTHY_LINK: Omit<LinkFault, 'from' | 'to'> = {
+  kind: 'link',
+  bothWays: true,
+  cut: false,
+  latencyMs: 0,
+  jitterMs: 0,
+  loss: 0,
+  bytesPerSecondMax: null,
+}
+
+interface SlowOptions extends ClusterFlags {
+  readonly latency?: string
+  readonly jitter?: string
+  readonly loss?: string
+  readonly duplication?: string
+  readonly bandwidth?: string
+  readonly oneWay?: boolean
+}
+
+/** Builds the link fault of `slow` from its unparsed options. */
+export function parseSlowLinkFault(
+  from: string,
+  to: string,
+  options: Omit<SlowOptions, 'data' | 'cluster'>,
+): Result<LinkFault, 'usage'> {
+  const { latency, jitter, loss, duplication, bandwidth, oneWay } = options
+  const fault = { ...HEALTHY_LINK, from, to, bothWays: oneWay !== true }
+  const parts = [
+    ['latencyMs', latency, parseMilliseconds],
+    ['jitterMs', jitter, parseMilliseconds],
+    ['loss', loss, parseFraction],
+    ['duplication', duplication, parseFraction],
+    ['bytesPerSecondMax', bandwidth, parseBandwidth],
+  ] as const
+  if (parts.every(([, text]) => text === undefined)) {
+    return {
+      ok: false,
+      error: {
+        code: 'usage',
+        message: 'No way to slow the link is given.',
+        hint: 'Give --latency, --jitter, --loss, --duplication or --bandwidth.',
+      },
+    }
+  }
+  const change: Partial<Record<(typeof parts)[number][0], number>> = {}
+  for (const [name, text, parse] of parts) {
+    if (text === undefined) continue
+    const value = parse(text)
+    if (!value.ok) return value
+    change[name] = value.value
+  }
+  return { ok: true, value: { ...fault, ...change } }
+}
+
+export function faultCommand(defaultDirectory: string, finish: Finish): Command {
+  const fault = new Command('fault').description('inject or clear a fault')
+  const subcommand = (name: string, description: string): Command =>
+    fault.command(name).description(description).addOption(clusterOption()).addOption(dataOption(defaultDirectory))
+  for (const [action, description] of NODE_ACTIONS) {
+    subcommand(action, description)
+      .addArgument(nodeArgument('<node>', 'for example n1'))
+      .action(async (node: string, options: ClusterFlags) => {
+        finish(await runNodeAction(options.data, options.cluster, node, action))
+      })
+  }
+  subcommand('cut', 'stop all traffic between two nodes')
+    .addArgument(nodeArgument('<a>'))
+    .addArgument(nodeArgument('<b>'))
+    .option('--one-way', 'only from a to b')
+    .action(async (from: string, to: string, options: ClusterFlags & { oneWay?: boolean }) => {
+      finish(
+        await addFault(options.data, options.cluster, {
+          ...HEALTHY_LINK,
+          from,
+          to,
+          cut: true,
+          bothWays: options.oneWay !== true,
+        }),
+      )
+    })
+  subcommand('partition', 'partition the nodes into groups that cannot reach each other')
+    .argument('<groups>', 'for example n1,n2/n3; a node in no group is isolated')
+    .action(async (text: string, options: ClusterFlags) => {
+      const groups = parsePartitionGroups(text)
+      finish(
+        groups.ok
+          ? await addFault(options.data, options.cluster, { kind: 'partition', groups: groups.value })
+          : failed(groups.error),
+      )
+    })
+  subcommand('slow', 'delay, drop or duplicate messages on a link')
+    .addArgument(nodeArgument('<a>'))
+    .addArgument(nodeArgument('<b>'))
+    .option('--latency <time>', 'added to each message, for example 150ms')
+    .option('--jitter <time>', 'maximum deviation from the latency')
+    .option('--loss <share>', 'share of messages lost, for example 10%')
+    .option('--duplication <share>', 'share of messages that arrive twice')
+    .option('--bandwidth <bytes>', 'maximum bytes per second, for example 64k')
+    .option('--one-way', 'only from a to b')
+    .action(async (from: string, to: string, options: SlowOptions) => {
+      const link = parseSlowLinkFault(from, to, options)
+      finish(link.ok ? await addFault(options.data, options.cluster, link.value) : failed(link.error))
+    })
+  subcommand('heal', 'clear one fault, or all of them')
+    .usage('[options] [cluster] [fault]')
+    .argument('[fault]', 'id of a fault, as `quorate cluster status` shows it')
+    .action(async (id: string | undefined, options: ClusterFlags) => {
+      finish(await healFaults(options.data, options.cluster, id))
+    })
+  return fault.addHelpText(
+    'after',
+    `
+Examples:
+  $ quorate cluster fault kill n2
+  $ quorate cluster fault cut n1 n3 --one-way
+  $ quorate cluster fault partition n1,n2/n3
+  $ quorate cluster fault slow n1 n2 --latency 150ms --jitter 50ms --loss 5%
+  $ quorate cluster fault heal
+${EXIT_CODES_HELP}`,
+  )
+}

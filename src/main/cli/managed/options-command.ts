@@ -1,0 +1,200 @@
+/** `quorate cluster options`: shows and changes the protocol options of a managed cluster. */
+import { Command, Option } from 'commander'
+import type { ClusterInfo } from '#contract/clusters'
+import { CHANGE_CALL, type Operation } from '#contract/managed-change'
+import type { OptionsPlan, ManagedClusterState } from '#contract/managed'
+import { supportedOptions } from '#contract/shards'
+import {
+  countsMembers,
+  OPTION_NAMES,
+  OPTIONS,
+  optionsOf,
+  PROTOCOLS,
+  type OptionChange,
+  type OptionName,
+  type ProtocolOptions,
+} from '#managed/core/protocols'
+import type { ConsoleClient } from '#wire/client'
+import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
+import { dataOption } from '../flags'
+import { failed, printed, type Outcome, type Finish } from '../outcome'
+import { parseAssignments } from '#contract/option-values'
+import { withManagedCluster, waitForOperation } from './managed-clusters'
+import { formatColumns } from '../columns'
+
+interface Flags {
+  readonly data: string
+  readonly set?: readonly string[]
+  readonly dryRun?: boolean
+  readonly continue?: boolean
+  readonly cancel?: boolean
+}
+
+const CHANGE_MODES = {
+  rolling: 'members are restarted one at a time',
+  stopped: 'while the cluster is stopped',
+} as const
+
+export function optionsCommand(defaultDirectory: string, finish: Finish): Command {
+  return new Command('options')
+    .description('show the protocol options, or change them with --set')
+    .argument('[cluster]', 'name or id of the cluster (required if there are several)')
+    .addOption(
+      new Option(
+        '--set <option=value...>',
+        `options to change: ${OPTION_NAMES.map((option) => OPTIONS[option].notation).join(', ')}`,
+      ),
+    )
+    .option('--dry-run', 'with --set: show the plan, and change nothing')
+    .addOption(new Option('--continue', 'resume a change that failed or was cancelled').conflicts(['set', 'cancel']))
+    .addOption(new Option('--cancel', 'restart no further member').conflicts('set'))
+    .addOption(dataOption(defaultDirectory))
+    .action(async (name: string | undefined, flags: Flags) => {
+      finish(await options(name, flags))
+    })
+    .addHelpText(
+      'after',
+      `
+A running cluster restarts its members one at a time, each only while the others keep their quorum without it, and the next only once it has
+caught up. The console does this: interrupting the command does not stop the change; --cancel does. The read mode changes only while the cluster is stopped.
+
+prefer (Raft) lists the preferred leaders in order; prefer= clears the list. The others wait longer before they stand for election,
+and leadership is transferred to the first one that can lead once the cluster was started or all members were restarted. A preferred member that comes
+back later does not take it by itself: it stays where it is until the next election or transfer.
+
+Examples:
+  $ quorate cluster options demo
+  $ quorate cluster options demo --set snapshot-after=5000 forwarding=on --dry-run
+  $ quorate cluster options demo --set snapshot-after=5000 forwarding=on
+  $ quorate cluster options demo --set prefer=n2,n1
+  $ quorate cluster down demo && quorate cluster options demo --set reads=lease
+${EXIT_CODES_HELP}`,
+    )
+}
+
+async function options(
+  name: string | undefined,
+  { data, set, dryRun, continue: shouldResume, cancel }: Flags,
+): Promise<Outcome> {
+  const parsed = parseAssignments(set ?? [])
+  if (!parsed.ok) return failed(parsed.error)
+  return withManagedCluster(
+    data,
+    name,
+    async (connection, info) => {
+      if (cancel === true) {
+        const cancelled = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'options' })
+        return cancelled.ok ? waitAndShowOptions(connection, info) : failed(cancelled.error)
+      }
+      if (set === undefined && shouldResume !== true) return showOptions(connection, info)
+      return dryRun === true ? showPlan(connection, info, parsed.value) : applyOptions(connection, info, parsed.value)
+    },
+    { isReadOnly: cancel !== true && (dryRun === true || (set === undefined && shouldResume !== true)) },
+  )
+}
+
+function formatOption(chosen: ProtocolOptions, name: OptionName): string {
+  const option = OPTIONS[name]
+  if (countsMembers(option) && !chosen[name]) return 'a majority'
+  const value = formatValue(chosen[name] ?? option.default)
+  return option.kind === 'number' ? `${value} ${option.unit}` : value
+}
+
+/** Formats the value that each running member uses, or a single value if all agree. */
+function formatEffectiveValue({ nodes }: ManagedClusterState, option: OptionName): string {
+  const views = new Map<string, string[]>()
+  for (const { nodeId, runsWith } of nodes) {
+    if (runsWith === null) continue
+    const value = formatOption(runsWith, option)
+    views.set(value, [...(views.get(value) ?? []), nodeId])
+  }
+  if (views.size <= 1) return [...views.keys()][0] ?? '? (no process is running)'
+  return [...views].map(([value, nodeIds]) => `${value} (${nodeIds.join(', ')})`).join(' · ')
+}
+
+export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: ManagedClusterState): string {
+  const heading = `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`
+  const { options: next } = state
+  const rows = supportedOptions(state.protocol, state.shards !== undefined).map((option) => [
+    `  ${OPTIONS[option].notation}`,
+    formatEffectiveValue(state, option),
+    formatOption(next, option),
+    formatOption(optionsOf(state.protocol), option),
+    CHANGE_MODES[OPTIONS[option].changes],
+  ])
+  return [
+    heading,
+    formatColumns([['  OPTION', 'ACTIVE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]),
+    ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : []),
+  ].join('\n')
+}
+
+const PHASES: Readonly<Record<Operation['phase'], string>> = {
+  running: 'is in progress',
+  cancelling: 'is being cancelled',
+  done: 'is done',
+  cancelled: 'was cancelled',
+  failed: 'stopped',
+}
+
+function describeChange({ phase, steps, failure }: Operation): string {
+  const at = steps.map(({ nodeId, step }) => `${nodeId} ${step}`).join(', ')
+  return `The last change ${PHASES[phase]}: ${at}${failure === null ? '' : `\n  ${failure.message}\n  What to do: ${failure.hint ?? 'Check the members.'}`}`
+}
+
+async function showOptions(
+  connection: ConsoleClient,
+  info: ClusterInfo,
+  exitCode: Outcome['exitCode'] = EXIT.ok,
+): Promise<Outcome> {
+  const state = await connection.call('sandbox.state', { clusterId: info.id })
+  return state.ok ? printed(describeOptions(info, state.value), exitCode) : failed(state.error)
+}
+
+export function describePlan({ changes, restarts, later, canLose, refused }: OptionsPlan): string {
+  return [
+    ...(changes.length === 0
+      ? ['No option changes its value.']
+      : changes.map(
+          ({ option, from, to }) => `${OPTIONS[option].notation}: ${formatValue(from)} → ${formatValue(to)}`,
+        )),
+    restarts.length === 0
+      ? 'No member is restarted.'
+      : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (transfers leadership first)` : nodeId)).join(', ')}.`,
+    ...(canLose === null
+      ? []
+      : [
+          canLose < 0
+            ? 'Writes have stopped: there is no quorum.'
+            : `Voters that may fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`,
+        ]),
+    ...(later.length === 0 ? [] : [`Down now, and with the new values once started: ${later.join(', ')}.`]),
+    ...(refused === null ? [] : [`It would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
+  ].join('\n')
+}
+
+function formatValue(value: OptionChange['from']): string {
+  if (typeof value === 'boolean') return value ? 'on' : 'off'
+  return typeof value === 'object' && value.length === 0 ? 'nobody' : String(value)
+}
+
+async function showPlan(connection: ConsoleClient, info: ClusterInfo, requested: ProtocolOptions): Promise<Outcome> {
+  const plan = await connection.call('sandbox.planOptions', { clusterId: info.id, options: requested })
+  return plan.ok
+    ? printed(describePlan(plan.value), plan.value.refused === null ? EXIT.ok : EXIT.failed)
+    : failed(plan.error)
+}
+
+async function applyOptions(
+  connection: ConsoleClient,
+  info: ClusterInfo,
+  requested: ProtocolOptions,
+): Promise<Outcome> {
+  const set = await connection.call('sandbox.setOptions', { clusterId: info.id, options: requested }, CHANGE_CALL)
+  return set.ok ? waitAndShowOptions(connection, info) : failed(set.error)
+}
+
+async function waitAndShowOptions(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
+  const completed = await waitForOperation(connection, info)
+  return completed.ok ? showOptions(connection, info) : failed(completed.error)
+}

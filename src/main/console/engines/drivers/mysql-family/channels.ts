@@ -1,0 +1,72 @@
+/** The replication channels of a server, which may also be a Galera node. Pure. */
+import type { Reading } from '#core/observation'
+import { findMemberByAddress } from '../../polling/membership'
+import { splitEndpoint } from '../../connection/transport'
+import { resolveReportedEndpoint, type CommonSource } from './responses'
+import type { Metrics, PollContext } from './server'
+
+export const isIoRunning = (source: CommonSource): boolean => source.Slave_IO_Running === 'Yes'
+export const isReplicating = (source: CommonSource): boolean =>
+  isIoRunning(source) && source.Slave_SQL_Running === 'Yes'
+
+export const sourceAddressOf = ({ Master_Host, Master_Port }: CommonSource, { endpoint }: PollContext): string | null =>
+  resolveReportedEndpoint(Master_Host, Master_Port, splitEndpoint(endpoint).host)
+
+/**
+ * Master_Server_Id remains that of the last server reached, even after CHANGE MASTER. It is valid only while the IO
+ * thread runs.
+ */
+export const sourceIdOf = (source: CommonSource, context: PollContext): string | undefined =>
+  isIoRunning(source)
+    ? source.Master_Server_Id
+    : findMemberByAddress(context.known, sourceAddressOf(source, context) ?? '')?.id
+
+const lagMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: CommonSource): number | null =>
+  seconds === null ? null : 1_000 * Math.max(0, seconds - SQL_Delay)
+
+export function lagMetric(sources: readonly CommonSource[], { engineId }: PollContext): Metrics {
+  const lags = sources.flatMap((source) => lagMsOf(source) ?? [])
+  return lags.length === 0 ? {} : { [`${engineId}.replica-lag`]: Math.max(...lags) }
+}
+
+export function channelReadings(source: CommonSource, name: string, context: PollContext): Reading[] {
+  const {
+    Connection_name: channel,
+    Slave_IO_Running: io,
+    Slave_SQL_Running: sql,
+    Last_IO_Error: ioError,
+    Last_SQL_Error: sqlError,
+  } = source
+  const subject = channel === '' ? name : `${name} (${channel})`
+  const { engineId } = context
+  const stop = engineId === 'mysql' ? 'STOP REPLICA' : channel === '' ? 'STOP SLAVE' : `STOP SLAVE '${channel}'`
+  const [lagMs, sourceId] = [lagMsOf(source) ?? 0, sourceIdOf(source, context)]
+  const readings: (Reading | false)[] = [
+    io === 'No' &&
+      sql === 'No' &&
+      ioError === '' &&
+      sqlError === '' && { rule: `${engineId}.replication-stopped`, subject },
+    io === 'No' &&
+      (sql !== 'No' || ioError !== '') && {
+        rule: `${engineId}.io-stopped`,
+        subject,
+        detail: ioError || `${stop} IO_THREAD`,
+      },
+    sql === 'No' &&
+      (io !== 'No' || sqlError !== '') && {
+        rule: `${engineId}.sql-stopped`,
+        subject,
+        detail: sqlError || `${stop} SQL_THREAD`,
+      },
+    // The reading is about the source, so that a source that is down remains a single issue.
+    io === 'Connecting' &&
+      ioError !== '' && {
+        rule: `${engineId}.source-unreachable`,
+        subject,
+        detail: ioError,
+        ...(sourceId !== undefined && { about: sourceId }),
+      },
+    lagMs > 0 && { rule: `${engineId}.time-lag`, subject, value: lagMs },
+  ]
+  return readings.filter((each) => each !== false)
+}

@@ -1,0 +1,303 @@
+/** One mysql2 connection over the member connection, and the messages for server errors. */
+import type { Socket } from 'node:net'
+import { createConnection, type Connection } from 'mysql2'
+import { addressOf } from '#contract/engines'
+import type { MemberConnection } from '../../connection/member-connection'
+import {
+  fromTlsError,
+  tlsRequiredError,
+  tlsNotSupportedError,
+  connectionError,
+  DriverError,
+  authFailedError,
+  type ConnectionError,
+} from '../../connection/errors'
+import { identifyServer, MARIADB_DIALECT, otherServerError, type Dialect, type ServerIdentity } from './dialect'
+import { assertMaySend } from '../../connection/read-only'
+import { BULK_RESPONSE_MAX } from '../../limits'
+import { isRead } from './read-only'
+import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
+
+/** The fields that mysql2 adds to an error. */
+export type MysqlError = Error & {
+  readonly errno?: number | undefined
+  readonly code?: string
+  readonly fatal?: boolean
+  readonly sqlState?: string | undefined
+}
+
+export const authError = (message: string, hint: string): ConnectionError =>
+  connectionError('auth-failed', 'auth-failed', 'auth', message, hint)
+
+/** Returns null if the error is not a rejection by the server. */
+function classifyServerError(
+  { endpoint, access }: MemberConnection,
+  { code, errno }: MysqlError,
+  { spec, identified, flushHosts }: Dialect,
+): ConnectionError | null {
+  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, spec)
+  if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
+    return authError(
+      `${endpoint} requires an authentication method that Quorate does not support.`,
+      `Specify a user that is ${identified}.`,
+    )
+  }
+  switch (errno) {
+    case 1045:
+    case 1698: {
+      const failure = authFailedError(endpoint, access.auth)
+      // The server returns the same error to a user that requires TLS.
+      return access.tls === null && access.auth !== null
+        ? { ...failure, hint: `${failure.hint} If the user requires TLS, attach ${addressOf(spec, endpoint, true)}.` }
+        : failure
+    }
+    case 3159:
+      return tlsRequiredError(endpoint, spec)
+    case 1129:
+      return authError(
+        `${endpoint} has blocked this host after too many broken connections.`,
+        `Run ${flushHosts} there. Then look for port checks from this host, or raise max_connect_errors.`,
+      )
+    case 1130:
+      return authError(
+        `${endpoint} has no user that may connect from this host.`,
+        'Create the monitoring user for this host.',
+      )
+    case 3955:
+    case 4150:
+      return authError(
+        `${endpoint} has blocked the user after too many wrong passwords.`,
+        'Run FLUSH PRIVILEGES there, and check the password.',
+      )
+    case 3118:
+    case 4151:
+      return authError(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
+    case 1820:
+    case 1862:
+      return authError(
+        `The password of the user has expired at ${endpoint}.`,
+        'Set a new one, then authenticate again.',
+      )
+    case 1040:
+      return {
+        rejectsClients: true,
+        ...connectionError(
+          'unreachable',
+          'unknown',
+          'auth',
+          `${endpoint} runs, and has no free connection.`,
+          'Log in as an administrator, and end idle sessions or raise max_connections.',
+        ),
+      }
+    case 3032:
+      return connectionError(
+        'unreachable',
+        'unknown',
+        'auth',
+        `${endpoint} runs with offline_mode, and accepts only administrators.`,
+        'Read its error log. To end that, run SET GLOBAL offline_mode = OFF there.',
+      )
+    case 1203:
+    case 1226:
+      return {
+        isOwnLimit: true,
+        ...connectionError(
+          'unreachable',
+          'unknown',
+          'auth',
+          `${endpoint} accepts no more connections or queries of this user.`,
+          'Raise the limits of the user, or max_user_connections.',
+        ),
+      }
+    case undefined:
+    default:
+      return null
+  }
+}
+
+/** Resolves to null if the server responds with one of these errors. */
+export const ignoreErrnos = (errnos: readonly number[], result: Promise<unknown>): Promise<unknown> =>
+  result.catch((error: unknown) => {
+    if (errnos.includes((error as MysqlError).errno ?? 0)) return null
+    throw error
+  })
+
+/** Resolves to null on any server error. For queries that only add evidence. */
+export const ignoreServerError = (result: Promise<unknown>): Promise<unknown> =>
+  result.catch((error: unknown) => {
+    if ((error as MysqlError).sqlState === undefined) throw error
+    return null
+  })
+
+/** Limit per login or query. mysql2 buffers every row, and prints a warning for each out-of-order packet. */
+const PACKETS_MAX = 500
+
+/** The internals of a mysql2 connection that receive bytes. */
+interface Mysql2Internals {
+  stream: Socket
+  readonly packetParser: { execute(chunk: Buffer): void }
+  handlePacket(packet: unknown): void
+  startTLS(done: () => void): void
+}
+
+export class Client {
+  /** The number of queries sent. */
+  queryCount = 0
+  unansweredSinceMs: number | null = null
+  readonly #transport: MemberConnection
+  readonly #dialect: Dialect
+  readonly #connection: Connection
+  /** The error that broke the connection; null while it is open. */
+  #failure: Error | null = null
+  #reject: (error: Error) => void = () => undefined
+  #packets = 0
+  #server: ServerIdentity | null = null
+
+  constructor(transport: MemberConnection, dialect = MARIADB_DIALECT) {
+    this.#dialect = dialect
+    this.#transport = transport
+    const { user = '', password = '' } = transport.access.auth ?? {}
+    const stream = transport.openPlainSocket().prependOnceListener('data', (first: Buffer) => {
+      this.#server = identifyServer(first)
+    })
+    this.#connection = createConnection({
+      stream,
+      user,
+      password,
+      connectTimeout: 0,
+      flags: ['-LOCAL_FILES'],
+      ...dialect.authOptions(transport),
+      disableEval: true,
+      typeCast: (field) => field.string('utf8'),
+      connectAttributes: { program_name: 'quorate' },
+      ...(transport.tlsOptions !== null && { ssl: {} }),
+    }).on('error', (error: MysqlError) => {
+      this.#fail(this.#translateError(error))
+    })
+    const internals = this.#connection as unknown as Mysql2Internals
+    this.#guardPackets(internals)
+    this.#overrideStartTls(internals)
+  }
+
+  /**
+   * Any login failure at a server of the other engine is reported as that. A successful login may lead through a proxy
+   * to the right one.
+   */
+  logIn(): Promise<unknown> {
+    return this.#wait((done) => {
+      this.#connection.connect(done)
+    }).catch((error: unknown) => {
+      const server = this.#server
+      throw server === null || server.id === this.#dialect.spec.id ? error : otherServerError(this.#transport, server)
+    })
+  }
+
+  get pid(): number {
+    return this.#connection.threadId
+  }
+
+  get isOpen(): boolean {
+    return this.#failure === null
+  }
+
+  async query(sql: string): Promise<unknown> {
+    assertMaySend(this.#transport.access, isRead(sql), 'A statement')
+    this.queryCount += 1
+    this.unansweredSinceMs = performance.now()
+    const result = await this.#wait((done) => this.#connection.query(sql, done))
+    this.unansweredSinceMs = null
+    return result
+  }
+
+  /** Closes gracefully: the server logs a warning for each aborted connection. */
+  close(): void {
+    if (this.#failure === null) this.#connection.end(() => undefined)
+  }
+
+  #wait(start: (done: (error: MysqlError | null, value?: unknown) => void) => unknown): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.#reject = reject
+      this.#packets = 0
+      if (this.#failure !== null) reject(this.#failure)
+      else
+        start((error, value) => {
+          if (error?.message === undefined) return resolve(value)
+          const translated = this.#translateError(error)
+          // The library gives a fatal error only to the pending request.
+          if (error.fatal === true) this.#failure ??= translated
+          reject(translated)
+        })
+    })
+  }
+
+  #translateError(error: MysqlError): Error {
+    if (error instanceof DriverError) return error
+    const classified = classifyServerError(this.#transport, error, this.#dialect)
+    if (classified !== null) return new DriverError(classified)
+    return error.code === 'PROTOCOL_CONNECTION_LOST' ? Object.assign(error, { code: 'ECONNRESET' }) : error
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error
+    this.#reject(this.#failure)
+  }
+
+  /** The library throws on some malformed packets inside a socket listener, which would crash the process. */
+  #guardPackets(internals: Mysql2Internals): void {
+    const handle = internals.handlePacket.bind(internals)
+    const packetsMax = this.#transport.access.readsInBulk ? BULK_RESPONSE_MAX.packets : PACKETS_MAX
+    internals.handlePacket = (packet) => {
+      try {
+        if ((this.#packets += 1) <= packetsMax) handle(packet)
+        else if (this.#failure === null) this.#fail(new Error('it sends too many packets'))
+      } catch {
+        this.#fail(new Error('a packet is malformed'))
+      }
+    }
+  }
+
+  /**
+   * The library's own TLS upgrade can verify only the name that it dials, hides why a certificate failed, and would
+   * bypass the member connection.
+   */
+  #overrideStartTls(internals: Mysql2Internals): void {
+    const transport = this.#transport
+    internals.startTLS = (done) => {
+      internals.stream = transport
+        .upgradeToTls(internals.stream.removeAllListeners('data'))
+        .once('secureConnect', done)
+        .on('data', (chunk: Buffer) => {
+          internals.packetParser.execute(chunk)
+        })
+        .on('error', (error: MysqlError) => {
+          this.#fail(
+            /CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code))
+              ? new DriverError(fromTlsError(transport.endpoint, error, transport.access.tls ?? {}, this.#dialect.spec))
+              : error,
+          )
+        })
+    }
+  }
+}
+
+/** Logs in as an application would, and leaves. */
+export async function probeLogin(connection: MemberConnection, dialect?: Dialect): Promise<void> {
+  const client = new Client(connection, dialect)
+  await client.logIn()
+  client.close()
+}
+
+/** Logs in for polling. */
+export async function openClient(connection: MemberConnection, dialect?: Dialect): Promise<Client> {
+  const client = new Client(connection, dialect)
+  await client.logIn()
+  await succeedSession(connection, client, async (id) => {
+    const stuck = `ID = ${id} AND COMMAND IN ('Query', 'Killed') AND TIME >= ${STUCK_SECONDS} AND INFO RLIKE '^(SHOW|SELECT|BEGIN|XA)'`
+    const rows = await ignoreServerError(client.query(`SELECT ID FROM information_schema.PROCESSLIST WHERE ${stuck}`))
+    return Array.isArray(rows) && rows.length > 0
+  }).catch((error: unknown) => {
+    client.close()
+    throw error
+  })
+  return client
+}

@@ -1,0 +1,71 @@
+/** MariaDB and MySQL share a protocol, and so the code of this folder that takes a `Dialect` or an `EngineId`. */
+import type { ConnectionOptions } from 'mysql2'
+import { addressOf } from '#contract/engines'
+import { connectionError, DriverError } from '../../connection/errors'
+import type { MemberConnection } from '../../connection/member-connection'
+import type { EngineSpec } from '../../engine'
+import { SPEC } from './spec'
+
+export type EngineId = 'mariadb' | 'mysql'
+
+export interface Dialect {
+  readonly spec: EngineSpec
+  /** The authentication plugins that differ from mysql2's. A plugin may throw a `DriverError`. */
+  authOptions(connection: MemberConnection): Pick<ConnectionOptions, 'authPlugins' | 'allowPublicKeyRetrieval'>
+  /** How a user that Quorate can log in as is created. */
+  readonly identified: string
+  /** The statement that unblocks a host. */
+  readonly flushHosts: string
+  /** The session variable that limits the time of a statement. */
+  readonly statementTimeout: { readonly variable: string; readonly unitMs: number }
+}
+
+/** For plugins that would send the password itself to any server that responds. */
+export const rejectingPlugin = () => () => Promise.reject(new Error('refused'))
+
+export const MARIADB_DIALECT: Dialect = {
+  spec: SPEC,
+  authOptions: () => ({
+    authPlugins: {
+      mysql_clear_password: rejectingPlugin,
+      sha256_password: rejectingPlugin,
+      caching_sha2_password: rejectingPlugin,
+    },
+  }),
+  identified: 'IDENTIFIED VIA mysql_native_password',
+  flushHosts: 'FLUSH HOSTS',
+  statementTimeout: { variable: 'max_statement_time', unitMs: 1_000 },
+}
+
+export interface ServerIdentity {
+  readonly id: EngineId
+  readonly version: string
+}
+
+/**
+ * Identifies a server by its first packet; null if that leaves the engine open. Protocol 10 and the version are
+ * followed by 13 bytes and the capabilities, whose lowest bit is CLIENT_MYSQL. MariaDB clears that bit, and may start
+ * its version with 5.5.5.
+ */
+export function identifyServer(bytes: Buffer): ServerIdentity | null {
+  const [, prefix, version, suffix = '', flags = '\0'] =
+    /^.{3}\0\n(5\.5\.5-)?(\d{1,3}\.\d{1,3}\.\d{1,3})([ -~]*)\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
+  if (version === undefined) return null
+  if (suffix.includes('MariaDB')) return { id: 'mariadb', version }
+  return prefix === undefined && flags.charCodeAt(0) % 2 === 1 ? { id: 'mysql', version } : null
+}
+
+export function otherServerError({ endpoint, access }: MemberConnection, { id, version }: ServerIdentity): DriverError {
+  const [found, expected] = id === 'mysql' ? ['MySQL', 'MariaDB'] : ['MariaDB', 'MySQL']
+  const address = addressOf({ ...SPEC, id }, endpoint, access.tls === null ? false : (access.tls.verify ?? true))
+  return new DriverError({
+    ...connectionError(
+      'wrong-engine',
+      'unknown',
+      'status',
+      `${endpoint} runs ${found} ${version}, not ${expected}.`,
+      `Attach it as ${address}.`,
+    ),
+    otherEngine: id,
+  })
+}

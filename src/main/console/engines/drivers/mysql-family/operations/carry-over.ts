@@ -1,0 +1,142 @@
+/** What a primary has that replication does not pass on: semi-synchronous settings, events, and durability. */
+import * as v from 'valibot'
+import type { Translations } from '#contract/engines'
+import { text } from '#console/operations/verb'
+import { FIELDS, rows } from '../responses'
+import type { SqlContext } from './control'
+import { needsLock, setGlobal, type SqlStep, type ReplicationDialect, type Roles, type Settings } from './dialect'
+import { shortList } from './hazards'
+import type { Member, Server } from './state'
+
+const binlogSchema = rows(v.object({ Binlog_Do_DB: FIELDS.text, Binlog_Ignore_DB: FIELDS.text }))
+
+/** What the login for changes may not read is null. The condition `privileges` reports what is required. */
+export interface Extras {
+  /** The enabled events, as `database.name`. */
+  readonly events: { readonly primary: readonly string[] | null; readonly candidate: readonly string[] | null }
+  readonly binlogFilter: string | null
+  /** The candidate's host, as the primary lists it. */
+  readonly seenAs: string
+}
+
+export async function readExtras(
+  context: SqlContext,
+  dialect: ReplicationDialect,
+  primary: Member,
+  candidate: Member,
+): Promise<Extras> {
+  const control = context.control(primary.id)
+  const orNull = <Value>(result: Promise<Value>): Promise<Value | null> => result.catch(() => null)
+  const [own, theirs, binlog, seenAs] = await Promise.all([
+    orNull(dialect.readEvents(control, true)),
+    orNull(dialect.readEvents(context.control(candidate.id), true)),
+    orNull(dialect.readBinlogStatus(control).then((result) => v.parse(binlogSchema, result)[0])),
+    orNull(dialect.readHostOf(control, candidate)),
+  ])
+  return {
+    events: { primary: own, candidate: theirs },
+    binlogFilter: binlog
+      ? Object.entries(binlog)
+          .flatMap(([name, list]) => (list === '' ? [] : [`${name.toLowerCase()}=${list}`]))
+          .join(' ')
+      : null,
+    seenAs: seenAs ?? '',
+  }
+}
+
+/** Returns the settings that make commits on the candidate wait as they do on the primary. */
+export function semiSyncSettings({ dialect, primary }: Roles): Settings {
+  const { isSource, settings } = dialect.semiSync(primary)
+  return isSource ? settings : {}
+}
+
+/** An event runs with its definer's privileges, so `read_only` may not stop it. */
+export const movesScheduler = ({ dialect, primary }: Roles, { events }: Extras): boolean =>
+  needsLock(dialect) &&
+  primary.server.event_scheduler === 'ON' &&
+  [events.primary, events.candidate].some((list) => Boolean(list?.length))
+
+function setScheduler(
+  dialect: ReplicationDialect,
+  id: string,
+  member: Server,
+  value: 'ON' | 'OFF',
+  title: Translations,
+): SqlStep {
+  const statements = setGlobal({ event_scheduler: value })
+  return {
+    id,
+    memberId: member.id,
+    title,
+    command: statements.join('\n'),
+    send: (context) => context.control(member.id).change(context, ...statements),
+    isDone: async (context) => (await dialect.readState(context, member)).server.event_scheduler === value,
+  }
+}
+
+export const stopEvents = ({ dialect, primary }: Roles): SqlStep => ({
+  ...setScheduler(
+    dialect,
+    'stop-events',
+    primary,
+    'OFF',
+    text(`Stop the events of ${primary.name}`, `停止 ${primary.name} 的事件`),
+  ),
+  undo: (context) => context.control(primary.id).change(context, ...setGlobal({ event_scheduler: 'ON' })),
+})
+
+export const startEvents = ({ dialect, candidate }: Roles): SqlStep => ({
+  ...setScheduler(
+    dialect,
+    'start-events',
+    candidate,
+    'ON',
+    text(`Start the event scheduler of ${candidate.name}`, `启动 ${candidate.name} 的事件调度器`),
+  ),
+  isOptional: true,
+})
+
+/** Replicated events are disabled on a replica. `events` is null if they could not be read. */
+export function eventWarnings({ name, server }: Server, events: readonly string[] | null): Translations[] {
+  if (events?.length === 0 || (events === null && server.event_scheduler !== 'ON')) return []
+  return [
+    events === null
+      ? text(
+          `Events stay disabled on ${name}, and could not be listed. The check timed out, or needs GRANT EVENT ON *.*.`,
+          `${name} 上的事件将保持禁用，但无法列出这些事件。此检查超时，或需要 GRANT EVENT ON *.*。`,
+        )
+      : text(
+          `These events will not run until you enable them on ${name} with ALTER EVENT … ENABLE, and event_scheduler is ON: ${shortList(events)}.`,
+          `以下事件在 ${name} 上用 ALTER EVENT … ENABLE 启用且 event_scheduler 为 ON 之前不会运行：${shortList(events)}。`,
+        ),
+  ]
+}
+
+export function carryOverWarnings({ primary, candidate }: Roles, { events, binlogFilter }: Extras): Translations[] {
+  const running = primary.server.event_scheduler === 'ON' ? events.primary : []
+  const weaker = (['sync_binlog', 'innodb_flush_log_at_trx_commit'] as const).filter(
+    (name) => primary.server[name] === 1 && candidate.server[name] !== 1,
+  )
+  const { Master_SSL_CA_File, Master_SSL_CA_Path, Master_SSL_Cert, Master_SSL_Key } = candidate.channel
+  const files = [Master_SSL_CA_File, Master_SSL_CA_Path, Master_SSL_Cert, Master_SSL_Key].filter(Boolean).join(', ')
+  const warnings = [
+    ...eventWarnings(candidate, running && running.filter((each) => !events.candidate?.includes(each))),
+    ...weaker.map((name) =>
+      text(
+        `${candidate.name} is less durable: ${name} is ${candidate.server[name]} there, and 1 on ${primary.name}.`,
+        `${candidate.name} 的持久性较低：其 ${name} 为 ${candidate.server[name]}，而 ${primary.name} 上为 1。`,
+      ),
+    ),
+    Boolean(binlogFilter) &&
+      text(
+        `${primary.name} runs with ${binlogFilter}. What it does not log is missing on ${candidate.name}.`,
+        `${primary.name} 以 ${binlogFilter} 运行。它未记录的数据在 ${candidate.name} 上不存在。`,
+      ),
+    files !== '' &&
+      text(
+        `To replicate over TLS as ${candidate.name} did, ${primary.name} needs these files: ${files}.`,
+        `${primary.name} 要像 ${candidate.name} 那样通过 TLS 复制，需要这些文件：${files}。`,
+      ),
+  ]
+  return warnings.filter((each) => each !== false)
+}

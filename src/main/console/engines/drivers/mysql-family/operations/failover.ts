@@ -1,0 +1,413 @@
+/** The verb `failover`: promotes the replica that has received the most of a primary that has failed. */
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { isUnknown, type NodeObservation } from '#core/observation'
+import { commandFailure } from '#console/operations/command-failure'
+import { FENCED, fencedCondition } from '#console/operations/fenced-condition'
+import { namesOf, noResponse } from '#console/operations/members'
+import { whyReactivated } from '#console/operations/restart/transition'
+import { joined, memberName, OperationError, text } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition, Verb, VerbRequest } from '#console/operations/verb'
+import { isIoRunning } from '../channels'
+import { permitted } from './accounts'
+import { eventWarnings } from './carry-over'
+import type { SqlContext, SqlControl } from './control'
+import { semiSyncName, type SqlStep, type ReplicationDialect, type Takeover } from './dialect'
+import { readOrNull } from './hazards'
+import { addressOf, bestFirst, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible } from './layout'
+import { demotedWarnings, primaryWarnings } from './start-role'
+import { channelOf, readServers, stateOrFail, stateOrNull } from './state'
+import type { Member, Replica, Server, State } from './state'
+import {
+  detach,
+  promote,
+  protect,
+  repoint,
+  bystandersRespond,
+  endingAtSafePoint,
+  isPromoted,
+  isStopped,
+  secondPrimary,
+  takeoverWarnings,
+} from './takeover'
+
+const STOP_TIMEOUT_MS = 60_000
+const RELAY_LOG_TIMEOUT_MS = 600_000
+/** STOP SLAVE on a semi-synchronous replica first tries to reach its source. */
+const DETACH_TIMEOUT_MS = 30_000
+const SWITCH_OVER = text(
+  'Plan a switchover, which loses nothing. If the primary has just failed, try again once its replicas have missed a heartbeat.',
+  '请改用不丢失数据的切换。如果主节点刚刚故障，请在副本错过一次心跳后重试。',
+)
+
+/** The client errors of a source that cannot be reached. */
+const CONNECTION_ERRNOS = [2002, 2003, 2005, 2013]
+
+interface Roles extends Takeover {
+  readonly old: Member
+}
+
+interface Facts {
+  readonly servers: readonly Server[]
+  /** What the members' events and start options give cause for. */
+  readonly warnings: readonly Translations[]
+}
+
+/** An IO thread that has used up its retries was not stopped on purpose, so it is started after the failover. */
+const asRetrying = (server: Server): Server => ({
+  ...server,
+  sources: server.sources.map((channel) =>
+    channel.Slave_IO_Running === 'No' && CONNECTION_ERRNOS.includes(channel.Last_IO_Errno)
+      ? { ...channel, Slave_IO_Running: 'Connecting' }
+      : channel,
+  ),
+})
+
+/** Without GTIDs, only the state of the SQL thread tells. */
+const hasAppliedAll = (dialect: ReplicationDialect, state: State): boolean =>
+  dialect.gtids.countMissing(dialect.gtids.applied(state), dialect.gtids.received(state)) === 0 &&
+  state.sources.every(
+    (each) =>
+      dialect.usesGtids(each) ||
+      each.Slave_SQL_Running === 'No' ||
+      each.Slave_SQL_Running_State.includes('read all relay log'),
+  )
+
+function whyUnfit(dialect: ReplicationDialect, replica: Member, state: State): Explanation | null {
+  const isStuck =
+    !hasAppliedAll(dialect, state) && state.sources.some(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No')
+  if (!isStuck) return whyIneligible(dialect, replica, state)
+  return {
+    message: text(
+      `${replica.name} has received more than it has applied, and its SQL thread is stopped.`,
+      `${replica.name} 尚有已接收但未应用的事务，且其 SQL 线程已停止。`,
+    ),
+    advice: text(
+      `Run START ${dialect.keywords.replica} SQL_THREAD there, without stopping the IO thread: that can discard the relay log.`,
+      `请在其上运行 START ${dialect.keywords.replica} SQL_THREAD，且不要停止 IO 线程，否则中继日志可能被丢弃。`,
+    ),
+  }
+}
+
+function select(
+  dialect: ReplicationDialect,
+  cluster: ClusterSnapshot,
+  { to }: VerbRequest,
+  servers: readonly Server[],
+): Roles | Refusal {
+  const members = membersOf(cluster)
+  const primaries = primariesOf(cluster)
+  const silent = members.filter(({ id }) => !servers.some((each) => each.id === id))
+  // A primary that responds still gets a plan, whose condition says why it cannot be applied.
+  const [found, another] = (primaries.length > 0 ? primaries : silent)
+    .map((old) => ({ old, replicas: replicasOf(old, servers, members) }))
+    .filter(({ replicas }) => replicas.some(({ id }) => to === undefined || id === to))
+  if (found === undefined && primaries.length > 0 && !silent.some(({ id }) => id === to))
+    return noCandidate(
+      text(`${namesOf(primaries)} responds as a primary.`, `${namesOf(primaries)} 仍作为主节点响应。`),
+      SWITCH_OVER,
+    )
+  if (another !== undefined)
+    return noCandidate(
+      text('The replicas have different sources.', '各副本的复制源不同。'),
+      text('Name a replica of the failed primary with --to.', '请用 --to 指定故障主节点的一个副本。'),
+    )
+  const replicas = bestFirst(dialect, found?.replicas ?? [])
+  const candidate =
+    replicas.find((each) => (to === undefined ? whyUnfit(dialect, each, each) === null : each.id === to)) ?? replicas[0]
+  if (found !== undefined && candidate !== undefined)
+    return {
+      dialect,
+      old: found.old,
+      candidate,
+      address: addressOf(candidate),
+      siblings: replicas.filter((each) => each !== candidate),
+    }
+  const name = to && memberName(cluster, to)
+  return noCandidate(
+    name
+      ? text(`${name} does not respond as a replica of the failed primary.`, `${name} 没有作为故障主节点的副本响应。`)
+      : text('No replica of a known primary responds.', '没有已知主节点的副本响应。'),
+    text(
+      'Start the primary or a replica. The primary must be a member, so attach the cluster while it runs.',
+      '请启动主节点或副本。主节点必须是成员，因此请在其运行时接入集群。',
+    ),
+  )
+}
+
+/**
+ * The link to a primary that hangs stays up until slave_net_timeout, so a heartbeat that the polls missed counts too.
+ */
+function hears({ moment }: ClusterSnapshot, old: Member, replica: Replica, state: State | null): boolean {
+  const [now, before] = [state && channelOf(state, replica), replica.channel]
+  if (!now || !isIoRunning(now)) return false
+  const wasSilent = moment.observations.find(({ nodeId }) => nodeId === replica.id)?.peerStatus?.[old.id] === 'down'
+  return (
+    !wasSilent ||
+    now.Read_Master_Log_Pos !== before.Read_Master_Log_Pos ||
+    now.Slave_received_heartbeats !== before.Slave_received_heartbeats
+  )
+}
+
+async function whyNotFailed(
+  context: SqlContext,
+  cluster: ClusterSnapshot,
+  { dialect, old, candidate, siblings }: Roles,
+): Promise<Explanation | null> {
+  const replicas = [candidate, ...siblings]
+  const [own, ...states] = await Promise.all([old, ...replicas].map((each) => stateOrNull(context, dialect, each)))
+  const hearing = replicas.find((each, i) => hears(cluster, old, each, states[i] ?? null))
+  if (hearing)
+    return {
+      message: text(`${hearing.name} still hears ${old.name}.`, `${hearing.name} 仍能收到 ${old.name} 的消息。`),
+      advice: SWITCH_OVER,
+    }
+  if (own) return { message: text(`${old.name} still responds.`, `${old.name} 仍有响应。`), advice: SWITCH_OVER }
+  const promoted = siblings.find((each, i) => {
+    const state = states[i + 1]
+    return state && isPromoted(each, state)
+  })
+  if (promoted) return secondPrimary(promoted)
+  // If only the console is cut off, all are silent and the primary is healthy.
+  if (!states[0]) throw noResponse(candidate.name)
+  return null
+}
+
+async function whyNotBest(context: SqlContext, { dialect, candidate, siblings }: Roles): Promise<Explanation | null> {
+  const [state, others] = await Promise.all([
+    stateOrFail(context, dialect, candidate),
+    readServers(context, dialect, siblings),
+  ])
+  const ahead = others.find(
+    (each) => whyUnfit(dialect, each, each) === null && dialect.gtids.countLacking(state, each) > 0,
+  )
+  return (
+    whyUnfit(dialect, candidate, state) ??
+    (ahead === undefined
+      ? null
+      : {
+          message: text(
+            `${ahead.name} has transactions that ${candidate.name} lacks.`,
+            `${ahead.name} 拥有 ${candidate.name} 所缺少的事务。`,
+          ),
+          advice: text(
+            `Fail over to ${ahead.name}, and switch over afterwards.`,
+            `请先故障转移到 ${ahead.name}，之后再切换。`,
+          ),
+        })
+  )
+}
+
+/** A socket unit would start the old primary again at the next connection. */
+function staysFenced(old: Member, service: ClusterSnapshot['services'][string] | undefined): Condition<SqlControl> {
+  const fenced = fencedCondition<SqlControl>(old, service !== undefined)
+  return {
+    ...fenced,
+    async check(context) {
+      await fenced.check(context)
+      const reason = service && (await whyReactivated((script) => context.shell(old.id, script), service))
+      if (!reason) return null
+      const waiver = text(
+        `Or stop both yourself, and confirm that with --waive ${FENCED}.`,
+        `或手动停止两者，并用 --waive ${FENCED} 确认。`,
+      )
+      throw new OperationError({ message: reason.message, advice: joined(reason.advice, waiver) })
+    },
+  }
+}
+
+function stop({ id, name }: Member, service: ClusterSnapshot['services'][string]): SqlStep {
+  const { host, stop: command } = service
+  const advice = text(
+    `Stop it yourself, and plan again with --waive ${FENCED}.`,
+    `请手动停止它，然后加上 --waive ${FENCED} 重新生成计划。`,
+  )
+  return {
+    id: 'stop-primary',
+    memberId: id,
+    title: text(`Stop ${name}`, `停止 ${name}`),
+    command,
+    host,
+    timeoutMs: STOP_TIMEOUT_MS,
+    changesTopology: true,
+    advice,
+    async send(context) {
+      const result = await context.shell(id, command)
+      if (result.exitCode !== 0)
+        throw new OperationError({ ...commandFailure({ name, service }, result, command), advice })
+    },
+  }
+}
+
+const applyRelayLog = ({ dialect, candidate }: Roles): SqlStep => ({
+  id: 'apply-relay-log',
+  memberId: candidate.id,
+  title: text(`Wait until ${candidate.name} has applied what it received`, `等待 ${candidate.name} 应用完已接收的事务`),
+  command: '',
+  timeoutMs: RELAY_LOG_TIMEOUT_MS,
+  async isDone(context) {
+    const state = await dialect.readState(context, candidate)
+    const reason = whyUnfit(dialect, candidate, state)
+    if (reason !== null) throw new OperationError(reason)
+    return hasAppliedAll(dialect, state)
+  },
+})
+
+function lossOf({ dialect, old, candidate, siblings }: Roles, response: NodeObservation | undefined): Translations {
+  const { gtids } = dialect
+  const received = gtids.received(candidate)
+  const [end, counts, last] = [received || "''", gtids.counts(received), response?.groups[0]?.log.last]
+  const streams = last === undefined || isUnknown(last) ? undefined : last.streams
+  const seen = streams?.label
+  const known = Math.max(
+    Object.entries(streams?.counts ?? {}).reduce(
+      (sum, [stream, count]) => sum + Math.max(0, Number(count - (counts[stream] ?? 0n))),
+      0,
+    ),
+    ...siblings.map((each) => gtids.countLacking(candidate, each)),
+  )
+  const at = response && new Date(response.atMs).toISOString().replace(/\.\d+/, '')
+  return joined(
+    text(
+      `Every write after GTID ${end}, the last that ${candidate.name} received, is lost.`,
+      `${candidate.name} 最后收到的是 GTID ${end}，此后的所有写入都将丢失。`,
+    ),
+    seen === undefined
+      ? text(`How far ${old.name} got is unknown.`, `${old.name} 写到了何处未知。`)
+      : text(
+          `${old.name} was at ${seen} when it last responded (${at}); what it wrote later is unknown.`,
+          `${old.name} 最后一次响应时（${at}）位于 ${seen}，此后的写入情况未知。`,
+        ),
+    text(`Transactions known to be lost: ${known}.`, `已知丢失的事务数：${known}。`),
+  )
+}
+
+async function readWarnings(
+  context: SqlContext,
+  cluster: ClusterSnapshot,
+  { dialect, old, candidate }: Roles,
+): Promise<Translations[]> {
+  const [events, failed, promoted] = await Promise.all([
+    readOrNull(context, candidate, (control) => dialect.readEvents(control, false)),
+    dialect.readStartMode(context, cluster, old),
+    dialect.readStartMode(context, cluster, candidate),
+  ])
+  return [
+    ...demotedWarnings(dialect, old, failed),
+    ...(promoted.loadsPersisted ? [] : primaryWarnings(dialect, candidate, promoted)),
+    ...eventWarnings(candidate, events),
+  ]
+}
+
+function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): Translations[] {
+  const [{ name }, { isSource, isReplica, timeoutMs }] = [candidate, dialect.semiSync(candidate)]
+  if (!isSemiSync && (isSource || !isReplica)) return []
+  return [
+    isSemiSync
+      ? text(
+          `${name} will be semi-synchronous with its own timeout, ${timeoutMs} ms.`,
+          `${name} 将使用半同步复制，超时沿用其自身的设置：${timeoutMs} ms。`,
+        )
+      : text(
+          `${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once one follows it.`,
+          `${name} 不会等待副本确认。如需半同步复制，请在有副本跟随后设置 ${semiSyncName(dialect, 'source')}。`,
+        ),
+  ]
+}
+
+/** Earlier releases stored only the servers. */
+export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts | readonly Server[]> => ({
+  id: 'failover',
+  title: text('Fail over', '故障转移'),
+  description: text(
+    'Promotes a replica of a failed primary. Writes that it has not received are lost.',
+    '提升故障主节点的一个副本。该副本尚未收到的写入将会丢失。',
+  ),
+  risk: 'can-lose-data',
+  inputs: { to: 'optional', acceptLoss: 'required' },
+  whyNot: (cluster) => dialect.whyNoPromotion(cluster),
+  async inspect(context, cluster, request) {
+    const responding = await readServers(context, dialect, membersOf(cluster))
+    const servers = responding.map(asRetrying)
+    const roles = select(dialect, cluster, request, servers)
+    return { servers, warnings: 'code' in roles ? [] : await readWarnings(context, cluster, roles) }
+  },
+  plan(cluster, request, facts) {
+    const { servers, warnings } = 'servers' in facts ? facts : { servers: facts, warnings: [] }
+    const roles = select(dialect, cluster, request, servers)
+    if ('code' in roles) return roles
+    const [{ old, candidate }, { privileges }] = [roles, dialect]
+    const siblings = roles.siblings.filter(({ channel }) => dialect.canRepoint(channel))
+    const bystanders = membersOf(cluster).filter(({ id }) => id !== old.id && id !== candidate.id)
+    const service = request.waive.includes(FENCED) ? undefined : cluster.services[old.id]
+    const response = cluster.lastResponses?.find(({ nodeId }) => nodeId === old.id)
+    const { isSource, replicaCount } = dialect.semiSync(candidate)
+    // Without enough replicas that acknowledge, every commit would wait.
+    const isSemiSync =
+      response?.extras?.[semiSyncName(dialect, 'source', 'status')] !== undefined &&
+      isSource !== undefined &&
+      siblings.filter((each) => dialect.semiSync(each).isReplica && !isStopped(each)).length >= replicaCount
+    const why = text(
+      'Of the replicas that may be promoted, it has received the most.',
+      '在可以提升的副本中，它接收的事务最多。',
+    )
+    return {
+      summary: text(
+        `${candidate.name} replaces the failed primary ${old.name}.`,
+        `${candidate.name} 将取代故障的主节点 ${old.name}。`,
+      ),
+      candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
+      tolerates: { during: 0, after: siblings.length === 0 ? 0 : null },
+      loss: lossOf(roles, response),
+      undo: text(
+        `None. ${old.name} has the only copy of the lost writes, so keep its binary logs before you rebuild it.`,
+        `无法撤销。丢失的写入只存在于 ${old.name} 上，重建之前请保留其二进制日志。`,
+      ),
+      warnings: [
+        ...warnings,
+        ...semiSyncWarnings(roles, isSemiSync),
+        ...takeoverWarnings(roles, bystanders, servers),
+        ...(dialect.warnings?.(roles) ?? []),
+      ],
+      conditions: [
+        {
+          code: 'primary-failed',
+          text: text(`No replica hears ${old.name}`, `没有副本能收到 ${old.name} 的消息`),
+          check: (context) => whyNotFailed(context, cluster, roles),
+        },
+        staysFenced(old, service),
+        {
+          code: 'candidate-ready',
+          text: text(
+            `${candidate.name} has received the most, and may be promoted`,
+            `${candidate.name} 接收的事务最多，且可以被提升`,
+          ),
+          check: (context) => whyNotBest(context, roles),
+        },
+        permitted([
+          [candidate, [...privileges.candidate, ...(isSemiSync ? privileges.semiSync : [])]],
+          ...siblings.map((each) => [each, privileges.replica] as const),
+        ]),
+        ...dialect.failoverConditions(roles),
+        bystandersRespond(dialect, bystanders),
+      ],
+      steps: endingAtSafePoint([
+        ...(service === undefined ? [] : [stop(old, service)]),
+        ...protect(roles),
+        applyRelayLog(roles),
+        {
+          ...detach(roles, isSemiSync ? { [semiSyncName(dialect, 'source')]: true } : {}),
+          timeoutMs: DETACH_TIMEOUT_MS,
+        },
+        ...promote(roles),
+        ...siblings.map((each) => repoint(roles, each)),
+      ]),
+      guard: async (context, { id }) =>
+        ['stop-primary', 'detach', 'promote'].includes(id)
+          ? ((await whyNotFailed(context, cluster, roles)) ??
+            (id === 'stop-primary' ? null : whyNotBest(context, roles)))
+          : null,
+    }
+  },
+})

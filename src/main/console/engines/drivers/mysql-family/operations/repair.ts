@@ -1,0 +1,318 @@
+/** `start`, `rejoin` and the count of lost writes, for MariaDB and MySQL. */
+import type { Translations } from '#contract/engines'
+import { shellQuote } from '#main/ssh/shell'
+import type { Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
+import { readHost, survey, type Survey } from '#console/operations/repair/host'
+import { useRejoin } from '#console/operations/repair/request'
+import { laterLeader, replacedRefusal, wasPrimary } from '#console/operations/repair/start-role'
+import {
+  amountOf,
+  measureSave,
+  provenCondition,
+  saveStep,
+  sendsPassword,
+  startStep,
+  stopStep,
+} from '#console/operations/repair/steps'
+import { joined, text } from '#console/operations/verb'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { permitted } from './accounts'
+import type { SqlContext, SqlControl } from './control'
+import type { Copier } from './copier/copier'
+import { readOwnState } from './copier/own-state'
+import type { SqlStep } from './dialect'
+import {
+  catchingUp,
+  followStep,
+  hasDiverged,
+  hasReplicationLogin,
+  readSource,
+  whyDiverged,
+  whyNotReplicating,
+  type Source,
+} from './follow'
+import { fence, memberIn, readInstallation, targetOf, whyUnfenced, type Installation } from './installation'
+import {
+  isBehind,
+  parseScan,
+  SAVE,
+  scanner,
+  sizeOfSave,
+  UNCOMPARED,
+  type Comparison,
+  type Positions,
+} from './lost-writes'
+import { planRebuild, type CopyFacts } from './rebuild'
+import type { GtidRange, RepairDialect, StoredOptions } from './repair-dialect'
+import { demotedWarnings } from './start-role'
+import { respondsIn, stateOrNull } from './state'
+
+/** A plan cannot wait for a long scan. The run that saves the writes does. */
+const SCAN_TIMEOUT_MS = 8_000
+
+const INCOMPLETE = text('Its data is missing or incomplete.', '其数据缺失或不完整。')
+
+interface RejoinFacts {
+  readonly source: Source
+  readonly warnings: readonly Translations[]
+  /** Null for a running server that only has to follow. */
+  readonly files: { readonly installation: Installation; readonly survey: Survey } | null
+  readonly copy: (CopyFacts & { readonly why: Translations }) | null
+}
+
+interface StartFacts {
+  readonly options: StoredOptions
+  readonly hasLostWrites: boolean
+  /** A repair has begun to replace its data. */
+  readonly isIncomplete: boolean
+}
+
+/** Only MySQL, which persists variables, syncs its binary log by default. */
+const isSynced = ({ replication }: RepairDialect, { options }: Installation): boolean =>
+  (options['sync_binlog']?.value ?? (replication.persistence ? '1' : '0')) === '1' &&
+  (options['innodb_flush_log_at_trx_commit']?.value ?? '1') === '1'
+
+async function readPositions(
+  context: SqlContext,
+  dialect: RepairDialect,
+  { cluster, member, leader }: Rejoin,
+): Promise<Positions> {
+  const [own, server] = [memberIn(cluster, member), memberIn(cluster, leader)]
+  return { held: await dialect.readHeld(context, server, own), purged: await dialect.readPurged(context, server) }
+}
+
+async function compare(
+  context: SqlContext,
+  dialect: RepairDialect,
+  repair: Rejoin,
+  installation: Installation,
+): Promise<Comparison> {
+  const [{ cluster, member, leader }, target] = [repair, targetOf(dialect, repair, installation)]
+  const positions = await readPositions(context, dialect, repair)
+  // A running replica goes on to log what the leader writes.
+  const grows = (source: string): boolean =>
+    respondsIn(cluster, memberIn(cluster, member)) && (source === leader.id || source.endsWith(`-${leader.id}`))
+  const held = positions.held.map(([source, first, last]): GtidRange => [
+    source,
+    first,
+    grows(source) ? Number.MAX_SAFE_INTEGER : last,
+  ])
+  const output = await readHost(context, target, `${scanner({ ...positions, held })}\nscan`)
+  return parseScan(output, isSynced(dialect, installation))
+}
+
+/** Null if it can follow as it is. */
+function whyCopy(
+  { leader: { name }, request }: Rejoin,
+  found: Survey,
+  { writes, isBehind: lacksLogs }: Comparison,
+): Translations | null {
+  const amount = amountOf(writes)
+  if (found.isEmpty || found.isIncomplete) return INCOMPLETE
+  if (writes.listed !== undefined)
+    return text(
+      `It has diverged: ${name} lacks ${amount.en}, which will be saved first.`,
+      `它已分叉：${name} 缺少其 ${amount['zh-CN']}，这些写入会先被保存。`,
+    )
+  if (writes.state !== 'none')
+    return text(
+      'It may have diverged: its binary logs are incomplete, or could not be decoded in time. They will be saved first.',
+      '它可能已分叉：其二进制日志不完整，或未能及时解码。这些日志会先被保存。',
+    )
+  if (lacksLogs) return text(`${name} has purged binary logs that it needs.`, `${name} 已清除它所需的二进制日志。`)
+  return request.rebuild ? text('A rebuild was requested.', '已要求重建。') : null
+}
+
+async function inspect(
+  context: SqlContext,
+  dialect: RepairDialect,
+  copier: Copier,
+  repair: Rejoin,
+): Promise<RejoinFacts> {
+  const { cluster, request } = repair
+  const [member, leader] = [memberIn(cluster, repair.member), memberIn(cluster, repair.leader)]
+  const [source, isUp] = [await readSource(context, dialect, repair), respondsIn(cluster, member)]
+  const isErrant = isUp && (await hasDiverged(context, dialect, member, leader))
+  const lacksLogs = isUp && isBehind(await dialect.readHeld(context, member), await dialect.readPurged(context, leader))
+  if (isUp && !isErrant && !lacksLogs && !request.rebuild) {
+    const mode = await dialect.replication.readStartMode(context, cluster, member)
+    return {
+      source,
+      warnings: mode.loadsPersisted ? [] : demotedWarnings(dialect.replication, member, mode),
+      files: null,
+      copy: null,
+    }
+  }
+  const installation = await readInstallation(context, dialect, repair)
+  const target = targetOf(dialect, repair, installation)
+  const [found, logs] = await Promise.all([
+    survey(context, target),
+    withTimeoutOr(compare(context, dialect, repair, installation), SCAN_TIMEOUT_MS, UNCOMPARED),
+  ])
+  const why = whyCopy(
+    repair,
+    found,
+    isErrant && logs.writes.state === 'none' ? UNCOMPARED : { ...logs, isBehind: isUp ? lacksLogs : logs.isBehind },
+  )
+  const facts = { source, warnings: [], files: { installation, survey: found } }
+  if (why === null) return { ...facts, copy: null }
+  const rebuild = { dialect, target, installation, leader, source }
+  const [donor, own, saved] = await Promise.all([
+    copier.readDonor(context, rebuild),
+    readOwnState(context, copier, rebuild),
+    measureSave(context, target, sizeOfSave(logs, dialect.exclude([]).length > 0)),
+  ])
+  return { ...facts, copy: { why, donor, own, saved } }
+}
+
+function plan(
+  dialect: RepairDialect,
+  copier: Copier,
+  repair: Rejoin,
+  { source, warnings, files, copy }: RejoinFacts,
+): RejoinPart<SqlControl> {
+  const [{ cluster }, { privileges, readOnly }] = [repair, dialect.replication]
+  const [member, leader] = [memberIn(cluster, repair.member), memberIn(cluster, repair.leader)]
+  const { name } = member
+  const join = dialect.join?.(cluster, member)
+  const delaySeconds = copy?.own?.delaySeconds ?? 0
+  const follow = join ?? followStep(dialect, repair, source, copy && { delaySeconds })
+  const shared = {
+    summary: text(
+      `${name} has not diverged, and follows ${leader.name} as it is.`,
+      `${name} 没有分叉，将直接跟随 ${leader.name}。`,
+    ),
+    warnings,
+    conditions: [
+      // The member has the leader's accounts.
+      permitted([[leader, [...privileges.restarted, ...(copy ? copier.privileges : [])]]]),
+      ...(join ? [] : [hasReplicationLogin(repair)]),
+    ],
+    ...(!join && {
+      hasCaughtUp: catchingUp(dialect, repair),
+      whyStuck: (context: SqlContext) => whyNotReplicating(context, dialect, member),
+    }),
+    async guard(context: SqlContext, { id }: SqlStep) {
+      if (id === 'start' && files !== null) return whyUnfenced(context, dialect, repair, files.installation)
+      return id === follow.id ? whyDiverged(context, dialect, repair) : null
+    },
+  }
+  if (files === null) {
+    const command = `SET GLOBAL ${readOnly} = 1`
+    const protect: SqlStep = {
+      id: 'read-only',
+      memberId: member.id,
+      title: text(`Make ${name} read-only`, `将 ${name} 设为只读`),
+      command,
+      changesTopology: true,
+      send: (context) => context.control(member.id).change(context, 'SET SESSION lock_wait_timeout = 10', command),
+    }
+    return { ...shared, steps: [protect, follow] }
+  }
+  const target = targetOf(dialect, repair, files.installation)
+  const fenced = fence(dialect, target, files.installation)
+  const conditions = [provenCondition<SqlControl>(target), ...shared.conditions, ...fenced.conditions]
+  const around = (...steps: SqlStep[]): SqlStep[] => [
+    stopStep(target),
+    ...fenced.steps,
+    ...steps,
+    startStep(target),
+    follow,
+  ]
+  if (copy === null) return { ...shared, conditions, steps: around() }
+  const save = saveStep<SqlControl>(target, {
+    script: `unused\n${SAVE}`,
+    size: copy.saved,
+    async secrets(context) {
+      const positions = await readPositions(context, dialect, repair)
+      return `${scanner(positions)}\nset -- ${dialect.exclude(positions.held).map(shellQuote).join(' ')}`
+    },
+    found(_context, output) {
+      const { writes } = parseScan(output, isSynced(dialect, files.installation))
+      return /^kept=.+/m.test(output) ? writes : { ...writes, state: 'none' }
+    },
+  })
+  const { installation, survey: found } = files
+  const rebuild = planRebuild(copier, { dialect, target, installation, leader, source }, found, copy)
+  const delayed = `${dialect.replication.keywords.source}_DELAY=${delaySeconds}`
+  return {
+    ...shared,
+    summary: joined(
+      text(`${name} is rebuilt from ${leader.name}.`, `将从 ${leader.name} 重新复制 ${name}。`),
+      copy.why,
+      rebuild.summary,
+    ),
+    ...(rebuild.loss && { loss: rebuild.loss }),
+    warnings: [
+      ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
+      ...rebuild.warnings,
+      ...(delaySeconds > 0
+        ? [
+            text(
+              `${name} keeps ${delayed}, but begins with the present data of ${leader.name}.`,
+              `${name} 会保留 ${delayed}，但将从 ${leader.name} 的当前数据开始。`,
+            ),
+          ]
+        : []),
+    ],
+    conditions: [...conditions, ...rebuild.conditions],
+    steps: [...rebuild.beforeStop, ...around(save, ...rebuild.steps)],
+  }
+}
+
+async function inspectStart(context: SqlContext, dialect: RepairDialect, repair: Repair): Promise<StartFacts> {
+  // A start erases nothing, so it needs no access to the files.
+  const [installation, { leader }] = [await readInstallation(context, dialect, repair).catch(() => null), repair]
+  const scan =
+    installation && leader && compare(context, dialect, { ...repair, leader }, installation).catch(() => null)
+  const logs = await withTimeoutOr(Promise.resolve(scan), SCAN_TIMEOUT_MS, null)
+  const mark =
+    installation &&
+    (await readHost(context, targetOf(dialect, repair, installation), '! is_marked || echo yes').catch(() => ''))
+  return {
+    options: installation?.options ?? {},
+    isIncomplete: Boolean(mark),
+    hasLostWrites: logs?.writes.listed !== undefined,
+  }
+}
+
+export const repairHookOf = (
+  dialect: RepairDialect,
+  copier: Copier,
+): RepairHook<SqlControl, RejoinFacts, StartFacts> => ({
+  async findLostWrites(context, repair) {
+    const installation = await readInstallation(context, dialect, repair)
+    const { isEmpty } = await survey(context, targetOf(dialect, repair, installation))
+    return isEmpty
+      ? { ...UNCOMPARED.writes, state: 'gone' }
+      : (await compare(context, dialect, repair, installation)).writes
+  },
+  start: {
+    inspect: (context, repair) => inspectStart(context, dialect, repair),
+    plan(repair, { options, hasLostWrites, isIncomplete }) {
+      const [ofGroup, leader, member] = [
+        dialect.whyNoGroupStart(repair, options),
+        laterLeader(repair),
+        memberIn(repair.cluster, repair.member),
+      ]
+      if (ofGroup) return { code: 'conditions-not-met', ...ofGroup }
+      if (isIncomplete) return { code: 'conditions-not-met', message: INCOMPLETE, advice: useRejoin(repair) }
+      if (leader === undefined) return {}
+      const refusal = replacedRefusal(repair, leader)
+      if (ofGroup === null) return hasLostWrites ? refusal : {}
+      // Without a leader, nothing else checks that it starts read-only.
+      if (wasPrimary(repair) ?? (hasLostWrites || repair.leader === null)) return refusal
+      return {
+        whyStuck: async (context) =>
+          (await stateOrNull(context, dialect.replication, member))?.sources.length === 0
+            ? refusal
+            : whyNotReplicating(context, dialect, member),
+      }
+    },
+  },
+  rejoin: {
+    whyNot: (cluster) => dialect.whyNoRejoin(cluster),
+    inspect: (context, repair) => inspect(context, dialect, copier, repair),
+    plan: (repair, facts) => plan(dialect, copier, repair, facts),
+  },
+})

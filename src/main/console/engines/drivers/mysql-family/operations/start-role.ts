@@ -1,0 +1,122 @@
+/** Makes a member's role outlast a restart where the engine can, and warns where it will not. */
+import * as v from 'valibot'
+import type { Translations } from '#contract/engines'
+import { joined, OperationError, text } from '#console/operations/verb'
+import type { SqlContext } from './control'
+import type { ReplicationDialect } from './dialect'
+import type { StartMode } from './start-options'
+import type { Member } from './state'
+
+const PERSISTED_BEFORE = 'persisted-before'
+const RESET = 'RESET PERSIST read_only; RESET PERSIST super_read_only'
+const persistedSchema = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.boolean()))
+
+/** Both variables, because each can override the other at a start. */
+export const persistStatements = ({ persistence }: ReplicationDialect, isReadOnly: boolean): string[] =>
+  persistence?.statements({ super_read_only: isReadOnly, read_only: isReadOnly }) ?? []
+
+/** A full disk is a reason to switch over, so a rejection is only reported. */
+async function tryToPersist(context: SqlContext, { id, name }: Member, statements: readonly string[]): Promise<void> {
+  try {
+    await context.control(id).change(context, ...statements)
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error
+    const command = statements.join('; ')
+    const advice = text(
+      `A restart may change the role of ${name}. Run there: ${command}`,
+      `重启可能改变 ${name} 的角色。请在其上运行：${command}`,
+    )
+    context.report(joined(error.explanation.message, advice))
+  }
+}
+
+/** The member must be in that role already. */
+export const persistRole = (
+  context: SqlContext,
+  dialect: ReplicationDialect,
+  member: Member,
+  isReadOnly: boolean,
+): Promise<void> => tryToPersist(context, member, persistStatements(dialect, isReadOnly))
+
+/** Journals what `restorePersisted` brings back. */
+export async function rememberPersisted(
+  context: SqlContext,
+  { persistence }: ReplicationDialect,
+  primary: Member,
+): Promise<void> {
+  if (persistence !== null && context.recall(PERSISTED_BEFORE) === undefined)
+    context.remember(PERSISTED_BEFORE, JSON.stringify(await persistence.read(context, primary)))
+}
+
+/** The primary must be writable again. */
+export async function restorePersisted(
+  context: SqlContext,
+  { persistence }: ReplicationDialect,
+  primary: Member,
+): Promise<void> {
+  const before = context.recall(PERSISTED_BEFORE)
+  if (persistence !== null && before !== undefined)
+    await tryToPersist(context, primary, persistence.restore(v.parse(persistedSchema, before)))
+}
+
+export function whyStartsWritable(
+  { readOnly, persistence }: ReplicationDialect,
+  { name }: Member,
+  mode: StartMode,
+): Translations {
+  const { isReadOnly, setting, loadsPersisted } = mode
+  const ignores = persistence !== null && !loadsPersisted
+  return joined(
+    isReadOnly === null
+      ? text(
+          `${name} may start writable: its start options could not be read on its host.`,
+          `${name} 启动后可能可写：无法在其主机上读取其启动选项。`,
+        )
+      : text(
+          `${name} would start writable: its start options have ${setting || `no ${readOnly}`}.`,
+          `${name} 启动后将可写：其启动选项中${setting ? `有 ${setting}` : `没有 ${readOnly}`}。`,
+        ),
+    ignores
+      ? text(
+          'SET PERSIST does not help with --no-defaults or persisted_globals_load=OFF.',
+          '使用 --no-defaults 或 persisted_globals_load=OFF 时，SET PERSIST 不起作用。',
+        )
+      : undefined,
+  )
+}
+
+export const setReadOnlyAdvice = ({ readOnly }: ReplicationDialect, { setting }: StartMode): Translations =>
+  setting === ''
+    ? text(`Put ${readOnly}=ON in its option file before a restart.`, `请在重启之前于其配置文件中加入 ${readOnly}=ON。`)
+    : text('Change that to ON before a restart.', '请在重启之前将其改为 ON。')
+
+/** For a member that is no longer the primary. */
+export const demotedWarnings = (dialect: ReplicationDialect, member: Member, mode: StartMode): Translations[] =>
+  mode.isReadOnly === true ? [] : [joined(whyStartsWritable(dialect, member, mode), setReadOnlyAdvice(dialect, mode))]
+
+/** Starting every server read-only is a safeguard, which the persisted role of a primary overrides. */
+export const overridesSafeguard = ({ name }: Member): Translations =>
+  text(
+    `Unlike the current primary, ${name} will start writable, also after a failover away from it. To prevent that, run there afterwards: ${RESET}`,
+    `与当前主节点不同，${name} 将以可写状态启动，即使它已被故障转移替换。如需避免，请随后在其上运行：${RESET}`,
+  )
+
+/** For a member that is, or becomes, the primary. */
+export function primaryWarnings(
+  { readOnly }: ReplicationDialect,
+  { name }: Member,
+  { isReadOnly, setting }: StartMode,
+): Translations[] {
+  if (isReadOnly === false) return []
+  return [
+    isReadOnly
+      ? text(
+          `After a restart, ${name} is read-only and writes stop: its start options have ${setting}. Remove that, or run SET GLOBAL read_only = 0 then.`,
+          `重启后 ${name} 将为只读，写入会停止：其启动选项中有 ${setting}。请删除该选项，或届时运行 SET GLOBAL read_only = 0。`,
+        )
+      : text(
+          `The start options of ${name} could not be read on its host (quorate cluster service). If they have ${readOnly}, writes stop after a restart.`,
+          `无法在 ${name} 的主机上读取其启动选项（quorate cluster service）。若其中有 ${readOnly}，重启后写入会停止。`,
+        ),
+  ]
+}

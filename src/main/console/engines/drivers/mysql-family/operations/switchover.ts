@@ -1,0 +1,421 @@
+/**
+ * The verb `switchover`. A read-only setting stops applications and outlives the console. Where privileged users bypass
+ * it, a global read lock stops them while the candidate applies the last write.
+ */
+import type { Translations } from '#contract/engines'
+import type { Refusal } from '#contract/operations'
+import type { Explanation } from '#contract/plans'
+import { namesOf } from '#console/operations/members'
+import { stalledLast } from '#console/operations/stalled-members'
+import { memberName, OperationError, text } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '#console/operations/verb'
+import { retry } from '#console/platform/time/wait'
+import { isReplicating } from '../channels'
+import { IS_WRITING, permitted } from './accounts'
+import {
+  carryOverWarnings,
+  movesScheduler,
+  readExtras,
+  semiSyncSettings,
+  startEvents,
+  stopEvents,
+  type Extras,
+} from './carry-over'
+import type { SqlContext, SqlControl } from './control'
+import { demote, disconnect, lock, setReadOnly, WHILE_PAUSED_MS, whyReplaced } from './demotion'
+import { needsLock, type SqlStep, type ReplicationDialect, type Roles } from './dialect'
+import { LONG_WRITE_SECONDS, transactionWarnings } from './hazards'
+import { addressOf, bestFirst, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible } from './layout'
+import { demotedWarnings, overridesSafeguard, primaryWarnings } from './start-role'
+import { channelOf, queryColumn, readServers, stateOrFail, type Member, type Replica, type Server } from './state'
+import {
+  detach,
+  follows,
+  promote,
+  protect,
+  repoint,
+  bystandersRespond,
+  DETACHED,
+  endingAtSafePoint,
+  REPLAN,
+  takeoverWarnings,
+  whyNotApplying,
+} from './takeover'
+
+export const CATCH_UP = { timeoutMs: 2_000, intervalMs: 20 }
+const PAUSE_EXPECTED_MS = 500
+
+export interface SwitchoverFacts {
+  readonly servers: readonly Server[]
+  /** Null if there is no candidate. */
+  readonly extras: Extras | null
+  /** What the members' transactions and start options give cause for. */
+  readonly warnings?: readonly Translations[]
+  /** The servers are in the order of preference already. */
+  readonly isRanked?: true
+}
+
+function selectPrimary(
+  { keywords: { replica } }: ReplicationDialect,
+  cluster: ClusterSnapshot,
+  servers: readonly Server[],
+): Server | Refusal {
+  const primaries = primariesOf(cluster)
+  const primary = servers.find(({ id }) => id === primaries[0]?.id)
+  if (primaries.length > 1)
+    return noCandidate(
+      text(`There are several primaries: ${namesOf(primaries)}.`, `存在多个主节点：${namesOf(primaries)}。`),
+      text(
+        'A switchover needs exactly one. In a ring, move the clients; otherwise decide whose data to keep.',
+        '切换要求恰好有一个主节点。环形复制中请直接迁移客户端；否则请先确定保留哪一个的数据。',
+      ),
+    )
+  if (primary === undefined)
+    return noCandidate(
+      text('No primary responds, and a switchover needs one.', '没有主节点响应，而切换需要主节点在线。'),
+      text('Start the primary, or plan a failover.', '请启动主节点，或生成故障转移计划。'),
+    )
+  if (primary.sources.length === 0) return primary
+  return noCandidate(
+    text(
+      `${primary.name} has a source of its own, which would not carry over.`,
+      `${primary.name} 自身还有复制源，该复制源无法随之迁移。`,
+    ),
+    text(
+      `If it is a leftover, remove it with STOP ${replica} and RESET ${replica} ALL.`,
+      `如果只是残留配置，请用 STOP ${replica} 和 RESET ${replica} ALL 清除。`,
+    ),
+  )
+}
+
+/** Returns null if `to` does not respond. */
+function select(
+  dialect: ReplicationDialect,
+  cluster: ClusterSnapshot,
+  { to }: VerbRequest,
+  { servers, extras, isRanked }: SwitchoverFacts,
+): Roles | Refusal | null {
+  const primary = selectPrimary(dialect, cluster, servers)
+  if ('code' in primary) return primary
+  const chooseAnother = text(
+    'Choose a replica of it with --to, or leave that out.',
+    '请用 --to 选择它的一个副本，或省略该选项。',
+  )
+  if (to === primary.id)
+    return noCandidate(text(`${primary.name} is already the primary.`, `${primary.name} 已经是主节点。`), chooseAnother)
+  const direct = replicasOf(primary, servers, membersOf(cluster))
+  const replicas = isRanked ? direct : bestFirst(dialect, direct)
+  const isSound = (each: Replica): boolean =>
+    whyIneligible(dialect, each, each) === null &&
+    isReplicating(each.channel) &&
+    !dialect.gtids.hasErrant(each, primary)
+  const candidate =
+    to === undefined
+      ? (stalledLast(cluster.moment, replicas).find(isSound) ?? replicas[0])
+      : replicas.find(({ id }) => id === to)
+  if (candidate !== undefined)
+    return {
+      dialect,
+      primary,
+      candidate,
+      address: addressOf(candidate, extras?.seenAs),
+      siblings: replicas.filter((each) => each !== candidate),
+    }
+  if (to === undefined)
+    return noCandidate(
+      text(`No replica of ${primary.name} responds.`, `${primary.name} 没有副本响应。`),
+      text('Start one, or check the network.', '请启动一个副本，或检查网络。'),
+    )
+  if (!servers.some(({ id }) => id === to)) return null
+  const name = memberName(cluster, to)
+  return noCandidate(
+    text(`${name} does not replicate directly from ${primary.name}.`, `${name} 并非直接从 ${primary.name} 复制。`),
+    chooseAnother,
+  )
+}
+
+const readPosition = async (context: SqlContext, { dialect, primary }: Roles): Promise<string> =>
+  dialect.gtids.logged(await dialect.readState(context, primary))
+
+/** Throws an OperationError if the candidate is behind and applies nothing, unless this run has stopped it. */
+async function countBehind(context: SqlContext, { dialect, candidate }: Roles, position: string): Promise<number> {
+  const state = await dialect.readState(context, candidate)
+  const count = dialect.gtids.countMissing(dialect.gtids.applied(state), position)
+  const channels = state.sources.filter((each) => context.recall(DETACHED) === undefined || each.Last_SQL_Error !== '')
+  const reason = count > 0 ? whyNotApplying(dialect, candidate, channels) : null
+  if (reason !== null) throw new OperationError(reason)
+  return count
+}
+
+const readyText = ({ name }: Pick<Member, 'name'>): Condition<SqlControl>['text'] =>
+  text(`${name} replicates, has caught up, and may be promoted`, `${name} 正在复制、已追平，且可以被提升`)
+export const LAGS = text(
+  'Wait until it has caught up, or choose another replica with --to.',
+  '请等待其追平，或用 --to 选择其他副本。',
+)
+
+const candidateReady = (roles: Roles): Condition<SqlControl> => ({
+  code: 'candidate-ready',
+  text: readyText(roles.candidate),
+  timeoutMs: 10_000,
+  async check(context) {
+    const { dialect, primary, candidate } = roles
+    const { name } = candidate
+    const state = await stateOrFail(context, dialect, candidate)
+    const channel = channelOf(state, candidate)
+    const reason =
+      whyIneligible(dialect, candidate, state) ?? (await dialect.gtids.whyDiverged(context, candidate, primary))
+    if (reason !== null) return reason
+    if (!follows(channel, primary)) {
+      const detail =
+        channel?.Last_IO_Error ||
+        channel?.Last_SQL_Error ||
+        `IO_Running=${channel?.Slave_IO_Running}, SQL_Running=${channel?.Slave_SQL_Running}`
+      return {
+        message: text(
+          `${name} does not replicate from ${primary.name}: ${detail}.`,
+          `${name} 没有从 ${primary.name} 复制：${detail}。`,
+        ),
+        advice: text(
+          'Repair its replication, or choose another replica with --to.',
+          '请修复其复制，或用 --to 选择其他副本。',
+        ),
+      }
+    }
+    const position = await readPosition(context, roles)
+    const behind = await retry(
+      () => countBehind(context, roles, position),
+      (count) => count > 0,
+      CATCH_UP,
+    )
+    if (behind === 0) return null
+    return {
+      message: text(`${name} lags: it lacks ${behind} of the transactions.`, `${name} 落后 ${behind} 个事务。`),
+      advice: LAGS,
+    }
+  },
+})
+
+const primaryReady = ({ dialect, primary }: Roles): Condition<SqlControl> => ({
+  code: 'primary-ready',
+  text: text(`${primary.name} is writable, and runs no long write`, `${primary.name} 可写，且没有耗时的写入`),
+  async check(context) {
+    const { name } = primary
+    if ((await stateOrFail(context, dialect, primary)).server.read_only)
+      return {
+        message: text(`${name} is read-only.`, `${name} 为只读。`),
+        advice: text(
+          'Find out why. If no other server has replaced it, run SET GLOBAL read_only = 0.',
+          '请查明原因。如果没有其他服务器接替它，请运行 SET GLOBAL read_only = 0。',
+        ),
+      }
+    const ids = await queryColumn(
+      context.control(primary.id),
+      `SELECT ID FROM information_schema.PROCESSLIST WHERE TIME >= ${LONG_WRITE_SECONDS} AND ${IS_WRITING} LIMIT 10`,
+    )
+    if (ids.length === 0) return null
+    return {
+      message: text(
+        `read_only would wait for a long write on ${name}, and hold up all others: session ${ids.join(', ')}.`,
+        `read_only 需要等待 ${name} 上耗时的写入，并会挡住其他写入：会话 ${ids.join(', ')}。`,
+      ),
+      advice: text('Wait until it has ended, or KILL it.', '请等待其结束，或将其 KILL。'),
+    }
+  },
+})
+
+function catchUp(roles: Roles): SqlStep {
+  const { candidate } = roles
+  let position: string | undefined
+  return {
+    id: 'catch-up',
+    memberId: candidate.id,
+    title: text(`Wait until ${candidate.name} has caught up`, `等待 ${candidate.name} 追平`),
+    command: '',
+    timeoutMs: 10_000,
+    advice: LAGS,
+    isDone: async (context) =>
+      (await countBehind(context, roles, (position ??= await readPosition(context, roles)))) === 0,
+  }
+}
+
+const isDrained = async (context: SqlContext, roles: Roles): Promise<boolean> =>
+  (await countBehind(context, roles, await readPosition(context, roles))) === 0
+
+function drain(roles: Roles): SqlStep {
+  const { candidate } = roles
+  return {
+    id: 'drain',
+    memberId: candidate.id,
+    title: text(`Wait until ${candidate.name} has applied the last write`, `等待 ${candidate.name} 应用最后一次写入`),
+    command: '',
+    timeoutMs: WHILE_PAUSED_MS,
+    // The primary may have accepted writes since an earlier console detached the candidate.
+    async send(context) {
+      if (context.recall(DETACHED) !== undefined) await detach(roles, semiSyncSettings(roles)).undo?.(context)
+    },
+    isDone: (context) => isDrained(context, roles),
+  }
+}
+
+async function guard(context: SqlContext, roles: Roles, stepId: string): Promise<Explanation | null> {
+  const { dialect, primary, candidate, siblings } = roles
+  if (stepId === 'read-only') {
+    // Logs in before the pause.
+    await Promise.all([primary, candidate].map(({ id }) => context.control(id).sessionIds()))
+    return whyReplaced(context, roles, [candidate, ...siblings])
+  }
+  if (stepId === 'lock' || stepId === 'detach') return whyReplaced(context, roles, [candidate])
+  if (stepId !== 'promote') return null
+  const reason = await dialect.gtids.whyDiverged(context, candidate, primary)
+  if (reason !== null) return reason
+  const state = await dialect.readState(context, primary)
+  const isFinal =
+    state.server[dialect.readOnly] === true && (await countBehind(context, roles, dialect.gtids.logged(state))) === 0
+  // The lock is asked last, so it was held when the position was read.
+  if (isFinal && (!needsLock(dialect) || (await context.control(primary.id).holdsReadLock()))) return null
+  return {
+    message: text(`Writes on ${primary.name} are no longer blocked.`, `${primary.name} 上的写入已不再被阻止。`),
+    advice: REPLAN,
+  }
+}
+
+function procedureOf(
+  cluster: ClusterSnapshot,
+  roles: Roles,
+  { servers, warnings = [] }: SwitchoverFacts,
+  extras: Extras,
+): Pick<Procedure<SqlControl>, 'warnings' | 'conditions' | 'steps' | 'guard'> {
+  const { dialect, primary, candidate, siblings } = roles
+  const { privileges } = dialect
+  const bystanders = membersOf(cluster).filter(({ id }) => id !== primary.id && id !== candidate.id)
+  const hasEvents = movesScheduler(roles, extras)
+  const optional = [
+    ...(dialect.semiSync(primary).isSource ? privileges.semiSync : []),
+    ...(hasEvents ? privileges.events : []),
+  ]
+  const [open, forgetSource] = promote(roles)
+  const following = [demote(roles, cluster.replicationUser ?? ''), ...siblings.map((each) => repoint(roles, each))]
+  return {
+    warnings: [
+      ...warnings,
+      ...carryOverWarnings(roles, extras),
+      ...takeoverWarnings(roles, bystanders, servers),
+      ...(dialect.warnings?.(roles, primary) ?? []),
+    ],
+    conditions: [
+      primaryReady(roles),
+      candidateReady(roles),
+      permitted([
+        [primary, [...privileges.primary, ...optional]],
+        [candidate, [...privileges.candidate, ...optional]],
+        ...siblings.map((each) => [each, privileges.replica] as const),
+      ]),
+      ...dialect.switchoverConditions(roles),
+      bystandersRespond(dialect, bystanders),
+    ],
+    steps: endingAtSafePoint([
+      ...protect(roles),
+      catchUp(roles),
+      ...(hasEvents ? [stopEvents(roles)] : []),
+      setReadOnly(roles),
+      ...(needsLock(dialect) ? [lock(primary)] : []),
+      drain(roles),
+      detach(roles, semiSyncSettings(roles)),
+      { ...open, resumesWrites: true },
+      forgetSource,
+      // Semi-synchronous commits wait for the first replica, so only a lock puts the clients first.
+      ...(needsLock(dialect) ? [disconnect(roles), ...following] : [...following, disconnect(roles)]),
+      ...(hasEvents ? [startEvents(roles)] : []),
+    ]),
+    guard: (context, { id }) => guard(context, roles, id),
+  }
+}
+
+async function readWarnings(
+  context: SqlContext,
+  cluster: ClusterSnapshot,
+  { dialect, primary, candidate }: Roles,
+): Promise<Translations[]> {
+  const [transactions, demoted, promoted] = await Promise.all([
+    transactionWarnings(context, primary),
+    dialect.readStartMode(context, cluster, primary),
+    dialect.readStartMode(context, cluster, candidate),
+  ])
+  return [
+    ...transactions,
+    ...(demoted.loadsPersisted ? [] : demotedWarnings(dialect, primary, demoted)),
+    ...(promoted.loadsPersisted && promoted.isReadOnly && demoted.isReadOnly ? [overridesSafeguard(candidate)] : []),
+    ...(promoted.loadsPersisted ? [] : primaryWarnings(dialect, candidate, promoted)),
+  ]
+}
+
+/** The steps depend on the candidate's settings, so a plan for one that did not respond has none. */
+const silentCandidate = (name: string): Condition<SqlControl> => ({
+  code: 'candidate-ready',
+  text: readyText({ name }),
+  check() {
+    throw new OperationError({
+      message: text(`${name} does not respond.`, `${name} 没有响应。`),
+      advice: text(
+        'Bring it back and plan again, or choose another replica with --to.',
+        '请恢复它后重新生成计划，或用 --to 选择其他副本。',
+      ),
+    })
+  },
+})
+
+type Switchover = Verb<SqlControl, SwitchoverFacts>
+
+export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required<Pick<Switchover, 'inspect'>> => ({
+  id: 'switchover',
+  title: text('Switch over', '主备切换'),
+  description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
+  risk: 'pauses-writes',
+  inputs: { to: 'optional', maxPauseMs: 'optional' },
+  whyNot: (cluster) => dialect.whyNoPromotion(cluster),
+  async inspect(context, cluster, request) {
+    const members = membersOf(cluster)
+    const isPrimary = ({ id }: Member): boolean => primariesOf(cluster).some((each) => each.id === id)
+    // The primary is read last, so that it has whatever its replicas have.
+    const servers = [
+      ...(await readServers(
+        context,
+        dialect,
+        members.filter((each) => !isPrimary(each)),
+      )),
+      ...(await readServers(context, dialect, members.filter(isPrimary))),
+    ]
+    const roles = select(dialect, cluster, request, { servers, extras: null })
+    if (roles === null || 'code' in roles) return { servers, extras: null }
+    const [extras, warnings] = await Promise.all([
+      readExtras(context, dialect, roles.primary, roles.candidate),
+      readWarnings(context, cluster, roles),
+    ])
+    return { servers, extras, warnings }
+  },
+  plan(cluster, request, facts) {
+    const [roles, { extras }] = [select(dialect, cluster, request, facts), facts]
+    if (roles !== null && 'code' in roles) return roles
+    const memberId = roles?.candidate.id ?? request.to ?? ''
+    const [name, old] = [memberName(cluster, memberId), namesOf(primariesOf(cluster))]
+    const why = text(
+      'Of the replicas that may be promoted, it is the furthest ahead.',
+      '在可以提升的副本中，它的进度最靠前。',
+    )
+    return {
+      summary: text(
+        `${name} becomes the primary, and ${old} its replica.`,
+        `${name} 将成为主节点，${old} 将成为其副本。`,
+      ),
+      candidate: { memberId, why: request.to === undefined ? why : null },
+      // The candidate cannot be spared while it takes over.
+      tolerates: { during: 0, after: cluster.derivation.margin.canLose },
+      pause: { expectedMs: PAUSE_EXPECTED_MS },
+      undo: text(`Switch over to ${old} again.`, `再切换回 ${old} 即可。`),
+      ...(roles === null || extras === null
+        ? { conditions: [silentCandidate(name)], steps: [] }
+        : procedureOf(cluster, roles, facts, extras)),
+    }
+  },
+})

@@ -1,0 +1,271 @@
+/** What switchover and failover share: promoting a replica, and making the others follow it. */
+import type { Translations } from '#contract/engines'
+import type { Explanation } from '#contract/plans'
+import { bystandersCondition, namesOf, silentAmong } from '#console/operations/members'
+import { OperationError, text, type Condition } from '#console/operations/verb'
+import { isReplicating } from '../channels'
+import type { SqlControl } from './control'
+import { needsLock, onReplica, setGlobal } from './dialect'
+import type { SqlStep, ReplicationDialect, Settings, Takeover } from './dialect'
+import { persistRole, persistStatements } from './start-role'
+import { channelOf, stateOrNull, type Channel, type Member, type Replica, type Server, type State } from './state'
+
+/** Short, because its undo comes before writes resume. */
+const DETACH_TIMEOUT_MS = 3_000
+const FOLLOW_TIMEOUT_MS = 20_000
+
+/** Remembered once replication on the candidate may have been stopped. */
+export const DETACHED = 'detached'
+const CHOOSE_PRIMARY = text(
+  'Decide which one stays the primary, and make the other its replica.',
+  '请确定保留哪一个为主节点，并让另一个成为它的副本。',
+)
+export const REPLAN = text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。')
+
+/** The IO thread runs before its source has accepted the position; the log file is known only afterwards. */
+export const follows = (channel: Channel | undefined, source: Member): boolean =>
+  channel !== undefined &&
+  isReplicating(channel) &&
+  channel.Master_Server_Id === source.id &&
+  channel.Master_Log_File !== ''
+
+export const isStopped = ({ channel }: Replica): boolean =>
+  channel.Slave_IO_Running === 'No' || channel.Slave_SQL_Running === 'No'
+
+/** A SQL thread does not start again by itself, so waiting for it is in vain. */
+export function whyNotApplying(
+  dialect: ReplicationDialect,
+  member: Member,
+  channels: readonly Channel[],
+): Explanation | null {
+  const stopped = channels.find(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No')
+  if (stopped === undefined) return null
+  const error = stopped.Last_SQL_Error
+  return {
+    message: text(
+      `The SQL thread of ${member.name} has stopped${error && `: ${error}`}.`,
+      `${member.name} 的 SQL 线程已停止${error && `：${error}`}。`,
+    ),
+    advice: text(
+      `Remove the cause, and run there: ${onReplica(dialect, 'START', stopped)}`,
+      `请排除原因，然后在其上运行：${onReplica(dialect, 'START', stopped)}`,
+    ),
+  }
+}
+
+/** For `isDone`. Throws the channel's error, which the runner reports if the step times out. */
+export function isFollowing(
+  { dialect, candidate, address }: Takeover,
+  member: Member,
+  channel: Channel | undefined,
+  isSent: boolean,
+): boolean {
+  if (follows(channel, candidate)) return true
+  const isRepointed = channel?.Master_Host === address.host && channel.Master_Port === address.port
+  if (!isSent || !isRepointed) return false
+  const reason = channel.Last_SQL_Error === '' ? null : whyNotApplying(dialect, member, [channel])
+  if (reason !== null) throw new OperationError(reason)
+  if (channel.Last_IO_Error !== '') throw new Error(channel.Last_IO_Error)
+  return false
+}
+
+/** Adds the semi-synchronous `settings` only now: with them, a replica's SQL thread would wait for acknowledgements. */
+export function detach({ dialect, candidate }: Takeover, settings: Settings): SqlStep {
+  const { id, name, channel } = candidate
+  const pick = (state: State): Settings =>
+    Object.fromEntries(Object.entries(dialect.semiSync(state).settings).filter(([key]) => key in settings))
+  const stop = onReplica(dialect, 'STOP', channel)
+  return {
+    id: 'detach',
+    memberId: id,
+    title: text(`Stop replication on ${name}`, `停止 ${name} 的复制`),
+    command: [stop, ...setGlobal(settings)].join('\n'),
+    timeoutMs: DETACH_TIMEOUT_MS,
+    changesTopology: true,
+    async send(context) {
+      context.remember(DETACHED, id)
+      await context.control(id).change(context, stop, ...(await dialect.statementsFor(context, candidate, settings)))
+    },
+    async isDone(context) {
+      const state = await dialect.readState(context, candidate)
+      const now = pick(state)
+      return (
+        state.sources.every((each) => each.Slave_IO_Running === 'No' && each.Slave_SQL_Running === 'No') &&
+        Object.entries(settings).every(([key, value]) => now[key] === value)
+      )
+    },
+    async undo(context) {
+      await context.control(id).fenceEarlierSessions(context)
+      const state = await dialect.readState(context, candidate)
+      if (isOpen(state)) throw new OperationError(secondPrimary(candidate))
+      if (hasLeft(candidate, state)) throw new OperationError(otherSource(candidate))
+      const statements = await dialect.statementsFor(context, candidate, pick(candidate))
+      await context.control(id).change(context, ...statements, onReplica(dialect, 'START', channel))
+    },
+  }
+}
+
+const isOpen = ({ server, sources }: State): boolean => !server.read_only && !sources.some(isReplicating)
+
+/** Many replicas are left writable, so `read_only` tells only if it was on. */
+export const isPromoted = (planned: State, now: State): boolean =>
+  isOpen(now) && (planned.server.read_only || now.sources.length === 0)
+
+/** True if somebody has removed or changed its source since the plan. */
+export function hasLeft(replica: Replica, now: State): boolean {
+  const channel = channelOf(now, replica)
+  return channel?.Master_Host !== replica.channel.Master_Host || channel.Master_Port !== replica.channel.Master_Port
+}
+
+export const otherSource = ({ name }: Member): Explanation => ({
+  message: text(
+    `The source of ${name} has changed, so another server may have been promoted.`,
+    `${name} 的复制源已改变，可能已有其他服务器被提升。`,
+  ),
+  advice: CHOOSE_PRIMARY,
+})
+
+/** Clients that look for a writable server must not find a candidate that still lacks writes. */
+export function protect({ dialect, candidate }: Takeover): SqlStep[] {
+  const { id, name, server } = candidate
+  const command = `SET GLOBAL ${dialect.readOnly} = 1`
+  const step: SqlStep = {
+    id: 'protect-candidate',
+    memberId: id,
+    title: text(`Make ${name} read-only until it is promoted`, `在提升之前将 ${name} 设为只读`),
+    command,
+    send: (context) => context.control(id).change(context, 'SET SESSION lock_wait_timeout = 5', command),
+    isDone: async (context) => (await dialect.readState(context, candidate)).server[dialect.readOnly] === true,
+    async undo(context) {
+      if (server[dialect.readOnly] === true) return
+      await context
+        .control(id)
+        .change(context, ...setGlobal({ [dialect.readOnly]: false, read_only: server.read_only }))
+    },
+  }
+  return needsLock(dialect) && server.read_only ? [] : [step]
+}
+
+export const secondPrimary = ({ name }: Member): Explanation => ({
+  message: text(
+    `${name} accepts writes now, so there would be two primaries.`,
+    `${name} 现在已接受写入，这样会出现两个主节点。`,
+  ),
+  advice: CHOOSE_PRIMARY,
+})
+
+export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, forgetSource: SqlStep] {
+  const { id, name, channel } = candidate
+  // That also turns `super_read_only` off.
+  const [open, reset] = ['SET GLOBAL read_only = 0', onReplica(dialect, 'RESET', channel, 'ALL')]
+  return [
+    {
+      id: 'promote',
+      memberId: id,
+      title: text(`Let ${name} accept writes`, `让 ${name} 接受写入`),
+      command: open,
+      isPointOfNoReturn: true,
+      promotes: true,
+      send: (context) => context.control(id).change(context, open),
+      isDone: async (context) => isOpen(await dialect.readState(context, candidate)),
+    },
+    {
+      id: 'forget-source',
+      memberId: id,
+      title: text(`Remove the source of ${name}`, `清除 ${name} 的复制源`),
+      command: [...persistStatements(dialect, false), reset].join('\n'),
+      async send(context) {
+        // A run may be continued long after somebody has made it read-only.
+        if (isOpen(await dialect.readState(context, candidate))) await persistRole(context, dialect, candidate, false)
+        await context.control(id).change(context, reset)
+      },
+      isDone: async (context) => (await dialect.readState(context, candidate)).sources.length === 0,
+    },
+  ]
+}
+
+export const followAdvice = ({ keywords }: ReplicationDialect, { name }: Member): Translations =>
+  text(
+    `Read SHOW ${keywords.replica} STATUS on ${name}, remove the cause, and continue the operation.`,
+    `请查看 ${name} 上的 SHOW ${keywords.replica} STATUS，排除原因后继续此操作。`,
+  )
+
+const repointStatements = ({ dialect, address }: Takeover, channel: Channel): string[] => [
+  onReplica(dialect, 'STOP', channel),
+  dialect.onChannel(dialect.keywords.change, channel, `TO ${dialect.sourceOptions(address, channel).join(', ')}`),
+  onReplica(dialect, 'START', channel),
+]
+
+/** A replica keeps its login, TLS, delay and filters. One that was stopped is not started. */
+export function repoint(takeover: Takeover, replica: Replica): SqlStep {
+  const { id, name, channel } = replica
+  const { dialect, candidate, address } = takeover
+  const wasStopped = isStopped(replica)
+  const statements = repointStatements(takeover, channel).slice(0, wasStopped ? -1 : undefined)
+  let isSent = false
+  return {
+    id: `repoint-${id}`,
+    memberId: id,
+    title: text(`Point ${name} at ${candidate.name}`, `让 ${name} 从 ${candidate.name} 复制`),
+    command: statements.join('\n'),
+    isOptional: true,
+    timeoutMs: FOLLOW_TIMEOUT_MS,
+    advice: followAdvice(dialect, replica),
+    async send(context) {
+      isSent = true
+      await context.control(id).change(context, ...statements)
+    },
+    async isDone(context) {
+      const now = channelOf(await dialect.readState(context, replica), replica)
+      return wasStopped
+        ? now?.Master_Host === address.host && now.Master_Port === address.port
+        : isFollowing(takeover, replica, now, isSent)
+    },
+  }
+}
+
+/** The rolling restart may end after the last step. */
+export const endingAtSafePoint = (steps: readonly SqlStep[]): SqlStep[] =>
+  steps.map((step, i) => (i === steps.length - 1 ? { ...step, isSafePoint: true } : step))
+
+export const bystandersRespond = (dialect: ReplicationDialect, bystanders: readonly Member[]): Condition<SqlControl> =>
+  bystandersCondition((context) => silentAmong(bystanders, (each) => stateOrNull(context, dialect, each)))
+
+/** `bystanders` are all members but the old and the new primary; `servers` those that responded. */
+export function takeoverWarnings(
+  takeover: Takeover,
+  bystanders: readonly Member[],
+  servers: readonly Server[],
+): Translations[] {
+  const { dialect, candidate, siblings } = takeover
+  const silent = namesOf(bystanders.filter(({ id }) => !servers.some((each) => each.id === id)))
+  const stopped = namesOf(siblings.filter(isStopped))
+  const writable = namesOf(siblings.filter(({ server }) => !server.read_only))
+  const change = repointStatements(takeover, candidate.channel).join('; ')
+  return [
+    ...(writable
+      ? [
+          text(
+            `${writable} is a replica without read_only. Clients that look for a writable server may write there, and those writes reach no other.`,
+            `${writable} 是未开启 read_only 的副本。寻找可写服务器的客户端可能写入它，而这些写入不会到达其他服务器。`,
+          ),
+        ]
+      : []),
+    ...(silent
+      ? [
+          text(
+            `${silent} will not be repointed. Run there later: ${change}`,
+            `${silent} 不会被重新指向。请稍后在其上运行：${change}`,
+          ),
+        ]
+      : []),
+    ...(stopped
+      ? [
+          text(
+            `Replication on ${stopped} stays stopped. Run START ${dialect.keywords.replica} there when it may resume.`,
+            `${stopped} 的复制将保持停止。可以恢复时，请在其上运行 START ${dialect.keywords.replica}。`,
+          ),
+        ]
+      : []),
+  ]
+}

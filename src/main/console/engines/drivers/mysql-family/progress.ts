@@ -1,0 +1,116 @@
+/** Builds the facts of progress that MariaDB and MySQL have in common. Pure. */
+import type { ProgressFacts, ProgressReason, ReplicaFacts, StepFacts } from '#core/observation'
+import { isIoRunning } from './channels'
+import { inState, STATES } from './process-list'
+import type { CommonSource, CommonStatus } from './responses'
+import type { PollContext } from './server'
+
+/** Neither an acknowledgement nor a pause by flow control normally takes this long. */
+const HELD_MS = 1_500
+/** A schema change, which may go on for hours without changing a row. */
+const ALTERS = /altering table|copy to tmp table|enabling keys|repair (by|with)|creating index/i
+/** A replicated statement that looks for its rows. */
+const SEARCHES = /find_row|applying batch|sending data|updating|searching rows|sort/i
+
+interface Writes {
+  readonly commits: ProgressFacts['commits']
+  /** Set while replication holds commits back, which explains all that wait. */
+  readonly heldBy: ProgressReason | false
+}
+
+/** `writes` is null for a server that takes none. */
+export function progressOf(
+  { connection_errors_max_connections: total }: CommonStatus,
+  { waiting, failedWrites, busiestClient }: PollContext,
+  writes: Writes | null,
+  replica: ReplicaFacts,
+): ProgressFacts {
+  const detail = ['max_connections', busiestClient].filter(Boolean).join('; ')
+  return {
+    replicas: [replica],
+    ...(total !== undefined && { rejectedConnections: { total, reason: { detail } } }),
+    ...(writes?.commits !== undefined && { commits: writes.commits }),
+    ...(writes && failedWrites && { failedWrites }),
+    waiting: !writes
+      ? []
+      : writes.heldBy
+        ? [{ on: 'commit', reason: { ...writes.heldBy, afterMs: HELD_MS } }]
+        : waiting,
+  }
+}
+
+/**
+ * `ownState` is known to be an applier's; MySQL's workers look like clients. The position stands still during a large
+ * transaction, so work on rows and pages counts too, unless the applier waits.
+ */
+export function applierStep(
+  server: CommonStatus,
+  { engineId, threads, rows, clock }: PollContext,
+  step: { readonly position: bigint; readonly isBehind: boolean; readonly lagMs?: number },
+  ownState = '',
+): StepFacts {
+  const { position, isBehind, lagMs = 0 } = step
+  const appliers = [
+    { host: null, state: ownState, seconds: lagMs / 1_000, sessions: 1, isClient: false },
+    ...(threads ?? []).filter(({ isClient }) => engineId === 'mysql' || !isClient),
+  ]
+  if (inState(appliers, ALTERS).length > 0 || ownState === 'User sleep')
+    return { position, isBehind, activity: clock.value }
+  const [blocked] = inState(appliers, STATES.diskFull, STATES.globalLock, STATES.tableLock)
+  const wait =
+    blocked?.state ??
+    ((server.innodb_row_lock_current_waits ?? 0) > 0 ? 'LOCK WAIT' : inState(appliers, STATES.commit)[0]?.state)
+  if (wait)
+    return {
+      position,
+      isBehind,
+      activity: rows.changed,
+      reason: { detail: wait },
+      ...(blocked && { stillForMs: 1_000 * blocked.seconds }),
+    }
+  const searched = inState(appliers, SEARCHES).length > 0 ? rows.read : 0
+  return { position, isBehind, activity: `${rows.changed} ${rows.pageWrites} ${searched}` }
+}
+
+/**
+ * A thread that has stopped has a rule of its own. `hasUnreceived`: the channel's source has logged something that the
+ * replica has not received.
+ */
+export function channelSteps<Source extends CommonSource>(
+  server: CommonStatus,
+  sources: readonly Source[],
+  context: PollContext,
+  hasUnreceived: (source: Source) => boolean,
+): ReplicaFacts {
+  const idle = { position: 0n, isBehind: false }
+  const isFull = ({ Slave_IO_State }: Source): boolean => STATES.diskFull.test(Slave_IO_State)
+  const receiving = sources.filter(isIoRunning).find((each) => isFull(each) || hasUnreceived(each))
+  const lagMsOf = ({ Seconds_Behind_Master: seconds }: Source): number => 1_000 * (seconds ?? 0)
+  const [applying] = sources
+    .filter((each) => each.SQL_Delay === 0 && lagMsOf(each) > 0)
+    .sort((one, other) => lagMsOf(other) - lagMsOf(one))
+  return {
+    received:
+      receiving === undefined
+        ? idle
+        : {
+            position: BigInt(receiving.Read_Master_Log_Pos),
+            // At relay_log_space_limit it waits for the applier, which is judged by itself.
+            isBehind: !receiving.Slave_IO_State.includes('relay log space'),
+            reason: { detail: receiving.Slave_IO_State },
+          },
+    applied:
+      applying === undefined
+        ? idle
+        : applierStep(
+            server,
+            context,
+            {
+              position: BigInt(applying.Exec_Master_Log_Pos),
+              isBehind: applying.Exec_Master_Log_Pos !== applying.Read_Master_Log_Pos,
+              lagMs: lagMsOf(applying),
+            },
+            applying.Slave_SQL_Running_State,
+          ),
+  }
+}

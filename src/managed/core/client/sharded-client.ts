@@ -1,0 +1,186 @@
+/**
+ * Makes a sharded cluster look like one group. Operations on keys go through the router, which has sessions of its own
+ * in the groups. So the session of a caller is needed only for locks: it is opened in the configuration group with its
+ * first lock, and a lost configuration group stops nothing else.
+ */
+import {
+  CONFIGURATION_GROUP,
+  groupOf,
+  openSessionAt,
+  ownerOf,
+  Router,
+  run,
+  type Procedure,
+  type Routed,
+  type Wish,
+} from '../shards'
+import { slotOf } from '#core/observation/slots'
+import {
+  BARE,
+  decodeCommand,
+  decodeQuery,
+  encodeReply,
+  unpackClientId,
+  type Operation as Change,
+} from '../statemachine'
+import { GroupClients } from './group-clients'
+import { CLIENT_LIMITS } from './limits'
+import type { ClientOptions, ClientPorts } from './ports'
+import type { FailureCode, Member, Operation, OperationClient, Outcome } from './types'
+
+const NONE: ReadonlyMap<string, number> = new Map()
+const CLOSED = 'The client was closed.'
+const DONE: Outcome = { kind: 'ok', reply: BARE.done, repeated: false }
+/** The router asks each group for its own place. */
+const ANY_PLACE: Outcome = { kind: 'ok', reply: encodeReply({ kind: 'number', value: 0 }), repeated: false }
+const NOT_ROUTED: Outcome = {
+  kind: 'failed',
+  code: 'refused',
+  message: 'A sharded cluster does not take this request.',
+}
+
+function outcomeOf(routed: Routed): Outcome {
+  if (routed.kind === 'unknown') return routed
+  if (routed.kind === 'failed')
+    return { ...routed, code: routed.code === 'session-expired' ? 'busy' : (routed.code as FailureCode) }
+  const { reply, by, standing, group } = routed
+  const outcome = {
+    kind: 'ok',
+    reply: reply.kind === 'done' ? BARE.done : encodeReply(reply),
+    repeated: false,
+  } as const
+  return standing === undefined
+    ? outcome
+    : { ...outcome, source: { by, ...standing, ...(group !== null && { group }) } }
+}
+
+export class ShardedClient implements OperationClient {
+  readonly nowMs: () => number
+  readonly shards = this
+  private readonly ports: ClientPorts
+  protected readonly groups: GroupClients
+  protected readonly router: Router
+  /** The ids of the callers' sessions that are open in the configuration group. */
+  private readonly lockSessions = new Set<string>()
+  /** Ends each procedure that is under way. */
+  private readonly endings = new Set<() => void>()
+  private closed = false
+
+  constructor(options: ClientOptions) {
+    this.ports = options.ports
+    this.groups = new GroupClients(options, () => this.router)
+    this.router = new Router(this.groups)
+    this.nowMs = this.groups.nowMs
+  }
+
+  run(operation: Operation): void {
+    const { kind, payload, deadlineMs, demand, member } = operation
+    const wish = { untilMs: deadlineMs, demand, member }
+    if (this.closed) return this.answerSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
+    if (this.endings.size >= CLIENT_LIMITS.operationsMax)
+      return this.answerSoon(operation, {
+        kind: 'failed',
+        code: 'busy',
+        message: 'Too many operations wait in this client.',
+      })
+    if (kind !== 'propose') {
+      const query = decodeQuery(payload)
+      if (query === null || query.kind === 'place')
+        return this.answerSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
+      return this.route(
+        operation,
+        this.router.query(query, kind === 'look' ? { ...wish, demand: { level: 'eventual', after: null } } : wish),
+      )
+    }
+    const command = decodeCommand(payload)
+    if (command === null || command.kind === 'ask' || command.kind === 'expire-session')
+      return this.answerSoon(operation, NOT_ROUTED)
+    if ('operation' in command)
+      return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, wish)
+    const clientId = unpackClientId(command.clientId)
+    if (!this.lockSessions.has(clientId)) return this.answerSoon(operation, DONE)
+    if (command.kind === 'close-session') this.lockSessions.delete(clientId)
+    this.toConfiguration(operation)
+  }
+
+  membersOf(key: string): readonly string[] | null {
+    const table = this.router.knownTable
+    return (table && groupOf(table, ownerOf(table, slotOf(key)))?.members) ?? null
+  }
+
+  leader(key?: string): string | null {
+    const table = this.router.knownTable
+    return table && this.groups.of(key === undefined ? CONFIGURATION_GROUP : ownerOf(table, slotOf(key))).leader()
+  }
+
+  setMembers(members: readonly Member[]): void {
+    this.groups.connections.members = members
+  }
+
+  outvoted(): ReadonlyMap<string, number> {
+    return NONE
+  }
+
+  close(): void {
+    this.closed = true
+    this.groups.close()
+    for (const end of [...this.endings]) end()
+  }
+
+  /** `session`: the packed id of the caller's session; null if it has none. */
+  private change(operation: Operation, change: Change, session: string | null, wish: Wish): void {
+    if (change.kind === 'acquire' || change.kind === 'release') this.lock(operation, unpackClientId(session ?? ''))
+    else if (change.kind === 'transact') this.answerSoon(operation, NOT_ROUTED)
+    else this.route(operation, session === null ? this.router.once(change, wish) : this.router.operate(change, wish))
+  }
+
+  private lock(operation: Operation, clientId: string): void {
+    if (this.lockSessions.has(clientId)) return this.toConfiguration(operation)
+    this.start(
+      openSessionAt(CONFIGURATION_GROUP, clientId, operation.deadlineMs - this.nowMs()),
+      { kind: 'failed', code: 'closed', message: CLOSED },
+      (failure) => {
+        if (failure !== null) return operation.done(outcomeOf(failure))
+        this.lockSessions.add(clientId)
+        this.toConfiguration(operation)
+      },
+    )
+  }
+
+  private toConfiguration({ kind, payload, repeatable, deadlineMs, done }: Operation): void {
+    this.groups.of(CONFIGURATION_GROUP).run({ kind, payload, repeatable, deadlineMs, done })
+  }
+
+  private route({ kind, done }: Operation, procedure: Procedure<Routed>): void {
+    this.start(
+      procedure,
+      kind === 'propose' ? { kind: 'unknown', message: CLOSED } : { kind: 'failed', code: 'closed', message: CLOSED },
+      (routed) => {
+        done(outcomeOf(routed))
+      },
+    )
+  }
+
+  /** Calls `done` exactly once, never before it returns. */
+  protected start<Value>(procedure: Procedure<Value>, ifClosed: Value, done: (value: Value) => void): void {
+    let isStarting = true
+    const end = (value = ifClosed): void => {
+      if (!this.endings.delete(end)) return
+      if (isStarting)
+        this.ports.soon(() => {
+          done(value)
+        })
+      else done(value)
+    }
+    this.endings.add(end)
+    if (this.closed) end()
+    else run(procedure, this.groups, end)
+    isStarting = false
+  }
+
+  private answerSoon({ done }: Operation, outcome: Outcome): void {
+    this.ports.soon(() => {
+      done(outcome)
+    })
+  }
+}

@@ -1,0 +1,235 @@
+/**
+ * Makes a store a machine of the one driver. The host numbers the store's records, which gives snapshots their index,
+ * and holds back all that the store says until the records before it are durable.
+ */
+import { ByteReader, ByteWriter, fail, ok, present } from '#core/base'
+import type { Alarm, GroupObservation, ReportedMember } from '#core/observation'
+import type { Control, ControlOutcome } from './control'
+import type {
+  Effects,
+  Frame,
+  MachineEvent,
+  MachineRecovery,
+  MachineStatus,
+  Protocol,
+  ProtocolMachine,
+  ProtocolName,
+} from './machine'
+import type { LogRecord } from './records'
+import type { SnapshotHead } from './snapshot'
+import type { StoreConfig, StoreMachine, StoreOutput } from './store'
+import type { StoreAnswer, StoreRequest } from './store-requests'
+
+/** Bytes that may wait for the disk. Above this the store gets no inputs. */
+const HELD_BYTES_MAX = 32 * 1024 * 1024
+/** What a frame or an answer weighs in memory beside its bytes. */
+const OVERHEAD_BYTES = 128
+const ALARM_LASTS_MS = 60_000
+const NONE: readonly never[] = []
+const NO_CONTROL: ControlOutcome = {
+  kind: 'refused',
+  code: 'not-supported',
+  message: 'This cluster has no leader, and its members are fixed.',
+}
+
+type OpenStore<Store> = (config: StoreConfig, out: StoreOutput) => Store
+
+/** What a store wrote and said in one turn. */
+class Turn {
+  readonly records: LogRecord[] = []
+  readonly frames: Frame[] = []
+  readonly answers: StoreAnswer[] = []
+  readonly controls: Effects['controls'][number][] = []
+  bytes = 0
+}
+
+export class StoreHost<Store extends StoreMachine = StoreMachine> implements ProtocolMachine {
+  readonly store: Store
+  readonly #config: StoreConfig
+  #turn = new Turn()
+  /** Durable turns whose answers the driver has not taken yet. */
+  #released: Turn[] = []
+  #events: MachineEvent[] = []
+  readonly #alarms = new Map<string, { readonly text: string; readonly untilTick: number }>()
+  #ticks = 0
+  #hasInputs = false
+  #heldBytes = 0
+  /** Numbers of records: the last one written, the last durable one, and the last one in a snapshot. */
+  #written = 0
+  #durable = 0
+  #compacted = 0
+
+  constructor(config: StoreConfig, open: OpenStore<Store>) {
+    this.#config = config
+    this.store = open(config, {
+      write: ({ type, payload }) => {
+        this.#hold(payload.length).records.push({
+          type,
+          payload: new ByteWriter().varint(++this.#written).raw(payload).bytes,
+        })
+      },
+      send: (frame) => {
+        this.#hold(frame.bytes.length).frames.push(frame)
+      },
+      answer: (token, outcome) => {
+        this.#hold('reply' in outcome ? outcome.reply.length : 0).answers.push({ token, outcome })
+      },
+      tell: (event) => {
+        this.#events.push(event)
+      },
+      alarm: (code, text) => {
+        this.#alarms.set(code, { text, untilTick: this.#ticks + ALARM_LASTS_MS / config.timing.tickMs })
+      },
+    })
+  }
+
+  /** Records lie between the chunks of a snapshot, so only their numbers tell which of them it holds. */
+  recovery(): MachineRecovery<this> {
+    let found: (LogRecord & { readonly index: number })[] = []
+    return {
+      state: this.store,
+      record: ({ type, payload }) => {
+        const reader = new ByteReader(payload)
+        found.push({ type, index: reader.varint(), payload: reader.raw(reader.left) })
+        return ok()
+      },
+      snapshot: (head) => {
+        found = found.filter(({ index }) => index > head.index)
+        this.#written = this.#compacted = head.index
+        return ok()
+      },
+      finish: () => {
+        if (!found.splice(0).every((record) => record.index === ++this.#written && this.store.replay(record))) {
+          return fail(
+            'corrupt',
+            `Record ${this.#written} of the log is missing or cannot be read.`,
+            'Rebuild this member from the others.',
+          )
+        }
+        this.#durable = this.#written
+        this.store.start()
+        return ok(this)
+      },
+    }
+  }
+
+  #hold(bytes: number): Turn {
+    this.#turn.bytes += bytes + OVERHEAD_BYTES
+    this.#heldBytes += bytes + OVERHEAD_BYTES
+    return this.#turn
+  }
+
+  get #isFull(): boolean {
+    return this.#heldBytes > HELD_BYTES_MAX
+  }
+
+  tick(): void {
+    this.#ticks++
+    if (this.#isFull) return
+    this.store.tick()
+    this.store.endTurn?.()
+  }
+
+  receive(from: string, bytes: Uint8Array): string | null {
+    if (this.#isFull) return 'unread'
+    this.#hasInputs = true
+    return this.store.receive(from, bytes)
+  }
+
+  request(request: StoreRequest): boolean {
+    if (this.#isFull) return false
+    this.#hasInputs = true
+    this.store.request(request)
+    return true
+  }
+
+  control(token: number, control: Control): void {
+    this.#hold(0).controls.push({ token, outcome: this.store.control?.(control) ?? NO_CONTROL })
+  }
+
+  persisted(completion: unknown): void {
+    const turn = completion as Turn
+    this.#durable += turn.records.length
+    this.#heldBytes -= turn.bytes
+    if (turn.answers.length + turn.controls.length > 0) this.#released.push(turn)
+  }
+
+  get hasEffects(): boolean {
+    return this.#hasInputs || this.#turn.bytes > 0 || this.#released.length + this.#events.length > 0
+  }
+
+  drain(): Effects {
+    if (this.#hasInputs) this.store.endTurn?.()
+    this.#hasInputs = false
+    const [turn, released, events] = [this.#turn, this.#released, this.#events]
+    if (turn.bytes > 0) this.#turn = new Turn()
+    this.#released = []
+    this.#events = []
+    return {
+      persist: turn.bytes === 0 ? null : { records: turn.records, thenSend: turn.frames, completion: turn },
+      apply: turn.records.length === 0 ? NONE : [{ index: this.#written, command: null, token: 0 }],
+      answers: released.length === 0 ? NONE : released.flatMap(({ answers }) => answers),
+      controls: released.length === 0 ? NONE : released.flatMap(({ controls }) => controls),
+      events,
+      send: NONE,
+      install: null,
+      checkpoint: false,
+      refused: NONE,
+      safeReads: NONE,
+      droppedReads: NONE,
+    }
+  }
+
+  snapshotDurable(head: SnapshotHead): void {
+    this.#compacted = head.index
+  }
+
+  get members(): readonly ReportedMember[] {
+    return this.store.members ?? this.#config.members
+  }
+
+  /** The indexes count this member's own records: those of two members cannot be compared. */
+  status(): MachineStatus {
+    return {
+      role: 'replica',
+      isLeader: false,
+      term: 0,
+      leaderId: null,
+      firstIndex: this.#compacted + 1,
+      lastIndex: this.#written,
+      persistedIndex: this.#durable,
+      committedIndex: this.#durable,
+      appliedIndex: this.#durable,
+    }
+  }
+
+  describe(): GroupObservation {
+    return this.store.describe()
+  }
+
+  alarms(): readonly Alarm[] {
+    return [...this.#alarms].flatMap(([code, { text, untilTick }]) => (this.#ticks < untilTick ? [{ code, text }] : []))
+  }
+
+  // The rest of the contract is about an ordered log, which a store does not have.
+  readonly propose = nothing
+  readonly read = () => ({ kind: 'busy' }) as const
+  readonly located = nothing
+  readonly applied = nothing
+  readonly installed = nothing
+  readonly snapshotMeta = () => new Uint8Array(0)
+  readonly hardRecords = () => NONE
+  readonly oldestNeeded = () => null
+  readonly entries = () => NONE
+}
+
+const nothing = (): void => undefined
+
+export const hostStore = <Store extends StoreMachine>(
+  name: ProtocolName,
+  open: OpenStore<Store>,
+): Protocol<StoreHost<Store>> => ({
+  name,
+  recover: (config) =>
+    new StoreHost({ ...config, wallMs: present(config.wallMs, 'a store is given a wall clock') }, open).recovery(),
+})

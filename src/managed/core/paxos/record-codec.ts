@@ -1,0 +1,45 @@
+/**
+ * Binary form of what a member writes to its own disk, and of a forwarded command. Types and layouts are part of the
+ * format.
+ */
+import { ByteWriter, readWhole } from '#core/base'
+import type { LogRecord } from '../machine'
+import { readRun, writeRun } from './entry-codec'
+import type { Accepted, HardState } from './types'
+
+export const RECORD_TYPES = { hardState: 1, accepted: 2 } as const
+
+export const hardStateRecord = ({ promised, chosen }: HardState): LogRecord => ({
+  type: RECORD_TYPES.hardState,
+  payload: new ByteWriter().varint(promised).varint(chosen).bytes,
+})
+
+export const decodeHardState = (payload: Uint8Array): HardState | null =>
+  readWhole(payload, (reader) => ({ promised: reader.varint(), chosen: reader.varint() }))
+
+/** One run: consecutive slots of one ballot. */
+export const acceptedRecord = (run: readonly Accepted[]): LogRecord => ({
+  type: RECORD_TYPES.accepted,
+  payload: writeRun(new ByteWriter(), run).bytes,
+})
+
+/** Null where the payload is none. Data are views of the payload. */
+export const decodeAccepted = (payload: Uint8Array): readonly Accepted[] | null => readWhole(payload, readRun)
+
+export interface Forwarded {
+  readonly nodeId: string
+  readonly incarnation: number
+  readonly sequence: number
+  readonly command: Uint8Array
+}
+
+export const encodeForwarded = ({ nodeId, incarnation, sequence, command }: Forwarded): Uint8Array =>
+  new ByteWriter().text(nodeId).varint(incarnation).varint(sequence).raw(command).bytes
+
+export const decodeForwarded = (data: Uint8Array): Forwarded | null =>
+  readWhole(data, (reader) => ({
+    nodeId: reader.text(),
+    incarnation: reader.varint(),
+    sequence: reader.varint(),
+    command: reader.raw(reader.left),
+  }))

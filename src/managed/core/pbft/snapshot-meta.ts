@@ -1,0 +1,43 @@
+/**
+ * The protocol's part of a snapshot: what a checkpoint certificate vouches for, and the certificates known when it was
+ * written.
+ */
+import { ByteWriter, readWhole } from '#core/base'
+import { readCheckpointCertificate, readDigest, readNumber, writeCheckpointCertificate } from './certificate-codec'
+import type { CheckpointCertificate } from './types'
+
+const VERSION = 1
+
+export interface SnapshotMeta {
+  readonly sequence: number
+  readonly stateDigest: Uint8Array
+  /** The request window, encoded. */
+  readonly window: Uint8Array
+  /** Of this very state; null in a snapshot taken here, whose certificate is made of what the others say later. */
+  readonly certificate: CheckpointCertificate | null
+  /** The last stable checkpoint then known. */
+  readonly stable: CheckpointCertificate | null
+}
+
+export function encodeSnapshotMeta({ sequence, stateDigest, window, certificate, stable }: SnapshotMeta): Uint8Array {
+  const writer = new ByteWriter().byte(VERSION).varint(sequence).raw(stateDigest).sized(window)
+  for (const each of [certificate, stable]) {
+    writer.byte(each === null ? 0 : 1)
+    if (each !== null) writeCheckpointCertificate(writer, each)
+  }
+  return writer.bytes
+}
+
+/** Null where the bytes are no such part. */
+export const decodeSnapshotMeta = (bytes: Uint8Array): SnapshotMeta | null =>
+  readWhole(bytes, (reader) => {
+    const certificate = (): CheckpointCertificate | null => (reader.flag() ? readCheckpointCertificate(reader) : null)
+    if (reader.byte() !== VERSION) return null
+    return {
+      sequence: readNumber(reader),
+      stateDigest: readDigest(reader),
+      window: reader.sized(),
+      certificate: certificate(),
+      stable: certificate(),
+    }
+  })

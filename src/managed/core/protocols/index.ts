@@ -1,0 +1,174 @@
+/** The description of every protocol by its name. Data only: the machines stay in their folders. */
+import { fail, ok, type Result } from '#core/base'
+import {
+  LEVELS,
+  withDefaults,
+  type Level,
+  type Operation,
+  type OptionDescription,
+  type OptionValue,
+  type ProtocolDescription,
+  type ProtocolName,
+  type ValuesOf,
+} from '../machine'
+import { PAXOS } from '../paxos/description'
+import { PBFT } from '../pbft/description'
+import { RAFT } from '../raft/description'
+import { CHAIN, PRIMARY_BACKUP } from '../replication/ordered/description'
+import { MULTI_PRIMARY } from '../replication/multi-primary/description'
+import { QUORUM } from '../replication/quorum/description'
+
+export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = {
+  raft: RAFT,
+  paxos: PAXOS,
+  pbft: PBFT,
+  'primary-backup': PRIMARY_BACKUP,
+  chain: CHAIN,
+  quorum: QUORUM,
+  'multi-primary': MULTI_PRIMARY,
+}
+export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as readonly ProtocolName[]
+
+const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options, ...QUORUM.options }
+export type OptionName = keyof typeof ALL
+/**
+ * The options of all protocols. An option that several protocols have is the same for each, but for its default: see
+ * `optionOf`.
+ */
+export const OPTIONS: Readonly<Record<OptionName, OptionDescription>> = ALL
+export const OPTION_NAMES = Object.keys(OPTIONS) as readonly OptionName[]
+/** Values of options; an option that is left out has its default. */
+export type ProtocolOptions = Partial<ValuesOf<typeof ALL>>
+
+export const optionNames = (protocol: ProtocolName): readonly OptionName[] =>
+  Object.keys(PROTOCOLS[protocol].options) as OptionName[]
+
+export const optionOf = (protocol: ProtocolName, name: OptionName): OptionDescription =>
+  PROTOCOLS[protocol].options[name] ?? OPTIONS[name]
+
+/** Every option of the protocol with its value. */
+export const optionsOf = (protocol: ProtocolName, chosen: ProtocolOptions = {}): ProtocolOptions =>
+  withDefaults(PROTOCOLS[protocol].options, chosen)
+
+export interface OptionChange {
+  readonly option: OptionName
+  readonly from: OptionValue
+  readonly to: OptionValue
+}
+
+/**
+ * The options of the protocol that have another value in `after` than in `before`. Lists are equal if they name the
+ * same members in the same order.
+ */
+export function optionChanges(
+  protocol: ProtocolName,
+  before: ProtocolOptions,
+  after: ProtocolOptions,
+): readonly OptionChange[] {
+  const valueOf = (chosen: ProtocolOptions, option: OptionName): OptionValue =>
+    chosen[option] ?? optionOf(protocol, option).default
+  return optionNames(protocol)
+    .map((option) => ({ option, from: valueOf(before, option), to: valueOf(after, option) }))
+    .filter(({ from, to }) => String(from) !== String(to))
+}
+
+/**
+ * The same changes as the new values alone: what to ask for, and what to remember of a cluster where `before` is empty.
+ */
+export const changedOptions = (
+  protocol: ProtocolName,
+  before: ProtocolOptions,
+  after: ProtocolOptions,
+): ProtocolOptions => Object.fromEntries(optionChanges(protocol, before, after).map(({ option, to }) => [option, to]))
+
+/** Refuses an operation that the protocol does not support, and says what to do instead. */
+export function supported(protocol: ProtocolName, operation: Operation): Result<undefined, 'protocol-unsupported'> {
+  const reason = PROTOCOLS[protocol].unsupported[operation]
+  return reason === undefined ? ok() : fail('protocol-unsupported', reason.message, reason.hint)
+}
+
+/** Refuses a level that a cluster with these options and this many members cannot give, and says what to do instead. */
+export function offersLevel(
+  protocol: ProtocolName,
+  level: Level,
+  options: ProtocolOptions,
+  members: number,
+): Result<undefined, 'needs-agreement' | 'level-refused'> {
+  const error = PROTOCOLS[protocol].refusesLevel?.(level, options, members) ?? null
+  return error === null ? ok() : { ok: false, error }
+}
+
+/** The levels that such a cluster gives, the strongest first. */
+export const levelsOf = (protocol: ProtocolName, options: ProtocolOptions, members: number): readonly Level[] =>
+  LEVELS.filter((level) => offersLevel(protocol, level, options, members).ok)
+
+/**
+ * Returns the members that may be the only holders of an acknowledged write that is lost with the disk of `nodeId`;
+ * none if no write is at risk. `isWhole`: the member answers and is not being filled. A member that is merely down may
+ * turn out to be damaged.
+ */
+export function soleHolders(
+  protocol: ProtocolName,
+  options: ProtocolOptions,
+  members: readonly { readonly id: string; readonly isWhole: boolean }[],
+  nodeId: string,
+): readonly string[] {
+  const copies = PROTOCOLS[protocol].copiesMin?.(options, members.length) ?? Infinity
+  const holders = members.filter(({ id, isWhole }) => id === nodeId || (copies > 1 && !isWhole)).map(({ id }) => id)
+  return holders.length >= copies ? holders : []
+}
+
+export const hasConfigurationGroup = (protocol: ProtocolName): boolean =>
+  PROTOCOLS[protocol].configurationGroup === true
+
+/** What a cluster is made of. `nodes` hold the data; `witnesses` only vote in the configuration group. */
+export interface Shape {
+  readonly protocol: ProtocolName
+  readonly nodes: number
+  readonly witnesses?: number | undefined
+  readonly options?: ProtocolOptions | undefined
+}
+
+const FOUNDERS_MAX = 7
+export const witnessesMax = ({ protocol, nodes }: Shape): number =>
+  hasConfigurationGroup(protocol) ? Math.max(0, FOUNDERS_MAX - nodes) : 0
+
+/** True for an option that counts members. Its value 0 stands for a majority. */
+export const countsMembers = (option: OptionDescription): boolean =>
+  option.kind === 'number' && option.unit === 'members'
+
+/** Refuses settings that cannot work, and names the valid range. */
+export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
+  const { protocol, nodes, witnesses = 0, options = {} } = shape
+  const { title } = PROTOCOLS[protocol]
+  if (witnesses !== 0 && !hasConfigurationGroup(protocol)) {
+    return fail(
+      'invalid-input',
+      `A ${title} cluster is created without witnesses.`,
+      `Leave them out, or choose ${PROTOCOL_NAMES.filter(hasConfigurationGroup).join(' or ')}.`,
+    )
+  }
+  if (!Number.isInteger(witnesses) || witnesses < 0 || witnesses > witnessesMax(shape)) {
+    return fail(
+      'invalid-input',
+      `A cluster of ${nodes} cannot have this number of witnesses.`,
+      `Set witnesses to a number from 0 to ${witnessesMax(shape)}.`,
+    )
+  }
+  const over = optionNames(protocol).find((name) => countsMembers(OPTIONS[name]) && Number(options[name]) > nodes)
+  if (over === undefined) return ok()
+  const { notation } = OPTIONS[over]
+  return fail(
+    'invalid-input',
+    `A cluster of ${nodes} cannot ${notation} at ${String(options[over])} members.`,
+    `Set ${notation} to a number from 1 to ${nodes}.`,
+  )
+}
+
+/** How many members may fail while writes go on. With a configuration group they fail one after the other. */
+export function toleratedBy({ protocol, nodes, witnesses = 0, options }: Shape): number {
+  const { mayLie, leaderless } = PROTOCOLS[protocol]
+  if (leaderless !== true) return Math.min(nodes - 1, Math.floor((nodes + witnesses - 1) / (mayLie ? 3 : 2)))
+  const { read = 1, write = 1 } = optionsOf(protocol, options)
+  return Math.max(0, nodes - Math.max(...[read, write].map((count) => count || Math.floor(nodes / 2) + 1)))
+}

@@ -1,0 +1,171 @@
+/**
+ * Elections: pre-vote, votes and the lease that keeps a healthy leader from being deposed (thesis, sections 4.2.3 and
+ * 9.6).
+ */
+import { present } from '#core/base'
+import { EPOCH_END, ticksUntilTurn, TURN_TICKS } from '../machine'
+import { memberOf } from './configuration'
+import type { VoteRequest, VoteResponse } from './messages'
+import type { RaftState } from './state'
+
+/**
+ * Voters that keep data may stand. One that is about to be removed or to be a learner too, until that is committed: it
+ * may be the only one that could win (thesis, section 4.2.2). A witness never, since it could not give others what it
+ * has not.
+ */
+export function mayCampaign(state: RaftState): boolean {
+  const { self, placed, log } = state
+  if (state.installing !== null || state.term > EPOCH_END) return false
+  if (self?.kind === 'voter') return true
+  const { previous } = log.configurations
+  return (
+    placed.index > log.committed && previous !== null && memberOf(previous.configuration, state.id)?.kind === 'voter'
+  )
+}
+
+/**
+ * A follower stops trusting a leader that is said to be gone. If the others still hear that leader, the pre-vote fails
+ * and nothing changes.
+ */
+export function memberGone(state: RaftState, memberId: string): void {
+  if (state.role !== 'follower' || memberId !== state.leaderId || state.config.options.reads === 'lease') return
+  const voters = state.members.filter(({ id, kind }) => kind === 'voter' && id !== memberId).map(({ id }) => id)
+  state.setLeader(null)
+  state.resetTimers()
+  // One turn is too short a lead for a preferred voter on a busy machine: the others wait for their timeouts.
+  if (voters.some((id) => state.priorityOf(id) > state.priorityOf(state.id))) return
+  state.succession = {
+    order: voters.sort().sort((one, other) => state.priorityOf(other) - state.priorityOf(one)),
+    sinceTick: state.ticks,
+  }
+}
+
+/** The turns go round for one election timeout: a voter ignores a request that comes before its own hint. */
+export function isOwnTurn({ succession, ticks, id, config }: RaftState): boolean {
+  if (succession === null) return false
+  const { order, sinceTick } = succession
+  return (
+    ticks - sinceTick < config.electionTicks &&
+    (ticks - sinceTick) % (order.length * TURN_TICKS) === ticksUntilTurn(order, id)
+  )
+}
+
+/**
+ * A member that would vote for another one gives up its turns. Of two that ask at once, the later in the order
+ * withdraws.
+ */
+function giveWay(state: RaftState, to: string): void {
+  const order = state.succession?.order
+  if (order !== undefined && order.indexOf(to) < order.indexOf(state.id))
+    state.becomeFollower(state.term, null, `${to} stands first`)
+  state.succession = null
+}
+
+export function campaign(state: RaftState): void {
+  state.becomePreCandidate()
+  state.votes.set(state.id, true)
+  if (countVotes(state)) return
+  const request = requestOf(state, 'pre-vote-request', state.term + 1)
+  for (const id of state.quorum.voters) if (id !== state.id) state.send(id, request)
+}
+
+function requestOf(state: RaftState, kind: VoteRequest['kind'], term: number): VoteRequest {
+  const { lastIndex, lastTerm } = state.log
+  return { kind, term, lastIndex, lastTerm, ...(state.isTransferCandidate ? { isTransfer: true } : {}) }
+}
+
+/**
+ * A real vote is asked for only once term, own vote and log are durable: an answer to a request that was sent before a
+ * crash must never count for a log that the crash has shortened.
+ */
+export function stand(state: RaftState, why: string, isTransfer: boolean): void {
+  state.becomeCandidate(why)
+  state.isTransferCandidate = isTransfer
+  const request = requestOf(state, 'vote-request', state.term)
+  for (const id of state.quorum.voters) if (id !== state.id) state.sendDurable(id, request)
+}
+
+/** The candidate's own vote is durable. */
+export function ownVoteDurable(state: RaftState): void {
+  if (state.role !== 'candidate' || state.votes.has(state.id)) return
+  state.votes.set(state.id, true)
+  countVotes(state)
+}
+
+/** Acts on the votes as they stand. True when the role changed. */
+function countVotes(state: RaftState): boolean {
+  const result = state.quorum.vote((id) => state.votes.get(id))
+  if (result === 'pending') return false
+  if (result === 'lost') {
+    state.becomeFollower(state.term, null, 'a majority refused to vote for this node')
+  } else if (state.role === 'pre-candidate') {
+    state.preVotedTerm = state.term + 1
+    stand(state, 'a majority would vote for this node', false)
+  } else {
+    state.becomeLeader()
+  }
+  return true
+}
+
+/**
+ * True while this member trusts a leader it has heard of lately: it then helps no one to depose it. Where leaders
+ * answer reads by lease that is a promise, which a later term does not end: neither one that is asked for, nor one that
+ * it has heard of since.
+ */
+function isInLease(state: RaftState, request: VoteRequest): boolean {
+  const { electionTicks, options } = state.config
+  const hasPromised = options.reads === 'lease' && state.ticks < state.promisedUntilTick
+  if (request.term > state.term)
+    return hasPromised || (state.leaderId !== null && state.electionElapsed < electionTicks)
+  return hasPromised && request.term === state.term && state.vote === null && state.leaderId === null
+}
+
+export function receiveVoteRequest(state: RaftState, from: string, request: VoteRequest): void {
+  const isPreVote = request.kind === 'pre-vote-request'
+  if (request.isTransfer !== true && isInLease(state, request)) return
+  if (request.term > state.term && !isPreVote)
+    state.becomeFollower(request.term, null, `${from} asks for votes in a later term`)
+  const response = isPreVote ? 'pre-vote-response' : 'vote-response'
+  const isFree = state.vote === from || (state.vote === null && state.leaderId === null)
+  const mayVote = request.term >= state.term && (isFree || (isPreVote && request.term > state.term))
+  if (mayVote && state.log.isUpToDate(request.lastIndex, request.lastTerm)) {
+    if (!isPreVote) {
+      state.electionElapsed = 0
+      state.vote = from
+    }
+    giveWay(state, from)
+    state.sendDurable(from, { kind: response, term: request.term, granted: true })
+  } else {
+    state.sendDurable(from, { kind: response, term: state.term, granted: false })
+  }
+}
+
+export function receiveVoteResponse(state: RaftState, from: string, response: VoteResponse): void {
+  const isPreVote = response.kind === 'pre-vote-response'
+  if (response.term > state.term && !(isPreVote && response.granted)) {
+    state.becomeFollower(response.term, null, `${from} is in a later term`)
+    return
+  }
+  if (!state.quorum.has(from)) return
+  // Of a pre-vote a grant names the term that was asked for, a refusal the refuser's own.
+  const isOfThisTry = isPreVote
+    ? state.role === 'pre-candidate' && (!response.granted || response.term === state.term + 1)
+    : state.role === 'candidate' && response.term === state.term
+  if (!isOfThisTry) return
+  if (!state.votes.has(from)) state.votes.set(from, response.granted)
+  countVotes(state)
+}
+
+/**
+ * Leader, once per election timeout: steps down unless a quorum was heard of since the last check (thesis, section
+ * 6.2).
+ */
+export function checkQuorum(state: RaftState): void {
+  const isActive = (id: string): boolean =>
+    id === state.id || present(state.peers.get(id), 'every voter has a progress').isRecentlyActive
+  if (state.quorum.vote(isActive) !== 'won') {
+    state.becomeFollower(state.term, null, 'no quorum was heard of for an election timeout')
+    return
+  }
+  for (const progress of state.peers.values()) progress.isRecentlyActive = false
+}

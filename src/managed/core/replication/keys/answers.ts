@@ -1,0 +1,44 @@
+/** What a client is told of one key. */
+import { fromHex, toHex } from '#core/base'
+import { vectorOf } from '../../clock'
+import type { Query, Reply } from '../../statemachine'
+import { hasElement, SIBLINGS_BYTES_MAX, type Change } from './change'
+import { sealContext } from './context'
+import { isGone, nameOf, shown, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
+
+export type KeyQuery = Extract<Query, { kind: 'get' | 'versions' | 'count' | 'elements' }>
+
+export const nameAsked = ({ kind, key }: KeyQuery): string =>
+  nameOf(kind === 'count' ? 'counter' : kind === 'elements' ? 'set' : 'register', key)
+
+export function answerOf(state: KeyState, { kind, key }: KeyQuery, rules: KeyRules): Reply {
+  if (kind === 'count') return { kind: 'number', value: sumOf(state.versions) }
+  if (kind === 'elements')
+    return {
+      kind,
+      elements: [...new Set(state.versions.flatMap(({ value }) => (value ? [toHex(value)] : [])))].sort().map(fromHex),
+    }
+  const all = shown(state, rules.conflicts)
+  if (kind === 'get' && all.length < 2)
+    return all[0]?.value ? { kind: 'value', value: all[0].value } : { kind: 'not-found' }
+  let bytes = 0
+  // At least two, so that joining what is shown always leaves fewer.
+  const versions = all.filter(({ value }, i) => (bytes += value?.length ?? 0) <= SIBLINGS_BYTES_MAX || i < 2)
+  const more = versions.length < all.length
+  return {
+    kind: 'versions',
+    versions,
+    more,
+    context: sealContext(more ? vectorOf(versions.map(({ dot }) => dot)) : state.context, key, rules.lineage),
+  }
+}
+
+/** Returns the reply to a change of a key that was in the state `before`. */
+export function replyTo(before: KeyState, change: Change, rules: KeyRules): Reply {
+  if (change.kind === 'add') return { kind: 'number', value: withinSafe(sumOf(before.versions) + change.delta) }
+  const isMissing =
+    change.kind === 'set-remove'
+      ? !hasElement(before, change.value)
+      : change.value === null && isGone(before, rules.conflicts)
+  return { kind: isMissing ? 'not-found' : 'done' }
+}

@@ -1,0 +1,147 @@
+/**
+ * What an operation does to a key. The asked member decides on the change once; applying it cannot fail, and changes
+ * that had not seen each other commute.
+ */
+import { ByteWriter, type ByteReader } from '#core/base'
+import { covers, EMPTY_VECTOR, join, readVector, withDot, writeVector, type Vector } from '../../clock'
+import {
+  ELEMENT_BYTES_MAX,
+  readInteger,
+  readOptional,
+  SET_ELEMENTS_MAX,
+  versionOf,
+  writeInteger,
+  writeOptional,
+  type Operation,
+  type Origin,
+  type Version,
+} from '../../statemachine'
+import { openContext } from './context'
+import { byDot, isIn, nameOf, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
+
+/**
+ * A member takes no write that grows a key beyond these. Members that cannot hear each other may each fill a key this
+ * far.
+ */
+export const SIBLINGS_MAX = 32
+export const SIBLINGS_BYTES_MAX = 512 * 1024
+
+export type StoreOperation = Extract<
+  Operation,
+  { kind: 'put' | 'delete' | 'replace' | 'add' | 'set-add' | 'set-remove' }
+>
+
+export type Change =
+  /** Replaces the versions that `seen` covers; null: all that the writer held. */
+  | { readonly kind: 'write'; readonly value: Uint8Array | null; readonly seen: Vector | null }
+  | { readonly kind: 'add'; readonly delta: number }
+  | { readonly kind: 'set-add' | 'set-remove'; readonly value: Uint8Array }
+
+type Refusal = 'bad-context' | 'limit-reached'
+
+export const nameChanged = ({ kind, key }: StoreOperation): string =>
+  nameOf(kind === 'add' ? 'counter' : kind === 'set-add' || kind === 'set-remove' ? 'set' : 'register', key)
+
+/** Decides what `writer` does with an operation on a key in this state. */
+export function changeOf(
+  state: KeyState,
+  operation: StoreOperation,
+  writer: string,
+  rules: KeyRules,
+): Change | Refusal {
+  switch (operation.kind) {
+    case 'put':
+      return writeOf(state, operation.value, EMPTY_VECTOR, rules)
+    case 'delete':
+      return writeOf(state, null, null, rules)
+    case 'replace': {
+      if (operation.context === null) return writeOf(state, operation.value, null, rules)
+      const seen = openContext(operation.context, operation.key, rules.lineage)
+      return seen === null ? 'bad-context' : writeOf(state, operation.value, seen, rules)
+    }
+    case 'add': {
+      const fits = [sumOf(state.versions), shareOf(state, writer)].every((sum) =>
+        Number.isSafeInteger(sum + operation.delta),
+      )
+      return fits ? { kind: 'add', delta: operation.delta } : 'limit-reached'
+    }
+    case 'set-add':
+    case 'set-remove': {
+      const { kind, value } = operation
+      const isFull = kind === 'set-add' && state.versions.length >= SET_ELEMENTS_MAX && !hasElement(state, value)
+      return isFull || value.length > ELEMENT_BYTES_MAX ? 'limit-reached' : { kind, value }
+    }
+  }
+}
+
+function writeOf(
+  state: KeyState,
+  value: Uint8Array | null,
+  seen: Vector | null,
+  { conflicts }: KeyRules,
+): Change | Refusal {
+  if (seen === null) return { kind: 'write', value, seen }
+  if (conflicts === 'last-write')
+    return { kind: 'write', value, seen: seen.size === 0 ? null : join(state.context, seen) }
+  const beside = state.versions.filter((version) => version.value !== null && !covers(seen, version.dot))
+  const isTooMany = beside.length >= Math.max(SIBLINGS_MAX, state.versions.length)
+  const isTooLarge =
+    beside.length > 0 && bytesOf(beside) + (value?.length ?? 0) > Math.max(SIBLINGS_BYTES_MAX, bytesOf(state.versions))
+  return isTooMany || isTooLarge ? 'limit-reached' : { kind: 'write', value, seen }
+}
+
+const bytesOf = (versions: readonly Version[]): number =>
+  versions.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
+
+const shareOf = ({ versions }: KeyState, writer: string): number =>
+  sumOf(versions.filter(({ dot }) => dot.writer === writer))
+const isElement = ({ value }: Version, element: Uint8Array): boolean =>
+  value?.length === element.length && value.every((byte, i) => byte === element[i])
+export const hasElement = ({ versions }: KeyState, element: Uint8Array): boolean =>
+  versions.some((version) => isElement(version, element))
+
+/**
+ * Applies a change. `state` has seen every earlier write of the same writer to this key. `past`: what the writer had
+ * applied.
+ */
+export function changed(state: KeyState, change: Change, origin: Origin, past: Vector = state.context): KeyState {
+  const versions = state.versions.filter((version) => !isReplaced(version, change, origin, past))
+  if (change.kind === 'add')
+    versions.push(
+      versionOf(
+        origin,
+        writeInteger(new ByteWriter(), withinSafe(shareOf(state, origin.dot.writer) + change.delta)).bytes,
+      ),
+    )
+  // A copy: the value is a view of a frame that would otherwise stay in memory.
+  else if (change.kind !== 'set-remove') versions.push(versionOf(origin, change.value && new Uint8Array(change.value)))
+  const context = change.kind === 'write' && change.seen ? join(state.context, change.seen) : state.context
+  return { context: withDot(context, origin.dot), versions: versions.sort(byDot) }
+}
+
+function isReplaced(version: Version, change: Change, origin: Origin, past: Vector): boolean {
+  switch (change.kind) {
+    // An earlier deletion is no sibling of a new value.
+    case 'write':
+      return covers(change.seen ?? past, version.dot) || (version.value === null && covers(past, version.dot))
+    case 'add':
+      return version.dot.writer === origin.dot.writer
+    case 'set-add':
+    case 'set-remove':
+      return isElement(version, change.value) && covers(past, version.dot)
+  }
+}
+
+/** The name of the key tells which kinds of change are possible, so a change cannot be of the wrong kind. */
+export function writeChange(writer: ByteWriter, change: Change): ByteWriter {
+  if (change.kind === 'add') return writeInteger(writer, change.delta)
+  if (change.kind !== 'write') return writer.byte(change.kind === 'set-add' ? 1 : 0).sized(change.value)
+  writeOptional(writer, change.value)
+  return change.seen ? writeVector(writer.byte(1), change.seen) : writer.byte(0)
+}
+
+export function readChange(reader: ByteReader, name: string): Change {
+  if (isIn('counter', name)) return { kind: 'add', delta: readInteger(reader) }
+  if (isIn('set', name)) return { kind: reader.flag() ? 'set-add' : 'set-remove', value: reader.sized() }
+  return { kind: 'write', value: readOptional(reader), seen: reader.flag() ? readVector(reader) : null }
+}

@@ -1,0 +1,139 @@
+/**
+ * The state of one key: the writes that it has seen, and those of them that still stand. In a register these are its
+ * siblings, in a set the adds of its elements, in a counter the latest sum of each writer. So one merge serves all
+ * three.
+ */
+import { readWhole, type ByteReader, type ByteWriter } from '#core/base'
+import { compareDots, covers, EMPTY_VECTOR, join, readVector, writeVector, type Vector } from '../../clock'
+import {
+  Fingerprint,
+  readInteger,
+  readKey,
+  readVersion,
+  writeVersion,
+  type Print,
+  type Version,
+} from '../../statemachine'
+
+export interface KeyState {
+  /** Covers every version, and every write that was replaced. */
+  readonly context: Vector
+  /** In the order of their dots. */
+  readonly versions: readonly Version[]
+}
+
+export type ConflictPolicy = 'last-write' | 'siblings'
+
+export interface KeyRules {
+  readonly conflicts: ConflictPolicy
+  /** Equal at all members of a cluster, and in no other cluster. */
+  readonly lineage: string
+}
+
+export const NO_STATE: KeyState = { context: EMPTY_VECTOR, versions: [] }
+
+const SPACES = { register: 'r', counter: 'c', set: 's' } as const
+export type Space = keyof typeof SPACES
+
+/** A name is a key with its name space. */
+export const nameOf = (space: Space, key: string): string => SPACES[space] + key
+export const keyOf = (name: string): string => name.slice(1)
+export const isIn = (space: Space, name: string): boolean => name.startsWith(SPACES[space])
+
+/**
+ * Keeps a version that both have, or that one has and the other has not seen. Commutative, associative and idempotent.
+ * Returns `state` itself if `other` brings nothing new.
+ */
+export function merge(state: KeyState, other: KeyState): KeyState {
+  const kept = state.versions.filter((version) => !covers(other.context, version.dot) || holds(other.versions, version))
+  const added = other.versions.filter(({ dot }) => !covers(state.context, dot))
+  const context = join(state.context, other.context)
+  return context === state.context && kept.length === state.versions.length
+    ? state
+    : { context, versions: [...kept, ...added].sort(byDot) }
+}
+
+export const byDot = (one: Version, other: Version): number => compareDots(one.dot, other.dot)
+
+function holds(versions: readonly Version[], version: Version): boolean {
+  for (let low = 0, high = versions.length; low < high;) {
+    const middle = (low + high) >> 1
+    const order = byDot(versions[middle] as Version, version)
+    if (order === 0) return true
+    if (order < 0) low = middle + 1
+    else high = middle
+  }
+  return false
+}
+
+/** Returns the version with the highest stamp, and among equal stamps that of the highest writer. */
+export function lastWrite(versions: readonly Version[]): Version | undefined {
+  let last = versions[0]
+  for (const version of versions) if (last && (version.stamp - last.stamp || byDot(version, last)) > 0) last = version
+  return last
+}
+
+export const highestStamp = ({ versions }: KeyState): number => lastWrite(versions)?.stamp ?? 0
+
+/**
+ * Returns the versions of a register that a reader sees; none if it is deleted. The losers of `last-write` stay in the
+ * state until the next write, so that the merge is the same under both policies.
+ */
+export function shown({ versions }: KeyState, policy: ConflictPolicy): readonly Version[] {
+  const standing = policy === 'last-write' && versions.length > 1 ? [lastWrite(versions) as Version] : versions
+  return standing.some(({ value }) => value !== null) ? standing : []
+}
+
+/** True for a deleted register and an empty set: the state only keeps older writes from coming back. */
+export const isGone = (state: KeyState, policy: ConflictPolicy): boolean => shown(state, policy).length === 0
+
+/**
+ * Returns the sum of versions of a counter. Adds that had not seen each other may pass the safe integers together: the
+ * sum then stays at their end.
+ */
+export function sumOf(versions: readonly Version[]): number {
+  return withinSafe(
+    Number(versions.reduce((sum, { value }) => sum + BigInt((value && readWhole(value, readInteger)) ?? 0), 0n)),
+  )
+}
+
+export const withinSafe = (value: number): number =>
+  Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value))
+
+/** Equal for states with equal versions, whatever their contexts. */
+export function printOf(name: string, { versions }: KeyState): Print {
+  if (versions.length === 0) return { a: 0, b: 0 }
+  const print = new Fingerprint().text(name)
+  for (const { dot, stamp, value } of versions) {
+    print.text(dot.writer).number(dot.number).number(stamp)
+    if (value) print.bytes(value)
+  }
+  return print.finish()
+}
+
+export const writeName = (writer: ByteWriter, name: string): ByteWriter =>
+  writer.byte(name.charCodeAt(0)).text(keyOf(name))
+
+const PREFIXES = Object.values<string>(SPACES)
+
+export function readName(reader: ByteReader): string {
+  const space = String.fromCharCode(reader.byte())
+  if (!PREFIXES.includes(space)) reader.fail()
+  return space + readKey(reader)
+}
+
+export const writeKeyState = (writer: ByteWriter, { context, versions }: KeyState): ByteWriter =>
+  writeVector(writer, context).list(versions, (version) => writeVersion(writer, version))
+
+/** Fails the reader on versions that are out of order or outside their context. */
+export function readKeyState(reader: ByteReader): KeyState {
+  const context = readVector(reader)
+  const versions = reader.list(readVersion)
+  if (
+    !versions.every(
+      (version, i) => covers(context, version.dot) && (i === 0 || byDot(versions[i - 1] as Version, version) < 0),
+    )
+  )
+    reader.fail()
+  return { context, versions }
+}

@@ -1,0 +1,80 @@
+/** What the machines of both kinds do alike: their state as the driver sees it, and their alarms. */
+import { fail, ok, type ByteReader, type Result } from '#core/base'
+import { CLOCK_AHEAD_MS_MAX, type HybridClock } from '../../clock'
+import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
+import { ALARM_CODES } from '#core/observation'
+import { BARE, decodeQuery, encodeReply, openSnapshot, SnapshotWriter } from '../../statemachine'
+import type { Keys } from './keys'
+
+interface Durable {
+  readonly keys: Keys
+  replay(record: LogRecord): boolean
+  save(out: SnapshotWriter): void
+  load(reader: ByteReader): void
+}
+
+export abstract class KeyStore {
+  abstract readonly member: { readonly replica: Durable }
+
+  query(bytes: Uint8Array): Uint8Array {
+    const query = decodeQuery(bytes)
+    return query === null ? BARE.malformed : encodeReply(this.member.replica.keys.answer(query))
+  }
+
+  replay(record: LogRecord): boolean {
+    return this.member.replica.replay(record)
+  }
+
+  snapshot(): Uint8Array {
+    const out = new SnapshotWriter(0)
+    this.member.replica.save(out)
+    return out.finish()
+  }
+
+  restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
+    const reader = openSnapshot(snapshot)
+    if (reader) this.member.replica.load(reader)
+    return reader?.finished
+      ? ok()
+      : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Rebuild this member from the others.')
+  }
+
+  hash(): string {
+    return this.member.replica.keys.hash()
+  }
+}
+
+interface Clocked {
+  readonly config: StoreConfig
+  readonly replica: { readonly clock: HybridClock }
+  readonly peers: ReadonlyMap<string, { readonly said: { readonly wallMs: number } | null }>
+}
+
+/**
+ * Brings the clock up to the stamp of a session that wants to write. Returns false if no known wall clock explains the
+ * stamp. The write must then wait: a true stamp arrives with the write that carries it, and an invented one never does.
+ */
+export function followSession({ config, replica: { clock }, peers }: Clocked, stamp: number): boolean {
+  return (
+    stamp <= clock.last ||
+    clock.seeClaimed(stamp, Math.max(config.wallMs(), ...Array.from(peers.values(), ({ said }) => said?.wallMs ?? 0)))
+  )
+}
+
+/** Raises an alarm if the wall time that a peer has just told is too far ahead. */
+export function warnOfClock(
+  { config, out }: { readonly config: StoreConfig; readonly out: StoreOutput },
+  peerId: string,
+  wallMs: number,
+): void {
+  const aheadMs = wallMs - config.wallMs()
+  if (aheadMs > CLOCK_AHEAD_MS_MAX)
+    out.alarm(
+      ALARM_CODES.clockAhead,
+      `The clock of ${peerId} is ${(aheadMs / 1000).toFixed(1)} s ahead of that of ${config.nodeId}.`,
+    )
+}
+
+export function warnOfStranger(out: StoreOutput, peerId: string): void {
+  out.alarm(ALARM_CODES.unknownMember, `${peerId} spoke of a member that this cluster does not have.`)
+}

@@ -1,0 +1,135 @@
+/** What the parts of one member share: its replica, its peers, its time, and the name under which it writes. */
+import { covers, memberOf, numberOf, writerOf, type Dot } from '../../clock'
+import type { StoreConfig, StoreOutput } from '../../machine'
+import type { ReportedMember } from '#core/observation'
+import type { Change, ConflictPolicy } from '../keys'
+import { encoded, encodeMessage, type Message } from './messages'
+import { Peer } from './peer'
+import { Replica } from './replica'
+import { stageOf, type Roster } from './roster'
+
+export interface MultiPrimaryOptions {
+  readonly conflicts: ConflictPolicy
+  /** This member has lost a disk. */
+  readonly isRefill?: boolean | undefined
+}
+
+/** Each life stays in every vector. A member that has had this many goes on with its last one. */
+const LIVES_MAX = 64
+/** Election timeouts after which a peer counts as silent. */
+const SILENCE_TIMEOUTS = 4
+
+export class Member {
+  readonly id: string
+  readonly config: StoreConfig
+  readonly out: StoreOutput
+  readonly replica: Replica
+  readonly peers = new Map<string, Peer>()
+  readonly run: number
+  readonly #isRefill: boolean
+  members: readonly ReportedMember[] = []
+  ticks = 0
+  /** Nobody holds an update of `replica.writer` that this member lacks. */
+  #isSure = false
+
+  constructor(config: StoreConfig, out: StoreOutput, options: MultiPrimaryOptions) {
+    this.id = config.nodeId
+    this.config = config
+    this.out = out
+    this.replica = new Replica(config, out, options.conflicts)
+    this.run = config.random.integer(1, 2 ** 32)
+    this.#isRefill = options.isRefill === true
+  }
+
+  get isFilled(): boolean {
+    return this.replica.writer !== ''
+  }
+
+  get isServing(): boolean {
+    return this.isFilled && stageOf(this.replica.roster, this.id) === 'member'
+  }
+
+  isSilent(peer: Peer): boolean {
+    return this.ticks - peer.heardAtTick > SILENCE_TIMEOUTS * this.config.timing.electionTicks
+  }
+
+  /** The peers that have spoken lately. */
+  get heard(): Peer[] {
+    return [...this.peers.values()].filter((peer) => peer.said !== null && !this.isSilent(peer))
+  }
+
+  send(to: Peer, message: Message): void {
+    this.out.send({ to: to.id, kind: message.kind, bytes: encodeMessage(message) })
+  }
+
+  learn(roster: Roster): void {
+    if (!this.replica.learn(roster)) return
+    this.seat()
+    this.out.tell({ kind: 'members-changed', members: this.members, index: 0 })
+  }
+
+  /** Makes `members` and `peers` follow the roster. */
+  seat(): void {
+    const { roster } = this.replica
+    this.members = roster
+      .filter(({ stage }) => stage !== 'removed')
+      .map(({ id, address }) => ({ id, name: id, address, voter: true }))
+    for (const { id, stage } of roster) {
+      if (stage === 'removed') this.peers.delete(id)
+      else if (id !== this.id && !this.peers.has(id)) this.peers.set(id, new Peer(id))
+    }
+  }
+
+  /** Finds out whether this member is filled, and whether its disk is the newest that it ever had. */
+  settle(): void {
+    if (this.#isSure) return
+    const { replica, id, run } = this
+    const peers = [...this.peers.values()]
+    if (!this.isFilled) {
+      const isFounder = !this.#isRefill && this.config.members.some((each) => each.id === id && each.voter)
+      const { heard } = this
+      const hasCaughtUp = heard.length > 0 && heard.every(({ reached }) => reached?.yourRun === run)
+      if (!isFounder && peers.length > 0 && !hasCaughtUp) return
+      if (this.#isRefill) return this.#beginLife()
+      replica.writeAs(id)
+    }
+    this.#isSure = peers.every(
+      ({ said }) => said?.yourRun === run && !covers(said.vector, this.next) && !covers(said.waiting, this.next),
+    )
+  }
+
+  /** The dot of this member's next update. */
+  get next(): Dot {
+    const { writer, applied } = this.replica
+    return { writer, number: numberOf(applied, writer) + 1 }
+  }
+
+  /** Another member holds the next dot already. */
+  doubt(): void {
+    this.#isSure = false
+  }
+
+  /**
+   * After a start it waits one election timeout for the word of all peers. Without it, it writes under a new name: an
+   * old dot might name two updates.
+   */
+  prepareToWrite(): boolean {
+    if (!this.isServing) return false
+    if (!this.#isSure && this.ticks >= this.config.timing.electionTicks) this.#beginLife()
+    return this.#isSure
+  }
+
+  #beginLife(): void {
+    const lives = [...this.replica.applied.keys()].filter((writer) => memberOf(writer) === this.id).length
+    if (lives < LIVES_MAX || !this.isFilled)
+      this.replica.writeAs(writerOf(this.id, this.config.random.integer(0, 36 ** 6).toString(36)))
+    this.#isSure = true
+  }
+
+  write(name: string, change: Change | null, by: string): Dot {
+    const { replica, next: dot } = this
+    const atMs = this.config.wallMs()
+    replica.apply(encoded({ dot, stamp: replica.clock.next(atMs), atMs, by, after: replica.applied, name, change }))
+    return dot
+  }
+}

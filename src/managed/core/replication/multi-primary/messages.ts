@@ -1,0 +1,154 @@
+/**
+ * What members say to each other, and its binary form. Updates, parts of a state and rosters are records of the log as
+ * well. Decoding is total.
+ */
+import { ByteWriter, readWhole, type ByteReader } from '#core/base'
+import { readVector, writeVector, type Vector } from '../../clock'
+import { readOrigin, writeOrigin, type Origin } from '../../statemachine'
+import {
+  readChange,
+  readKeyState,
+  readName,
+  writeChange,
+  writeKeyState,
+  writeName,
+  type Change,
+  type KeyState,
+} from '../keys'
+import { readRoster, rosterBytes, type Roster } from './roster'
+
+export interface Update extends Origin {
+  /** What its writer had applied. */
+  readonly after: Vector
+  readonly name: string
+  /** Null forgets a deleted key. */
+  readonly change: Change | null
+}
+
+/** An update with its binary form, which is made once and serves the log and every peer. */
+export interface Encoded {
+  readonly update: Update
+  readonly bytes: Uint8Array
+}
+
+export interface Entry {
+  readonly name: string
+  readonly state: KeyState
+}
+
+/** The heartbeat, which also confirms updates. */
+export interface Have {
+  readonly kind: 'have'
+  /** Drawn at each start of the sender. `beat` counts these messages within it. */
+  readonly run: number
+  readonly beat: number
+  readonly wallMs: number
+  /** `run` and `wallMs` of the last such message that the sender had from the receiver; 0 if it had none. */
+  readonly yourRun: number
+  readonly yourWallMs: number
+  /** Applied and durable at the sender. */
+  readonly vector: Vector
+  /** The updates that the sender can no longer send one by one. */
+  readonly forgotten: Vector
+  /** The highest updates that wait for their causes there. */
+  readonly waiting: Vector
+  readonly roster: Roster
+}
+
+/** Keys of the sender's state as of `vector`, from its key number `from` on. */
+export interface Part {
+  readonly kind: 'state'
+  readonly transfer: number
+  readonly from: number
+  readonly isLast: boolean
+  readonly vector: Vector
+  readonly stamp: number
+  readonly entries: readonly Entry[]
+}
+
+export interface Want {
+  readonly kind: 'want'
+  readonly transfer: number
+  readonly from: number
+}
+
+export type Message = Have | Part | Want | { readonly kind: 'updates'; readonly updates: readonly Encoded[] }
+
+/** The order is the format. */
+const KINDS = ['updates', 'have', 'want', 'state'] as const
+
+export function encoded(update: Update): Encoded {
+  const out = writeName(writeVector(writeOrigin(new ByteWriter(), update), update.after), update.name)
+  return { update, bytes: (update.change ? writeChange(out.byte(1), update.change) : out.byte(0)).bytes }
+}
+
+export function readUpdate(reader: ByteReader): Encoded {
+  const from = reader.at
+  const { dot, stamp, atMs, by } = readOrigin(reader)
+  const [after, name] = [readVector(reader), readName(reader)]
+  const update = { dot, stamp, atMs, by, after, name, change: reader.flag() ? readChange(reader, name) : null }
+  return { update, bytes: new Uint8Array(reader.bytes.subarray(from, reader.at)) }
+}
+
+export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter =>
+  writeKeyState(writeName(out, name), state)
+
+export function encodeMessage(message: Message): Uint8Array {
+  const out = new ByteWriter().byte(KINDS.indexOf(message.kind))
+  switch (message.kind) {
+    case 'updates':
+      return out.list(message.updates, ({ bytes }) => out.raw(bytes)).bytes
+    case 'have':
+      for (const number of [message.run, message.beat, message.wallMs, message.yourRun, message.yourWallMs])
+        out.varint(number)
+      for (const vector of [message.vector, message.forgotten, message.waiting]) writeVector(out, vector)
+      return out.raw(rosterBytes(message.roster)).bytes
+    case 'want':
+      return out.varint(message.transfer).varint(message.from).bytes
+    case 'state':
+      writeVector(
+        out
+          .varint(message.transfer)
+          .varint(message.from)
+          .byte(message.isLast ? 1 : 0),
+        message.vector,
+      )
+      return out.varint(message.stamp).list(message.entries, (entry) => writeEntry(out, entry)).bytes
+  }
+}
+
+export const decodeMessage = (bytes: Uint8Array): Message | null =>
+  readWhole(bytes, (reader): Message | null => {
+    const kind = KINDS[reader.byte()]
+    switch (kind) {
+      case 'updates':
+        return { kind, updates: reader.list(readUpdate) }
+      case 'have':
+        return {
+          kind,
+          run: reader.varint(),
+          beat: reader.varint(),
+          wallMs: reader.varint(),
+          yourRun: reader.varint(),
+          yourWallMs: reader.varint(),
+          vector: readVector(reader),
+          forgotten: readVector(reader),
+          waiting: readVector(reader),
+          roster: readRoster(reader),
+        }
+      case 'want':
+        return { kind, transfer: reader.varint(), from: reader.varint() }
+      case 'state':
+        return {
+          kind,
+          transfer: reader.varint(),
+          from: reader.varint(),
+          isLast: reader.flag(),
+          vector: readVector(reader),
+          stamp: reader.varint(),
+          entries: reader.list(() => ({ name: readName(reader), state: readKeyState(reader) })),
+        }
+      default:
+        return null
+    }
+  })

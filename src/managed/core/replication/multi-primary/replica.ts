@@ -1,0 +1,138 @@
+/** What a member holds across restarts. Each change is written as a record, and `replay` makes it again. */
+import { ByteWriter, readWhole, utf8Decode, utf8Encode, type ByteReader } from '#core/base'
+import { covers, EMPTY_VECTOR, HybridClock, join, numberOf, readVector, withDot, writeVector } from '../../clock'
+import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
+import { changed, Keys, merge, NO_STATE, type ConflictPolicy, type KeyState } from '../keys'
+import { Backlog } from './backlog'
+import { decodeMessage, encodeMessage, readUpdate, type Encoded, type Part } from './messages'
+import { mergeRosters, readRoster, rosterBytes, type Roster } from './roster'
+
+/** These numbers are the format. Every record begins with the wall time at which it was written. */
+export const RECORDS = { update: 1, part: 2, roster: 3, writer: 4 } as const
+
+export class Replica {
+  readonly keys: Keys
+  readonly clock = new HybridClock()
+  /** Snapshots leave it out: a member that is behind a snapshot gets the state. */
+  readonly backlog = new Backlog()
+  applied = EMPTY_VECTOR
+  roster: Roster
+  /** The name under which this member writes; empty until it is filled. */
+  writer = ''
+  readonly #config: StoreConfig
+  readonly #out: StoreOutput
+  /** Parts found in the log count once their last one is found. */
+  #replayed: Part[] = []
+
+  constructor(config: StoreConfig, out: StoreOutput, conflicts: ConflictPolicy) {
+    this.#config = config
+    this.#out = out
+    this.keys = new Keys({ conflicts, lineage: config.groupId })
+    this.roster = config.members.map(({ id, address }) => ({ id, address, stage: 'member' }))
+  }
+
+  #write(type: number, bytes: Uint8Array): void {
+    this.#out.write({ type, payload: new ByteWriter().varint(this.#config.wallMs()).raw(bytes).bytes })
+  }
+
+  /** All that the update comes after is applied. */
+  apply(update: Encoded): void {
+    this.#write(RECORDS.update, update.bytes)
+    this.#apply(update, this.#config.wallMs())
+  }
+
+  #apply(encoded: Encoded, nowMs: number): void {
+    const { update } = encoded
+    const { name, change, after } = update
+    const state = this.keys.get(name)
+    this.#set(
+      name,
+      change
+        ? changed(state, change, update, after)
+        : { ...state, versions: state.versions.filter(({ dot }) => !covers(after, dot)) },
+      nowMs,
+    )
+    this.applied = withDot(this.applied, update.dot)
+    this.clock.see(update.stamp)
+    this.backlog.add(encoded)
+    this.backlog.trim(this.#config.limits.logWindowBytesMax)
+  }
+
+  /** A key without versions needs no context: `applied` keeps its old writes from coming back. */
+  #set(name: string, state: KeyState, nowMs: number): void {
+    this.keys.set(name, state.versions.length === 0 ? NO_STATE : state, nowMs)
+  }
+
+  /** Merges the whole state of another member into this one. */
+  merge(parts: readonly Part[]): void {
+    for (const part of parts) this.#write(RECORDS.part, encodeMessage(part))
+    this.#merge(parts, this.#config.wallMs())
+  }
+
+  #merge(parts: readonly Part[], nowMs: number): void {
+    const { vector, stamp } = parts[0] as Part
+    const theirs = new Map(parts.flatMap(({ entries }) => entries.map(({ name, state }) => [name, state])))
+    for (const name of new Set([...this.keys.names(), ...theirs.keys()])) {
+      const [own, other] = [this.keys.get(name), theirs.get(name) ?? NO_STATE]
+      const { versions } = merge(
+        { context: this.applied, versions: own.versions },
+        { context: vector, versions: other.versions },
+      )
+      const isSame =
+        versions.length === own.versions.length && versions.every((version, i) => version === own.versions[i])
+      if (!isSame) this.#set(name, { context: join(own.context, other.context), versions }, nowMs)
+    }
+    for (const [writer, number] of vector)
+      if (number > numberOf(this.applied, writer)) this.backlog.forget(writer, number)
+    this.applied = join(this.applied, vector)
+    this.clock.see(stamp)
+  }
+
+  /** Returns false if the roster brings nothing new. */
+  learn(roster: Roster): boolean {
+    const merged = mergeRosters(this.roster, roster)
+    if (merged === this.roster) return false
+    this.roster = merged
+    this.#write(RECORDS.roster, rosterBytes(merged))
+    return true
+  }
+
+  writeAs(writer: string): void {
+    this.writer = writer
+    this.#write(RECORDS.writer, utf8Encode(writer))
+  }
+
+  replay({ type, payload }: LogRecord): boolean {
+    return (
+      readWhole(payload, (reader) => {
+        const nowMs = reader.varint()
+        if (type === RECORDS.update) this.#apply(readUpdate(reader), nowMs)
+        else if (type === RECORDS.roster) this.roster = mergeRosters(this.roster, readRoster(reader))
+        else if (type === RECORDS.writer) this.writer = utf8Decode(reader.raw(reader.left)) ?? ''
+        else {
+          const part = decodeMessage(reader.raw(reader.left))
+          if (type !== RECORDS.part || part?.kind !== 'state') return false
+          if (part.from === 0) this.#replayed = []
+          this.#replayed.push(part)
+          if (part.isLast) this.#merge(this.#replayed.splice(0), nowMs)
+        }
+        return true
+      }) === true
+    )
+  }
+
+  save(out: ByteWriter): void {
+    this.keys.save(
+      writeVector(out.text(this.writer).varint(this.clock.last), this.applied).raw(rosterBytes(this.roster)),
+    )
+  }
+
+  load(reader: ByteReader): void {
+    this.writer = reader.text()
+    this.clock.see(reader.varint())
+    this.applied = readVector(reader)
+    this.roster = mergeRosters(this.roster, readRoster(reader))
+    this.keys.load(reader)
+    for (const [writer, number] of this.applied) this.backlog.forget(writer, number)
+  }
+}

@@ -1,0 +1,61 @@
+/**
+ * Who belongs. A name is never given twice and its stage only moves on, so rosters merge in any order and need no
+ * agreement.
+ */
+import { ByteWriter, type ByteReader } from '#core/base'
+
+/** A member that is `leaving` takes no writes, and still hands on those that it took. The order is the format. */
+const STAGES = ['member', 'leaving', 'removed'] as const
+/** How many names a cluster may use in its life. */
+export const NAMES_MAX = 256
+const NAME = /^[\w.-]{1,64}$/
+const ADDRESS = /^[ -~]{0,300}$/
+
+export interface Seat {
+  readonly id: string
+  readonly address: string
+  readonly stage: (typeof STAGES)[number]
+}
+
+export type Roster = readonly Seat[]
+
+export const stageOf = (roster: Roster, id: string): Seat['stage'] | undefined =>
+  roster.find((seat) => seat.id === id)?.stage
+export const isSeat = ({ id, address }: Seat): boolean => NAME.test(id) && ADDRESS.test(address)
+
+/** Returns `roster` itself if `other` brings nothing new. */
+export function mergeRosters(roster: Roster, other: Roster): Roster {
+  return other.reduce<Roster>((merged, seat) => {
+    const stage = stageOf(merged, seat.id)
+    if (stage === undefined) return merged.length < NAMES_MAX ? [...merged, seat] : merged
+    return STAGES.indexOf(seat.stage) > STAGES.indexOf(stage)
+      ? merged.map((each) => (each.id === seat.id ? { ...each, stage: seat.stage } : each))
+      : merged
+  }, roster)
+}
+
+/** Every heartbeat carries the roster, which rarely changes. */
+const ENCODED = new WeakMap<Roster, Uint8Array>()
+
+export function rosterBytes(roster: Roster): Uint8Array {
+  const known = ENCODED.get(roster)
+  if (known) return known
+  const out = new ByteWriter()
+  const { bytes } = out.list(roster, ({ id, address, stage }) => out.byte(STAGES.indexOf(stage)).text(id).text(address))
+  ENCODED.set(roster, bytes)
+  return bytes
+}
+
+let lastRead: Roster = []
+
+export function readRoster(reader: ByteReader): Roster {
+  if (reader.skip(rosterBytes(lastRead))) return lastRead
+  const roster = reader.list(() => {
+    const stage = STAGES[reader.byte()]
+    if (stage === undefined) reader.fail()
+    return { id: reader.text(), address: reader.text(), stage: stage ?? 'member' }
+  })
+  if (roster.length > NAMES_MAX || !roster.every(isSeat)) reader.fail()
+  if (!reader.failed) lastRead = roster
+  return roster
+}

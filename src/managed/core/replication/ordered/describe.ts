@@ -1,0 +1,63 @@
+/** This member's own word on its group. */
+import { unknown, type GroupObservation, type PeerObservation, type Position } from '#core/observation'
+import type { Receiver } from './epoch'
+import type { OrderedState } from './state'
+
+const NOT_MEASURED = unknown('not-measured')
+
+const position = (state: OrderedState, index: number): Position => ({
+  unit: 'entries',
+  lineage: state.config.groupId,
+  value: BigInt(index),
+})
+
+export function describe(state: OrderedState): GroupObservation {
+  const { log, epoch, role, route } = state
+  const at = (index: number): Position => position(state, index)
+  return {
+    groupId: state.config.groupId,
+    rule: 'all',
+    route,
+    role,
+    fence: { kind: 'configuration', value: BigInt(epoch.number) },
+    leaderId: epoch.first,
+    members: epoch.claims,
+    log: {
+      firstAvailable: at(log.firstIndex),
+      last: at(log.lastIndex),
+      persisted: at(log.persisted),
+      committed: at(log.committed),
+      applied: at(log.applied),
+      ...(epoch.isMember ? { keptAfter: BigInt(epoch.number) } : {}),
+    },
+    peers: epoch.receivers.map((receiver) => describeReceiver(state, receiver)),
+  }
+}
+
+/** The lag is that of this one link, not of all behind it. */
+function describeReceiver(state: OrderedState, { id, own, snapshot, counts }: Receiver): PeerObservation {
+  const {
+    log,
+    ticks,
+    config: {
+      timing: { tickMs },
+    },
+  } = state
+  const peer = state.peers.get(id)
+  const bytes = own === null ? null : log.bytesAfter(own)
+  return {
+    id,
+    stage: 'flushed',
+    position: own === null ? NOT_MEASURED : position(state, own),
+    lag: {
+      entries: own === null ? NOT_MEASURED : BigInt(Math.max(0, log.lastIndex - own)),
+      bytes: bytes === null ? NOT_MEASURED : BigInt(bytes),
+      seconds:
+        own === null ? NOT_MEASURED : (state.ages.secondsBehind(own, log.lastIndex, ticks, tickMs) ?? NOT_MEASURED),
+      silentForMs: peer?.alive ? (ticks - peer.heardAtTick) * tickMs : NOT_MEASURED,
+      basis: 'leader-progress',
+    },
+    flow:
+      snapshot === null ? (counts ? 'replicate' : 'joining') : `snapshot ${snapshot.next + 1}/${snapshot.head.chunks}`,
+  }
+}

@@ -1,0 +1,248 @@
+/**
+ * Primary-backup and chain behind the contract of all protocols. Inputs change the state; `drain` draws the
+ * consequences, once for the whole turn.
+ */
+import { ok, present } from '#core/base'
+import { entryBytes, EntryLocations, type Entry } from '../../log'
+import type {
+  Committed,
+  Control,
+  Effects,
+  LogEntryView,
+  LogRecord,
+  MachineStatus,
+  Protocol,
+  ProtocolMachine,
+  ReadAnswer,
+  RecordLocation,
+  SnapshotHead,
+} from '../../machine'
+import type { GroupObservation, ReportedMember } from '#core/observation'
+import { beginControl, settleWish } from './controls'
+import { describe } from './describe'
+import { tickJoining } from './joining'
+import type { Write } from './journal'
+import { decodeMessage, encodeNumber } from './messages'
+import { isDiskStuck, meetPeers, sendHeartbeats, tickStuck } from './presence'
+import { read, serveReads, tickReads } from './reads'
+import { receive } from './receive'
+import { adopt, askIfEnded, tickReconfiguration, told } from './reconfiguration'
+import { encodeRecord, Recovery } from './records'
+import { commitAndReport, passOn, propose, tickReplication } from './replication'
+import { installed } from './snapshots'
+import { OrderedState, Output } from './state'
+
+const ROUTES = { 'primary-backup': 'star', chain: 'line' } as const
+export type OrderedName = keyof typeof ROUTES
+
+export const orderedProtocol = (name: OrderedName): Protocol<OrderedMachine> => ({
+  name,
+  recover: (config) => {
+    const locations = new EntryLocations(config.storage)
+    const recovery = new Recovery(locations)
+    return {
+      record: (record) => recovery.record(record),
+      snapshot: (head) => recovery.snapshot(head),
+      finish: () => {
+        const found = recovery.finish()
+        return found.ok
+          ? ok(new OrderedMachine(new OrderedState(config, ROUTES[name], found.value, locations), locations))
+          : found
+      },
+    }
+  },
+})
+
+export class OrderedMachine implements ProtocolMachine {
+  readonly mayRest = true
+  readonly #state: OrderedState
+  readonly #locations: EntryLocations
+  #hasInput = false
+
+  constructor(state: OrderedState, locations: EntryLocations) {
+    this.#state = state
+    this.#locations = locations
+    meetPeers(state)
+    // The configuration on disk may name members that this process was not started with.
+    if (state.epoch.number > 0)
+      this.#input().out.events.push({ kind: 'members-changed', members: this.members, index: state.log.committed })
+  }
+
+  /** What checks of invariants look at. */
+  get inspect(): Readonly<Pick<OrderedState, 'epoch' | 'log' | 'route'>> {
+    return this.#state
+  }
+
+  #input(): OrderedState {
+    this.#hasInput = true
+    return this.#state
+  }
+
+  tick(): void {
+    const state = this.#input()
+    const isHeartbeat = state.ticks++ % state.config.timing.heartbeatTicks === 0
+    const isStuck = isDiskStuck(state)
+    state.ages.sample(state.ticks, state.log.lastIndex)
+    tickReads(state, isHeartbeat && !isStuck)
+    settleWish(state)
+    if (state.isStranded) state.loseProposals()
+    if (isStuck) return tickStuck(state)
+    if (isHeartbeat) sendHeartbeats(state)
+    tickReplication(state, isHeartbeat)
+    state.log.hintIfIdleSince(state.ticks - state.config.timing.electionTicks)
+    tickJoining(state)
+    tickReconfiguration(state)
+  }
+
+  gone(memberId: string): void {
+    const peer = this.#state.peers.get(memberId)
+    if (peer?.alive) peer.hasEnded = true
+    askIfEnded(this.#input())
+  }
+
+  receive(from: string, bytes: Uint8Array): string | null {
+    const message = decodeMessage(bytes)
+    if (message !== null) receive(this.#input(), from, message)
+    return message?.kind ?? null
+  }
+
+  propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
+    const state = this.#input()
+    for (const [i, command] of commands.entries()) propose(state, command, tokens[i] as number)
+  }
+
+  read(token: number, here = false): ReadAnswer {
+    return read(this.#input(), token, here)
+  }
+
+  control(token: number, control: Control): void {
+    beginControl(this.#input(), token, control)
+  }
+
+  told(configuration: Uint8Array): void {
+    told(this.#input(), configuration)
+    // The configuration group may have lost its leader with the same process. It tells again as soon as it has another.
+    askIfEnded(this.#state)
+  }
+
+  located(completion: unknown, locations: readonly RecordLocation[]): void {
+    this.#locations.noteAll((completion as Write).marks, locations)
+  }
+
+  persisted(): void {
+    const state = this.#input()
+    state.durable = state.log.written() ?? state.durable
+  }
+
+  applied(index: number): void {
+    this.#state.log.appliedTo(index)
+  }
+
+  snapshotMeta(index: number): Uint8Array {
+    return encodeNumber(present(this.#state.log.term(index), 'what was just applied is in the log'))
+  }
+
+  snapshotDurable(head: SnapshotHead): void {
+    const { log, config } = this.#state
+    log.compact(head.index, config.limits.trailingEntriesMax)
+    this.#locations.forgetBefore(log.firstIndex)
+  }
+
+  installed(head: SnapshotHead): void {
+    this.#input().isInstalling = false
+    installed(this.#state, head)
+    this.#locations.clear()
+  }
+
+  installRefused(): void {
+    this.#input().isInstalling = false
+  }
+
+  hardRecords(): readonly LogRecord[] {
+    return [encodeRecord({ kind: 'configuration', configuration: this.#state.told })]
+  }
+
+  oldestNeeded(): RecordLocation | null {
+    return this.#locations.oldest()
+  }
+
+  get hasEffects(): boolean {
+    return this.#hasInput || (this.#state.log.hasToApply && !this.#state.isInstalling)
+  }
+
+  drain(): Effects {
+    const state = this.#state
+    const {
+      log,
+      isInstalling,
+      config: { limits },
+    } = state
+    if (!isInstalling && state.durable.epoch > state.epoch.number) adopt(state)
+    if (!isInstalling && state.epoch.takesPart) {
+      commitAndReport(state)
+      passOn(state)
+    }
+    serveReads(state)
+    const { send, reconfigure, install, refused, safeReads, droppedReads, controls, events } = state.out
+    const apply = isInstalling ? [] : log.takeCommitted(limits.applyBytesMax).map((entry) => this.#toCommitted(entry))
+    state.out = new Output()
+    this.#hasInput = false
+    return {
+      persist: log.takeWrite(state.ticks, limits.appendBytesMax),
+      send,
+      reconfigure,
+      install,
+      apply,
+      checkpoint: false,
+      refused,
+      safeReads,
+      droppedReads,
+      controls,
+      events,
+    }
+  }
+
+  #toCommitted(entry: Entry): Committed {
+    const state = this.#state
+    const token = state.proposals.get(entry.index) ?? 0
+    if (state.proposals.delete(entry.index)) state.proposedBytes -= entryBytes(entry)
+    return { index: entry.index, command: commandOf(entry), token }
+  }
+
+  get members(): readonly ReportedMember[] {
+    return this.#state.epoch.claims
+  }
+
+  status(): MachineStatus {
+    const { log, epoch, role, leaderId, takesWrites } = this.#state
+    return {
+      role,
+      isLeader: takesWrites,
+      term: epoch.number,
+      leaderId,
+      firstIndex: log.firstIndex,
+      lastIndex: log.lastIndex,
+      lastTerm: log.lastTerm,
+      persistedIndex: log.persisted,
+      committedIndex: log.committed,
+      appliedIndex: log.applied,
+    }
+  }
+
+  describe(): GroupObservation {
+    return describe(this.#state)
+  }
+
+  entries(from: number, to: number): readonly LogEntryView[] {
+    const { log } = this.#state
+    const [first, end] = [Math.max(from, log.firstIndex), Math.min(to, log.lastIndex + 1)]
+    const views: LogEntryView[] = []
+    while (first + views.length < end) {
+      for (const entry of log.slice(first + views.length, end, Infinity))
+        views.push({ index: entry.index, term: entry.term, kind: entry.kind, command: commandOf(entry) })
+    }
+    return views
+  }
+}
+
+const commandOf = ({ kind, data }: Entry): Uint8Array | null => (kind === 'command' ? data : null)

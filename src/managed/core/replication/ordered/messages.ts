@@ -1,0 +1,84 @@
+/**
+ * What members say to each other, and its bytes: the kind, the sender's epoch, the numbers, then what else the kind
+ * carries.
+ */
+import { ByteWriter, readWhole, type ByteReader } from '#core/base'
+import { readEntries, writeEntries, type Entry } from '../../log'
+import type { SnapshotHead } from '../../machine'
+
+/** The numbers of each kind. Both orders are the wire format: only ever append a kind. */
+const NUMBERS = {
+  /** To everybody, with each heartbeat. `hearsYou`, and `isInTouch` with all members in both directions, are 0 or 1. */
+  alive: ['life', 'lastIndex', 'lastEpoch', 'committed', 'hearsYou', 'isInTouch'],
+  /** `attempt` rises each time the sender goes back. */
+  entries: ['attempt', 'previous', 'previousEpoch', 'committed'],
+  /** Durable and matched in this epoch: up to `own` here, and up to `index` at all behind this member too. */
+  stored: ['index', 'own'],
+  /** The entries of `attempt` do not fit: go on after `index`. */
+  behind: ['attempt', 'index'],
+  confirm: ['round'],
+  confirmed: ['round'],
+  'read-request': ['id'],
+  'read-response': ['id', 'index'],
+  'snapshot-chunk': ['chunk'],
+  /** Of the snapshot at `index`, chunk `next` is wanted. */
+  'snapshot-response': ['index', 'next'],
+} as const
+
+interface Payloads {
+  entries: { readonly entries: readonly Entry[] }
+  'snapshot-chunk': { readonly head: SnapshotHead; readonly data: Uint8Array }
+}
+
+type Kind = keyof typeof NUMBERS
+export type Message<Of extends Kind = Kind> = {
+  [Each in Kind]: { readonly kind: Each; readonly epoch: number } & Readonly<
+    Record<(typeof NUMBERS)[Each][number], number>
+  > &
+    (Each extends keyof Payloads ? Payloads[Each] : unknown)
+}[Of]
+
+const KINDS = Object.keys(NUMBERS) as readonly Kind[]
+
+export const encodeNumber = (value: number): Uint8Array => new ByteWriter().varint(value).bytes
+export const decodeNumber = (bytes: Uint8Array): number | null => readWhole(bytes, (reader) => reader.varint())
+/** Returns the epoch of the last entry in a snapshot; 0 if the head does not say. */
+export const epochOf = (head: SnapshotHead): number => decodeNumber(head.meta) ?? 0
+
+export function encodeMessage(message: Message): Uint8Array {
+  const writer = new ByteWriter().byte(KINDS.indexOf(message.kind) + 1).varint(message.epoch)
+  const fields: Readonly<Record<string, unknown>> = message
+  for (const name of NUMBERS[message.kind]) writer.varint(fields[name] as number)
+  if (message.kind === 'entries') writeEntries(writer, message.entries)
+  if (message.kind === 'snapshot-chunk') {
+    const { head, data } = message
+    writer
+      .varint(head.index)
+      .varint(head.stateBytes)
+      .varint(head.chunks)
+      .text(head.stateHash)
+      .sized(head.meta)
+      .sized(data)
+  }
+  return writer.bytes
+}
+
+/** Returns null unless the frame is exactly one message. Data are views of the frame. */
+export const decodeMessage = (frame: Uint8Array): Message | null =>
+  readWhole(frame, (reader) => {
+    const kind = KINDS[reader.byte() - 1]
+    if (kind === undefined) return null
+    const fields: Record<string, unknown> = { kind, epoch: reader.varint() }
+    for (const name of NUMBERS[kind]) fields[name] = reader.varint()
+    if (kind === 'entries') fields['entries'] = readEntries(reader)
+    if (kind === 'snapshot-chunk') Object.assign(fields, { head: readHead(reader), data: reader.sized() })
+    return fields['entries'] === null ? null : (fields as Message)
+  })
+
+const readHead = (reader: ByteReader): SnapshotHead => ({
+  index: reader.varint(),
+  stateBytes: reader.varint(),
+  chunks: reader.varint(),
+  stateHash: reader.text(),
+  meta: reader.sized(),
+})

@@ -1,0 +1,115 @@
+/** What a member writes to its disk, and how it finds its log again. */
+import { ByteWriter, fail, ok, readWhole, type Result } from '#core/base'
+import {
+  ENTRIES_RECORD,
+  readEntries,
+  writeEntries,
+  type Entry,
+  type EntryLocations,
+  type FoundLog,
+  type Place,
+} from '../../log'
+import type { LogRecord, RecoveredRecord, SnapshotHead } from '../../machine'
+import { decodeConfiguration, encodeConfiguration, type Configuration } from './configuration'
+import { decodeNumber, encodeNumber, epochOf } from './messages'
+
+const TYPES = { configuration: 1, entries: ENTRIES_RECORD, cut: 3, committed: 4 } as const
+
+export type Written =
+  | { readonly kind: 'configuration'; readonly configuration: Configuration }
+  /** The entries replace all from `index` on. */
+  | { readonly kind: 'entries'; readonly index: number; readonly entries: readonly Entry[] }
+  /** The log ends at `index`, or is committed at least that far. */
+  | { readonly kind: 'cut' | 'committed'; readonly index: number }
+
+export function encodeRecord(written: Written): LogRecord {
+  const type = TYPES[written.kind]
+  if (written.kind === 'configuration') return { type, payload: encodeConfiguration(written.configuration) }
+  return {
+    type,
+    payload:
+      written.kind === 'entries' ? writeEntries(new ByteWriter(), written.entries).bytes : encodeNumber(written.index),
+  }
+}
+
+export function decodeRecord({ type, payload }: LogRecord): Written | null {
+  if (type === TYPES.configuration) {
+    const configuration = decodeConfiguration(payload)
+    return configuration && { kind: 'configuration', configuration }
+  }
+  if (type === TYPES.entries) {
+    const entries = readWhole(payload, readEntries)
+    return entries?.[0] ? { kind: 'entries', index: entries[0].index, entries } : null
+  }
+  const index = type === TYPES.cut || type === TYPES.committed ? decodeNumber(payload) : null
+  return index === null ? null : { kind: type === TYPES.cut ? 'cut' : 'committed', index }
+}
+
+export interface Found extends FoundLog {
+  /** Null if the member has never adopted one. */
+  readonly configuration: Configuration | null
+}
+
+const corrupt = (message: string): Result<never, 'corrupt'> =>
+  fail('corrupt', message, 'Replace this member: the others fill a new one.')
+
+export class Recovery {
+  readonly #locations: EntryLocations
+  #configuration: Configuration | null = null
+  #snapshot: Place = { index: 0, term: 0 }
+  #terms: Place[] = []
+  #first = 1
+  #last = 0
+  #committed = 0
+
+  constructor(locations: EntryLocations) {
+    this.#locations = locations
+  }
+
+  record(record: RecoveredRecord): Result<undefined, 'corrupt'> {
+    const written = decodeRecord(record)
+    if (written === null) return corrupt(`A record of type ${record.type} cannot be read.`)
+    if (written.kind === 'configuration') this.#configuration = written.configuration
+    else if (written.kind === 'entries') {
+      this.#endAt(written.index - 1)
+      this.#locations.note(written.index, record.location)
+      for (const { index, term } of written.entries)
+        if (term !== this.#terms.at(-1)?.term) this.#terms.push({ index, term })
+      this.#last += written.entries.length
+    } else if (written.kind === 'cut') this.#endAt(written.index)
+    else this.#committed = written.index
+    return ok()
+  }
+
+  /** A snapshot of another member always lies beyond the end of the log: what conflicts with it was cut first. */
+  snapshot(head: SnapshotHead): Result<undefined, 'corrupt'> {
+    this.#snapshot = { index: head.index, term: epochOf(head) }
+    if (this.#last < head.index) this.#endAt(head.index)
+    return this.#snapshot.term === 0 ? corrupt(`The epoch of the snapshot at ${head.index} cannot be read.`) : ok()
+  }
+
+  finish(): Result<Found, 'corrupt'> {
+    const { index } = this.#snapshot
+    const committed = Math.max(this.#committed, index)
+    if (this.#first > index + 1) return corrupt(`Log entries ${index + 1} to ${this.#first - 1} are missing.`)
+    if (committed > this.#last)
+      return corrupt(`Log entries ${this.#last + 1} to ${committed} were committed and are missing.`)
+    // The epoch of the entry before the first must be known.
+    const begin =
+      this.#first > index
+        ? { firstIndex: this.#first, terms: [this.#snapshot, ...this.#terms] }
+        : { firstIndex: this.#first + 1, terms: this.#terms }
+    return ok({ ...begin, configuration: this.#configuration, lastIndex: this.#last, committed, appliedIndex: index })
+  }
+
+  /** Old records were given back, so the log may go on anywhere. `finish` checks that a snapshot covers the gap. */
+  #endAt(index: number): void {
+    if (index > this.#last || index < this.#first) {
+      this.#first = index + 1
+      this.#terms = []
+      this.#locations.clear()
+    }
+    while ((this.#terms.at(-1)?.index ?? 0) > index) this.#terms.pop()
+    this.#last = index
+  }
+}

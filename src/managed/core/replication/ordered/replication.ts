@@ -1,0 +1,135 @@
+/** How entries travel from the first member to all others, and how word of them comes back. */
+import { present } from '#core/base'
+import { entryBytes, type Entry } from '../../log'
+import type { Receiver } from './epoch'
+import { encodeMessage, type Message } from './messages'
+import { beginSnapshot, tickSnapshot } from './snapshots'
+import type { OrderedState } from './state'
+
+export function propose(state: OrderedState, data: Uint8Array, token: number): void {
+  const { log, out } = state
+  if (!state.takesWrites) out.refused.push({ token, refusal: { kind: 'not-leader', leaderId: state.leaderId } })
+  else if (
+    state.proposedBytes >= state.config.limits.uncommittedBytesMax ||
+    state.wish?.control.kind === 'transfer-leadership'
+  )
+    out.refused.push({ token, refusal: { kind: 'busy' } })
+  else {
+    const entry: Entry = { index: log.lastIndex + 1, term: state.epoch.number, kind: 'command', data }
+    log.append(entry)
+    state.proposals.set(entry.index, token)
+    state.proposedBytes += entryBytes(entry)
+  }
+}
+
+/** Sends each receiver what it lacks. A star sends while its own disk works; a line passes on only what is durable. */
+export function passOn(state: OrderedState): void {
+  const { log } = state
+  const last = state.route === 'star' ? log.lastIndex : state.held
+  let batch: Batch | null = null
+  for (const receiver of state.epoch.receivers) {
+    if (receiver.snapshot === null && receiver.next < log.firstIndex) beginSnapshot(state, receiver)
+    while (receiver.snapshot === null && receiver.next <= last && !receiver.inflights.full) {
+      // Receivers that keep up get the same frame, which is encoded once.
+      if (batch?.message.previous !== receiver.next - 1 || batch.message.attempt !== receiver.attempt) {
+        batch = batchFor(state, receiver, log.slice(receiver.next, last + 1, state.config.limits.appendBytesMax))
+      }
+      send(state, receiver, batch)
+      receiver.inflights.add(receiver.next - 1, batch.bytes.length)
+    }
+  }
+}
+
+interface Batch {
+  readonly message: Message<'entries'>
+  readonly bytes: Uint8Array
+}
+
+function batchFor({ log, epoch }: OrderedState, { next, attempt }: Receiver, entries: readonly Entry[]): Batch {
+  const previousEpoch = present(log.term(next - 1), 'the entry before those sent is in the log')
+  const message = {
+    kind: 'entries',
+    epoch: epoch.number,
+    attempt,
+    previous: next - 1,
+    previousEpoch,
+    committed: log.committed,
+    entries,
+  } as const
+  return { message, bytes: encodeMessage(message) }
+}
+
+function send(state: OrderedState, receiver: Receiver, { message, bytes }: Batch): void {
+  state.send(receiver.id, message, bytes)
+  receiver.next += message.entries.length
+  receiver.committedSent = Math.max(receiver.committedSent, message.committed)
+}
+
+/**
+ * Sends no entries: the receiver learns what is committed and says where it stands. That makes up for any lost message.
+ */
+export function probe(state: OrderedState, receiver: Receiver): void {
+  if (receiver.snapshot === null && receiver.next >= state.log.firstIndex)
+    send(state, receiver, batchFor(state, receiver, []))
+}
+
+export function tickReplication(state: OrderedState, isHeartbeat: boolean): void {
+  const { log, epoch } = state
+  for (const receiver of epoch.receivers) {
+    const mayHaveLost =
+      receiver.stored < receiver.next - 1 || (state.peers.get(receiver.id)?.alive?.committed ?? 0) < log.committed
+    // In a line, word of a commit comes from behind.
+    const hasNews = epoch.reads && receiver.committedSent < log.committed
+    if (hasNews || (isHeartbeat && mayHaveLost)) probe(state, receiver)
+    tickSnapshot(state, receiver)
+  }
+  if (epoch.reported?.own !== state.held) epoch.reported = null
+}
+
+export function receiveEntries(
+  state: OrderedState,
+  from: string,
+  { attempt, previous, previousEpoch, committed, entries }: Message<'entries'>,
+): void {
+  const { log, epoch } = state
+  if (state.isInstalling) return
+  if (previous > epoch.matched && log.term(previous) !== previousEpoch)
+    return state.send(from, { kind: 'behind', epoch: epoch.number, attempt, index: epoch.matched })
+  const last = previous + entries.length
+  for (const entry of entries) {
+    if (entry.index <= epoch.matched || log.term(entry.index) === entry.term) continue
+    // Only where epochs differ: a message that is late or short cuts nothing.
+    log.truncate(entry.index)
+    log.append(entry)
+  }
+  if (last <= epoch.matched) epoch.reported = null
+  epoch.matched = Math.max(epoch.matched, last)
+  log.commitTo(Math.min(committed, state.held))
+}
+
+export function receiveStored(state: OrderedState, receiver: Receiver, { index, own }: Message<'stored'>): void {
+  // A member that adopts the epoch later than this one has dropped what it was sent until then.
+  if (receiver.own === null && own < receiver.next - 1) probe(state, receiver)
+  receiver.stored = Math.max(receiver.stored, index)
+  receiver.own = Math.max(receiver.own ?? 0, own)
+  receiver.inflights.freeTo(own)
+  if (own >= receiver.next) receiver.goOnAfter(own)
+}
+
+export function receiveBehind(receiver: Receiver, { attempt, index }: Message<'behind'>): void {
+  if (attempt === receiver.attempt && receiver.snapshot === null) receiver.goOnAfter(index)
+}
+
+/**
+ * Commits what all hold, and tells the sender. In a line every member can tell, since all before it hold what it holds.
+ */
+export function commitAndReport(state: OrderedState): void {
+  const { log, epoch, held } = state
+  const decides = state.route === 'star' ? epoch.leads : epoch.isSeated
+  let stored = held
+  for (const receiver of epoch.receivers) if (receiver.counts) stored = Math.min(stored, receiver.stored)
+  if (decides) log.commitTo(stored)
+  if (epoch.sender === null || epoch.reported?.index === stored) return
+  epoch.reported = { index: stored, own: held }
+  state.send(epoch.sender, { kind: 'stored', epoch: epoch.number, index: stored, own: held })
+}

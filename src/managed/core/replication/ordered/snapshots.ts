@@ -1,0 +1,82 @@
+/**
+ * The newest snapshot, for a receiver that lacks what the log no longer holds. One chunk is under way at a time, and
+ * each answer names the next.
+ */
+import { present } from '#core/base'
+import type { SnapshotHead } from '../../machine'
+import type { Receiver } from './epoch'
+import { epochOf, type Message } from './messages'
+import type { OrderedState } from './state'
+
+export function beginSnapshot(state: OrderedState, receiver: Receiver): void {
+  receiver.snapshot = {
+    head: present(state.config.snapshots.latest(), 'a snapshot holds what has left the log'),
+    next: 0,
+    sentAtTick: state.ticks,
+  }
+  sendChunk(state, receiver)
+}
+
+function sendChunk(state: OrderedState, receiver: Receiver): void {
+  const snapshot = present(receiver.snapshot, 'a chunk is of a snapshot')
+  const { head, next: chunk } = snapshot
+  const data = state.config.snapshots.read(head, chunk)
+  snapshot.sentAtTick = state.ticks
+  // A newer snapshot has replaced this one.
+  if (data === null) beginSnapshot(state, receiver)
+  else state.send(receiver.id, { kind: 'snapshot-chunk', epoch: state.epoch.number, head, chunk, data })
+}
+
+export function tickSnapshot(state: OrderedState, receiver: Receiver): void {
+  if (receiver.snapshot !== null && state.ticks - receiver.snapshot.sentAtTick >= state.config.timing.electionTicks)
+    sendChunk(state, receiver)
+}
+
+export function receiveSnapshotResponse(
+  state: OrderedState,
+  receiver: Receiver,
+  { index, next }: Message<'snapshot-response'>,
+): void {
+  const { snapshot } = receiver
+  if (snapshot?.head.index !== index || next === snapshot.next || next >= snapshot.head.chunks) return
+  snapshot.next = next
+  sendChunk(state, receiver)
+}
+
+export function receiveChunk(
+  state: OrderedState,
+  from: string,
+  { head, chunk, data }: Message<'snapshot-chunk'>,
+): void {
+  const { log, epoch } = state
+  if (state.isInstalling || head.stateBytes > state.config.limits.snapshotBytesMax) return
+  if (head.index <= epoch.matched || log.term(head.index) === epochOf(head)) return matchedTo(state, head.index)
+  if (state.incoming?.from !== from || !isSame(state.incoming.head, head))
+    state.incoming = { from, head, chunks: [], bytes: 0 }
+  const { incoming } = state
+  const { chunks } = incoming
+  if (chunk === chunks.length) {
+    chunks.push(data)
+    incoming.bytes += data.length
+  }
+  if (chunks.length < head.chunks && incoming.bytes < head.stateBytes)
+    return state.send(from, { kind: 'snapshot-response', epoch: epoch.number, index: head.index, next: chunks.length })
+  state.incoming = null
+  if (incoming.bytes !== head.stateBytes) return
+  log.truncate(head.index)
+  state.isInstalling = true
+  state.out.install = { head, chunks }
+}
+
+const isSame = (one: SnapshotHead, other: SnapshotHead): boolean =>
+  one.index === other.index && one.stateHash === other.stateHash
+
+export function installed(state: OrderedState, head: SnapshotHead): void {
+  state.log.reset({ index: head.index, term: epochOf(head) })
+  matchedTo(state, head.index)
+}
+
+function matchedTo({ epoch }: OrderedState, index: number): void {
+  epoch.matched = Math.max(epoch.matched, index)
+  epoch.reported = null
+}

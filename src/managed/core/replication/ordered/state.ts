@@ -1,0 +1,146 @@
+/**
+ * All that a member knows, and the effects that it has collected in this turn. The rules are in the files beside this
+ * one.
+ */
+import { LogAges, RemoteReads, type LogReader } from '../../log'
+import {
+  INDEXES_RISE,
+  Reach,
+  type Control,
+  type ControlOutcome,
+  type Frame,
+  type MachineConfig,
+  type MachineEvent,
+  type ReceivedSnapshot,
+  type Reconfiguration,
+  type RefusedProposal,
+  type SafeReads,
+  type SnapshotHead,
+} from '../../machine'
+import type { ReplicationRoute } from '#core/observation'
+import { foundingConfiguration, type Configuration } from './configuration'
+import { Epoch } from './epoch'
+import { Journal } from './journal'
+import { encodeMessage, type Message } from './messages'
+import type { Found } from './records'
+
+const LIVES = 2 ** 32
+/** How many election timeouts a member waits for what takes a disk or the configuration group. */
+const PATIENCE_TIMEOUTS = 3
+
+export interface Peer {
+  heardAtTick: number
+  /** When it last said in this epoch that it hears this member, or when the epoch began. */
+  agreedAtTick: number
+  /** Its process is said to have ended, and it has not spoken since. */
+  hasEnded: boolean
+  /** Its last heartbeat; null before the first. */
+  alive: Message<'alive'> | null
+}
+
+export class Output {
+  readonly send: Frame[] = []
+  readonly refused: RefusedProposal[] = []
+  readonly safeReads: SafeReads[] = []
+  readonly droppedReads: number[] = []
+  readonly controls: { readonly token: number; readonly outcome: ControlOutcome }[] = []
+  readonly events: MachineEvent[] = []
+  install: ReceivedSnapshot | null = null
+  reconfigure: Reconfiguration | null = null
+}
+
+export class OrderedState {
+  readonly config: MachineConfig
+  readonly route: ReplicationRoute
+  readonly life: number
+  readonly patienceTicks: number
+  readonly log: Journal
+  readonly ages = new LogAges()
+  readonly indexes: Reach
+  readonly remoteReads: RemoteReads
+  /** Everybody else on the roster. */
+  peers = new Map<string, Peer>()
+  /** The newest configuration that was told, the newest that is durable, and the one that the member works in. */
+  told: Configuration
+  durable: Configuration
+  epoch: Epoch
+  /** The tokens of this member's proposals by their index, and the bytes of their entries. */
+  readonly proposals = new Map<number, number>()
+  proposedBytes = 0
+  /** What an operator has asked for, until a configuration fulfils it. */
+  wish: { readonly token: number; readonly control: Control; readonly untilTick: number } | null = null
+  /** Ticks for which this epoch has been unable to commit. */
+  brokenTicks = 0
+  askedAtTick = -Infinity
+  #hasToldLoss = false
+  incoming: {
+    readonly from: string
+    readonly head: SnapshotHead
+    readonly chunks: Uint8Array[]
+    bytes: number
+  } | null = null
+  isInstalling = false
+  ticks = 0
+  out = new Output()
+
+  constructor(config: MachineConfig, route: ReplicationRoute, found: Found, reader: LogReader) {
+    this.config = config
+    this.route = route
+    this.life = config.random.integer(1, LIVES)
+    this.patienceTicks = PATIENCE_TIMEOUTS * config.timing.electionTicks
+    this.log = new Journal(found, reader, config.limits.logWindowBytesMax)
+    this.indexes = new Reach(found.lastIndex, INDEXES_RISE)
+    this.remoteReads = new RemoteReads(config.random)
+    this.told = this.durable = found.configuration ?? foundingConfiguration(config.members)
+    this.epoch = new Epoch(this.durable, this, this.log.committed)
+  }
+
+  /** Durable here, and matched in this epoch. */
+  get held(): number {
+    return this.epoch.leads ? this.log.persisted : Math.min(this.epoch.matched, this.log.persisted)
+  }
+
+  /** Until an entry of this epoch is committed, a member does not know how much earlier epochs have committed. */
+  get knowsCommitted(): boolean {
+    return this.log.term(this.log.committed) === this.epoch.number
+  }
+
+  /** The epoch is broken and no new one comes: clients had better ask another member. */
+  get isStranded(): boolean {
+    return this.brokenTicks >= this.config.timing.electionTicks
+  }
+
+  get takesWrites(): boolean {
+    return this.epoch.leads && !this.isStranded
+  }
+
+  /** Whom clients should ask; null if this member knows nobody. */
+  get leaderId(): string | null {
+    const { first, leads, number } = this.epoch
+    return number === 0 || this.isStranded || (first === this.config.nodeId && !leads) ? null : first
+  }
+
+  get role(): 'leader' | 'candidate' | 'follower' | 'learner' {
+    const { first, leads, isMember } = this.epoch
+    if (first === this.config.nodeId) return leads ? 'leader' : 'candidate'
+    return isMember ? 'follower' : 'learner'
+  }
+
+  send(to: string, message: Message, bytes = encodeMessage(message)): void {
+    this.out.send.push({ to, kind: message.kind, bytes })
+  }
+
+  /** Tells the operator, once, that this member lacks committed entries and no other member can fill it. */
+  tellLoss(committed: number): void {
+    if (!this.#hasToldLoss) this.out.events.push({ kind: 'forgot', index: committed, lastIndex: this.log.lastIndex })
+    this.#hasToldLoss = true
+  }
+
+  /** Gives up the proposals that wait: their entries may or may not be committed. */
+  loseProposals(): void {
+    for (const token of this.proposals.values())
+      this.out.refused.push({ token, refusal: { kind: 'unknown', why: 'leadership-lost' } })
+    this.proposals.clear()
+    this.proposedBytes = 0
+  }
+}

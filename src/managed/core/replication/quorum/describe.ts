@@ -1,0 +1,71 @@
+/** What a member says of itself. */
+import { coversAll } from '../../clock'
+import { unknown, type GroupObservation, type PeerObservation, type LeaderlessObservation } from '#core/observation'
+import type { Hints } from './hints'
+import type { Member, Peer } from './member'
+
+const NO_LOG = unknown('not-supported')
+const UNMEASURED = unknown('not-measured')
+
+export function describe(member: Member, hints: Hints): GroupObservation {
+  const { groupId, members } = member.config
+  return {
+    groupId,
+    members,
+    rule: member.quorums,
+    role: 'replica',
+    fence: NO_LOG,
+    leaderId: null,
+    log: { firstAvailable: NO_LOG, last: NO_LOG, persisted: NO_LOG, committed: NO_LOG, applied: NO_LOG },
+    peers: [...member.peers.values()].map((peer) => peerOf(member, hints, peer)),
+    store: {
+      onlyHere: onlyHere(member, hints),
+      conflicts: member.replica.keys.conflicts.describe(),
+      kept: keptOf(member),
+    },
+    ...(member.replica.stage === 'filling' ? { refill: 'others' } : {}),
+  }
+}
+
+/** Returns the age of this member's oldest write after `upTo`; null if it is not known. */
+function oldestMs(member: Member, hints: Hints, upTo: number): number | null {
+  const ticks = upTo >= member.number ? 0 : hints.ageOf(upTo + 1)
+  return ticks === null ? null : ticks * member.config.timing.tickMs
+}
+
+function peerOf(member: Member, hints: Hints, { id, upTo, said, heardAtTick }: Peer): PeerObservation {
+  const ms = oldestMs(member, hints, upTo)
+  return {
+    id,
+    stage: 'flushed',
+    position: NO_LOG,
+    flow: ms === null ? 'catchup' : 'streaming',
+    lag: {
+      entries: said === null && ms === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)),
+      seconds: ms === null ? UNMEASURED : ms / 1000,
+      bytes: UNMEASURED,
+      silentForMs: (member.ticks - (heardAtTick ?? 0)) * member.config.timing.tickMs,
+      basis: 'leader-progress',
+    },
+  }
+}
+
+function onlyHere(member: Member, hints: Hints): LeaderlessObservation['onlyHere'] {
+  // No write is acknowledged before a second disk holds it.
+  if (member.quorums.write > 1) return { updates: 0, oldestForMs: 0 }
+  const peers = [...member.peers.values()]
+  const upTo = Math.max(0, ...peers.map((peer) => peer.upTo))
+  const ms = oldestMs(member, hints, upTo)
+  const isKnown = ms !== null || peers.length === 0 || peers.some(({ said }) => said !== null)
+  return { updates: isKnown ? Math.max(0, member.number - upTo) : UNMEASURED, oldestForMs: ms ?? UNMEASURED }
+}
+
+function keptOf({ replica: { keys }, peers }: Member): LeaderlessObservation['kept'] {
+  const [oldest = ''] = keys.gone
+  return {
+    updates: keys.gone.size,
+    waitsFor: [...peers.values()]
+      .filter(({ settled }) => !coversAll(settled, keys.get(oldest).context))
+      .map(({ id }) => id),
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * What one member keeps on its disk. Every change writes its record here, and a record is replayed by the code that
+ * made the change.
+ */
+import { ByteReader, ByteWriter } from '#core/base'
+import {
+  coversAll,
+  dotText,
+  EMPTY_VECTOR,
+  HybridClock,
+  join,
+  readVector,
+  vectorText,
+  writeVector,
+  type Vector,
+} from '../../clock'
+import type { LogRecord } from '../../machine'
+import { Fingerprint } from '../../statemachine'
+import { highestStamp, isIn, Keys, merge, NO_STATE, readName, writeName, type KeyRules, type KeyState } from '../keys'
+import { HashTree } from './hash-tree'
+import { readEntry, writeEntry, type Entry, type Page, type Range } from './messages'
+
+/** These numbers are the format. */
+export const RECORDS = { state: 1, holds: 2, forgotten: 3, lives: 4 } as const
+/** The order is the format. `new` and `filling` members answer no request: see lives.ts. */
+const STAGES = ['new', 'filling', 'serving'] as const
+export type Stage = (typeof STAGES)[number]
+
+/** How many deleted keys are looked at in one step of forgetting. */
+const FORGET_KEYS_MAX = 1024
+/** What a version weighs beside its value, at most. */
+const VERSION_BYTES = 128
+
+export const bytesOf = ({ name, state }: Entry): number =>
+  state.versions.reduce((sum, { value }) => sum + VERSION_BYTES + (value?.length ?? 0), VERSION_BYTES + name.length)
+
+/**
+ * Equal for states that reflect the same writes; 0 for no state. A removal from a set leaves no version, so the context
+ * of a set counts too.
+ */
+export function printOf(name: string, state: KeyState): number {
+  if (state === NO_STATE) return 0
+  const print = new Fingerprint().text(name).text(isIn('set', name) ? vectorText(state.context) : '')
+  for (const { dot, stamp } of state.versions) print.text(dot.writer).number(dot.number).number(stamp)
+  const { a, b } = print.finish()
+  return (a >>> 0) * 2 ** 16 + (b >>> 16) || 1
+}
+
+export class Replica {
+  readonly keys: Keys
+  readonly tree = new HashTree()
+  /**
+   * Above every stamp that was ever here, so a new write also wins over a deletion that is forgotten here and not
+   * elsewhere.
+   */
+  readonly clock = new HybridClock()
+  /** The keys reflect every write that this vector covers. */
+  holds = EMPTY_VECTOR
+  /** The highest number of each writer in any state that was here. */
+  highest = EMPTY_VECTOR
+  /** Covers the forgotten keys. Every member holds all that it covers. */
+  floor = EMPTY_VECTOR
+  /** The life of each member, this one included. */
+  lives = EMPTY_VECTOR
+  stage: Stage = 'new'
+  readonly #onReused: (writer: string) => void
+  readonly #write: (record: LogRecord) => void
+
+  constructor(rules: KeyRules, write: (record: LogRecord) => void, onReused: (writer: string) => void) {
+    this.keys = new Keys(rules)
+    this.#write = write
+    this.#onReused = onReused
+  }
+
+  /**
+   * Returns the state that a change builds on. A key that is not here has seen all below the floor, so a late message
+   * cannot bring it back.
+   */
+  base(name: string): KeyState {
+    const state = this.keys.get(name)
+    return state === NO_STATE ? { context: this.floor, versions: [] } : state
+  }
+
+  merge(entries: readonly Entry[], nowMs: number): void {
+    for (const { name, state } of entries) {
+      const before = this.base(name)
+      const after = merge(this.#withLaterTwins(before, state), state)
+      if (after !== before) this.put({ name, state: after }, nowMs)
+    }
+  }
+
+  /**
+   * A member that was started on an old copy of its folder may have given one dot to two writes. All keep the later
+   * one, so they converge.
+   */
+  #withLaterTwins(own: KeyState, other: KeyState): KeyState {
+    const others = new Map(other.versions.map((version) => [dotText(version.dot), version]))
+    const versions = own.versions.map((version) => {
+      const twin = others.get(dotText(version.dot)) ?? version
+      if (twin.stamp !== version.stamp) this.#onReused(version.dot.writer)
+      return twin.stamp > version.stamp ? twin : version
+    })
+    return versions.every((version, i) => version === own.versions[i]) ? own : { ...own, versions }
+  }
+
+  put(entry: Entry, nowMs: number): void {
+    this.#set(entry, nowMs)
+    this.#write({ type: RECORDS.state, payload: writeEntry(new ByteWriter(), entry).varint(nowMs).bytes })
+  }
+
+  hold(vector: Vector): void {
+    if (coversAll(this.holds, vector)) return
+    this.holds = join(this.holds, vector)
+    this.#write({ type: RECORDS.holds, payload: writeVector(new ByteWriter(), vector).bytes })
+  }
+
+  /** Forgets the oldest deleted keys, as far as `stable` covers them. */
+  forget(stable: Vector): void {
+    const names: string[] = []
+    for (const name of this.keys.gone) {
+      if (names.length >= FORGET_KEYS_MAX || !coversAll(stable, this.keys.get(name).context)) break
+      names.push(name)
+    }
+    if (names.length > 0) this.raiseFloor(stable, names)
+  }
+
+  raiseFloor(floor: Vector, names: readonly string[] = []): void {
+    const out = writeVector(new ByteWriter(), floor)
+    this.#record(
+      RECORDS.forgotten,
+      out.list(names, (name) => writeName(out, name)),
+    )
+  }
+
+  setLife(id: string, life: number, stage = this.stage): void {
+    this.#record(RECORDS.lives, this.#writeLives(new ByteWriter(), new Map(this.lives).set(id, life), stage))
+  }
+
+  /** Returns the entries of these names, as far as they fit. One entry always fits. */
+  page(names: Iterable<string>, bytesMax: number, countMax = Infinity): Page {
+    const entries: Entry[] = []
+    let bytes = 0
+    for (const name of names) {
+      const entry = { name, state: this.keys.get(name) }
+      if (entry.state === NO_STATE) continue
+      bytes += bytesOf(entry)
+      if (entries.length >= countMax || (bytes > bytesMax && entries.length > 0)) return { entries, next: name }
+      entries.push(entry)
+    }
+    return { entries, next: '' }
+  }
+
+  read(range: Range, bytesMax: number): Page {
+    return range.limit === 0 ? this.page([range.from], bytesMax) : this.page(this.#names(range), bytesMax, range.limit)
+  }
+
+  *#names({ prefix, from }: Range): Generator<string> {
+    for (const name of this.keys.names(from)) {
+      if (!name.startsWith(prefix)) return
+      yield name
+    }
+  }
+
+  replay({ type, payload }: LogRecord): boolean {
+    const reader = new ByteReader(payload)
+    if (type === RECORDS.state) this.#set(readEntry(reader), reader.varint())
+    else if (type === RECORDS.holds) this.holds = join(this.holds, readVector(reader))
+    else if (type === RECORDS.lives) this.#readLives(reader)
+    else if (type === RECORDS.forgotten) {
+      this.floor = join(this.floor, readVector(reader))
+      for (const name of reader.list(readName)) this.#set({ name, state: NO_STATE }, 0)
+    } else reader.fail()
+    return reader.finished
+  }
+
+  save(out: ByteWriter): void {
+    for (const vector of [this.holds, this.highest, this.floor]) writeVector(out, vector)
+    this.keys.save(this.#writeLives(out, this.lives, this.stage))
+  }
+
+  /** Fills an empty replica. */
+  load(reader: ByteReader): void {
+    this.holds = readVector(reader)
+    this.highest = readVector(reader)
+    this.floor = readVector(reader)
+    this.#readLives(reader)
+    this.keys.load(reader)
+    for (const name of this.keys.names()) this.tree.change(name, 0, printOf(name, this.keys.get(name)))
+  }
+
+  #record(type: number, { bytes: payload }: ByteWriter): void {
+    this.replay({ type, payload })
+    this.#write({ type, payload })
+  }
+
+  #set({ name, state }: Entry, nowMs: number): void {
+    this.tree.change(name, printOf(name, this.keys.get(name)), printOf(name, state))
+    this.keys.set(name, state, nowMs)
+    this.clock.see(highestStamp(state))
+    this.highest = join(this.highest, state.context)
+  }
+
+  #writeLives(out: ByteWriter, lives: Vector, stage: Stage): ByteWriter {
+    return writeVector(out, lives).byte(STAGES.indexOf(stage)).varint(this.clock.last)
+  }
+
+  #readLives(reader: ByteReader): void {
+    this.lives = readVector(reader)
+    this.stage = STAGES[reader.byte()] ?? 'filling'
+    this.clock.see(reader.varint())
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * A scan over all groups. Each group answers at a moment of its own, and says which slots it owned then. Every slot is
+ * taken from exactly one answer, so a slot that moves meanwhile is neither lost nor doubled.
+ */
+import type { ShardTable } from '#core/observation'
+import type { Pair, Query } from '../../statemachine'
+import { backoff } from '#core/base'
+import { decodeOwnedPage, encodeOwnedScan } from '../shard-queries'
+import { all, ask, pause, type Procedure, type Reach } from '../procedure'
+import { isUnfinished, slotOf, SLOTS, slotsIn } from '#core/observation/slots'
+import { ownerOf } from '../table'
+import type { Directory } from './directory'
+import { standingOf, writtenElsewhere } from './positions'
+import {
+  failed,
+  isFinal,
+  locked,
+  NONSENSE,
+  pauseMs,
+  ROUTER_LIMITS,
+  type Answered,
+  type Failed,
+  type Routed,
+  type Wish,
+} from './types'
+import { askOf, attemptOf, notHeld, type Attempt } from './writes'
+
+type ScanQuery = Extract<Query, { kind: 'scan' }>
+
+/** What one group answered. */
+interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
+  readonly group: number
+  readonly slots: readonly number[]
+  readonly pairs: readonly Pair[]
+  /** The group has more keys after this one. Null if it has none. */
+  readonly until: string | null
+}
+
+/**
+ * By group and level: the transactions that were prepared there when the group first answered `locked`. The scan waits
+ * only for these, or else a steady load would keep it waiting for ever. One that the group prepares later was not
+ * committed when the scan began.
+ */
+type Awaited = Map<string, readonly string[]>
+
+function* askGroup(
+  query: ScanQuery,
+  attempt: Attempt,
+  doubted: ReadonlySet<number>,
+  awaited: Awaited,
+): Procedure<Part | Failed> {
+  const { group, withinMs, demand } = attempt
+  const asked = `${group} ${demand?.level}`
+  const answer = yield* ask(askOf(attempt, 'read', encodeOwnedScan(query, awaited.get(asked))), withinMs)
+  if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
+  const page = decodeOwnedPage(answer.reply)
+  if (page?.reply.kind === 'locked') {
+    awaited.set(asked, page.awaited)
+    return locked(page.reply.transaction)
+  }
+  if (page?.reply.kind !== 'pairs') return NONSENSE
+  const { pairs, more } = page.reply
+  const slots = slotsIn(page.slots).filter((slot) => !doubted.has(slot))
+  return {
+    kind: 'answered',
+    group,
+    by: [answer.by],
+    standing: answer.standing,
+    slots,
+    pairs,
+    until: more ? (pairs.at(-1)?.key ?? query.from) : null,
+  }
+}
+
+/** Returns the pairs up to the first key after which some group has more, and that key. */
+function merged(parts: readonly Part[]): { readonly pairs: readonly Pair[]; readonly until: string | null } {
+  const [until = null] = parts.flatMap((part) => part.until ?? []).sort()
+  const pairs = parts.flatMap((part) => {
+    const slots = new Set(part.slots)
+    return part.pairs.filter(({ key }) => slots.has(slotOf(key)) && (until === null || key <= until))
+  })
+  return { pairs: pairs.sort((one, other) => (one.key < other.key ? -1 : 1)), until }
+}
+
+/** Returns the groups that may own the slots: the target of a move owns them before the table says so. */
+function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: boolean): readonly number[] {
+  const moving = isFirst
+    ? []
+    : table.moves.filter((move) => isUnfinished(move) && slotsIn(move.slots).some((slot) => slots.has(slot)))
+  return [...new Set([...[...slots].map((slot) => ownerOf(table, slot)), ...moving.map(({ to }) => to)])]
+}
+
+/** Asks until every slot is answered for, or the time is over. */
+function* gather(
+  query: ScanQuery,
+  wish: Wish,
+  directory: Directory,
+  reach: Reach,
+): Procedure<{ readonly parts: readonly Part[]; readonly failure: Failed | null; readonly silent: readonly number[] }> {
+  const missing = new Set(Array.from({ length: SLOTS }, (_, slot) => slot))
+  const parts: Part[] = []
+  const awaited: Awaited = new Map()
+  for (let tries = 0; ; tries++) {
+    const table = yield* directory.current(wish.untilMs)
+    if ('kind' in table) return { parts, failure: table, silent: [] }
+    const groups = candidates(table, missing, tries === 0)
+    const leftMs = wish.untilMs - reach.nowMs()
+    const withinMs = Math.min(
+      backoff(ROUTER_LIMITS.tryMs, tries),
+      tries === 0 ? leftMs : Math.max(leftMs, ROUTER_LIMITS.tryMs),
+    )
+    const isStrong =
+      tries > 0 &&
+      wish.demand?.level === 'read-your-writes' &&
+      groups.some((group) => [...writtenElsewhere(wish.demand, group)].some((slot) => missing.has(slot)))
+    const answers = yield* all(
+      groups.map(function* (group) {
+        const doubted = isStrong ? new Set<number>() : writtenElsewhere(wish.demand, group)
+        return (
+          notHeld(table, group, wish) ??
+          (yield* askGroup(
+            query,
+            attemptOf(wish, { group, withinMs, untilMs: wish.untilMs }, isStrong),
+            doubted,
+            awaited,
+          ))
+        )
+      }),
+    )
+    for (const answer of answers) {
+      const slots = answer.kind === 'answered' ? answer.slots.filter((slot) => missing.delete(slot)) : []
+      if (answer.kind === 'answered' && slots.length > 0) parts.push({ ...answer, slots })
+    }
+    if (missing.size === 0) return { parts, failure: null, silent: [] }
+    const failures = answers.filter((answer) => answer.kind === 'failed')
+    const final = failures.find((each) => isFinal(each, wish) && each.code !== 'no-data')
+    if (final !== undefined) return { parts, failure: final, silent: [] }
+    if (reach.nowMs() >= wish.untilMs || (failures.length > 0 && failures.every((each) => isFinal(each, wish)))) {
+      const lock = failures.find(({ code }) => code === 'locked')
+      if (lock !== undefined) return { parts, failure: lock, silent: [] }
+      const silent = groups.filter((_, at) => answers[at]?.kind === 'failed')
+      const [why = failed('no-leader', 'The slots are being handed over.')] = failures
+      const who =
+        silent.length === 0
+          ? 'No group answered'
+          : `${silent.length === 1 ? 'Group' : 'Groups'} ${silent.join(', ')} did not answer`
+      return { parts, failure: failed(why.code, `${who} for ${missing.size} of 1,024 slots. ${why.message}`), silent }
+    }
+    yield* pause(pauseMs(tries, ROUTER_LIMITS.pauseMsMax))
+    yield* directory.refresh()
+  }
+}
+
+export function* scanAll(query: ScanQuery, wish: Wish, directory: Directory, reach: Reach): Procedure<Routed> {
+  for (let { from } = query; ;) {
+    const { parts, failure, silent } = yield* gather({ ...query, from }, wish, directory, reach)
+    const { pairs, until } = merged(parts)
+    const page = {
+      kind: 'pairs',
+      pairs: pairs.slice(0, query.limit),
+      more: until !== null || pairs.length > query.limit,
+    } as const
+    if (failure !== null)
+      return silent.length > 0 && parts.length > 0 ? { ...failure, partial: { page, silent } } : failure
+    if (pairs.length > 0 || until === null || query.limit === 0)
+      return {
+        kind: 'answered',
+        reply: page,
+        group: null,
+        by: [...new Set(parts.flatMap(({ by }) => by))],
+        standing: standingOf(parts),
+      }
+    // A whole page was of slots that another answer covers.
+    from = `${until}\0`
+  }
+}

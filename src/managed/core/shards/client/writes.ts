@@ -1,0 +1,176 @@
+/**
+ * One attempt of a write at one group, which takes effect at most once there. An attempt that went unanswered is
+ * repeated at the same group until the end: only that group's own answer, `moved` included, proves that it did not
+ * apply the write.
+ */
+import type { ShardTable } from '#core/observation'
+import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
+import { all, ask, type Answer, type Ask, type Procedure, type Reach } from '../procedure'
+import { groupOf, membersOf } from '../table'
+import { demandAt } from './positions'
+import { failed, NONSENSE, ROUTER_LIMITS, type Failed, type Routed, type Wish } from './types'
+
+/** Where one attempt goes, and how long it may take. */
+export interface Attempt extends Pick<Ask, 'group' | 'demand' | 'member'> {
+  /** How long to wait for a group that has certainly not got the request. */
+  readonly withinMs: number
+  readonly untilMs: number
+}
+
+/** It carries one write at a time. */
+interface Session {
+  readonly clientId: string
+  sequence: number
+  usedMs: number
+}
+
+const PLACE = encodeQuery({ kind: 'place' })
+
+/** Adds what the client wishes. `isStrong`: the group is asked at `strong`, whatever the level. */
+export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: boolean): Attempt {
+  if (demand === undefined && member === undefined) return attempt
+  return {
+    ...attempt,
+    ...(demand && { demand: demandAt(demand, attempt.group, isStrong) }),
+    ...(member !== undefined && { member }),
+  }
+}
+
+export function askOf({ group, demand, member }: Attempt, kind: Ask['kind'], payload: Uint8Array): Ask {
+  return demand === undefined && member === undefined
+    ? { group, kind, payload }
+    : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
+}
+
+/** Refuses a request for one member that has no replica of the group. */
+export function notHeld(table: ShardTable, group: number, { member }: Wish): Failed | null {
+  const entry = member === undefined ? undefined : groupOf(table, group)
+  if (member === undefined || entry === undefined || membersOf(entry).includes(member)) return null
+  return failed('no-data', `${member} is no member of group ${group}. Its members are ${entry.members.join(', ')}.`)
+}
+
+/** Returns the outcome of a request that changes no data. */
+export function harmless(answer: Answer, group: number): Exclude<Routed, { kind: 'unknown' }> {
+  if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
+  const reply = decodeReply(answer.reply)
+  return reply === null || reply.kind === 'malformed'
+    ? NONSENSE
+    : { kind: 'answered', reply, group, by: [answer.by], standing: answer.standing }
+}
+
+/** Returns null once the session is open. */
+export function* openSessionAt(group: number, clientId: string, withinMs: number): Procedure<Failed | null> {
+  for (let opens = 0, after = 0; opens < ROUTER_LIMITS.opensMax; opens++) {
+    const opened = harmless(
+      yield* ask(
+        { group, kind: 'propose', payload: encodeCommand({ kind: 'open-session', clientId, after }) },
+        withinMs,
+      ),
+      group,
+    )
+    if (opened.kind !== 'answered') return opened
+    if (opened.reply.kind === 'done') return null
+    if (opened.reply.kind !== 'open-after') break
+    after = opened.reply.place
+  }
+  return failed('session-expired', 'The group opened no session.')
+}
+
+export class Writes {
+  readonly #reach: Reach
+  /** The idle sessions of each group, the one that was used last at the end. */
+  readonly #idle = new Map<number, Session[]>()
+  #sweptMs = 0
+
+  constructor(reach: Reach) {
+    this.#reach = reach
+  }
+
+  /** Writes in an idle session of the group, or in a new one. */
+  *inSession(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
+    const session = this.#take(attempt.group) ?? (yield* this.#open(attempt))
+    if ('kind' in session) return session
+    const sequence = ++session.sequence
+    const outcome = yield* this.#propose(
+      encodeCommand({ kind: 'operate', clientId: session.clientId, sequence, lowestOutstanding: sequence, operation }),
+      attempt,
+    )
+    // The other idle sessions are older, so they have expired too.
+    if (outcome.kind === 'failed' && outcome.code === 'session-expired') this.#idle.delete(attempt.group)
+    else this.#keep(attempt.group, session, outcome.kind === 'answered')
+    return outcome
+  }
+
+  /** Writes with one log entry, and leaves no session behind. */
+  *once(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
+    const { group, withinMs } = attempt
+    const place = harmless(yield* ask({ group, kind: 'read', payload: PLACE }, withinMs), group)
+    if (place.kind !== 'answered') return place
+    return place.reply.kind === 'number'
+      ? yield* this.#propose(
+          encodeCommand({ kind: 'once', clientId: this.#newId(), after: place.reply.value, operation }),
+          attempt,
+        )
+      : NONSENSE
+  }
+
+  /** Ends the idle sessions. Those of a group that does not answer expire by themselves. */
+  *close(withinMs: number): Procedure<void> {
+    const closing = [...this.#idle].flatMap(([group, sessions]) =>
+      sessions.map(({ clientId }) =>
+        ask({ group, kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId }) }, withinMs),
+      ),
+    )
+    this.#idle.clear()
+    yield* all(closing)
+  }
+
+  *#propose(payload: Uint8Array, attempt: Attempt): Procedure<Routed> {
+    const request = askOf(attempt, 'propose', payload)
+    const first = yield* ask(request, attempt.withinMs)
+    const leftMs = attempt.untilMs - this.#reach.nowMs()
+    const answer = first.kind === 'unknown' && leftMs > 0 ? yield* ask(request, leftMs) : first
+    if (answer.kind !== 'answered') return first.kind === 'unknown' ? first : answer
+    const outcome = harmless(answer, attempt.group)
+    const kind = outcome.kind === 'answered' ? outcome.reply.kind : null
+    if (kind === 'already-answered') return { kind: 'unknown', message: 'The answer was given up before it came.' }
+    if (kind !== 'session-expired' && kind !== 'too-many-outstanding') return outcome
+    return first.kind === 'unknown' || answer.repeated
+      ? { kind: 'unknown', message: 'The session expired before the answer came.' }
+      : failed('session-expired', 'The session has expired.')
+  }
+
+  *#open({ group, withinMs }: Attempt): Procedure<Session | Failed> {
+    const clientId = this.#newId()
+    return (yield* openSessionAt(group, clientId, withinMs)) ?? { clientId, sequence: 0, usedMs: this.#reach.nowMs() }
+  }
+
+  #take(group: number): Session | undefined {
+    const nowMs = this.#reach.nowMs()
+    const isFresh = ({ usedMs }: Session): boolean => nowMs - usedMs < ROUTER_LIMITS.sessionIdleMsMax
+    if (nowMs - this.#sweptMs > ROUTER_LIMITS.tryMs) {
+      this.#sweptMs = nowMs
+      for (const [each, sessions] of this.#idle) {
+        if (sessions.some(isFresh)) this.#idle.set(each, sessions.filter(isFresh))
+        else this.#idle.delete(each)
+      }
+    }
+    return this.#idle.get(group)?.pop()
+  }
+
+  #keep(group: number, session: Session, wasUsed: boolean): void {
+    if (wasUsed) session.usedMs = this.#reach.nowMs()
+    const sessions = this.#idle.get(group)
+    if (sessions === undefined) this.#idle.set(group, [session])
+    else sessions.push(session)
+  }
+
+  #newId(): string {
+    const half = (): string =>
+      this.#reach.random
+        .integer(0, 2 ** 32)
+        .toString(16)
+        .padStart(8, '0')
+    return half() + half()
+  }
+}

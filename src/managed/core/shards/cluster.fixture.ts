@@ -1,0 +1,160 @@
+/** A sharded cluster in memory: one real state machine for each group, and virtual time. */
+import { present, seededRandom } from '#core/base'
+import type { MoveProgress, ShardTable } from '#core/observation'
+import { decodeReply, encodeCommand, encodeQuery, type Query, type Reply, type SingleOperation } from '../statemachine'
+import { ConfigurationMachine } from './configuration'
+import { carryOutPlan, type MoveHost, type MoveLimits } from './moves'
+import type { ShardNode } from './placement'
+import { CONFIGURATION_GROUP, run, type Answer, type Ask, type Procedure, type Reach } from './procedure'
+import { ShardMachine } from './shard'
+import { slotOf } from '#core/observation/slots'
+import { firstTable, ownerOf } from './table'
+import type { TableChange } from './table-changes'
+import { decodeChanged, encodeTableChange } from './table-codec'
+
+export const NODES: readonly ShardNode[] = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({ id, zone: null }))
+const PATIENCE_MS = 600_000
+
+export class MemoryCluster {
+  readonly first: ShardTable
+  readonly configuration: ConfigurationMachine
+  /** Groups that answer nothing. */
+  readonly down = new Set<number>()
+  /** Groups whose disks are full. */
+  readonly full = new Set<number>()
+  /** The requests that reached a group, in order. */
+  readonly asked: Ask[] = []
+  /** Runs after a group has taken a request, and before its answer arrives. */
+  onAsked: (ask: Ask) => void = () => undefined
+  progress: MoveProgress | null = null
+  nowMs = 0
+  readonly #shards = new Map<number, ShardMachine>()
+  readonly #timers: { readonly atMs: number; readonly fire: () => void }[] = []
+  #clients = 0
+
+  /** A request takes 1 ms to its group, and the answer 1 ms back. */
+  readonly reach: Reach = {
+    ask: (ask, withinMs, done) => {
+      this.#deliver(ask, this.nowMs + withinMs, done)
+    },
+    after: (ms, fire) => {
+      const atMs = this.nowMs + ms
+      this.#timers.splice(this.#timers.findLastIndex((timer) => timer.atMs <= atMs) + 1, 0, { atMs, fire })
+    },
+    nowMs: () => this.nowMs,
+    random: seededRandom(1),
+  }
+
+  constructor(groupCount: number, commit: ShardTable['commit'] = 'two-phase') {
+    const first = firstTable(groupCount, NODES, commit)
+    this.first = present(first.ok ? first.value : null, 'the number of groups is valid')
+    this.configuration = new ConfigurationMachine(this.first)
+  }
+
+  get table(): ShardTable {
+    return this.configuration.table
+  }
+
+  shard(group: number): ShardMachine {
+    const machine = this.#shards.get(group) ?? new ShardMachine(group, this.first)
+    this.#shards.set(group, machine)
+    return machine
+  }
+
+  machine(group: number): ShardMachine | ConfigurationMachine {
+    return group === CONFIGURATION_GROUP ? this.configuration : this.shard(group)
+  }
+
+  #deliver(ask: Ask, untilMs: number, done: (answer: Answer) => void): void {
+    this.reach.after(this.down.has(ask.group) ? 50 : 1, () => {
+      if (this.down.has(ask.group)) {
+        if (this.nowMs < untilMs) this.#deliver(ask, untilMs, done)
+        else done({ kind: 'unknown', message: `Group ${ask.group} did not answer.` })
+        return
+      }
+      const reply = this.answer(ask)
+      this.asked.push(ask)
+      this.onAsked(ask)
+      this.reach.after(1, () => {
+        done({ kind: 'answered', reply, repeated: false, by: 'n1' })
+      })
+    })
+  }
+
+  /** Gives the request to its group at once. */
+  answer({ group, kind, payload }: Ask): Uint8Array {
+    return kind === 'propose' ? this.machine(group).apply(payload) : this.machine(group).query(payload)
+  }
+
+  change(change: TableChange): ReturnType<typeof decodeChanged> {
+    return decodeChanged(this.configuration.apply(encodeTableChange(change)))
+  }
+
+  /** Sends one operation without a session, at once. A new client sends it, unless one is named. */
+  operate(
+    group: number,
+    operation: SingleOperation,
+    clientId = (++this.#clients).toString(16).padStart(16, '0'),
+  ): Reply {
+    const place = this.query(group, { kind: 'place' })
+    const command = encodeCommand({
+      kind: 'once',
+      clientId,
+      after: place.kind === 'number' ? place.value : 0,
+      operation,
+    })
+    return present(decodeReply(this.machine(group).apply(command)), 'a reply can be read')
+  }
+
+  query(group: number, query: Query): Reply {
+    return present(decodeReply(this.machine(group).query(encodeQuery(query))), 'a reply can be read')
+  }
+
+  /** Returns the owner by the table. */
+  groupOfKey(key: string): number {
+    return ownerOf(this.table, slotOf(key))
+  }
+
+  /** Returns the procedure that the leader of the configuration group runs. */
+  plan(limits: Partial<MoveLimits> = {}): Procedure<void> {
+    const { full } = this
+    const host: MoveHost = {
+      limits,
+      table: () => this.table,
+      report: (progress) => {
+        this.progress = progress
+      },
+      *hasSpace(group) {
+        yield* []
+        return !full.has(group)
+      },
+    }
+    return carryOutPlan(host)
+  }
+
+  /** Returns a list that gets the value once the procedure has ended. */
+  start<Value>(procedure: Procedure<Value>, reach = this.reach): readonly Value[] {
+    const values: Value[] = []
+    run(procedure, reach, (value) => values.push(value))
+    return values
+  }
+
+  finish<Value>(procedure: Procedure<Value>, reach = this.reach): Value {
+    const values = this.start(procedure, reach)
+    this.advance(PATIENCE_MS, () => values.length > 0)
+    if (values.length === 0) throw new Error('the procedure did not end')
+    return values[0] as Value
+  }
+
+  /** Lets time pass, but stops as soon as `isReached` holds. */
+  advance(ms: number, isReached: () => boolean = () => false): void {
+    const untilMs = this.nowMs + ms
+    while (!isReached()) {
+      const [timer] = this.#timers
+      this.nowMs = Math.min(timer?.atMs ?? untilMs, untilMs)
+      if (timer === undefined || timer.atMs > untilMs) return
+      this.#timers.shift()
+      timer.fire()
+    }
+  }
+}

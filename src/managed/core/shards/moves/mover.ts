@@ -1,0 +1,277 @@
+/**
+ * One move, from whatever state the table and the two groups are in. It keeps nothing that the next leader would need.
+ */
+import type { Move, MoveFailure, MoveProgress, ShardTable } from '#core/observation'
+import { nextBackoff } from '#core/base'
+import { all, currentReach, pause, type Procedure } from '../procedure'
+import { covers } from '#core/observation/slots'
+import { groupOf } from '../table'
+import { Calls } from './calls'
+import { bytesOf, Chase, PACE_LIMITS, PageSize } from './pace'
+import type { MoveStatus, Page, ShardStatus } from './steps'
+
+export const MOVE_LIMITS = {
+  ...PACE_LIMITS,
+  /** How long the slots stay closed to new transactions at first. The time doubles with each attempt. */
+  closedMsMin: 100,
+  closedMsMax: 800,
+  /** Between two looks at a transaction that holds keys: while the slots are closed, and while it is in doubt. */
+  closedPauseMs: 5,
+  inDoubtPauseMs: 200,
+  /** The target's disks and the notes of the source are checked after this much was copied. */
+  spaceCheckBytes: 1024 * 1024,
+}
+export type MoveLimits = Readonly<typeof MOVE_LIMITS>
+
+export interface MoveHost {
+  /** The table in this member's own state. */
+  table(): ShardTable
+  /** Null if no move is under way. */
+  report(progress: MoveProgress | null): void
+  /** Returns false if a member of the group is known to lack disk space for `bytes` more. */
+  hasSpace(group: number, bytes: number): Procedure<boolean>
+  readonly limits?: Partial<MoveLimits>
+}
+
+/**
+ * `arrived`: the target owns the slots. Null: a group was silent or the table has changed, so the attempt begins again.
+ */
+type Ending = 'arrived' | MoveFailure | null
+
+function* now(): Procedure<number> {
+  return (yield* currentReach()).nowMs()
+}
+
+export class Mover {
+  readonly move: Move
+  readonly #host: MoveHost
+  readonly #limits: MoveLimits
+  readonly #calls = new Calls((group, isSilent) => {
+    this.#heard(group, isSilent)
+  })
+  readonly #silent = new Set<number>()
+  #progress: MoveProgress
+  #holder: string | null = null
+  /** The target's part, as it last answered. */
+  #copy: MoveStatus | null = null
+  #isFrozen = false
+  readonly #size: PageSize
+  /** It outlasts an attempt: under heavy writes some calls go unanswered. */
+  #chase: Chase
+  #uncheckedBytes = 0
+
+  constructor(host: MoveHost, move: Move) {
+    this.move = move
+    this.#host = host
+    this.#limits = { ...MOVE_LIMITS, ...host.limits }
+    this.#size = new PageSize(this.#limits)
+    this.#chase = new Chase(this.#limits)
+    this.#progress = { id: move.id, copiedBytes: 0, totalBytes: 0, waitsFor: null }
+  }
+
+  get #state(): Move['state'] | undefined {
+    return this.#host.table().moves.find(({ id }) => id === this.move.id)?.state
+  }
+
+  #heard(group: number, isSilent: boolean): void {
+    if (isSilent) this.#silent.add(group)
+    else this.#silent.delete(group)
+    this.#report()
+  }
+
+  #report(change: Partial<MoveProgress> = {}): void {
+    const [group] = this.#silent
+    const transaction = this.#holder
+    const progress = {
+      ...this.#progress,
+      ...change,
+      waitsFor: group !== undefined ? { group } : transaction === null ? null : { transaction },
+    }
+    this.#progress = { ...progress, totalBytes: Math.max(progress.totalBytes, progress.copiedBytes) }
+    this.#host.report(this.#progress)
+  }
+
+  /** Makes one attempt to bring the move to its next state in the table. */
+  *advance(): Procedure<void> {
+    const next = yield* this.#nextState()
+    if (next) yield* this.#calls.change({ kind: 'move-state', id: this.move.id, failure: null, ...next })
+  }
+
+  *#nextState(): Procedure<{ readonly state: Move['state']; readonly failure?: MoveFailure } | null> {
+    const { from, to } = this.move
+    this.#holder = null
+    switch (this.#state) {
+      case 'waiting':
+        return { state: 'moving' }
+      case 'moving': {
+        const ending =
+          (yield* this.#carryOver()) ??
+          (this.#silent.has(to) && !(yield* this.#host.hasSpace(to, 0)) ? 'no-space' : null)
+        return ending && (ending === 'arrived' ? { state: 'ending' } : { state: 'taking-back', failure: ending })
+      }
+      case 'ending':
+        return (
+          (yield* this.#calls.forget(from, yield* this.#calls.settle(from, this.#host.table()))) && { state: 'done' }
+        )
+      case 'taking-back': {
+        const outcome = yield* this.#calls.takeBack(this.move)
+        return outcome && { state: outcome === 'arrived' ? 'ending' : 'taken-back' }
+      }
+      default:
+        return null
+    }
+  }
+
+  *#carryOver(): Procedure<Ending> {
+    const { id, slots, from, to } = this.move
+    const table = this.#host.table()
+    const [target, source] = yield* all([this.#calls.settle(to, table), this.#calls.settle(from, table)])
+    if (target && covers(target.slots, slots)) return 'arrived'
+    if (
+      !target ||
+      !source ||
+      (yield* this.#calls.reportIfAhead(to, target, table)) ||
+      (yield* this.#calls.reportIfAhead(from, source, table))
+    )
+      return null
+    if (!(yield* this.#calls.forget(to, target))) return null
+
+    const ended = yield* this.#receive()
+    if (ended !== 'open') return ended
+    const sending = yield* this.#calls.step(from, {
+      kind: 'send',
+      id,
+      version: groupOf(table, from)?.version ?? 0,
+      slots,
+      peer: to,
+    })
+    const stopped = this.#readSource(sending)
+    if (stopped !== 'open') return stopped
+    return (yield* this.#hasSpace()) ? yield* this.#copyAndFreeze() : 'no-space'
+  }
+
+  /** The step changes nothing when it is repeated, so it also measures how long a commit takes. */
+  *#receive(): Procedure<Ending | 'open'> {
+    const { id, slots, from, to } = this.move
+    if (this.#state !== 'moving') return null
+    const begunAtMs = yield* now()
+    const status = yield* this.#calls.step(to, {
+      kind: 'receive',
+      id,
+      version: groupOf(this.#host.table(), to)?.version ?? 0,
+      slots,
+      peer: from,
+    })
+    this.#size.stepMs = (yield* now()) - begunAtMs
+    return this.#readTarget(status)
+  }
+
+  #readTarget(status: ShardStatus | null): Ending | 'open' {
+    if (status === null) return null
+    if (covers(status.slots, this.move.slots)) return 'arrived'
+    if (status.move?.id !== this.move.id) return 'group-lost'
+    this.#copy = status.move
+    this.#report({ copiedBytes: status.move.bytes })
+    return status.move.phase === 'differs' ? 'differs' : 'open'
+  }
+
+  #readSource(status: ShardStatus | null): Ending | 'open' {
+    if (status === null) return null
+    if (status.move?.id !== this.move.id) return 'group-lost'
+    this.#isFrozen = status.move.phase === 'frozen'
+    this.#chase.heard(status.move.notedBytes)
+    this.#report({ totalBytes: status.move.bytes })
+    return status.move.phase === 'overrun' ? 'too-fast' : 'open'
+  }
+
+  *#hasSpace(): Procedure<boolean> {
+    this.#uncheckedBytes = 0
+    return (
+      this.#isFrozen ||
+      (yield* this.#host.hasSpace(this.move.to, this.#progress.totalBytes - this.#progress.copiedBytes))
+    )
+  }
+
+  *#check(): Procedure<Ending | 'open'> {
+    const status = yield* this.#calls.status(this.move.from)
+    const source = this.#readSource(status)
+    if (source !== 'open') return source
+    this.#chase.check(status?.move?.notedBytes ?? 0)
+    return (yield* this.#hasSpace()) ? 'open' : 'no-space'
+  }
+
+  /**
+   * A transaction that outlasts the closing is in doubt. The slots then stay open until it has ended, and the copy
+   * keeps up.
+   */
+  *#copyAndFreeze(): Procedure<Ending> {
+    const { id, from } = this.move
+    let closedMs = this.#limits.closedMsMin
+    let closedAtMs: number | null = null
+    for (;;) {
+      const copied = yield* this.#catchUp()
+      if (copied !== 'open') return copied
+      const source =
+        this.#holder === null ? yield* this.#calls.step(from, { kind: 'freeze', id }) : yield* this.#calls.status(from)
+      const stopped = this.#readSource(source)
+      if (stopped !== 'open') return stopped
+      const holder = source?.move?.holder ?? null
+      if (holder === null || this.#holder !== null) {
+        if (holder === null || holder !== this.#holder) this.#holder = null
+        else yield* pause(this.#limits.inDoubtPauseMs)
+        continue
+      }
+      closedAtMs ??= yield* now()
+      yield* pause(this.#limits.closedPauseMs)
+      if ((yield* now()) - closedAtMs < closedMs) continue
+      closedAtMs = null
+      closedMs = nextBackoff(closedMs, this.#limits.closedMsMax)
+      const reopened = yield* this.#calls.step(from, { kind: 'reopen', id })
+      if (reopened === null) return null
+      // If the holder is another one by now, they only end slowly: the next closing is longer.
+      this.#holder = reopened.move?.holder === holder ? holder : null
+    }
+  }
+
+  /** Copies until few changes are left. */
+  *#catchUp(): Procedure<Ending | 'open'> {
+    while (this.#isFrozen || !this.#chase.isLost) {
+      const page = yield* this.#copyPage()
+      if (page === null || typeof page === 'string') return page
+      if (page.isLast) this.#isFrozen = page.total !== null
+      if (this.#isFrozen || !this.#chase.copied(page, this.#size.bytes)) continue
+      this.#chase = new Chase(this.#limits)
+      return 'open'
+    }
+    return 'too-fast'
+  }
+
+  *#copyPage(): Procedure<Page | Ending> {
+    const { id, from, to } = this.move
+    const [copy, size] = [this.#copy, this.#size]
+    if (this.#state !== 'moving' || copy === null) return null
+    const checked = this.#uncheckedBytes >= this.#limits.spaceCheckBytes ? yield* this.#check() : 'open'
+    if (checked !== 'open') return checked
+    const page = yield* this.#calls.page(from, {
+      id,
+      cursor: copy.cursor,
+      bytesMax: this.#isFrozen || this.#chase.isFallingBehind ? size.urgentBytes : size.bytes,
+    })
+    if (page === null) {
+      size.unanswered()
+      return null
+    }
+    // The source has lost changes that the target holds: it was forced to go on from an older state.
+    if (page.readAt < copy.readAt) return 'group-lost'
+
+    const sentAtMs = yield* now()
+    const loaded = this.#readTarget(yield* this.#calls.step(to, { kind: 'load', id, page }))
+    const tookMs = (yield* now()) - sentAtMs
+    if (loaded === null) size.unanswered()
+    if (loaded !== 'open') return loaded
+    this.#uncheckedBytes += bytesOf(page)
+    const measured = !this.#isFrozen && size.isSuspect(tookMs) ? yield* this.#receive() : 'open'
+    size.loaded(tookMs)
+    return measured === 'open' ? page : measured
+  }
+}

@@ -1,0 +1,284 @@
+/** Which slots a group owns, and its part in at most one move. A step that does not fit the state changes nothing. */
+import { ByteWriter, type ByteReader } from '#core/base'
+import type { ShardObservation, SlotRanges } from '#core/observation'
+import type { Fingerprint, Reply } from '../../statemachine'
+import { readChoice, readRanges } from '../codes'
+import { rangesOf, SLOTS, slotsIn } from '#core/observation/slots'
+import type { Holdings } from './holdings'
+import { Receiving } from './receiving'
+import { Sending } from './sending'
+import {
+  encodePage,
+  PHASES,
+  START,
+  type Beginning,
+  type MoveStatus,
+  type Page,
+  type PageRequest,
+  type ShardStatus,
+  type Step,
+} from './steps'
+
+/** Of one step. All writes of the process wait while it is applied. */
+const FORGOTTEN_ENTRIES_MAX = 250
+const FORGOTTEN_BYTES_MAX = 1024 * 1024
+
+interface Part {
+  readonly id: number
+  readonly ranges: SlotRanges
+  readonly slots: ReadonlySet<number>
+  readonly peer: number
+  readonly side: Sending | Receiving
+}
+
+export class Ownership {
+  readonly #holdings: Holdings
+  readonly #holderOf: (isMoving: (slot: number) => boolean) => string | null
+  #version = 1
+  #lastMoveId = 0
+  #owned: ReadonlySet<number>
+  #ranges: SlotRanges
+  /** Where to ask for a slot that is not owned here. */
+  readonly #hints = new Map<number, { readonly group: number; readonly version: number }>()
+  /** The slots and the hints as they are saved and hashed. Null after a change. */
+  #bytes: Uint8Array | null = null
+  #move: Part | null = null
+
+  /** `holderOf` returns a transaction that holds keys of the slots, or null. */
+  constructor(
+    slots: readonly number[],
+    holdings: Holdings,
+    holderOf: (isMoving: (slot: number) => boolean) => string | null,
+  ) {
+    this.#owned = new Set(slots)
+    this.#ranges = rangesOf(slots)
+    this.#holdings = holdings
+    this.#holderOf = holderOf
+  }
+
+  get slots(): SlotRanges {
+    return this.#ranges
+  }
+
+  get holdsForeignKeys(): boolean {
+    return this.#holdings.find((slot) => !this.owns(slot)) !== null
+  }
+
+  describe(): Pick<ShardObservation, 'slots' | 'keys' | 'bytes'> {
+    const { count, bytes } = this.#holdings.total(this.#owned)
+    return { slots: this.#ranges, keys: count, bytes }
+  }
+
+  owns(slot: number): boolean {
+    return this.#owned.has(slot)
+  }
+
+  /** A freeze waits for the transactions that hold keys of this slot, so no other may take any. */
+  isClosing(slot: number): boolean {
+    return this.#move?.side.phase === 'closing' && this.#move.slots.has(slot)
+  }
+
+  /**
+   * Returns the other group of the slot's last move. Undefined if the slot is owned here, or never moved here or away.
+   */
+  peerOf(slot: number): number | undefined {
+    return this.#hints.get(slot)?.group
+  }
+
+  moved(slot: number): Reply {
+    return { kind: 'moved', group: 0, version: 0, ...this.#hints.get(slot) }
+  }
+
+  note(slot: number, name: string): void {
+    if (this.#move?.side instanceof Sending && this.#move.slots.has(slot)) this.#move.side.note(name)
+  }
+
+  take(step: Step): void {
+    const move = 'id' in step && step.id === this.#move?.id ? this.#move : null
+    switch (step.kind) {
+      case 'receive':
+      case 'send':
+        this.#begin(step)
+        break
+      case 'load':
+        if (move) this.#loadPage(move, step.page)
+        break
+      case 'freeze':
+        if (move) this.#freeze(move)
+        break
+      case 'reopen':
+        if (move?.side.phase === 'closing') move.side.phase = 'sending'
+        break
+      case 'refuse':
+        this.#end(step.id, move?.side instanceof Receiving)
+        break
+      case 'thaw':
+        this.#thaw(step.id, move, step.isRefused)
+        break
+      case 'settle':
+        this.#settle(step.version, step.slots)
+        break
+      case 'forget':
+        this.#forget()
+    }
+  }
+
+  #part(kind: Beginning['kind'], id: number, ranges: SlotRanges, peer: number): Part {
+    const slots = new Set(slotsIn(ranges))
+    return {
+      id,
+      ranges,
+      slots,
+      peer,
+      side: kind === 'send' ? new Sending(slots, this.#holdings) : new Receiving(slots, this.#holdings),
+    }
+  }
+
+  #begin({ kind, id, version, slots, peer }: Beginning): void {
+    if (id <= this.#lastMoveId || version !== this.#version || this.#move !== null) return
+    const move = this.#part(kind, id, slots, peer)
+    if (![...move.slots].every((slot) => this.owns(slot) === (kind === 'send'))) return
+    if (kind === 'receive' && this.#holdings.total(move.slots).count > 0) return
+    this.#move = move
+    this.#lastMoveId = id
+    if (kind === 'receive') this.#pointToPeer(move)
+  }
+
+  #loadPage({ side, slots }: Part, page: Page): void {
+    if (side instanceof Receiving && side.take(page))
+      this.#settle(this.#version + 1, rangesOf([...this.#owned, ...slots]))
+  }
+
+  #freeze(move: Part): void {
+    const { side, slots } = move
+    if (side.phase !== 'sending' && side.phase !== 'closing') return
+    side.phase = this.#holderOf((slot) => slots.has(slot)) === null ? 'frozen' : 'closing'
+    if (side.phase === 'closing') return
+    this.#own([...this.#owned].filter((slot) => !slots.has(slot)))
+    this.#pointToPeer(move)
+  }
+
+  #thaw(id: number, move: Part | null, isRefused: boolean): void {
+    if (move?.side.phase === 'frozen') {
+      if (!isRefused) return
+      this.#own([...this.#owned, ...move.slots])
+    }
+    this.#end(id, move?.side instanceof Sending)
+  }
+
+  /** Remembers the id even if the move never began here: its first step may still be on its way. */
+  #end(id: number, isUnderWay: boolean): void {
+    this.#lastMoveId = Math.max(this.#lastMoveId, id)
+    if (isUnderWay) this.#move = null
+  }
+
+  #settle(version: number, slots: SlotRanges): void {
+    if (version <= this.#version) return
+    this.#version = version
+    this.#move = null
+    this.#own(slotsIn(slots))
+  }
+
+  #own(slots: readonly number[]): void {
+    this.#owned = new Set(slots)
+    this.#ranges = rangesOf(slots)
+    for (const slot of slots) this.#hints.delete(slot)
+    this.#bytes = null
+  }
+
+  #pointToPeer({ id, slots, peer }: Part): void {
+    for (const slot of slots) this.#hints.set(slot, { group: peer, version: id })
+    this.#bytes = null
+  }
+
+  #leftover(): number | null {
+    return this.#holdings.find((slot) => !this.owns(slot) && this.#move?.slots.has(slot) !== true)
+  }
+
+  #forget(): void {
+    let slot = this.#leftover()
+    for (
+      let count = 0, bytes = 0;
+      slot !== null && count < FORGOTTEN_ENTRIES_MAX && bytes < FORGOTTEN_BYTES_MAX;
+      count++
+    ) {
+      const removed = this.#holdings.removeFirst(slot)
+      if (removed === null) slot = this.#leftover()
+      else bytes += removed
+    }
+  }
+
+  /** Null unless this group is the source of that move and can still complete it. */
+  page({ id, cursor, bytesMax }: PageRequest): Uint8Array | null {
+    const side = this.#move?.id === id ? this.#move.side : null
+    return side instanceof Sending && side.phase !== 'overrun' ? encodePage(side.page(cursor, bytesMax)) : null
+  }
+
+  status(): Omit<ShardStatus, 'isBusy'> {
+    const move = this.#move && this.#statusOf(this.#move)
+    return {
+      version: this.#version,
+      slots: this.#ranges,
+      lastMoveId: this.#lastMoveId,
+      move,
+      hasLeftovers: this.#leftover() !== null,
+    }
+  }
+
+  #statusOf({ id, ranges, slots, peer, side }: Part): MoveStatus {
+    const status = {
+      id,
+      phase: side.phase,
+      slots: ranges,
+      peer,
+      bytes: this.#holdings.total(slots).bytes,
+      cursor: START,
+      readAt: 0,
+      holder: null,
+      notedBytes: 0,
+    }
+    if (side instanceof Receiving) return { ...status, cursor: side.cursor, readAt: side.readAt }
+    return { ...status, holder: this.#holderOf((slot) => slots.has(slot)), notedBytes: side.notedBytes }
+  }
+
+  #slotsAndHints(): Uint8Array {
+    if (this.#bytes) return this.#bytes
+    const out = new ByteWriter().text(this.#ranges)
+    const hints = [...this.#hints].sort(([one], [other]) => one - other)
+    this.#bytes = out.list(hints, ([slot, { group, version }]) => out.varint(slot).varint(group).varint(version)).bytes
+    return this.#bytes
+  }
+
+  save(out: ByteWriter): void {
+    const move = this.#move
+    out
+      .varint(this.#version)
+      .varint(this.#lastMoveId)
+      .raw(this.#slotsAndHints())
+      .byte(Number(move !== null))
+    move?.side.save(out.byte(PHASES.indexOf(move.side.phase)).varint(move.id).text(move.ranges).varint(move.peer))
+  }
+
+  load(reader: ByteReader): void {
+    this.#version = reader.varint()
+    this.#lastMoveId = reader.varint()
+    this.#own(slotsIn(readRanges(reader)))
+    reader.list(() => this.#hints.set(reader.varint() % SLOTS, { group: reader.varint(), version: reader.varint() }))
+    if (!reader.flag()) return
+    const phase = readChoice(reader, PHASES)
+    this.#move = this.#part(
+      phase === 'receiving' || phase === 'differs' ? 'receive' : 'send',
+      reader.varint(),
+      readRanges(reader),
+      reader.varint(),
+    )
+    this.#move.side.phase = phase
+    this.#move.side.load(reader)
+  }
+
+  addTo(print: Fingerprint): void {
+    const move = this.#move
+    print.number(this.#version).number(this.#lastMoveId).bytes(this.#slotsAndHints())
+    move?.side.addTo(print.text(move.side.phase).number(move.id).text(move.ranges).number(move.peer))
+  }
+}

@@ -1,0 +1,138 @@
+/** How large the pages of a move are, and whether its copy gains on the writes. */
+import { SLOTS } from '#core/observation/slots'
+import { changeAt } from './sending'
+import { PAGE_BYTES_MAX, type Page } from './steps'
+
+export const PACE_LIMITS = {
+  pageBytesMin: 16 * 1024,
+  pageBytesMax: PAGE_BYTES_MAX,
+  /**
+   * Pages shrink if one takes this much longer than a step without data, because writes wait behind it. They grow below
+   * half of it.
+   */
+  pageDelayMs: 80,
+  /**
+   * The source freezes after a round of changes that fits one page, or that is at most this large and no longer
+   * shrinks.
+   */
+  fewBytes: 128 * 1024,
+  /**
+   * The move is taken back after this many rounds that do not shrink by a tenth. A round far above `fewBytes` counts
+   * twice.
+   */
+  stalledRoundsMax: 6,
+  /** It is also taken back if the writes are ahead of the copy in this many checks in a row. */
+  losingChecksMax: 6,
+}
+type PaceLimits = Readonly<typeof PACE_LIMITS>
+
+export const bytesOf = ({ entries }: Page): number =>
+  entries.reduce((sum, { name, value }) => sum + name.length + (value?.length ?? 0), 0)
+
+export class PageSize {
+  bytes: number
+  /** How long a step without data takes at the target. */
+  stepMs = Infinity
+  readonly #limits: PaceLimits
+  #urgentBytes: number
+
+  constructor(limits: PaceLimits) {
+    this.#limits = limits
+    this.bytes = Math.min(2 * limits.pageBytesMin, limits.pageBytesMax)
+    this.#urgentBytes = limits.pageBytesMax
+  }
+
+  /** The size of a page while writes wait for the copy, or outrun it. */
+  get urgentBytes(): number {
+    return Math.max(this.bytes, this.#urgentBytes)
+  }
+
+  /** Returns true if a small page was slow. Then all commits may be slow, and `stepMs` must be measured again. */
+  isSuspect(tookMs: number): boolean {
+    return this.bytes <= 4 * this.#limits.pageBytesMin && tookMs > this.stepMs + this.#limits.pageDelayMs
+  }
+
+  loaded(tookMs: number): void {
+    const { pageDelayMs, pageBytesMax } = this.#limits
+    this.stepMs = Math.min(this.stepMs, tookMs)
+    if (tookMs > this.stepMs + pageDelayMs) this.bytes = this.#halfOf(this.bytes)
+    else if (tookMs < this.stepMs + pageDelayMs / 2) this.bytes = Math.min(2 * this.bytes, pageBytesMax)
+  }
+
+  /** A narrow link may never carry a page of this size in time. */
+  unanswered(): void {
+    this.bytes = this.#halfOf(this.bytes)
+    this.#urgentBytes = this.#halfOf(this.#urgentBytes)
+  }
+
+  #halfOf(bytes: number): number {
+    return Math.max(Math.ceil(bytes / 2), this.#limits.pageBytesMin)
+  }
+}
+
+/**
+ * One attempt to catch up with the source. The first round copies the slots. Each later one ends with the last change
+ * that was noted when it began.
+ */
+export class Chase {
+  readonly #limits: PaceLimits
+  #round = { until: -1, bytes: 0 }
+  #lastBytes = Infinity
+  /** Stalled rounds count from zero again after a round of half this size. */
+  #markBytes = Infinity
+  #stalledRounds = 0
+  /** The source as it was when the copy last kept up, and what was copied since. */
+  #since: { readonly notedBytes: number; copiedBytes: number } | null = null
+  /** Changes less copied entries, since the last check. */
+  #surplus = 0
+  #readAt: number | null = null
+  #losingChecks = 0
+
+  constructor(limits: PaceLimits) {
+    this.#limits = limits
+  }
+
+  get isFallingBehind(): boolean {
+    return this.#stalledRounds > 0 || this.#losingChecks > 0
+  }
+
+  get isLost(): boolean {
+    return this.#stalledRounds >= this.#limits.stalledRoundsMax || this.#losingChecks >= this.#limits.losingChecksMax
+  }
+
+  heard(notedBytes: number): void {
+    this.#since ??= { notedBytes, copiedBytes: 0 }
+  }
+
+  /**
+   * A round of large slots takes minutes, so a lost chase must show before its end. The writes are ahead if the notes
+   * have grown by more than was copied. Notes stop growing once all entries have changed, so from then on the number of
+   * changes says whether the writes go on.
+   */
+  check(notedBytes: number): void {
+    const isLosing =
+      this.#since !== null && notedBytes - this.#since.notedBytes > this.#since.copiedBytes && this.#surplus > 0
+    this.#losingChecks = isLosing ? this.#losingChecks + 1 : 0
+    this.#surplus = 0
+    if (!isLosing) this.#since = { notedBytes, copiedBytes: 0 }
+  }
+
+  /** Returns true if few enough changes are left to freeze the source. */
+  copied(page: Page, pageBytes: number): boolean {
+    const { fewBytes } = this.#limits
+    const { until } = this.#round
+    const bytes = (this.#round.bytes += bytesOf(page))
+    if (this.#since) this.#since.copiedBytes += bytesOf(page)
+    this.#surplus += page.readAt - (this.#readAt ?? page.readAt) - page.entries.length
+    this.#readAt = page.readAt
+    if (page.to.slot < SLOTS || (!page.isLast && changeAt(page.to) < until)) return false
+    const hasShrunk = bytes < 0.9 * this.#lastBytes
+    if (page.isLast && bytes <= fewBytes && (bytes <= pageBytes || !hasShrunk)) return true
+    this.#round = { until: page.readAt, bytes: 0 }
+    if (until < 0) return false
+    this.#lastBytes = bytes
+    if (2 * bytes < this.#markBytes) [this.#markBytes, this.#stalledRounds] = [bytes, 0]
+    else if (!hasShrunk) this.#stalledRounds += bytes > 4 * fewBytes ? 2 : 1
+    return false
+  }
+}

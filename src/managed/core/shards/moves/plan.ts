@@ -1,0 +1,36 @@
+/**
+ * Works through the moves of the table, one at a time and in the order of their ids. Then it ends the groups that
+ * leave.
+ */
+import { pause, type Procedure } from '../procedure'
+import { isPlanRunning } from '../table'
+import { isUnfinished } from '#core/observation/slots'
+import { Calls } from './calls'
+import { Mover, type MoveHost } from './mover'
+
+/** After an attempt that left the table as it was. */
+const RETRY_MS = 100
+/** A group without slots lives this much longer, so that clients can still fetch the answers that they missed. */
+const LINGER_MS = 1_000
+
+/** The leader of the configuration group runs it. It returns once the plan is over. */
+export function* carryOutPlan(host: MoveHost): Procedure<void> {
+  let mover: Mover | null = null
+  for (let table = host.table(); isPlanRunning(table); table = host.table()) {
+    const move = table.moves.find(isUnfinished)
+    if (move) {
+      if (mover?.move.id !== move.id) mover = new Mover(host, move)
+      yield* mover.advance()
+    } else yield* dropLeaving(host)
+    if (host.table() === table) yield* pause(RETRY_MS)
+  }
+  host.report(null)
+}
+
+function* dropLeaving(host: MoveHost): Procedure<void> {
+  const calls = new Calls()
+  const group = host.table().groups.find(({ isLeaving }) => isLeaving)?.id ?? 0
+  yield* pause(LINGER_MS)
+  const status = yield* calls.settle(group, host.table())
+  if (status?.slots === '' && !status.isBusy) yield* calls.change({ kind: 'drop', group })
+}

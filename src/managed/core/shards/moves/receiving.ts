@@ -1,0 +1,67 @@
+/** The target of a move. It takes each page once and in order, so a page that comes late or twice changes nothing. */
+import { ByteWriter, type ByteReader } from '#core/base'
+import { VALUE_BYTES_MAX, type Fingerprint } from '../../statemachine'
+import { slotOf } from '#core/observation/slots'
+import type { Holdings, Total } from './holdings'
+import { addressOf } from './names'
+import { isSameCursor, readCursor, START, writeCursor, type Cursor, type Page } from './steps'
+
+const NOTHING: Uint8Array = new Uint8Array(0)
+/** More than any value that a client can write. */
+const PIECES_BYTES_MAX = 4 * VALUE_BYTES_MAX
+
+const agree = (one: Total, other: Total): boolean => one.count === other.count && one.a === other.a && one.b === other.b
+
+export class Receiving {
+  phase: 'receiving' | 'differs' = 'receiving'
+  cursor: Cursor = START
+  readAt = 0
+  readonly #slots: ReadonlySet<number>
+  readonly #holdings: Holdings
+  /** The beginning of a value that is larger than a page. */
+  #pieces = NOTHING
+
+  constructor(slots: ReadonlySet<number>, holdings: Holdings) {
+    this.#slots = slots
+    this.#holdings = holdings
+  }
+
+  /** Returns whether the copy is now complete, and equal to its frozen source. */
+  take(page: Page): boolean {
+    if (this.phase !== 'receiving' || !isSameCursor(page.from, this.cursor) || page.readAt < this.readAt) return false
+    const earlier = page.isContinued ? this.#pieces : NOTHING
+    this.#pieces = NOTHING
+    for (const [at, entry] of page.entries.entries()) {
+      const address = addressOf(entry.name)
+      const value = entry.value && at === 0 ? new ByteWriter().raw(earlier).raw(entry.value).bytes : entry.value
+      if (!this.#slots.has(slotOf(address.key)) || (value?.length ?? 0) > PIECES_BYTES_MAX) continue
+      if (page.to.offset > 0) this.#pieces = new Uint8Array(value ?? NOTHING)
+      else this.#holdings.put(address, value)
+    }
+    this.cursor = page.to
+    this.readAt = page.readAt
+    if (page.total === null) return false
+    if (agree(page.total, this.#holdings.total(this.#slots))) return true
+    this.phase = 'differs'
+    return false
+  }
+
+  save(out: ByteWriter): void {
+    writeCursor(out, this.cursor).varint(this.readAt).sized(this.#pieces)
+  }
+
+  load(reader: ByteReader): void {
+    this.cursor = readCursor(reader)
+    this.readAt = reader.varint()
+    this.#pieces = new Uint8Array(reader.sized())
+  }
+
+  addTo(print: Fingerprint): void {
+    print
+      .number(this.cursor.slot)
+      .text(this.cursor.place)
+      .number(this.cursor.offset)
+      .number(this.readAt)
+      .bytes(this.#pieces)
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * What the leader of a group does for its own slots, so that they depend neither on the configuration group nor on
+ * having seen every step.
+ */
+import type { ShardTable } from '#core/observation'
+import { pause, type Procedure } from '../procedure'
+import { covers, slotsIn } from '#core/observation/slots'
+import { groupOf } from '../table'
+import { Calls, type Route } from './calls'
+import { PAGE_BYTES_MAX, type ShardStatus } from './steps'
+
+/** The leader of the configuration group gets this long to do the next step itself. */
+const PATIENCE_MS = 1_000
+const RETRY_MS = 100
+
+interface Tended {
+  readonly group: number
+  status(): ShardStatus
+  peerOf(slot: number): number | undefined
+}
+
+/**
+ * Returns a group that has got slots which the table still gives to this one, if the table knows none of those groups.
+ */
+function unknownPeer(shard: Tended, status: ShardStatus, table: ShardTable): number | undefined {
+  const entry = groupOf(table, shard.group)
+  if (entry?.version !== status.version || entry.slots === status.slots) return undefined
+  const peers = slotsIn(entry.slots).flatMap((slot) => shard.peerOf(slot) ?? [])
+  return peers.some((peer) => groupOf(table, peer)) ? undefined : peers[0]
+}
+
+export function needsTending(shard: Tended, table: ShardTable): boolean {
+  const entry = groupOf(table, shard.group)
+  const status = shard.status()
+  const { version, move, hasLeftovers } = status
+  return (
+    entry !== undefined &&
+    (entry.version !== version ||
+      hasLeftovers ||
+      move?.phase === 'closing' ||
+      move?.phase === 'frozen' ||
+      unknownPeer(shard, status, table) !== undefined)
+  )
+}
+
+/** Returns once the group needs no more tending. */
+export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<void> {
+  const { group } = shard
+  const calls = new Calls()
+  const isBehind = (): boolean => shard.status().version < (groupOf(table(), group)?.version ?? 0)
+  while (needsTending(shard, table())) {
+    if (isBehind()) {
+      yield* calls.settle(group, table())
+      yield* pause(RETRY_MS)
+      continue
+    }
+    const before = shard.status().move
+    yield* pause(PATIENCE_MS)
+    if (isBehind()) continue
+    const status = shard.status()
+    const move = status.move?.id === before?.id && status.move?.phase === before?.phase ? status.move : null
+    if (move?.phase === 'closing') yield* calls.step(group, { kind: 'reopen', id: move.id })
+    if (move?.phase === 'frozen')
+      yield* finishHandOver(calls, { id: move.id, slots: move.slots, from: group, to: move.peer })
+    yield* calls.forget(group, status)
+    yield* calls.reportIfAhead(group, status, table())
+    // The table here may only be old, so the configuration group decides.
+    const peer = unknownPeer(shard, status, table())
+    if (peer !== undefined) yield* calls.change({ kind: 'reclaim', group, groupVersion: status.version, peer })
+  }
+}
+
+/** Frozen slots have no owner. They go to the target if it can take them, and back to the source otherwise. */
+function* finishHandOver(calls: Calls, route: Route): Procedure<void> {
+  const { id, from, to } = route
+  let target = yield* calls.status(to)
+  while (target?.move?.id === id && target.move.phase === 'receiving') {
+    const page = yield* calls.page(from, { id, cursor: target.move.cursor, bytesMax: PAGE_BYTES_MAX })
+    if (page === null) return
+    if (page.readAt < target.move.readAt || (page.isLast && page.total === null)) break
+    target = yield* calls.step(to, { kind: 'load', id, page })
+  }
+  if (target && !covers(target.slots, route.slots)) yield* calls.takeBack(route)
+}

@@ -1,0 +1,129 @@
+/**
+ * Which nodes run which groups: different zones first, then equal numbers of replicas and of leaders, with few changes.
+ */
+import { fail, ok, type Result } from '#core/base'
+import type { ShardEntry } from '#core/observation'
+
+export const REPLICAS = 3
+export const NODES_MAX = 128
+export const NAME_CHARACTERS_MAX = 255
+
+export interface ShardNode {
+  readonly id: string
+  /** Null counts as a zone of its own. */
+  readonly zone: string | null
+}
+
+export function checkNodes(nodes: readonly ShardNode[]): Result<undefined, 'bad-nodes'> {
+  if (nodes.length < REPLICAS || nodes.length > NODES_MAX) {
+    return fail(
+      'bad-nodes',
+      `A sharded cluster cannot have ${nodes.length} nodes.`,
+      `Give it ${REPLICAS} to ${NODES_MAX} nodes.`,
+    )
+  }
+  const names = new Set(nodes.map(({ id }) => id).filter((id) => id !== '' && id.length <= NAME_CHARACTERS_MAX))
+  return names.size === nodes.length
+    ? ok()
+    : fail('bad-nodes', 'The name of a node is empty, too long or given twice.', 'Give each node a name of its own.')
+}
+
+interface Seats {
+  readonly members: string[]
+  leader: string
+  readonly mayChange: boolean
+}
+
+/** Sets `wanted` of the groups that may change, and `preferredLeader` of all. */
+export function placeGroups(
+  groups: readonly ShardEntry[],
+  nodes: readonly ShardNode[],
+  mayChange: (group: ShardEntry) => boolean,
+): readonly ShardEntry[] {
+  const ids = nodes.map(({ id }) => id)
+  const staying = groups.filter((group) => !group.isLeaving || mayChange(group))
+  const seats = staying.map((group): Seats => ({
+    members: group.wanted.filter((id) => !mayChange(group) || ids.includes(id)),
+    leader: group.preferredLeader,
+    mayChange: mayChange(group),
+  }))
+  spreadReplicas(seats, nodes)
+  spreadLeaders(seats, ids)
+  return groups.map((group) => {
+    const placed = seats[staying.indexOf(group)]
+    return placed ? { ...group, wanted: placed.members, preferredLeader: placed.leader } : group
+  })
+}
+
+/** Returns the first of the items with the lowest cost. */
+export function cheapest<Item>(items: readonly Item[], costOf: (item: Item) => number): Item | undefined {
+  const costs = items.map(costOf)
+  return items[costs.indexOf(Math.min(...costs))]
+}
+
+function spreadReplicas(groups: readonly Seats[], nodes: readonly ShardNode[]): void {
+  const zoneOf = new Map(nodes.map(({ id, zone }) => [id, zone === null ? `node ${id}` : `zone ${zone}`]))
+  const loads = new Map(nodes.map(({ id }) => [id, groups.filter(({ members }) => members.includes(id)).length]))
+  const count = (id: string, more: number): void => {
+    loads.set(id, (loads.get(id) ?? 0) + more)
+  }
+  // A shared zone weighs more than any load.
+  const costBeside =
+    (others: readonly string[]) =>
+    (id: string): number =>
+      (others.some((other) => zoneOf.get(other) === zoneOf.get(id)) ? groups.length + 1 : 0) + (loads.get(id) ?? 0)
+  const bestBeside = (others: readonly string[]): string =>
+    cheapest(
+      [...loads.keys()].filter((id) => !others.includes(id)),
+      costBeside(others),
+    ) as string
+
+  const changing = groups.filter(({ mayChange }) => mayChange)
+  for (const { members } of changing) {
+    while (members.length < REPLICAS) {
+      const id = bestBeside(members)
+      members.push(id)
+      count(id, 1)
+    }
+  }
+  const swapAt = (members: string[], at: number): { gain: number; make: () => void } => {
+    const leaving = members[at] as string
+    const others = members.filter((id) => id !== leaving)
+    const coming = bestBeside(others)
+    const make = (): void => {
+      members[at] = coming
+      count(leaving, -1)
+      count(coming, 1)
+    }
+    return { gain: costBeside(others)(leaving) - 1 - costBeside(others)(coming), make }
+  }
+  // Each swap adds a zone to a group or lowers the sum of the squared loads, so the loop ends.
+  for (;;) {
+    const best = cheapest(
+      changing.flatMap(({ members }) => members.map((_, at) => swapAt(members, at))),
+      ({ gain }) => -gain,
+    )
+    if (best === undefined || best.gain <= 0) return
+    best.make()
+  }
+}
+
+function spreadLeaders(groups: readonly Seats[], ids: readonly string[]): void {
+  const ledBy = (id: string): readonly Seats[] => groups.filter(({ leader }) => leader === id)
+  for (const group of groups) {
+    if (!group.members.includes(group.leader))
+      group.leader = cheapest(group.members, (id) => ledBy(id).length) as string
+  }
+  /** Hands one group of `from` on, through other leaders if need be, to a node that leads at most `most`. */
+  const handOn = (from: string, most: number, seen: Set<string>): boolean => {
+    const ways = ledBy(from).flatMap((group) =>
+      group.members.filter((id) => ids.includes(id) && !seen.has(id)).map((id) => ({ group, id })),
+    )
+    for (const { id } of ways) seen.add(id)
+    const way = ways.find(({ id }) => ledBy(id).length <= most) ?? ways.find(({ id }) => handOn(id, most, seen))
+    if (way) way.group.leader = way.id
+    return way !== undefined
+  }
+  for (let isChanging = true; isChanging;)
+    isChanging = ids.some((id) => ledBy(id).length > 1 && handOn(id, ledBy(id).length - 2, new Set([id])))
+}

@@ -1,0 +1,121 @@
+/** The replicated log of the sagas that a group coordinates. */
+import { REPORTED_TRANSACTION_LIMITS } from '#core/observation'
+import type { Transaction } from '../../statemachine'
+import { checked, fields, NUMBER, orNull, TEXT } from '../transactions/form'
+import type { LedgerLimits } from '../transactions/limits'
+import { Mark, Records } from '../transactions/records'
+import { FAILURE, SAGA, SUMMARY, type LedgerReply, type SagaSummary, type StepFailure } from '../transactions/requests'
+import { SAGA_STEPS_MAX, slotOfStep, type Saga } from './saga'
+
+export interface Running extends Pick<SagaSummary, 'done' | 'failure'> {
+  readonly serial: number
+  readonly saga: Saga
+  /** The attempt of the next `do` or `undo`, whose answer is not logged yet. Null between two attempts. */
+  readonly attempt: { readonly id: string; readonly group: number } | null
+}
+
+/** Returns the next `do` or `undo`, or null if the saga has ended. */
+export function nextOf({ saga: { steps }, done, failure }: Running): Transaction | null {
+  return (failure === null ? steps[done]?.do : steps[done - 1]?.undo) ?? null
+}
+
+/** A cut never leaves half of a character. */
+export const startOfKey = (key: string, charactersMax: number): string =>
+  key.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')
+
+/** Returns the start of the first keys. */
+export const toldKeys = (keys: readonly string[]): string[] =>
+  keys
+    .slice(0, REPORTED_TRANSACTION_LIMITS.keysMax)
+    .map((key) => startOfKey(key, REPORTED_TRANSACTION_LIMITS.keyCharactersMax))
+
+/** The more steps a saga has, the fewer keys it names of each, so that observations stay small. */
+export function summaryOf(id: string, { saga: { steps }, done, failure }: Running): SagaSummary {
+  const keysMax = Math.floor(SAGA_STEPS_MAX / steps.length)
+  return {
+    id,
+    done,
+    failure,
+    steps: steps.map((step) => ({
+      slot: slotOfStep(step.do),
+      keys: toldKeys(step.do.write.slice(0, keysMax).map(({ key }) => key)),
+    })),
+  }
+}
+
+const RUNNING = fields<Running>({
+  serial: NUMBER,
+  saga: SAGA,
+  done: NUMBER,
+  failure: FAILURE,
+  attempt: orNull(fields({ id: TEXT, group: NUMBER })),
+})
+
+export class SagaLog {
+  readonly running = new Records(checked(RUNNING, (running) => nextOf(running) !== null))
+  readonly finished = new Records(
+    fields<{ serial: number; summary: SagaSummary }>({ serial: NUMBER, summary: SUMMARY }),
+  )
+  readonly #nextSerial = new Mark()
+  /**
+   * A `saga-begin` that was first sent before this place may be a copy of one that was refused, or whose saga is
+   * forgotten.
+   */
+  readonly #floor = new Mark()
+  readonly saved = [this.running, this.finished, this.#nextSerial, this.#floor]
+  readonly #limits: LedgerLimits
+
+  constructor(limits: LedgerLimits) {
+    this.#limits = limits
+  }
+
+  get place(): number {
+    return this.#nextSerial.value
+  }
+
+  summary(id: string): SagaSummary | null {
+    const running = this.running.get(id)
+    return running ? summaryOf(id, running) : (this.finished.get(id)?.summary ?? null)
+  }
+
+  /**
+   * `refusal`: why the group begins no saga now. A refusal holds for every later copy too, so the client may begin
+   * again under a new id.
+   */
+  begin(id: string, after: number, saga: Saga, refusal: LedgerReply | null): LedgerReply {
+    if (this.summary(id) !== null) return { kind: 'done' }
+    if (after < this.#floor.value || after > this.place) return { kind: 'too-late', floor: this.#floor.value }
+    const serial = this.place
+    this.#nextSerial.raiseTo(serial + 1)
+    const isFull = this.running.size >= this.#limits.sagasMax || this.running.bytes >= this.#limits.sagaBytesMax
+    if (refusal !== null || isFull) {
+      this.#floor.raiseTo(after + 1)
+      return refusal ?? { kind: 'busy' }
+    }
+    this.running.set(id, { serial, saga, done: 0, failure: null, attempt: null })
+    return { kind: 'done' }
+  }
+
+  /** Returns false, and changes nothing, unless this attempt is the open one. */
+  note(id: string, attempt: string, isDone: boolean, failure: StepFailure | null): boolean {
+    const before = this.running.get(id)
+    if (before?.attempt?.id !== attempt) return false
+    const direction = before.failure === null ? 1 : -1
+    const after: Running = {
+      ...before,
+      attempt: null,
+      done: before.done + (isDone ? direction : 0),
+      failure: before.failure ?? (failure && !isDone ? { ...failure, step: before.done } : null),
+    }
+    if (nextOf(after) === null) this.#finish(id, after)
+    else this.running.set(id, after)
+    return true
+  }
+
+  #finish(id: string, ended: Running): void {
+    this.running.delete(id)
+    this.finished.set(id, { serial: ended.serial, summary: summaryOf(id, ended) })
+    for (const [, { serial }] of this.finished.trim(this.#limits.finishedSagasMax, this.#limits.finishedSagaBytesMax))
+      this.#floor.raiseTo(serial + 1)
+  }
+}

@@ -1,0 +1,75 @@
+/** A client's saga: the client begins it once, and waits for its end. The saga goes on without the client. */
+import { keysOf } from '../../statemachine'
+import { nextBackoff } from '#core/base'
+import { currentReach, pause, type Procedure } from '../procedure'
+import { ownerOf } from '../table'
+import { drawNonce, send, type StepFailure } from '../transactions/requests'
+import { again, setback, untilSettled, type Again, type Failed, type Routes } from '../transactions/routes'
+import { describeSaga, type SagaProgress } from '../transactions/watch'
+import type { Saga } from './saga'
+
+export type SagaOutcome =
+  | { readonly kind: 'done'; readonly id: string }
+  /** `step` failed, counted from 0, and all steps before it were undone. */
+  | ({ readonly kind: 'undone'; readonly id: string; readonly step: number } & StepFailure)
+  /** It was begun, and had not ended when the client last heard of it. */
+  | { readonly kind: 'running'; readonly id: string }
+  | { readonly kind: 'unknown'; readonly id: string; readonly message: string }
+  | Failed
+
+type OnProgress = (progress: SagaProgress) => void
+
+/**
+ * `untilMs` is a time of the reach's clock. `onProgress` hears of the saga when it is first seen, and after each change
+ * that the client sees.
+ */
+export const runSaga = (saga: Saga, routes: Routes, untilMs: number, onProgress?: OnProgress): Procedure<SagaOutcome> =>
+  untilSettled(() => attempt(saga, routes, untilMs, onProgress), routes.times, untilMs)
+
+function* attempt(
+  saga: Saga,
+  routes: Routes,
+  untilMs: number,
+  onProgress?: OnProgress,
+): Procedure<SagaOutcome | Again<SagaOutcome>> {
+  const reach = yield* currentReach()
+  const { times } = routes
+  const leftMs = (): number => Math.max(untilMs - reach.nowMs(), times.graceMs)
+  const [key = ''] = saga.steps.flatMap((step) => keysOf(step.do))
+  const group = routes.groupOf(key)
+  const place = yield* send(group, { kind: 'saga-place' }, Math.min(leftMs(), times.askMs))
+  if (place.kind !== 'place') return again(yield* setback(place, group, key, routes))
+  const id = `saga-${[drawNonce(reach.random), drawNonce(reach.random)].map((half) => half.toString(16).padStart(8, '0')).join('')}`
+  const begun = yield* send(group, { kind: 'saga-begin', id, after: place.place, saga }, leftMs())
+  if (begun.kind === 'done') return yield* endOf(id, group, routes, untilMs, onProgress)
+  const isInDoubt = begun.mayHaveActed && (begun.kind === 'silent' || begun.kind === 'too-late')
+  return isInDoubt
+    ? { kind: 'unknown', id, message: `Group ${group} has not said whether it began ${id}.` }
+    : again(yield* setback(begun, group, key, routes))
+}
+
+function* endOf(
+  id: string,
+  group: number,
+  routes: Routes,
+  untilMs: number,
+  onProgress?: OnProgress,
+): Procedure<SagaOutcome> {
+  const reach = yield* currentReach()
+  let told = ''
+  const { times } = routes
+  for (let pauseMs = times.pauseMinMs; reach.nowMs() < untilMs; pauseMs = nextBackoff(pauseMs, times.roundMs)) {
+    yield* pause(pauseMs)
+    const heard = yield* send(group, { kind: 'saga', id }, Math.max(untilMs - reach.nowMs(), times.graceMs))
+    if (heard.kind !== 'saga') continue
+    const { saga } = heard
+    if (saga === null) return { kind: 'unknown', id, message: `Group ${group} no longer remembers how ${id} ended.` }
+    const progress = describeSaga(saga, (slot) => ownerOf(routes.table(), slot))
+    const { state } = progress
+    if (told !== `${state} ${saga.done}`) onProgress?.(progress)
+    told = `${state} ${saga.done}`
+    if (state === 'done' || state === 'undone')
+      return saga.failure === null ? { kind: 'done', id } : { kind: 'undone', id, ...saga.failure }
+  }
+  return { kind: 'running', id }
+}

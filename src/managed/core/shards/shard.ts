@@ -1,0 +1,228 @@
+/**
+ * The state machine of a group that holds data: sessions and objects as in any group, but only of the slots that it
+ * owns.
+ */
+import type { ByteReader, ByteWriter } from '#core/base'
+import type { ShardObservation, ShardTable } from '#core/observation'
+import {
+  BARE,
+  encodeReply,
+  keysOf,
+  LIST_BYTES_MAX,
+  ReplicatedMachine,
+  type Extension,
+  type Fingerprint,
+  type Objects,
+  type Operation,
+  type Query,
+  type Reply,
+  type SessionLimits,
+  type Write,
+} from '../statemachine'
+import { CODES } from './codes'
+import { Holdings } from './moves/holdings'
+import { Ownership } from './moves/ownership'
+import { decodePageRequest, decodeStep, encodeStatus, type ShardStatus } from './moves/steps'
+import { CONFIGURATION_GROUP } from './procedure'
+import {
+  decodeOwnedScan,
+  encodeOwnedPage,
+  encodeSizes,
+  type OwnedPage,
+  type OwnedScan,
+  type Scan,
+  type SlotSize,
+} from './shard-queries'
+import { slotOf, slotsIn } from '#core/observation/slots'
+import { groupOf } from './table'
+import { Ledger } from './transactions/ledger'
+import type { LedgerLimits } from './transactions/limits'
+import { isLedgerRequest } from './transactions/requests'
+
+const LOCKS_ARE_ELSEWHERE = encodeReply({ kind: 'moved', group: CONFIGURATION_GROUP, version: 0 })
+
+const locked = (transaction: string | null): Reply | null =>
+  transaction === null ? null : { kind: 'locked', transaction }
+
+class Shard implements Extension {
+  readonly ownership: Ownership
+  readonly ledger: Ledger
+  readonly #holdings: Holdings
+  readonly objects: Objects
+
+  constructor(
+    group: number,
+    first: ShardTable,
+    limits: Partial<LedgerLimits>,
+    objects: Objects,
+    machine: ReplicatedMachine,
+  ) {
+    this.objects = objects
+    this.#holdings = new Holdings(objects, (slot, name) => {
+      this.ownership.note(slot, name)
+    })
+    this.ownership = new Ownership(slotsIn(groupOf(first, group)?.slots ?? ''), this.#holdings, (isMoving) =>
+      this.ledger.holderOfSlots(isMoving),
+    )
+    this.ledger = new Ledger(
+      group,
+      {
+        commit: first.commit,
+        rehearse: (transaction) => machine.rehearse(transaction),
+        transact: (transaction) => machine.transact(transaction),
+        refusal: (keys) => this.#moved(keys),
+        isClosing: (slot) => this.ownership.isClosing(slot),
+      },
+      limits,
+    )
+  }
+
+  /** Returns `moved` for the first of the keys that this group does not own, or null. */
+  #moved(keys: readonly string[]): Reply | null {
+    const foreign = keys.map(slotOf).find((slot) => !this.ownership.owns(slot))
+    return foreign === undefined ? null : this.ownership.moved(foreign)
+  }
+
+  refuse(operation: Operation): Uint8Array | null {
+    if (operation.kind === 'acquire' || operation.kind === 'release') return LOCKS_ARE_ELSEWHERE
+    const refusal =
+      this.#moved(operation.kind === 'transact' ? keysOf(operation.transaction) : [operation.key]) ??
+      locked(this.ledger.participant.locks.holderOfOperation(operation))
+    return refusal && encodeReply(refusal)
+  }
+
+  track(write: Write, carryOut: () => Uint8Array): Uint8Array {
+    return this.#holdings.track(write, carryOut)
+  }
+
+  answer(query: Query): Uint8Array | null {
+    if (query.kind === 'lock') return LOCKS_ARE_ELSEWHERE
+    if (query.kind === 'list' || query.kind === 'scan') return encodeReply(this.#scan(query))
+    const refusal =
+      'key' in query ? (this.#moved([query.key]) ?? locked(this.ledger.participant.locks.holderOfQuery(query))) : null
+    return refusal && encodeReply(refusal)
+  }
+
+  #scan(query: Scan, isAwaited: (id: string) => boolean = () => true): Reply {
+    const range = { prefix: '', to: null, ...query }
+    const isShown = this.ownership.holdsForeignKeys ? (key: string) => this.ownership.owns(slotOf(key)) : undefined
+    const { pairs, more } = this.objects.pairs.scan(range, query.limit, LIST_BYTES_MAX, isShown)
+    const last = more ? pairs.at(-1)?.key : undefined
+    return (
+      locked(
+        this.ledger.participant.locks.holderOfRange(
+          last === undefined ? range : { ...range, to: `${last}\0` },
+          isAwaited,
+        ),
+      ) ?? { kind: 'pairs', pairs, more }
+    )
+  }
+
+  #ownedPage({ query, awaited }: OwnedScan): OwnedPage {
+    const ids = new Set(awaited)
+    const isAwaited = (id: string): boolean => awaited === null || ids.has(id)
+    const reply = this.#scan(query, isAwaited)
+    return {
+      slots: this.ownership.slots,
+      reply,
+      awaited: reply.kind === 'locked' ? this.ledger.participant.prepared.ids().filter(isAwaited) : [],
+    }
+  }
+
+  status(): ShardStatus {
+    return { ...this.ownership.status(), isBusy: this.ledger.hasWork }
+  }
+
+  sizes(): readonly SlotSize[] {
+    return this.#holdings.sizes().filter(({ slot }) => this.ownership.owns(slot))
+  }
+
+  apply(command: Uint8Array): Uint8Array {
+    if (isLedgerRequest(command)) return this.ledger.apply(command)
+    const step = decodeStep(command)
+    if (step === null) return BARE.malformed
+    this.ownership.take(step)
+    return encodeStatus(this.status())
+  }
+
+  query(query: Uint8Array): Uint8Array {
+    if (isLedgerRequest(query)) return this.ledger.query(query)
+    switch (query[0]) {
+      case CODES.status:
+        return encodeStatus(this.status())
+      case CODES.sizes:
+        return encodeSizes(this.sizes())
+      case CODES.ownedScan: {
+        const scan = decodeOwnedScan(query)
+        return scan ? encodeOwnedPage(this.#ownedPage(scan)) : BARE.malformed
+      }
+      default: {
+        const request = decodePageRequest(query)
+        return request ? (this.ownership.page(request) ?? BARE['not-found']) : BARE.malformed
+      }
+    }
+  }
+
+  save(out: ByteWriter): void {
+    this.#holdings.save(out)
+    this.ownership.save(out)
+    this.ledger.save(out)
+  }
+
+  load(reader: ByteReader): void {
+    this.#holdings.load(reader)
+    this.ownership.load(reader)
+    this.ledger.load(reader)
+  }
+
+  addTo(print: Fingerprint): void {
+    this.#holdings.addTo(print)
+    this.ownership.addTo(print)
+    this.ledger.addTo(print)
+  }
+}
+
+export class ShardMachine extends ReplicatedMachine<Shard> {
+  readonly group: number
+
+  /** `first` is the table that the cluster was created with. A group that it does not name begins without slots. */
+  constructor(
+    group: number,
+    first: ShardTable,
+    limits: Partial<SessionLimits> = {},
+    ledgerLimits: Partial<LedgerLimits> = {},
+  ) {
+    super(limits, (objects, machine) => new Shard(group, first, ledgerLimits, objects, machine))
+    this.group = group
+  }
+
+  /** Another one after each restore. */
+  get ledger(): Ledger {
+    return this.extension.ledger
+  }
+
+  /** For checkers: the raw data, ignoring ownership and locks. Checkers must not change it. */
+  get objects(): Objects {
+    return this.extension.objects
+  }
+
+  owns(slot: number): boolean {
+    return this.extension.ownership.owns(slot)
+  }
+
+  peerOf(slot: number): number | undefined {
+    return this.extension.ownership.peerOf(slot)
+  }
+
+  status(): ShardStatus {
+    return this.extension.status()
+  }
+
+  sizes(): readonly SlotSize[] {
+    return this.extension.sizes()
+  }
+
+  describe(): Pick<ShardObservation, 'slots' | 'keys' | 'bytes'> {
+    return this.extension.ownership.describe()
+  }
+}

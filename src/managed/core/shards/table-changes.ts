@@ -1,0 +1,409 @@
+/**
+ * Every change of the table, as one pure function. The configuration group applies it, and a console calls it for a dry
+ * run.
+ */
+import { fail, ok, type Result } from '#core/base'
+import type { Move, MoveFailure, ShardEntry, ShardTable, SlotRanges, TablePlan } from '#core/observation'
+import { checkNodes, placeGroups, REPLICAS, type ShardNode } from './placement'
+import { evenOut, gather, type Transfer } from './slot-plans'
+import { covers, isUnfinished, parseSlots, rangesOf, SLOTS, slotsIn } from '#core/observation/slots'
+import { foundGroups, groupOf, GROUPS_MAX, isPlanRunning, isRemovalOpen, newGroup } from './table'
+
+/** `after` is the id of the latest plan that the sender saw. So a change that comes late or twice is refused. */
+export type PlanChange =
+  | { readonly kind: 'add' | 'balance' | 'undo'; readonly after: number; readonly nodes: readonly ShardNode[] }
+  | { readonly kind: 'remove'; readonly after: number; readonly group: number }
+  | { readonly kind: 'move'; readonly after: number; readonly slots: SlotRanges; readonly to: number }
+  /**
+   * `cancel` takes the unfinished moves back, and the finished ones stay. `continue` plans again what was taken back.
+   */
+  | { readonly kind: 'cancel' | 'continue'; readonly after: number }
+
+export type TableChange =
+  | PlanChange
+  /** Spreads replicas and leaders over exactly these nodes, if the table still has this version. No slot moves. */
+  | { readonly kind: 'place'; readonly version: number; readonly nodes: readonly ShardNode[] }
+  /** Sets replicas and leaders exactly. */
+  | {
+      readonly kind: 'assign'
+      readonly version: number
+      readonly groups: readonly Pick<ShardEntry, 'id' | 'wanted' | 'preferredLeader'>[]
+    }
+  /** Replaces a group that has no survivor by an empty one with a new id. Its data is lost. */
+  | { readonly kind: 'give-up'; readonly version: number; readonly group: number; readonly members: readonly string[] }
+  /** The leader of a group reports its members. */
+  | { readonly kind: 'members'; readonly group: number; readonly members: readonly string[] }
+  | {
+      readonly kind: 'move-state'
+      readonly id: number
+      readonly state: Move['state']
+      readonly failure: MoveFailure | null
+    }
+  /** A group reports moves that the table has lost in a forced recovery of the configuration group. */
+  | {
+      readonly kind: 'ahead'
+      readonly group: number
+      readonly groupVersion: number
+      readonly slots: SlotRanges
+      readonly lastMoveId: number
+    }
+  /**
+   * A group gave slots to `peer`, which the table has lost in such a recovery. It gets them back, with what it still
+   * holds.
+   */
+  | { readonly kind: 'reclaim'; readonly group: number; readonly groupVersion: number; readonly peer: number }
+  /** Follows such a recovery: the lost entries may have given ids away. */
+  | { readonly kind: 'skip-ids' }
+  /** Ends a leaving group that has no slots. */
+  | { readonly kind: 'drop'; readonly group: number }
+
+export const TABLE_REFUSALS = [
+  'malformed',
+  'stale-plan',
+  'plan-running',
+  'nothing-to-do',
+  'bad-nodes',
+  'bad-slots',
+  'bad-group-count',
+  'no-such-group',
+  'last-group',
+  'own-group',
+] as const
+export type TableRefusal = (typeof TABLE_REFUSALS)[number]
+type Changed = Result<ShardTable, TableRefusal>
+
+/** How many plans a member of the configuration group may have missed. Each adds at most one group. */
+const MISSED_PLANS_MAX = 100
+
+const STALE = fail('stale-plan', 'The table of slots has changed meanwhile.', 'Look at the table, then ask again.')
+
+/** `taking-back` may still end in `ending`: the target can own the slots before it hears of the cancel. */
+const NEXT_STATES: Record<Move['state'], readonly Move['state'][]> = {
+  waiting: ['moving'],
+  moving: ['ending', 'taking-back'],
+  ending: ['done'],
+  'taking-back': ['taken-back', 'ending'],
+  done: [],
+  'taken-back': [],
+}
+
+export function changeTable(table: ShardTable, change: TableChange): Changed {
+  const checked = 'nodes' in change ? checkNodes(change.nodes) : ok()
+  const changed = checked.ok ? changedBy(table, change) : checked
+  return changed.ok ? ok({ ...changed.value, version: table.version + 1 }) : changed
+}
+
+function changedBy(table: ShardTable, change: TableChange): Changed {
+  if ('after' in change) return change.after === table.plan.id ? planned(table, change) : STALE
+  if ('version' in change && change.version !== table.version) return STALE
+  switch (change.kind) {
+    case 'place':
+      return ok({ ...table, groups: placeGroups(table.groups, change.nodes, () => true) })
+    case 'assign':
+      return assign(table, change.groups)
+    case 'give-up':
+      return giveUp(table, change.group, change.members)
+    case 'members':
+      return groupOf(table, change.group)
+        ? ok(withGroup(table, change.group, () => ({ members: change.members })))
+        : noSuchGroup(table, change.group)
+    case 'move-state':
+      return advance(table, change)
+    case 'ahead':
+      return adopt(table, change)
+    case 'reclaim': {
+      const isOrphaned = groupOf(table, change.group)?.version === change.groupVersion && !groupOf(table, change.peer)
+      return isOrphaned ? ok(withGroup(table, change.group, ({ version }) => ({ version: version + 1 }))) : STALE
+    }
+    case 'skip-ids':
+      return ok({
+        ...table,
+        nextGroupId: table.nextGroupId + MISSED_PLANS_MAX,
+        nextMoveId: table.nextMoveId + MISSED_PLANS_MAX * SLOTS,
+      })
+    case 'drop': {
+      const group = groupOf(table, change.group)
+      return group?.isLeaving === true && group.slots === ''
+        ? ok({ ...table, groups: table.groups.filter((each) => each !== group) })
+        : STALE
+    }
+  }
+}
+
+function planned(table: ShardTable, change: PlanChange): Changed {
+  if (change.kind === 'cancel') return cancel(table)
+  if (isPlanRunning(table))
+    return fail('plan-running', 'Slots are still moving.', 'Wait for the end of that change, or cancel it.')
+  switch (change.kind) {
+    case 'add':
+      return add(table, change.nodes)
+    case 'remove':
+      return remove(table, change.group)
+    case 'move':
+      return moveSlots(table, change.slots, change.to)
+    case 'balance': {
+      const groups = placeGroups(table.groups, change.nodes, () => true)
+      return ok(
+        begin(
+          { ...table, groups },
+          { kind: 'balance' },
+          evenOut(groups, (_, mean) => Math.floor(0.9 * mean)),
+        ),
+      )
+    }
+    case 'undo':
+      return undo(table, change.nodes)
+    case 'continue':
+      return resume(table)
+  }
+}
+
+const withGroup = (
+  table: ShardTable,
+  id: number | null,
+  change: (group: ShardEntry) => Partial<ShardEntry>,
+): ShardTable => ({
+  ...table,
+  groups: table.groups.map((group) => (group.id === id ? { ...group, ...change(group) } : group)),
+})
+
+const withLeaving = (table: ShardTable, id: number | null, isLeaving = true): ShardTable =>
+  withGroup(table, id, () => ({ isLeaving }))
+
+const noSuchGroup = (table: ShardTable, id: number): Changed =>
+  fail(
+    'no-such-group',
+    `There is no group ${id}.`,
+    `Choose one of the groups ${rangesOf(table.groups.map((group) => group.id))}.`,
+  )
+
+function begin(
+  table: ShardTable,
+  plan: Pick<TablePlan, 'kind'> & Partial<TablePlan>,
+  transfers: readonly Transfer[],
+  kept: readonly Move[] = [],
+): ShardTable {
+  const moves = transfers.map(({ slots, from, to }, at): Move => ({
+    id: table.nextMoveId + at,
+    slots,
+    from,
+    to,
+    state: 'waiting',
+    failure: null,
+  }))
+  return {
+    ...withLeaving(table, plan.removed ?? null),
+    plan: { added: null, removed: null, ...plan, id: table.plan.id + 1 },
+    nextMoveId: table.nextMoveId + moves.length,
+    moves: [...kept, ...moves],
+  }
+}
+
+const withNewGroup = (table: ShardTable, nodes: readonly ShardNode[]): ShardTable => ({
+  ...table,
+  nextGroupId: table.nextGroupId + 1,
+  groups: foundGroups([...table.groups, newGroup(table.nextGroupId, [])], nodes),
+})
+
+function add(table: ShardTable, nodes: readonly ShardNode[]): Changed {
+  if (table.groups.length >= GROUPS_MAX)
+    return fail(
+      'bad-group-count',
+      `The cluster has ${GROUPS_MAX} groups already.`,
+      `A cluster has 1 to ${GROUPS_MAX} groups.`,
+    )
+  const added = table.nextGroupId
+  const grown = withNewGroup(table, nodes)
+  return ok(
+    begin(
+      grown,
+      { kind: 'add', added },
+      evenOut(grown.groups, (id, mean) => (id === added ? Math.floor(mean) : 0)),
+    ),
+  )
+}
+
+function remove(table: ShardTable, removed: number): Changed {
+  if (!groupOf(table, removed)) return noSuchGroup(table, removed)
+  if (table.groups.length === 1)
+    return fail(
+      'last-group',
+      `Group ${removed} is the last group.`,
+      `A cluster has 1 to ${GROUPS_MAX} groups. Add another one first.`,
+    )
+  return ok(begin(table, { kind: 'remove', removed }, evenOut(withLeaving(table, removed).groups)))
+}
+
+function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): Changed {
+  const slots = parseSlots(ranges)
+  if (!slots.ok) return slots
+  const hint = `Slots go from 0 to ${SLOTS - 1}. Name each once, as in 0-41,300.`
+  if (slots.value.length === 0) return fail('bad-slots', 'No slot is named.', hint)
+  const named = new Set<number>()
+  for (const range of ranges.split(',')) {
+    for (const slot of slotsIn(range)) {
+      if (named.has(slot)) return fail('bad-slots', `Slot ${slot} is named twice.`, hint)
+      named.add(slot)
+    }
+  }
+  const target = groupOf(table, to)
+  if (!target) return noSuchGroup(table, to)
+  const transfers = gather(table.groups, slots.value, to).filter(({ from }) => from !== to)
+  if (transfers.length > 0) return ok(begin(table, { kind: 'move' }, transfers))
+  const others = rangesOf(table.groups.map(({ id }) => id).filter((id) => id !== to))
+  return fail(
+    'own-group',
+    `Group ${to} owns these slots already.`,
+    others === '' ? 'Add another group first.' : `Choose one of the groups ${others}.`,
+  )
+}
+
+/** A group that the plan removed comes back under a new id. */
+function undo(table: ShardTable, nodes: readonly ShardNode[]): Changed {
+  const { added: removed, removed: gone } = table.plan
+  const done = table.moves.filter(({ state }) => state === 'done')
+  const added = gone !== null && !groupOf(table, gone) ? table.nextGroupId : null
+  if (done.length === 0 && added === null && removed === null)
+    return fail('nothing-to-do', 'The last change moved no slots.', 'There is nothing to undo.')
+  const transfers = done.map(({ slots, from, to }) => ({ slots, from: to, to: from === gone ? (added ?? from) : from }))
+  return ok(begin(added === null ? table : withNewGroup(table, nodes), { kind: 'undo', added, removed }, transfers))
+}
+
+function resume(table: ShardTable): Changed {
+  const left = table.moves.filter(({ state }) => state === 'taken-back')
+  if (left.length === 0 && !isRemovalOpen(table))
+    return fail('nothing-to-do', 'No move was rolled back.', 'There is nothing to continue.')
+  return ok(
+    begin(
+      table,
+      table.plan,
+      left,
+      table.moves.filter(({ state }) => state === 'done'),
+    ),
+  )
+}
+
+function cancel(table: ShardTable): Changed {
+  if (isPlanRunning(table) && !table.moves.some(isUnfinished)) return ok(withLeaving(table, table.plan.removed, false))
+  const isOpen = table.moves.some(({ state }) => state === 'waiting' || state === 'moving')
+  return isOpen
+    ? ok(stop(table, 'cancelled'))
+    : fail('nothing-to-do', 'No move is left that could be cancelled.', 'Undo the change once it has ended.')
+}
+
+function stop(table: ShardTable, failure: MoveFailure): ShardTable {
+  const moves = table.moves.map((move): Move => {
+    if (move.state === 'waiting') return { ...move, state: 'taken-back', failure }
+    return move.state === 'moving' ? { ...move, state: 'taking-back', failure } : move
+  })
+  return keepGroupIfStopped({ ...table, moves })
+}
+
+const BAD_MEMBERS = fail(
+  'bad-nodes',
+  'The group cannot have these members.',
+  `Name 1 to ${REPLICAS} different nodes, one of them as the leader.`,
+)
+const areReplicas = (members: readonly string[], leader: string): boolean =>
+  members.includes(leader) && members.length <= REPLICAS && new Set(members).size === members.length
+
+function assign(table: ShardTable, groups: Extract<TableChange, { kind: 'assign' }>['groups']): Changed {
+  const unknown = groups.find(({ id }) => !groupOf(table, id))
+  if (unknown) return noSuchGroup(table, unknown.id)
+  if (!groups.every(({ wanted, preferredLeader }) => areReplicas(wanted, preferredLeader))) return BAD_MEMBERS
+  return ok(
+    groups.reduce(
+      (changed, { id, wanted, preferredLeader }) => withGroup(changed, id, () => ({ wanted, preferredLeader })),
+      table,
+    ),
+  )
+}
+
+function giveUp(table: ShardTable, id: number, members: readonly string[]): Changed {
+  const lost = groupOf(table, id)
+  const [preferredLeader = ''] = members
+  if (!lost) return noSuchGroup(table, id)
+  if (!areReplicas(members, preferredLeader)) return BAD_MEMBERS
+  const isOfLost = ({ from, to }: Move): boolean => from === id || to === id
+  const stopped = table.moves
+    .filter((move) => isOfLost(move) && (move.state === 'moving' || move.state === 'taking-back'))
+    .reduce(overrule, stop(table, 'group-lost'))
+  // Its state begins at version 1 without slots, so it takes them from the table.
+  const heir = {
+    id: table.nextGroupId,
+    slots: lost.slots,
+    version: 2,
+    founders: members,
+    members,
+    wanted: members,
+    preferredLeader,
+    isLeaving: false,
+  }
+  return ok({
+    ...stopped,
+    nextGroupId: heir.id + 1,
+    plan: { ...table.plan, added: null, removed: null },
+    moves: stopped.moves.filter((move) => !isOfLost(move)),
+    groups: [...stopped.groups.filter((group) => group.id !== id), heir].map((group) =>
+      group.slots === '' ? group : { ...group, isLeaving: false },
+    ),
+  })
+}
+
+function adopt(
+  table: ShardTable,
+  { group: id, groupVersion, slots, lastMoveId }: Extract<TableChange, { kind: 'ahead' }>,
+): Changed {
+  const entry = groupOf(table, id)
+  // A target is ahead of the table at the end of every move.
+  const hasArrived = table.moves.some(
+    (move) => move.to === id && (move.state === 'moving' || move.state === 'taking-back') && covers(slots, move.slots),
+  )
+  if (!entry || groupVersion <= entry.version || hasArrived) return STALE
+  const given = gather(table.groups, slotsIn(slots), id)
+    .filter(({ from }) => from !== id)
+    .reduce(handOver, table)
+  return ok({
+    ...withGroup(given, id, () => ({ version: groupVersion })),
+    nextMoveId: Math.max(table.nextMoveId, lastMoveId + 1),
+  })
+}
+
+function advance(table: ShardTable, { id, state, failure }: Extract<TableChange, { kind: 'move-state' }>): Changed {
+  const move = table.moves.find((each) => each.id === id)
+  if (!move || !NEXT_STATES[move.state].includes(state)) return STALE
+  if (state === 'taking-back') return ok(stop(table, failure ?? 'cancelled'))
+  const next = {
+    ...table,
+    moves: table.moves.map((each) =>
+      each === move ? { ...move, state, failure: state === 'taken-back' ? move.failure : null } : each,
+    ),
+  }
+  if (state === 'ending') return ok(handOver(next, move))
+  return ok(state === 'taken-back' ? keepGroupIfStopped(overrule(next, move)) : next)
+}
+
+function handOver(table: ShardTable, { slots, from, to }: Transfer): ShardTable {
+  const moved = new Set(slotsIn(slots))
+  const given = withGroup(table, from, (group) => ({
+    version: group.version + 1,
+    slots: rangesOf(slotsIn(group.slots).filter((slot) => !moved.has(slot))),
+  }))
+  return withGroup(given, to, (group) => ({
+    version: group.version + 1,
+    slots: rangesOf([...slotsIn(group.slots), ...moved]),
+  }))
+}
+
+/**
+ * Raises both versions above any that the move could give, so that a group which missed its end takes the word of the
+ * table.
+ */
+const overrule = (table: ShardTable, { from, to }: Move): ShardTable =>
+  [from, to].reduce((changed, id) => withGroup(changed, id, ({ version }) => ({ version: version + 2 })), table)
+
+/** A group that was to be removed stays once a move of the plan is taken back. */
+function keepGroupIfStopped(table: ShardTable): ShardTable {
+  const isStopped = table.moves.some(({ state }) => state === 'taken-back')
+  return isStopped ? withLeaving(table, table.plan.removed, false) : table
+}

@@ -1,0 +1,27 @@
+/** What the procedures of a data group's leader share. */
+import type { ShardTable } from '#core/observation'
+import { ask, CONFIGURATION_GROUP, type Procedure } from '../procedure'
+import { groupOf } from '../table'
+import { decodeTable, TABLE_QUERY } from '../table-codec'
+import type { Ledger } from './ledger'
+import type { TransactionWatch } from './watch'
+
+export interface LedgerLeader {
+  /** The state of this member. A snapshot may replace it. */
+  ledger(): Ledger
+  readonly watch: TransactionWatch
+  /** The latest table that this process knows. */
+  table(): ShardTable
+}
+
+/** True if the group was removed, or never existed. False also if that cannot be found out. */
+export function* isGone(group: number, leader: LedgerLeader): Procedure<boolean> {
+  const known = leader.table()
+  if (group < known.nextGroupId) return groupOf(known, group) === undefined
+  const answer = yield* ask(
+    { group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY },
+    leader.watch.times.askMs,
+  )
+  const table = answer.kind === 'answered' ? decodeTable(answer.reply) : null
+  return table !== null && groupOf(table, group) === undefined
+}

@@ -1,0 +1,154 @@
+/** A group as it takes part in transactions and carries out steps of sagas. */
+import type { ShardTable } from '#core/observation'
+import { keysOf, type Rehearsal, type Reply, type Transaction } from '../../statemachine'
+import { slotOf } from '#core/observation/slots'
+import { fields, FLAG, NUMBER, TRANSACTION } from './form'
+import { KeyLocks } from './key-locks'
+import type { LedgerLimits } from './limits'
+import { Records } from './records'
+import { coordinatorOf, GROUPS, OUTCOME, REPLY, serialOf, type LedgerReply, type Outcome, type Stage } from './requests'
+
+/** The data of the group. */
+export interface LedgerHost {
+  readonly commit: ShardTable['commit']
+  rehearse(transaction: Transaction): Rehearsal
+  /** Asks neither who owns the keys nor who holds them. */
+  transact(transaction: Transaction): Rehearsal
+  /** Returns `moved` if the group does not own one of the keys, or null. */
+  refusal(keys: readonly string[]): Reply | null
+  /** A move waits for the prepared transactions of this slot to end. */
+  isClosing(slot: number): boolean
+}
+
+export interface Prepared {
+  readonly groups: readonly number[]
+  readonly part: Transaction
+  /** Both are of three-phase commit. */
+  readonly isPreCommitted: boolean
+  readonly isSealed: boolean
+}
+
+const vote = (reply: Reply): LedgerReply => ({ kind: 'vote', reply })
+
+export class Participant {
+  readonly prepared = new Records(
+    fields<Prepared>({ groups: GROUPS, part: TRANSACTION, isPreCommitted: FLAG, isSealed: FLAG }),
+  )
+  /**
+   * The final answers to attempts of saga steps. They stay here when their slot moves, until the coordinator has logged
+   * them.
+   */
+  readonly receipts = new Records(REPLY)
+  readonly #resolved = new Records(OUTCOME)
+  /** By coordinator: every commit that `#resolved` has dropped has a lower serial, so lower serials are refused. */
+  readonly #floors = new Records(NUMBER)
+  readonly saved = [this.prepared, this.receipts, this.#resolved, this.#floors]
+  readonly locks = new KeyLocks()
+  readonly #host: LedgerHost
+  readonly #limits: LedgerLimits
+
+  constructor(host: LedgerHost, limits: LedgerLimits) {
+    this.#host = host
+    this.#limits = limits
+  }
+
+  prepare(id: string, groups: readonly number[], part: Transaction): LedgerReply {
+    const held = this.prepared.get(id)
+    if (held) return vote(this.#host.rehearse(held.part))
+    if (this.#isOver(id)) return this.#tooLate(id)
+    const keys = keysOf(part)
+    const reply = this.#host.refusal(keys) ?? this.#locked(part) ?? this.#host.rehearse(part)
+    if (reply.kind !== 'transacted') return vote(reply)
+    const isFull =
+      this.prepared.size >= this.#limits.preparedMax || this.prepared.bytes >= this.#limits.preparedBytesMax
+    if (isFull || keys.some((key) => this.#host.isClosing(slotOf(key)))) return { kind: 'busy' }
+    this.prepared.set(id, { groups, part, isPreCommitted: false, isSealed: false })
+    this.locks.lock(id, part)
+    return vote(reply)
+  }
+
+  /** Applies or drops what the group holds under this id. */
+  resolve(id: string, outcome: Outcome): void {
+    const held = this.prepared.get(id)
+    if (held) {
+      this.prepared.delete(id)
+      this.locks.unlock(id, held.part)
+      // Only a forced recovery takes a slot from under a prepared transaction.
+      const write = held.part.write.filter(({ key }) => this.#host.refusal([key]) === null)
+      if (outcome === 'commit') this.#host.transact({ expect: [], read: [], write })
+      this.#remember(id, outcome)
+    } else if (this.receipts.delete(id)) this.#remember(id, 'commit')
+    // An abort may overtake its prepare. A commit cannot.
+    else if (outcome === 'abort' && !this.#isOver(id)) this.#remember(id, outcome)
+  }
+
+  preCommit(id: string, isPassedOn: boolean): Stage {
+    const held = this.prepared.get(id)
+    if (held && (isPassedOn || !held.isSealed)) this.prepared.set(id, { ...held, isPreCommitted: true })
+    return this.stageOf(id)
+  }
+
+  /** A group that has not voted yet aborts. */
+  seal(id: string): Stage {
+    const held = this.prepared.get(id)
+    if (held) this.prepared.set(id, { ...held, isSealed: true })
+    else if (!this.#isOver(id)) this.#remember(id, 'abort')
+    return this.stageOf(id)
+  }
+
+  stageOf(id: string): Stage {
+    const held = this.prepared.get(id)
+    if (held) return held.isPreCommitted ? 'pre-committed' : 'open'
+    return this.#resolved.get(id) ?? 'forgotten'
+  }
+
+  /**
+   * Carries out an attempt of a saga's step at most once. An answer that is not kept leaves the attempt open, and it is
+   * sent again.
+   */
+  step(attempt: string, transaction: Transaction, isUndo: boolean): LedgerReply {
+    const receipt = this.receipts.get(attempt)
+    if (receipt) return vote(receipt)
+    if (this.#isOver(attempt)) return this.#tooLate(attempt)
+    if (this.receipts.size >= this.#limits.receiptsMax) return { kind: 'busy' }
+    const reply =
+      this.#host.refusal(keysOf(transaction)) ??
+      this.#locked(transaction) ??
+      this.#host.transact({ ...transaction, read: [] })
+    const isFinal = reply.kind !== 'locked' && !(isUndo && reply.kind === 'unmet')
+    if (isFinal) this.receipts.set(attempt, reply)
+    return vote(reply)
+  }
+
+  #locked(transaction: Transaction): Reply | null {
+    const holder = this.locks.holderOfTransaction(transaction)
+    return holder === null ? null : { kind: 'locked', transaction: holder }
+  }
+
+  #floorOf(id: string): number {
+    return this.#floors.get(String(coordinatorOf(id))) ?? 0
+  }
+
+  #isOver(id: string): boolean {
+    return this.#resolved.get(id) !== undefined || serialOf(id) < this.#floorOf(id)
+  }
+
+  #tooLate(id: string): LedgerReply {
+    return { kind: 'too-late', floor: this.#floorOf(id) }
+  }
+
+  #remember(id: string, outcome: Outcome): void {
+    this.#resolved.set(id, outcome)
+    for (const [dropped, was] of this.#resolved.trim(this.#limits.outcomesMax)) {
+      // A late prepare of an aborted transaction cannot commit: the leader asks the coordinator, and lets go.
+      if (was === 'abort') continue
+      const [coordinator, floor] = [
+        String(coordinatorOf(dropped)),
+        Math.max(this.#floorOf(dropped), serialOf(dropped) + 1),
+      ]
+      this.#floors.delete(coordinator)
+      this.#floors.set(coordinator, floor)
+      this.#floors.trim(this.#limits.floorsMax)
+    }
+  }
+}

@@ -1,0 +1,143 @@
+/** A cluster in memory whose leaders finish transactions and sagas, with a client. */
+import { utf8Decode, utf8Encode } from '#core/base'
+import type { ShardTable } from '#core/observation'
+import type { Transaction, TransactionWrite } from '../../statemachine'
+import { MemoryCluster } from '../cluster.fixture'
+import { reachWhile, run, waitFor, type Ask, type Procedure } from '../procedure'
+import { slotOf } from '#core/observation/slots'
+import { ownerOf } from '../table'
+import { transactAcross, type TransactionOutcome } from './commit'
+import { finishWork } from './finish'
+import { COMMIT_TIMES } from './limits'
+import { decodeLedgerRequest } from './requests'
+import { Resolves } from './resolves'
+import type { Routes } from './routes'
+import { TransactionWatch } from './watch'
+
+export const put = (key: string, value: string): TransactionWrite => ({ kind: 'put', key, value: utf8Encode(value) })
+export const append = (key: string, value: string): TransactionWrite => ({
+  kind: 'append',
+  key,
+  value: utf8Encode(value),
+})
+export const holds = (key: string, value: string): Transaction['expect'][number] => ({ key, value: utf8Encode(value) })
+export const transaction = (parts: Partial<Transaction>): Transaction => ({ expect: [], read: [], write: [], ...parts })
+export const stepOf = ({ payload }: Ask): string => decodeLedgerRequest(payload)?.kind ?? 'other'
+
+export class Shop extends MemoryCluster {
+  /** What happens after a group has taken a request, before its leader looks for work. */
+  afterStep: (ask: Ask) => void = () => undefined
+  readonly #watches = new Map<number, TransactionWatch>()
+  /** By group: the leader that runs `finishWork`. */
+  readonly #leaders = new Map<number, object>()
+
+  constructor(commit: ShardTable['commit'] = 'two-phase') {
+    super(3, commit)
+    this.onAsked = (ask) => {
+      this.afterStep(ask)
+      this.#lead(ask.group)
+    }
+  }
+
+  /** Returns the `at`th key that the group owns at first. */
+  key(group: number, at = 0): string {
+    for (let number = 0, left = at; ; number++)
+      if (ownerOf(this.first, slotOf(`k${number}`)) === group && left-- === 0) return `k${number}`
+  }
+
+  /** Returns what the key holds, or else the kind of the reply. */
+  get(key: string): string | null {
+    const reply = this.query(this.groupOfKey(key), { kind: 'get', key })
+    return reply.kind === 'value' ? utf8Decode(reply.value) : reply.kind
+  }
+
+  /** The routes of a new client, which knows the first table only. */
+  routes(): Routes {
+    const hints = new Map<number, number>()
+    const learn = (key: string, hint = 0): unknown => hints.set(slotOf(key), hint === 0 ? this.groupOfKey(key) : hint)
+    return {
+      silent: new Set(),
+      resolves: new Resolves(this.reach, COMMIT_TIMES),
+      times: COMMIT_TIMES,
+      table: () => this.first,
+      groupOf: (key) => hints.get(slotOf(key)) ?? ownerOf(this.first, slotOf(key)),
+      moved: (key, reply) => this.#soon(() => learn(key, reply?.group)),
+      operate: (operation, group) =>
+        this.#soon(() => ({ kind: 'answered', reply: this.operate(group, operation) }) as const),
+    }
+  }
+
+  #soon<Value>(find: () => Value): Procedure<Value> {
+    return waitFor((reach, resume) => {
+      reach.after(1, () => {
+        resume(find())
+      })
+    })
+  }
+
+  transacting(parts: Partial<Transaction>, withinMs = 10_000): Procedure<TransactionOutcome> {
+    return transactAcross(transaction(parts), this.routes(), this.nowMs + withinMs)
+  }
+
+  transact(parts: Partial<Transaction>, withinMs?: number): TransactionOutcome {
+    return this.finish(this.transacting(parts, withinMs))
+  }
+
+  #watch(group: number): TransactionWatch {
+    const watch = this.#watches.get(group) ?? new TransactionWatch(group)
+    this.#watches.set(group, watch)
+    return watch
+  }
+
+  observe(group: number): ReturnType<TransactionWatch['observe']> {
+    return this.#watch(group).observe(this.shard(group).ledger, this.nowMs, (slot) => ownerOf(this.table, slot))
+  }
+
+  #lead(group: number): void {
+    if (group === 0 || this.down.has(group) || this.#leaders.has(group) || !this.shard(group).ledger.hasWork) return
+    const leader = { ledger: () => this.shard(group).ledger, watch: this.#watch(group), table: () => this.table }
+    this.#leaders.set(group, leader)
+    run(
+      finishWork(leader),
+      reachWhile(this.reach, () => this.#leaders.get(group) === leader),
+      () => this.#leaders.delete(group),
+    )
+  }
+
+  /** The group loses its majority. */
+  stop(group: number): void {
+    this.down.add(group)
+    this.#leaders.delete(group)
+  }
+
+  /** Another member leads the group. It has a snapshot and nothing else. */
+  restart(group: number, snapshot = this.shard(group).snapshot()): void {
+    if (!this.shard(group).restore(snapshot).ok) throw new Error('the snapshot was refused')
+    this.down.delete(group)
+    this.#leaders.delete(group)
+    this.#lead(group)
+  }
+
+  /** Lets time pass until no group has work, and returns whether that happened. */
+  settles(): boolean {
+    const isIdle = (): boolean => this.table.groups.every(({ id }) => !this.shard(id).ledger.hasWork)
+    this.advance(2)
+    this.advance(60_000, isIdle)
+    return isIdle()
+  }
+
+  /** Copies of these requests arrive, and nobody waits for their answers. */
+  replay(asks: readonly Ask[]): void {
+    for (const ask of asks) {
+      this.answer(ask)
+      this.#lead(ask.group)
+    }
+  }
+
+  /** Starts a move of the slot of the key. */
+  move(key: string, to: number): void {
+    const changed = this.change({ kind: 'move', after: this.table.plan.id, slots: String(slotOf(key)), to })
+    if (!changed.ok) throw new Error(changed.error.message)
+    this.start(this.plan())
+  }
+}

@@ -1,0 +1,133 @@
+/** What one member has seen of a group's transactions and sagas, by its monotonic clock. None of it is replicated. */
+import {
+  REPORTED_TRANSACTION_LIMITS,
+  type SagaSummary as SagaBrief,
+  type SagaStepSummary,
+  type ShardObservation,
+} from '#core/observation'
+import { summaryOf, toldKeys } from '../sagas/log'
+import { preparedKeysOf, type Ledger } from './ledger'
+import { COMMIT_TIMES, type CommitTimes } from './limits'
+import type { SagaSummary } from './requests'
+import { toldOf } from './told'
+
+const FINISHED_SAGAS_TOLD = 8
+
+/** Since when each id has been seen. */
+export class Ages {
+  #since = new Map<string, number>()
+
+  /** Takes the ids that exist now, and returns the ages of those that are gone. */
+  see(ids: readonly string[], nowMs: number): Map<string, number> {
+    const before = this.#since
+    this.#since = new Map(ids.map((id) => [id, before.get(id) ?? nowMs]))
+    return new Map([...before].filter(([id]) => !this.#since.has(id)).map(([id, since]) => [id, nowMs - since]))
+  }
+
+  ageMs(id: string, nowMs: number): number {
+    return nowMs - (this.#since.get(id) ?? nowMs)
+  }
+}
+
+function sagaStateOf({ steps, done, failure }: SagaSummary): SagaBrief['state'] {
+  if (failure === null) return done < steps.length ? 'running' : 'done'
+  return done > 0 ? 'turning-back' : 'undone'
+}
+
+function stepStateOf({ done, failure }: SagaSummary, at: number): SagaStepSummary['state'] {
+  if (at < done) return failure !== null && at === done - 1 ? 'undoing' : 'done'
+  if (failure === null) return at === done ? 'doing' : 'waiting'
+  if (at === failure.step) return 'failed'
+  return at < failure.step ? 'undone' : 'waiting'
+}
+
+export type SagaProgress = Omit<SagaBrief, 'waitsFor' | 'forMs'>
+
+export const describeSaga = (saga: SagaSummary, groupOfSlot: (slot: number) => number): SagaProgress => ({
+  id: saga.id,
+  state: sagaStateOf(saga),
+  failure: saga.failure?.why ?? null,
+  steps: saga.steps.map(({ slot, keys }, at) => ({ keys, group: groupOfSlot(slot), state: stepStateOf(saga, at) })),
+})
+
+export class TransactionWatch {
+  readonly group: number
+  readonly times: CommitTimes
+  /** By saga: what its step at hand waits for. Only the leader knows, and `finishWork` keeps it. */
+  readonly waits = new Map<string, SagaBrief['waitsFor']>()
+  readonly #prepared = new Ages()
+  readonly #sagas = new Ages()
+  #ranMs = new Map<string, number>()
+  /** The ids that the last observation counted as in doubt. */
+  #inDoubt: readonly string[] = []
+  #lastWaitedMs: number | null = null
+
+  constructor(group: number, times: Partial<CommitTimes> = {}) {
+    this.group = group
+    this.times = { ...COMMIT_TIMES, ...times }
+  }
+
+  /** Notes what is new and what has ended. The more often it is called, the more exact are the durations. */
+  note({ participant, sagas }: Ledger, nowMs: number): void {
+    const prepared = participant.prepared.ids()
+    const ended = this.#prepared.see(prepared, nowMs)
+    for (const id of this.#inDoubt) this.#lastWaitedMs = ended.get(id) ?? this.#lastWaitedMs
+    this.#inDoubt = prepared.filter((id) => this.#prepared.ageMs(id, nowMs) >= this.times.doubtAfterMs)
+    const ran = this.#sagas.see(sagas.running.ids(), nowMs)
+    for (const id of ran.keys()) this.waits.delete(id)
+    if (ran.size > 0)
+      this.#ranMs = new Map([...this.#ranMs, ...ran].filter(([id]) => sagas.finished.get(id) !== undefined))
+  }
+
+  observe(
+    ledger: Ledger,
+    nowMs: number,
+    groupOfSlot: (slot: number) => number,
+  ): Pick<ShardObservation, 'prepared' | 'preparedCount' | 'lastWaitedMs' | 'sagas' | 'sagasLeftOut'> {
+    this.note(ledger, nowMs)
+    const { countMax } = REPORTED_TRANSACTION_LIMITS
+    const oldest = new Set(this.#inDoubt.slice(0, countMax))
+    const prepared = ledger.participant.prepared
+      .all()
+      .filter(([id]) => oldest.has(id))
+      .map(([id, held]) => {
+        const { keys, ...rest } = preparedKeysOf(id, held)
+        return {
+          ...rest,
+          keys: toldKeys(keys),
+          keyCount: keys.length,
+          forMs: Math.round(this.#prepared.ageMs(id, nowMs)),
+        }
+      })
+    const running = ledger.sagas.running
+      .all()
+      .slice(0, countMax)
+      .map(([id, each]) => ({
+        ...describeSaga(summaryOf(id, each), groupOfSlot),
+        waitsFor: this.waits.get(id) ?? null,
+        forMs: Math.round(this.#sagas.ageMs(id, nowMs)),
+      }))
+    const finished = ledger.sagas.finished
+      .all()
+      .slice(-FINISHED_SAGAS_TOLD)
+      .reverse()
+      .map(([id, { summary }]) => ({
+        ...describeSaga(summary, groupOfSlot),
+        waitsFor: null,
+        forMs: Math.round(this.#ranMs.get(id) ?? 0),
+      }))
+    const lastWaitedMs = this.#lastWaitedMs === null ? null : Math.round(this.#lastWaitedMs)
+    const told = toldOf(prepared, running, finished)
+    const runningTold = Math.min(told.sagas.length, running.length)
+    const sagasLeftOut = {
+      unfinished: ledger.sagas.running.size - runningTold,
+      finished: finished.length - (told.sagas.length - runningTold),
+    }
+    return {
+      ...told,
+      preparedCount: this.#inDoubt.length,
+      lastWaitedMs,
+      ...(sagasLeftOut.unfinished + sagasLeftOut.finished > 0 && { sagasLeftOut }),
+    }
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * What Quorate's nodes replicate: key-value pairs, locks, queues, counters and sets behind client sessions. The same
+ * for every protocol: it sees nothing of the log but the order of its commands.
+ */
+import { fail, ok, present, type Result } from '#core/base'
+import { decodeCommand, type DecodedCommand } from './commands'
+import { Counters } from './counters'
+import type { Extension, Objects, Write } from './extension'
+import { Fingerprint } from './hash'
+import { Locks } from './locks'
+import type { Operation } from './operations'
+import { Pairs } from './pairs'
+import { decodeQuery } from './queries'
+import { Queues } from './queues'
+import { rehearse, type Rehearsal } from './rehearsal'
+import { BARE, encodeReply, type Reply } from './replies'
+import { SESSION_LIMITS, Sessions, type SessionLimits } from './sessions'
+import { Sets } from './sets'
+import { holdsSets, openSnapshot, SnapshotWriter } from './snapshot'
+import type { Transaction } from './transactions'
+import type { StateMachine } from './types'
+
+/** Bytes of keys and values in the answer to one list or scan; one pair always fits. */
+export const LIST_BYTES_MAX = 256 * 1024
+/** A snapshot is taken to be at most so many times as large as the one before it; a larger one costs copies. */
+const SNAPSHOT_GROWTH = 1.25
+
+class State {
+  readonly pairs = new Pairs()
+  readonly locks = new Locks()
+  readonly queues = new Queues()
+  readonly counters = new Counters()
+  readonly sets = new Sets()
+  readonly sessions: Sessions
+  /** In the order in which they are hashed and saved. */
+  readonly parts
+
+  constructor(limits: SessionLimits) {
+    this.sessions = new Sessions(limits, (clientId) => {
+      this.locks.endSession(clientId)
+    })
+    this.parts = [this.sessions, this.pairs, this.locks, this.queues, this.counters] as const
+  }
+}
+
+export class ReplicatedMachine<Added extends Extension = Extension> implements StateMachine {
+  readonly #limits: SessionLimits
+  readonly #extend: (objects: Objects, machine: ReplicatedMachine) => Added | null
+  #state: State
+  #extension: Added | null
+  /** The next one is about as large. */
+  #snapshotBytes = 0
+
+  constructor(
+    limits: Partial<SessionLimits> = {},
+    extend: (objects: Objects, machine: ReplicatedMachine) => Added | null = () => null,
+  ) {
+    this.#limits = { ...SESSION_LIMITS, ...limits }
+    this.#extend = extend
+    this.#state = new State(this.#limits)
+    this.#extension = extend(this.#state, this)
+  }
+
+  /** Another one after each restore. */
+  protected get extension(): Added {
+    return present(this.#extension, 'the machine was made with an extension')
+  }
+
+  /** Key-value pairs. */
+  get size(): number {
+    return this.#state.pairs.size
+  }
+
+  apply(bytes: Uint8Array): Uint8Array {
+    const command = decodeCommand(bytes)
+    if (command === null) return this.#extension?.apply(bytes) ?? BARE.malformed
+    const { sessions } = this.#state
+    switch (command.kind) {
+      case 'operate':
+        return this.#operate(command)
+      case 'once':
+        return this.#once(command)
+      case 'open-session': {
+        const opened = sessions.open(command.clientId, command.after)
+        return typeof opened === 'string' ? BARE[opened] : encodeReply(opened)
+      }
+      case 'close-session':
+        return BARE[sessions.close(command.clientId)]
+      case 'expire-session':
+        return BARE[sessions.close(command.clientId, command.lastUse)]
+      case 'ask':
+        return this.query(command.query)
+    }
+  }
+
+  #operate({
+    clientId,
+    sequence,
+    lowestOutstanding,
+    operation,
+  }: Extract<DecodedCommand, { kind: 'operate' }>): Uint8Array {
+    const answer = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
+    if (answer.kind === 'answered') return answer.reply
+    if (answer.kind !== 'fresh') return BARE[answer.kind]
+    const reply = this.#extension?.refuse(operation) ?? this.#carryOut(clientId, operation)
+    answer.session.keep(sequence, reply)
+    return reply
+  }
+
+  #once({ clientId, after, operation }: Extract<DecodedCommand, { kind: 'once' }>): Uint8Array {
+    const { sessions } = this.#state
+    const known = sessions.replyToOnce(clientId, after)
+    if (known !== null) return known
+    const reply = this.#extension?.refuse(operation) ?? this.#carryOut(clientId, operation)
+    sessions.keepOnce(clientId, reply)
+    return reply
+  }
+
+  #carryOut(clientId: string, operation: Operation): Uint8Array {
+    switch (operation.kind) {
+      case 'acquire':
+      case 'release':
+        return bytesOf(this.#state.locks.operate(clientId, operation))
+      case 'transact':
+        return encodeReply(this.transact(operation.transaction))
+      case 'replace': {
+        const { key, value, context } = operation
+        return context === null
+          ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
+          : BARE['bad-context']
+      }
+      default:
+        return this.#extension?.track?.(operation, () => this.#write(operation)) ?? this.#write(operation)
+    }
+  }
+
+  #write(operation: Write): Uint8Array {
+    switch (operation.kind) {
+      case 'put':
+      case 'delete':
+      case 'compare-and-swap':
+      case 'append':
+        return BARE[this.#state.pairs.operate(operation)]
+      case 'enqueue':
+      case 'dequeue':
+        return bytesOf(this.#state.queues.operate(operation))
+      case 'add':
+        return bytesOf(this.#state.counters.operate(operation))
+      case 'set-add':
+      case 'set-remove':
+        return BARE[this.#state.sets.operate(operation)]
+    }
+  }
+
+  /** Returns what `transact` would answer now, and changes nothing. */
+  rehearse(transaction: Transaction): Rehearsal {
+    return rehearse(transaction, this.#state)
+  }
+
+  /** Makes all writes or none, outside any session. */
+  transact(transaction: Transaction): Rehearsal {
+    const reply = this.rehearse(transaction)
+    if (reply.kind === 'transacted') for (const write of transaction.write) this.#carryOut('', write)
+    return reply
+  }
+
+  query(bytes: Uint8Array): Uint8Array {
+    const query = decodeQuery(bytes)
+    if (query === null) return this.#extension?.query(bytes) ?? BARE.malformed
+    const answer = this.#extension?.answer(query)
+    if (answer) return answer
+    const { pairs, locks, queues, counters, sets, sessions } = this.#state
+    switch (query.kind) {
+      case 'versions':
+      case 'get':
+        return valueOf(pairs.get(query.key))
+      case 'list':
+        return encodeReply({
+          kind: 'pairs',
+          ...pairs.scan({ prefix: '', from: query.from, to: null }, query.limit, LIST_BYTES_MAX),
+        })
+      case 'scan':
+        return encodeReply({ kind: 'pairs', ...pairs.scan(query, query.limit, LIST_BYTES_MAX) })
+      case 'lock':
+        return encodeReply(locks.describe(query.key))
+      case 'peek':
+        return valueOf(queues.peek(query.key))
+      case 'length':
+        return encodeReply({ kind: 'number', value: queues.length(query.key) })
+      case 'count':
+        return encodeReply({ kind: 'number', value: counters.get(query.key) })
+      case 'sessions':
+        return encodeReply({ kind: 'sessions', sessions: sessions.uses() })
+      case 'place':
+        return encodeReply({ kind: 'number', value: sessions.place() })
+      case 'elements':
+        return encodeReply({ kind: 'elements', elements: sets.elements(query.key) })
+      case 'conflicts':
+        return encodeReply({ kind: 'conflicts', conflicts: [], open: 0, settled: 0 })
+    }
+  }
+
+  snapshot(): Uint8Array {
+    const out = new SnapshotWriter(this.#snapshotBytes * SNAPSHOT_GROWTH, this.#state.sets.size > 0)
+    for (const part of this.#state.parts) part.save(out)
+    this.#state.sets.save(out)
+    this.#extension?.save(out)
+    this.#state.sessions.saveRest(out)
+    const bytes = out.finish()
+    this.#snapshotBytes = bytes.length
+    return bytes
+  }
+
+  restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
+    const corrupt = fail(
+      'corrupt',
+      'The snapshot of the state cannot be read.',
+      'It is damaged, or of another version: take it from another member.',
+    )
+    const reader = openSnapshot(snapshot)
+    if (reader === null) return corrupt
+    const state = new State(this.#limits)
+    for (const part of state.parts) part.load(reader)
+    if (holdsSets(snapshot)) state.sets.load(reader)
+    const extension = this.#extend(state, this)
+    extension?.load(reader)
+    state.sessions.loadRest(reader)
+    if (!reader.finished) return corrupt
+    this.#state = state
+    this.#extension = extension
+    this.#snapshotBytes = snapshot.length
+    return ok()
+  }
+
+  hash(): string {
+    const print = new Fingerprint()
+    for (const part of this.#state.parts) part.addTo(print)
+    this.#state.sets.addTo(print)
+    this.#extension?.addTo(print)
+    return print.finish().toString()
+  }
+}
+
+const bytesOf = (reply: Reply): Uint8Array =>
+  Object.hasOwn(BARE, reply.kind) ? BARE[reply.kind as keyof typeof BARE] : encodeReply(reply)
+const valueOf = (value: Uint8Array | undefined): Uint8Array =>
+  value === undefined ? BARE['not-found'] : encodeReply({ kind: 'value', value })

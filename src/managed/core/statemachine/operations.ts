@@ -1,0 +1,170 @@
+/** What a client may change, by kind of object. Keys of different kinds are different name spaces. */
+import { unreachable, type ByteReader, type ByteWriter } from '#core/base'
+import {
+  keyBytes,
+  readInteger,
+  readKey,
+  readOptional,
+  readOptionalText,
+  writeInteger,
+  writeOptional,
+  writeOptionalText,
+} from './codec'
+import { readTransaction, writeTransaction, type Transaction } from './transactions'
+
+export type PairOperation =
+  | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
+  | { readonly kind: 'delete'; readonly key: string }
+  /** Writes `value` (null deletes) if the key now holds `expected` (null: nothing). */
+  | {
+      readonly kind: 'compare-and-swap'
+      readonly key: string
+      readonly expected: Uint8Array | null
+      readonly value: Uint8Array | null
+    }
+  /** Puts `value` behind what the key holds; a key that holds nothing holds `value` then. */
+  | { readonly kind: 'append'; readonly key: string; readonly value: Uint8Array }
+
+export type LockOperation =
+  /**
+   * For the client that asks: `granted` with the fencing token if the lock is free or already its own. If another
+   * client has it: `held`, or with `wait` a place in the queue, which is asked about by asking again (or by the query).
+   */
+  | { readonly kind: 'acquire'; readonly key: string; readonly wait: boolean }
+  /**
+   * Gives up the grant that `token` names; null: whatever the client has of the lock, a grant or a place in the queue.
+   */
+  | { readonly kind: 'release'; readonly key: string; readonly token: number | null }
+
+export type QueueOperation =
+  | { readonly kind: 'enqueue'; readonly key: string; readonly value: Uint8Array }
+  | { readonly kind: 'dequeue'; readonly key: string }
+
+/** `delta` is a safe integer; the reply is the sum, or `limit-reached` where the sum would not be a safe integer. */
+export interface CounterOperation {
+  readonly kind: 'add'
+  readonly key: string
+  readonly delta: number
+}
+
+/**
+ * `value` is the element. Where members take writes without agreeing, an add wins over a removal that had not seen it.
+ */
+export interface SetOperation {
+  readonly kind: 'set-add' | 'set-remove'
+  readonly key: string
+  readonly value: Uint8Array
+}
+
+/**
+ * Writes `value` (null deletes) in place of exactly the versions that were shown with `context`; if that is null, in
+ * place of all that the asked member holds. In a cluster that keeps siblings a `put` replaces nothing.
+ */
+export interface ReplaceOperation {
+  readonly kind: 'replace'
+  readonly key: string
+  readonly value: Uint8Array | null
+  readonly context: string | null
+}
+
+/** The reply is `transacted` or `unmet`. */
+export interface TransactOperation {
+  readonly kind: 'transact'
+  readonly transaction: Transaction
+}
+
+export type Operation =
+  | PairOperation
+  | LockOperation
+  | QueueOperation
+  | CounterOperation
+  | SetOperation
+  | ReplaceOperation
+  | TransactOperation
+/** What makes sense without a session: a lock is held by one. */
+export type SingleOperation = Exclude<Operation, LockOperation>
+
+/** These numbers are the format. */
+const CODES = {
+  put: 1,
+  delete: 2,
+  compareAndSwap: 3,
+  append: 4,
+  acquire: 5,
+  release: 6,
+  enqueue: 7,
+  dequeue: 8,
+  add: 9,
+  'set-add': 10,
+  'set-remove': 11,
+  replace: 12,
+  transact: 13,
+} as const
+
+export function writeOperation(writer: ByteWriter, operation: Operation): ByteWriter {
+  if (operation.kind === 'transact') return writeTransaction(writer.byte(CODES.transact), operation.transaction)
+  writer
+    .byte(operation.kind === 'compare-and-swap' ? CODES.compareAndSwap : CODES[operation.kind])
+    .sized(keyBytes(operation.key))
+  switch (operation.kind) {
+    case 'put':
+    case 'append':
+    case 'set-add':
+    case 'set-remove':
+    case 'enqueue':
+      return writer.sized(operation.value)
+    case 'delete':
+    case 'dequeue':
+      return writer
+    case 'compare-and-swap':
+      return writeOptional(writeOptional(writer, operation.expected), operation.value)
+    case 'acquire':
+      return writer.byte(operation.wait ? 1 : 0)
+    // Tokens begin at 1.
+    case 'release':
+      return writer.varint(operation.token ?? 0)
+    case 'add':
+      return writeInteger(writer, operation.delta)
+    case 'replace':
+      return writeOptionalText(writeOptional(writer, operation.value), operation.context)
+    default:
+      return unreachable(operation)
+  }
+}
+
+/** Null where the bytes are none. Values are views. */
+export function readOperation(reader: ByteReader): Operation | null {
+  const code = reader.byte()
+  if (code === CODES.transact) return { kind: 'transact', transaction: readTransaction(reader) }
+  const key = readKey(reader)
+  switch (code) {
+    case CODES.put:
+      return { kind: 'put', key, value: reader.sized() }
+    case CODES.delete:
+      return { kind: 'delete', key }
+    case CODES.compareAndSwap:
+      return { kind: 'compare-and-swap', key, expected: readOptional(reader), value: readOptional(reader) }
+    case CODES.append:
+      return { kind: 'append', key, value: reader.sized() }
+    case CODES.acquire:
+      return { kind: 'acquire', key, wait: reader.flag() }
+    case CODES.release: {
+      const token = reader.varint()
+      return { kind: 'release', key, token: token === 0 ? null : token }
+    }
+    case CODES.enqueue:
+      return { kind: 'enqueue', key, value: reader.sized() }
+    case CODES.dequeue:
+      return { kind: 'dequeue', key }
+    case CODES.add:
+      return { kind: 'add', key, delta: readInteger(reader) }
+    case CODES['set-add']:
+      return { kind: 'set-add', key, value: reader.sized() }
+    case CODES['set-remove']:
+      return { kind: 'set-remove', key, value: reader.sized() }
+    case CODES.replace:
+      return { kind: 'replace', key, value: readOptional(reader), context: readOptionalText(reader) }
+    default:
+      return null
+  }
+}

@@ -1,0 +1,262 @@
+/** What the machine answers, and its binary form. Decoding is total. */
+import { ByteWriter, readWhole, type ByteReader } from '#core/base'
+import { CLIENT_ID_BYTES, readClientId, writeClientId } from './client-id'
+import { readInteger, readOptional, writeInteger, writeOptional } from './codec'
+import { readConflict, readVersion, writeConflict, writeVersion, type Conflict, type Version } from './versions'
+
+export interface Pair {
+  readonly key: string
+  readonly value: Uint8Array
+}
+
+export interface SessionUse {
+  readonly clientId: string
+  /** Rises with every command of any session; names this use of this session and no other. */
+  readonly lastUse: number
+}
+
+export type BareReply =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'not-found' }
+  /**
+   * The key holds something else (compare-and-swap), or the session was used since (expire-session); nothing was
+   * changed.
+   */
+  | { readonly kind: 'mismatch' }
+  /**
+   * The session is not open (any more): open one under a new id; whether earlier unanswered operations took effect is
+   * unknown.
+   */
+  | { readonly kind: 'session-expired' }
+  /** The operation was applied before, and its reply was discarded when the client said it no longer waits for it. */
+  | { readonly kind: 'already-answered' }
+  /** More operations, or bytes of replies, outstanding than a session may have; nothing was changed. */
+  | { readonly kind: 'too-many-outstanding' }
+  | { readonly kind: 'malformed' }
+  /** Another client has the lock. */
+  | { readonly kind: 'held' }
+  /** The client does not have the lock by this token. */
+  | { readonly kind: 'not-held' }
+  /** A named limit of the object would be passed; nothing was changed. */
+  | { readonly kind: 'limit-reached' }
+  /**
+   * Locks, queues, transactions, compare-and-swap and append need one order of writes, which this cluster does not
+   * keep; nothing was changed.
+   */
+  | { readonly kind: 'needs-agreement' }
+  /** No read of this key in this cluster gave the context; nothing was changed. */
+  | { readonly kind: 'bad-context' }
+
+export type Reply =
+  | BareReply
+  | { readonly kind: 'value'; readonly value: Uint8Array }
+  | { readonly kind: 'pairs'; readonly pairs: readonly Pair[]; readonly more: boolean }
+  /** The client has the lock. Every grant of any lock has a greater token than all before it. */
+  | { readonly kind: 'granted'; readonly token: number }
+  /** The client waits for the lock; 1 is next. */
+  | { readonly kind: 'waiting'; readonly position: number }
+  | { readonly kind: 'number'; readonly value: number }
+  /** `holder` is null, and `token` 0, where the lock is free. `waiting` in the order in which they will get it. */
+  | {
+      readonly kind: 'lock'
+      readonly holder: string | null
+      readonly token: number
+      readonly waiting: readonly string[]
+    }
+  | { readonly kind: 'sessions'; readonly sessions: readonly SessionUse[] }
+  /** No session was opened: which ids ended before `place` is forgotten. Ask again with `after` that place. */
+  | { readonly kind: 'open-after'; readonly place: number }
+  | { readonly kind: 'elements'; readonly elements: readonly Uint8Array[] }
+  /**
+   * None if the key holds nothing, several if it has siblings. `more`: other siblings did not fit, and `context` does
+   * not replace those.
+   */
+  | {
+      readonly kind: 'versions'
+      readonly versions: readonly Version[]
+      readonly context: string
+      readonly more: boolean
+    }
+  /** The open ones first. `open` and `settled` also count those that did not fit. */
+  | {
+      readonly kind: 'conflicts'
+      readonly conflicts: readonly Conflict[]
+      readonly open: number
+      readonly settled: number
+    }
+  /** The transaction took effect. `values` are those of its `read`, in that order; null if the key held nothing. */
+  | { readonly kind: 'transacted'; readonly values: readonly (Uint8Array | null)[] }
+  /**
+   * The transaction changed nothing: `key` holds something else than expected, or its write or read would pass a limit.
+   */
+  | { readonly kind: 'unmet'; readonly why: 'mismatch' | 'limit-reached'; readonly key: string }
+  /**
+   * This group does not own the slot; nothing was changed. Ask `group` next, or read the table if it is 0. `version` is
+   * the id of the move behind this hint, or 0.
+   */
+  | { readonly kind: 'moved'; readonly group: number; readonly version: number }
+  /** A prepared transaction holds the key; nothing was changed. */
+  | { readonly kind: 'locked'; readonly transaction: string }
+
+/** The order is the format: only ever append. */
+const KINDS: readonly Reply['kind'][] = [
+  'done',
+  'not-found',
+  'mismatch',
+  'session-expired',
+  'already-answered',
+  'too-many-outstanding',
+  'malformed',
+  'value',
+  'pairs',
+  'held',
+  'not-held',
+  'limit-reached',
+  'granted',
+  'waiting',
+  'number',
+  'lock',
+  'sessions',
+  'open-after',
+  'needs-agreement',
+  'bad-context',
+  'elements',
+  'versions',
+  'conflicts',
+  'transacted',
+  'unmet',
+  'moved',
+  'locked',
+]
+
+const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexOf(kind))
+
+/** Replies that carry nothing are encoded once. They are never written to. */
+export const BARE = {
+  done: bare('done'),
+  'not-found': bare('not-found'),
+  mismatch: bare('mismatch'),
+  'session-expired': bare('session-expired'),
+  'already-answered': bare('already-answered'),
+  'too-many-outstanding': bare('too-many-outstanding'),
+  malformed: bare('malformed'),
+  held: bare('held'),
+  'not-held': bare('not-held'),
+  'limit-reached': bare('limit-reached'),
+  'needs-agreement': bare('needs-agreement'),
+  'bad-context': bare('bad-context'),
+} satisfies Record<BareReply['kind'], Uint8Array>
+
+const BARE_BY_CODE = new Map(Object.values(BARE).map((bytes) => [bytes[0], bytes]))
+
+/** The same bytes, shared where they carry nothing, and a copy otherwise. */
+export const keptReply = (bytes: Uint8Array): Uint8Array =>
+  (bytes.length === 1 ? BARE_BY_CODE.get(bytes[0]) : undefined) ?? bytes.slice()
+
+export function encodeReply(reply: Reply): Uint8Array {
+  const writer = new ByteWriter().byte(KINDS.indexOf(reply.kind))
+  switch (reply.kind) {
+    case 'value':
+      return writer.raw(reply.value).bytes
+    case 'pairs':
+      return writer.byte(reply.more ? 1 : 0).list(reply.pairs, ({ key, value }) => writer.text(key).sized(value)).bytes
+    case 'granted':
+      return writer.varint(reply.token).bytes
+    case 'waiting':
+      return writer.varint(reply.position).bytes
+    case 'open-after':
+      return writer.varint(reply.place).bytes
+    case 'number':
+      return writeInteger(writer, reply.value).bytes
+    case 'lock':
+      if (reply.holder === null) return writer.byte(0).bytes
+      return writeClientId(writer.byte(1), reply.holder)
+        .varint(reply.token)
+        .list(reply.waiting, (clientId) => writeClientId(writer, clientId)).bytes
+    case 'sessions':
+      return writer.list(reply.sessions, ({ clientId, lastUse }) => writeClientId(writer, clientId).varint(lastUse))
+        .bytes
+    case 'elements':
+      return writer.list(reply.elements, (element) => writer.sized(element)).bytes
+    case 'versions':
+      return writer
+        .list(reply.versions, (version) => writeVersion(writer, version))
+        .text(reply.context)
+        .byte(reply.more ? 1 : 0).bytes
+    case 'conflicts':
+      return writer
+        .list(reply.conflicts, (conflict) => {
+          writeConflict(writer, conflict)
+        })
+        .varint(reply.open)
+        .varint(reply.settled).bytes
+    case 'transacted':
+      return writer.list(reply.values, (value) => writeOptional(writer, value)).bytes
+    case 'unmet':
+      return writer.byte(reply.why === 'mismatch' ? 0 : 1).text(reply.key).bytes
+    case 'moved':
+      return writer.varint(reply.group).varint(reply.version).bytes
+    case 'locked':
+      return writer.text(reply.transaction).bytes
+    default:
+      return writer.bytes
+  }
+}
+
+/** Null where the bytes are no reply. Values are views. */
+export const decodeReply = (bytes: Uint8Array): Reply | null =>
+  readWhole(bytes, (reader) => {
+    const kind = KINDS[reader.byte()]
+    return kind === undefined ? null : readReply(kind, reader)
+  })
+
+function readReply(kind: Reply['kind'], reader: ByteReader): Reply {
+  switch (kind) {
+    case 'value':
+      return { kind, value: reader.raw(reader.left) }
+    case 'pairs': {
+      const more = reader.flag()
+      return { kind, pairs: reader.list(() => ({ key: reader.text(), value: reader.sized() }), 2), more }
+    }
+    case 'granted':
+      return { kind, token: reader.varint() }
+    case 'waiting':
+      return { kind, position: reader.varint() }
+    case 'open-after':
+      return { kind, place: reader.varint() }
+    case 'number':
+      return { kind, value: readInteger(reader) }
+    case 'lock':
+      if (!reader.flag()) return { kind, holder: null, token: 0, waiting: [] }
+      return {
+        kind,
+        holder: readClientId(reader),
+        token: reader.varint(),
+        waiting: reader.list(readClientId, CLIENT_ID_BYTES),
+      }
+    case 'sessions':
+      return {
+        kind,
+        sessions: reader.list(
+          () => ({ clientId: readClientId(reader), lastUse: reader.varint() }),
+          CLIENT_ID_BYTES + 1,
+        ),
+      }
+    case 'elements':
+      return { kind, elements: reader.list(() => reader.sized()) }
+    case 'versions':
+      return { kind, versions: reader.list(readVersion), context: reader.text(), more: reader.flag() }
+    case 'conflicts':
+      return { kind, conflicts: reader.list(readConflict), open: reader.varint(), settled: reader.varint() }
+    case 'transacted':
+      return { kind, values: reader.list(readOptional) }
+    case 'unmet':
+      return { kind, why: reader.flag() ? 'limit-reached' : 'mismatch', key: reader.text() }
+    case 'moved':
+      return { kind, group: reader.varint(), version: reader.varint() }
+    case 'locked':
+      return { kind, transaction: reader.text() }
+    default:
+      return { kind }
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * What a client and a node say to each other, one frame each. Commands and queries are bytes of the state machine's own
+ * codec; the node replicates them without looking inside.
+ *
+ *     request: (0xff | group varint), unless the group is 0 | kind u8 | request id varint | demand, for the kinds that
+ *     have one | command or query
+ *     reply:   code u8 | request id varint | what belongs to the code
+ *
+ * The numbers of kinds and codes are the format: only ever append. Every request is answered once, but for `tentative`,
+ * which may come before that, and only from a group that was told to execute tentatively.
+ */
+import { ByteReader, ByteWriter } from '#core/base'
+import type { Demand, DemandRefusal, Standing } from '../machine'
+import { readDemand, readStanding, writeDemand, writeStanding } from './positions'
+
+/**
+ * `group`: which group of a sharded cluster is meant. Left out: group 0, the only one that clients of other clusters
+ * reach.
+ */
+export type ClientRequest = { readonly group?: number } & (
+  | { readonly kind: 'propose' | 'read'; readonly id: number; readonly payload: Uint8Array }
+  /** The same at a level. Answered with `ok-at`. */
+  | {
+      readonly kind: 'propose-at' | 'read-at'
+      readonly id: number
+      readonly demand: Demand
+      readonly payload: Uint8Array
+    }
+  /** Who leads? Answered with `leading` or `not-leader`. */
+  | { readonly kind: 'who-leads'; readonly id: number; readonly payload: Uint8Array }
+  /** A query that the member answers from its own state, which may be old. It costs the group nothing. */
+  | { readonly kind: 'look'; readonly id: number; readonly payload: Uint8Array }
+)
+
+export type ClientReply =
+  | { readonly code: 'ok'; readonly id: number; readonly payload: Uint8Array }
+  | { readonly code: 'ok-at'; readonly id: number; readonly standing: Standing; readonly payload: Uint8Array }
+  /**
+   * The answer, if the group decides as it is about to in view `view`: no single member can tell. Another reply
+   * follows.
+   */
+  | { readonly code: 'tentative'; readonly id: number; readonly view: number; readonly payload: Uint8Array }
+  | { readonly code: 'leading'; readonly id: number; readonly term: number }
+  /** Nothing was done. `leaderId` is empty where this node knows no leader. */
+  | {
+      readonly code: 'not-leader'
+      readonly id: number
+      readonly leaderId: string
+      readonly host: string
+      readonly port: number
+    }
+  /** Nothing was done. */
+  | { readonly code: 'busy' | 'too-large' | 'stopped' | 'malformed' | DemandRefusal; readonly id: number }
+  /** A command was appended and its fate is not known to this node; a read was not answered. */
+  | { readonly code: 'unknown'; readonly id: number }
+
+const REQUEST_KINDS = ['propose', 'read', 'who-leads', 'look', 'propose-at', 'read-at'] as const
+const REPLY_CODES = [
+  'ok',
+  'leading',
+  'not-leader',
+  'busy',
+  'too-large',
+  'stopped',
+  'malformed',
+  'unknown',
+  'tentative',
+  'ok-at',
+  'not-yet',
+  'other-lineage',
+  'no-data',
+  'level-refused',
+] as const
+
+/** In place of a kind: the number of a group comes first. */
+const OF_GROUP = 0xff
+
+const codeOf = new Map<string, number>(REPLY_CODES.map((code, index) => [code, index]))
+
+export function encodeRequest(request: ClientRequest): Uint8Array {
+  const { group = 0 } = request
+  const writer = new ByteWriter()
+  if (group !== 0) writer.byte(OF_GROUP).varint(group)
+  writer.byte(REQUEST_KINDS.indexOf(request.kind)).varint(request.id)
+  if ('demand' in request) writeDemand(writer, request.demand)
+  return writer.raw(request.payload).bytes
+}
+
+export function decodeRequest(frame: Uint8Array): ClientRequest | undefined {
+  if (frame[0] !== OF_GROUP) return readRequest(new ByteReader(frame))
+  const reader = new ByteReader(frame, 1)
+  const group = reader.varint()
+  const request = readRequest(reader)
+  return request && { ...request, group }
+}
+
+function readRequest(reader: ByteReader): ClientRequest | undefined {
+  const kind = REQUEST_KINDS[reader.byte()]
+  const id = reader.varint()
+  if (kind === undefined || reader.failed) return undefined
+  if (kind !== 'propose-at' && kind !== 'read-at') return { kind, id, payload: reader.raw(reader.left) }
+  const demand = readDemand(reader)
+  return demand && { kind, id, demand, payload: reader.raw(reader.left) }
+}
+
+export function encodeReply(reply: ClientReply): Uint8Array {
+  const writer = new ByteWriter().byte(codeOf.get(reply.code) as number).varint(reply.id)
+  switch (reply.code) {
+    case 'ok':
+      return writer.raw(reply.payload).bytes
+    case 'ok-at':
+      return writeStanding(writer, reply.standing).raw(reply.payload).bytes
+    case 'tentative':
+      return writer.varint(reply.view).raw(reply.payload).bytes
+    case 'leading':
+      return writer.varint(reply.term).bytes
+    case 'not-leader':
+      return writer.text(reply.leaderId).text(reply.host).varint(reply.port).bytes
+    default:
+      return writer.bytes
+  }
+}
+
+export function decodeReply(frame: Uint8Array): ClientReply | undefined {
+  const reader = new ByteReader(frame)
+  const code = REPLY_CODES[reader.byte()]
+  const id = reader.varint()
+  if (code === undefined || reader.failed) return undefined
+  if (code === 'ok') return { code, id, payload: reader.raw(reader.left) }
+  if (code === 'ok-at') {
+    const standing = readStanding(reader)
+    return standing && { code, id, standing, payload: reader.raw(reader.left) }
+  }
+  if (code === 'tentative') {
+    const view = reader.varint()
+    return reader.failed ? undefined : { code, id, view, payload: reader.raw(reader.left) }
+  }
+  const reply: ClientReply =
+    code === 'leading'
+      ? { code, id, term: reader.varint() }
+      : code === 'not-leader'
+        ? { code, id, leaderId: reader.text(), host: reader.text(), port: reader.varint() }
+        : { code, id }
+  return reader.finished ? reply : undefined
+}

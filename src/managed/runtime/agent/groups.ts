@@ -1,0 +1,159 @@
+/**
+ * The groups of one process. Each has a driver and a log of its own; they share the transport and the ticks (ADR 22).
+ */
+import { present } from '#core/base'
+import type { ControlOutcome } from '../../core/machine'
+import {
+  ALARM_CODES,
+  type Alarm,
+  type GroupObservation,
+  type ReportedMember,
+  type NodeObservation,
+} from '#core/observation'
+import type { GroupControl } from '#contract/agent'
+import type { Driver } from '../driver'
+import type { Wal } from '../wal'
+import { AGENT_PROCESS_LIMITS } from './limits'
+import type { SessionExpiry } from './session-expiry'
+
+/** The numbers by which frames name their group. */
+export const GROUP = { data: 0, configuration: 1 } as const
+
+/** In place of a group's number, in an optional frame: the frame says whether its sender may rest. */
+export const REST_FRAMES = 127
+
+export interface Group {
+  readonly driver: Driver
+  readonly wal: Wal
+  /** Only in a group that has clients. It runs from `add` to `stop`. */
+  readonly expiry?: Pick<SessionExpiry, 'start' | 'stop'>
+  /** The driver itself, or what stands around it. */
+  readonly runner: { tick(): void; flush(): void; describe(): GroupObservation }
+}
+
+/** What the rest of a node needs of its groups. A sharded cluster has its own (`sharded.ts`). */
+export interface NodeGroups {
+  /** The group that speaks for the member: that of the data, or else the configuration group. */
+  readonly main: Pick<Group, 'driver' | 'wal'>
+  readonly all: readonly Pick<Group, 'driver' | 'wal'>[]
+  /** The groups whose messages and flushes make up the figures of the member. */
+  readonly counted: readonly Pick<Group, 'driver' | 'wal'>[]
+  /** The processes that the groups know of; one may come twice. */
+  readonly members: readonly ReportedMember[]
+  /** Returns undefined unless the group runs here and is open to clients. */
+  served(number: number): Driver | undefined
+  /** Returns the member that a client asks next for a group that is not served here; null if there is none. */
+  elsewhere(number: number): string | null
+  receive(from: string, frame: Uint8Array, number: number): void
+  tick(): void
+  gone(memberId: string): void
+  control(request: GroupControl, done: (outcome: ControlOutcome) => void): void
+  describe(): readonly GroupObservation[]
+  alarms(): readonly Alarm[]
+  extras(): NodeObservation['extras']
+  stop(): void
+}
+
+export class Groups implements NodeGroups {
+  /** How many frames named a group that does not run here. */
+  unknownFrames = 0
+  isStopped = false
+  private readonly running = new Map<number, Group>()
+  private readonly nowMs: () => number
+  private lastUnknown: { readonly from: string; readonly number: number; readonly atMs: number } | null = null
+
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
+
+  add(number: number, group: Group): void {
+    this.running.set(number, group)
+    group.expiry?.start()
+  }
+
+  get(number: number): Group | undefined {
+    return this.running.get(number)
+  }
+
+  /** In the order in which they were added. */
+  get all(): readonly Group[] {
+    return [...this.running.values()]
+  }
+
+  get main(): Group {
+    return present(this.all[0], 'a node runs a group')
+  }
+
+  get counted(): readonly Group[] {
+    return [this.main]
+  }
+
+  served(number: number): Driver | undefined {
+    return number === GROUP.data ? this.get(number)?.driver : undefined
+  }
+
+  elsewhere(): null {
+    return null
+  }
+
+  control({ control, group }: GroupControl, done: (outcome: ControlOutcome) => void): void {
+    if (control.kind === 'change-table' || typeof group === 'number')
+      return done({ kind: 'refused', code: 'not-supported', message: 'This cluster has no shards.' })
+    const asked = this.get(GROUP[group ?? 'data'])
+    if (asked) asked.driver.control(control, done)
+    else done({ kind: 'not-leader', leaderId: null })
+  }
+
+  describe(): readonly GroupObservation[] {
+    return this.all.map(({ runner }) => runner.describe())
+  }
+
+  extras(): NodeObservation['extras'] {
+    const data = this.get(GROUP.data)
+    const { lastTerm } = (this.get(GROUP.configuration) ?? this.main).driver.machine.status()
+    return {
+      ...(this.unknownFrames > 0 && { 'framesRefused.unknown-group': this.unknownFrames }),
+      ...(data && { appliedHash: data.driver.state.hash() }),
+      // With the end of the log, which of two logs holds more: where a majority is lost, that decides who goes on.
+      ...(lastTerm !== undefined && { lastTerm }),
+    }
+  }
+
+  receive(from: string, frame: Uint8Array, number: number): void {
+    const group = this.running.get(number)
+    if (group !== undefined) return group.driver.receive(from, frame)
+    this.unknownFrames += 1
+    this.lastUnknown = { from, number, atMs: this.nowMs() }
+  }
+
+  tick(): void {
+    for (const { runner } of this.running.values()) runner.tick()
+  }
+
+  gone(memberId: string): void {
+    for (const { driver } of this.running.values()) driver.gone(memberId)
+  }
+
+  get members(): readonly ReportedMember[] {
+    return this.all.flatMap(({ driver }) => driver.machine.members)
+  }
+
+  stop(): void {
+    this.isStopped = true
+    for (const { driver, expiry } of this.running.values()) {
+      expiry?.stop()
+      driver.stop()
+    }
+  }
+
+  alarms(): readonly Alarm[] {
+    const last = this.lastUnknown
+    if (last === null || this.nowMs() - last.atMs > AGENT_PROCESS_LIMITS.unknownGroupAlarmMs) return []
+    return [
+      {
+        code: ALARM_CODES.unknownGroup,
+        text: `${last.from} sends frames of group ${last.number}, which this member does not run. Check that both run the same version.`,
+      },
+    ]
+  }
+}

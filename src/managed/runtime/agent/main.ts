@@ -1,0 +1,266 @@
+/**
+ * The entry of a node process. The first message decides whether it is a node, a load generator or the clients of a
+ * probe.
+ */
+import { AssertionError, unreachable, type Failure } from '#core/base'
+import type { ControlOutcome } from '../../core/machine'
+import {
+  parseToAgent,
+  type AgentFailureCode,
+  type Behaviour,
+  type GroupControl,
+  type GroupRecoveries,
+  type LinkRule,
+  type LoadStart,
+  type NodeStart,
+  type PeerAddress,
+  type ConsistencyTestStart,
+  type ToAgent,
+} from '#contract/agent'
+import { connectCluster } from '../client'
+import { commandSigner, readPrivateKey } from '../signer'
+import { readCredentials } from '#trust/credentials'
+import { openConsoleChannel } from './console-channel'
+import { AGENT_PROCESS_LIMITS } from './limits'
+import { LoadGenerator } from './load'
+import { startNode, type RunningNode } from './node'
+import { Prober } from './probe/prober'
+
+const EXIT = { stopped: 0, failed: 1, abandoned: 2 } as const
+
+type Role =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'starting' }
+  | { readonly kind: 'node'; readonly node: RunningNode }
+  | { readonly kind: 'load'; readonly load: LoadGenerator }
+  | { readonly kind: 'probe'; readonly prober: Prober }
+
+let role: Role = { kind: 'none' }
+/** Rules that came before the node was up hold from its first frame on. */
+let rules: readonly LinkRule[] = []
+let behaviour: Behaviour = 'honest'
+let addresses: readonly PeerAddress[] | null = null
+/** How many forced recoveries each group has had. */
+const recoveries = new Map<number, number>()
+let ending = false
+let stopAsked = false
+
+const channel = openConsoleChannel({
+  onMessage: (message) => {
+    const parsed = parseToAgent(message)
+    if (typeof parsed === 'string')
+      failed({
+        code: 'bad-start',
+        message: `A message of the console cannot be read: ${parsed}.`,
+        hint: 'Use a console and nodes of the same version.',
+      })
+    else receive(parsed)
+  },
+  onClose: () => {
+    end(EXIT.abandoned)
+  },
+})
+const patience = setTimeout(() => {
+  if (role.kind === 'none') end(EXIT.abandoned)
+}, AGENT_PROCESS_LIMITS.firstMessageTimeoutMs)
+
+function crashed(thrown: unknown): void {
+  const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+  const invariant = error instanceof AssertionError
+  failed(
+    {
+      code: 'invariant-broken',
+      message: `The node stopped because ${invariant ? 'an invariant does not hold' : 'of an error that nothing expected'}: ${error.message}`,
+      hint: 'Start the node again. If it happens again, keep the data folder and report the message.',
+    },
+    error.stack,
+  )
+}
+process.on('uncaughtException', crashed)
+// In a utility process of Electron it would only be a warning.
+process.on('unhandledRejection', crashed)
+process.on('SIGTERM', () => {
+  end(EXIT.stopped)
+})
+// A terminal sends it to the whole group; the console decides when its nodes end.
+process.on('SIGINT', () => {
+  /* the channel closes if the console goes */
+})
+
+function receive(message: ToAgent): void {
+  if (ending) return
+  switch (message.kind) {
+    case 'start-node':
+      if (role.kind === 'none') startAsNode(message)
+      else
+        failed({
+          code: 'bad-start',
+          message: 'This process runs already.',
+          hint: 'Start another process for another node.',
+        })
+      return
+    case 'start-load':
+    case 'start-probe':
+      if (role.kind === 'none') startAsLoad(message)
+      else
+        failed({
+          code: 'bad-start',
+          message: 'This process runs already.',
+          hint: 'Start another process for the load.',
+        })
+      return
+    case 'observe':
+      if (role.kind === 'node') role.node.observe(message.id)
+      return
+    case 'link-rules':
+      rules = message.rules
+      if (role.kind === 'node') role.node.setRules(rules)
+      return
+    case 'behave':
+      behaviour = message.behaviour
+      if (role.kind === 'node') role.node.behave(behaviour)
+      return
+    case 'trust':
+      if (role.kind === 'node') role.node.trust(message.nodeId)
+      return
+    case 'members':
+      addresses = message.members
+      noteRecoveries(message.recoveries, message.groupRecoveries)
+      if (role.kind === 'node') role.node.setAddresses(addresses)
+      else if (role.kind === 'load') role.load.setMembers(addresses)
+      return
+    case 'control':
+      askNode(message.id, message)
+      return
+    case 'load-settings':
+      if (role.kind === 'load') role.load.adjust(message.settings)
+      return
+    case 'end-probe':
+      if (role.kind === 'probe') role.prober.end(message.cluster)
+      return
+    case 'stop':
+      end(EXIT.stopped)
+      return
+    default:
+      unreachable(message)
+  }
+}
+
+function noteRecoveries(ofGroupZero = 0, ofOthers: GroupRecoveries = []): void {
+  for (const { group, count } of [{ group: 0, count: ofGroupZero }, ...ofOthers])
+    recoveries.set(group, Math.max(count, recoveries.get(group) ?? 0))
+}
+
+function askNode(id: number, request: GroupControl): void {
+  const answer = (outcome: ControlOutcome): void => {
+    channel.send({ kind: 'control-outcome', id, outcome })
+  }
+  if (role.kind === 'node') role.node.control(request, answer)
+  else answer({ kind: 'not-leader', leaderId: null })
+}
+
+function startAsNode(start: NodeStart): void {
+  clearTimeout(patience)
+  role = { kind: 'starting' }
+  noteRecoveries(start.recoveries, start.shards?.recoveries)
+  startNode(start, rules, {
+    send: channel.send,
+    onFailed: failed,
+    recoveries: (group) => recoveries.get(group) ?? 0,
+  }).then((started) => {
+    if (!started.ok) {
+      failed(started.error)
+      return
+    }
+    const node = started.value
+    role = { kind: 'node', node }
+    node.setRules(rules)
+    node.behave(behaviour)
+    if (addresses !== null) node.setAddresses(addresses)
+    channel.send({ kind: 'ready', port: node.port, recoveredEntries: node.recoveredEntries })
+    if (stopAsked) finish(EXIT.stopped)
+  }, crashed)
+}
+
+function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
+  clearTimeout(patience)
+  const credentials = readCredentials(start.credentialsFile)
+  if (!credentials.ok) {
+    failed({
+      code: 'bad-start',
+      message: `The clients cannot prove who they are: ${credentials.error.message}`,
+      hint: 'Stop the cluster and start it again: missing keys are made then.',
+    })
+    return
+  }
+  const key = start.clientKeyFile === undefined ? null : readPrivateKey(start.clientKeyFile)
+  if (key?.ok === false) {
+    failed({
+      code: 'bad-start',
+      message: `The clients cannot sign: ${key.error.message}`,
+      hint: 'Put the key file of the clients back, or delete the cluster and create it again.',
+    })
+    return
+  }
+  if (start.kind === 'start-probe') {
+    const cluster = connectCluster({
+      credentials: credentials.value,
+      members: start.members,
+      protocol: start.protocol,
+      isSharded: start.isSharded,
+      ...(key && { signCommand: commandSigner(key.value) }),
+    })
+    role = { kind: 'probe', prober: new Prober(cluster, start.plan, channel) }
+    return
+  }
+  role = {
+    kind: 'load',
+    load: new LoadGenerator(start, credentials.value, key && commandSigner(key.value), (sample) => {
+      channel.send({ kind: 'load-sample', sample })
+    }),
+  }
+}
+
+function failed(failure: Failure<AgentFailureCode>, detail?: string): void {
+  if (ending) return
+  if (detail !== undefined) channel.send({ kind: 'log', level: 'error', text: detail.slice(0, 4000) })
+  channel.send({
+    kind: 'failed',
+    code: failure.code,
+    message: failure.message.slice(0, 4000),
+    hint: failure.hint ?? 'Start the node again.',
+  })
+  ending = true
+  exitSoon(EXIT.failed)
+  // What the state is, is not known: nothing more is flushed but the message.
+  channel.flush(() => {
+    process.exit(EXIT.failed)
+  })
+}
+
+function end(code: number): void {
+  if (ending) return
+  stopAsked = true
+  exitSoon(code)
+  if (role.kind !== 'starting') finish(code)
+}
+
+function finish(code: number): void {
+  if (ending) return
+  ending = true
+  const leave = (): void => {
+    channel.flush(() => {
+      process.exit(code)
+    })
+  }
+  if (role.kind === 'node') role.node.stop(leave)
+  else if (role.kind === 'load') role.load.stop(leave)
+  else if (role.kind === 'probe') role.prober.stop(leave)
+  else leave()
+}
+
+function exitSoon(code: number): void {
+  setTimeout(() => {
+    process.exit(code)
+  }, AGENT_PROCESS_LIMITS.exitTimeoutMs)
+}

@@ -1,0 +1,96 @@
+/** Opens the groups of a node on their logs, and connects the data group with the configuration group. */
+import { ok, type Result } from '#core/base'
+import type { MachineEvent } from '../../core/machine'
+import { hasConfigurationGroup } from '../../core/protocols'
+import { openSessions } from '../../core/statemachine'
+import type { NodeStart } from '#contract/agent'
+import { ConfigurationGroup, Driver, type DriverOptions } from '../driver'
+import { ownCommand, systemRandom } from '../signer'
+import type { TcpTransport } from '../tcp'
+import type { OpenedWal } from '../wal'
+import { GROUP, type Groups } from './groups'
+import type { Logs } from './logs'
+import { claimOf, forcedMembersOf, limitsOf } from './protocol'
+import { SessionExpiry } from './session-expiry'
+
+interface Parts extends Pick<DriverOptions, 'onStopped' | 'onBusy'> {
+  readonly onEvent: (event: MachineEvent, group: number) => void
+  readonly start: NodeStart
+  readonly logs: Logs
+  readonly transport: TcpTransport
+  readonly data: Pick<DriverOptions, 'protocol' | 'stateMachine' | 'levels'>
+}
+
+/** The key of the data group in the configuration group. */
+const KEY = `group/${GROUP.data}`
+
+export function openGroups(
+  groups: Groups,
+  { start, logs, transport, data, onEvent, ...listeners }: Parts,
+): Result<undefined, 'corrupt'> {
+  const members = start.members.map(claimOf)
+  const shared = (number: number, { wal, recovered }: OpenedWal) => {
+    const endTurn = (): void => {
+      if (groups.isStopped) return
+      groups.get(number)?.runner.flush()
+      // Frames first: other members work on them while this one's disk is busy.
+      transport.flush()
+      wal.flush()
+    }
+    return {
+      ...listeners,
+      onEvent: (event: MachineEvent) => {
+        onEvent(event, number)
+      },
+      nowMs: () => performance.now(),
+      nodeId: start.nodeId,
+      timing: start.timing,
+      random: systemRandom,
+      storage: wal,
+      recovered,
+      transport: transport.of(number),
+      requestFlush: () => {
+        setImmediate(endTurn)
+      },
+    }
+  }
+  const [dataLog, configurationLog] = [logs.fixed.get(GROUP.data), logs.fixed.get(GROUP.configuration)]
+  let configuration: ConfigurationGroup | null = null
+  if (dataLog) {
+    const opened = Driver.open({
+      ...shared(GROUP.data, dataLog),
+      ...data,
+      groupId: start.clusterId,
+      limits: limitsOf(start.options),
+      wallMs: Date.now,
+      members: hasConfigurationGroup(start.protocol) ? members.filter(({ witness }) => witness !== true) : members,
+      onReconfigure: ({ expected, next }) => {
+        configuration?.propose(KEY, expected, next)
+      },
+    })
+    if (!opened.ok) return opened
+    const wrap = start.keys?.clientKey === undefined ? (command: Uint8Array) => command : ownCommand
+    const expiry = new SessionExpiry({
+      driver: opened.value,
+      sessions: () => openSessions(data.stateMachine),
+      wrap,
+      nowMs: () => performance.now(),
+    })
+    groups.add(GROUP.data, { driver: opened.value, runner: opened.value, wal: dataLog.wal, expiry })
+  }
+  if (configurationLog) {
+    const opened = ConfigurationGroup.open({
+      ...shared(GROUP.configuration, configurationLog),
+      members,
+      forcedMembers: forcedMembersOf(start),
+      keys: [KEY],
+      told: (_key, told) => {
+        groups.get(GROUP.data)?.driver.told(told)
+      },
+    })
+    if (!opened.ok) return opened
+    configuration = opened.value
+    groups.add(GROUP.configuration, { driver: configuration.driver, runner: configuration, wal: configurationLog.wal })
+  }
+  return ok()
+}

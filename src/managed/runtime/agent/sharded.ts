@@ -1,0 +1,176 @@
+/** The groups of a node in a sharded cluster: a `ShardMember` on real logs, links and timers. */
+import { ok, present, type Result } from '#core/base'
+import type { ControlOutcome, Protocol } from '../../core/machine'
+import type { Alarm, GroupObservation, ReportedMember, NodeObservation } from '#core/observation'
+import { CONFIGURATION_GROUP } from '../../core/shards'
+import { openSessions } from '../../core/statemachine'
+import type { GroupControl, NodeStart } from '#contract/agent'
+import type { Driver } from '../driver'
+import { ShardMember, type MemberOptions } from '../shards'
+import { systemRandom } from '../signer'
+import type { TcpTransport } from '../tcp'
+import type { OpenedWal } from '../wal'
+import { freeBytesIn } from './disk-watch'
+import type { NodeGroups } from './groups'
+import { claimOf, limitsOf, raftWith } from './protocol'
+import { SessionExpiry } from './session-expiry'
+import type { ShardLogs } from './shard-logs'
+
+export interface ShardedParts extends Pick<MemberOptions, 'nowMs' | 'recoveries' | 'onEvent' | 'onBusy' | 'onStopped'> {
+  readonly start: NodeStart
+  readonly shards: NonNullable<NodeStart['shards']>
+  readonly configurationLog: OpenedWal
+  readonly logs: ShardLogs
+  readonly transport: TcpTransport
+  /** A group was opened or closed. */
+  readonly onChanged: () => void
+}
+
+type Running = NodeGroups['main'] & { readonly expiry: SessionExpiry }
+
+/** The table says who leads a group with data, so `prefer` holds for the configuration group only. */
+function protocolOfGroup({ start, shards }: ShardedParts, group: number): Protocol {
+  if (group === CONFIGURATION_GROUP) return raftWith(start)
+  return raftWith({
+    nodeId: start.nodeId,
+    options: { ...start.options, prefer: [] },
+    forced: shards.forced?.find((each) => each.group === group) ?? null,
+  })
+}
+
+export class ShardedGroups implements NodeGroups {
+  readonly #member: ShardMember
+  readonly #running: ReadonlyMap<number, Running>
+
+  static open(parts: ShardedParts): Result<ShardedGroups, 'corrupt'> {
+    const { start, shards, configurationLog, logs, transport, nowMs, onChanged } = parts
+    const running = new Map<number, Running>()
+    const due = new Set<number>()
+    const endTurn = (): void => {
+      const groups = [...due]
+      due.clear()
+      if (!opened.ok) return
+      for (const group of groups) opened.value.flush(group)
+      // Frames first: other members work on them while this one's disk is busy.
+      transport.flush()
+      for (const group of groups) running.get(group)?.wal.flush()
+    }
+    const opened = ShardMember.open({
+      ...parts,
+      clusterId: start.clusterId,
+      nodeId: start.nodeId,
+      members: start.members.map(claimOf),
+      firstTable: shards.firstTable,
+      timing: start.timing,
+      random: systemRandom,
+      limits: limitsOf(start.options),
+      protocol: (group) => protocolOfGroup(parts, group),
+      freeBytes: () => freeBytesIn(start.directory),
+      configurationLog: { storage: configurationLog.wal, recovered: configurationLog.recovered },
+      after: (ms, run) => void (ms > 0 ? setTimeout(run, ms) : setImmediate(run)),
+      send: (to, group, frame) => {
+        transport.sendInTurn(to, group, frame)
+      },
+      requestFlush: (group) => {
+        if (due.size === 0) setImmediate(endTurn)
+        due.add(group)
+      },
+      onOpened: (group, driver, machine) => {
+        const wal =
+          group === CONFIGURATION_GROUP
+            ? configurationLog.wal
+            : present(logs.walOf(group), 'a group runs on an open log')
+        const expiry = new SessionExpiry({
+          driver,
+          sessions: () => openSessions(machine),
+          wrap: (command) => command,
+          nowMs,
+        })
+        running.set(group, { driver, wal, expiry })
+        expiry.start()
+        onChanged()
+      },
+      onClosed: (group) => {
+        running.get(group)?.expiry.stop()
+        running.delete(group)
+        onChanged()
+      },
+    })
+    return opened.ok ? ok(new ShardedGroups(opened.value, running)) : opened
+  }
+
+  private constructor(member: ShardMember, running: ReadonlyMap<number, Running>) {
+    this.#member = member
+    this.#running = running
+  }
+
+  get main(): Running {
+    return present(this.#running.get(CONFIGURATION_GROUP), 'every process runs the configuration group')
+  }
+
+  get all(): readonly Running[] {
+    return [...this.#running.values()]
+  }
+
+  get counted(): readonly Running[] {
+    return this.all
+  }
+
+  get members(): readonly ReportedMember[] {
+    return this.main.driver.machine.members
+  }
+
+  served(group: number): Driver | undefined {
+    return this.#member.driverOf(group)
+  }
+
+  elsewhere(group: number): string | null {
+    return this.#member.memberOf(group)
+  }
+
+  receive(from: string, frame: Uint8Array, group: number): void {
+    this.#member.receive(from, frame, group)
+  }
+
+  tick(): void {
+    this.#member.tick()
+  }
+
+  gone(memberId: string): void {
+    this.#member.gone(memberId)
+  }
+
+  control({ control, group }: GroupControl, done: (outcome: ControlOutcome) => void): void {
+    if (control.kind === 'change-table')
+      return this.#member.changeTable(new Uint8Array(Buffer.from(control.command, 'base64')), done)
+    const driver = this.served(typeof group === 'number' ? group : CONFIGURATION_GROUP)
+    if (driver) driver.control(control, done)
+    else done({ kind: 'not-leader', leaderId: null })
+  }
+
+  describe(): readonly GroupObservation[] {
+    return this.#member.describe()
+  }
+
+  alarms(): readonly Alarm[] {
+    return []
+  }
+
+  /** The figures of a group with data bear its id, as in `lastTerm.2`. */
+  extras(): NodeObservation['extras'] {
+    return Object.fromEntries(
+      [...this.#running].flatMap(([group, { driver }]): [string, string | number][] => {
+        const suffix = group === CONFIGURATION_GROUP ? '' : `.${group}`
+        return [
+          [`appliedHash${suffix}`, driver.state.hash()],
+          [`lastTerm${suffix}`, driver.machine.status().lastTerm ?? 0],
+        ]
+      }),
+    )
+  }
+
+  stop(): void {
+    for (const { expiry } of this.#running.values()) expiry.stop()
+    this.#member.stop()
+  }
+}

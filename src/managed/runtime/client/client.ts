@@ -1,0 +1,161 @@
+import { randomBytes } from 'node:crypto'
+import { fail, ok, type Result } from '#core/base'
+import {
+  openSession as open,
+  operationOutcome,
+  type OperationOutcome,
+  type Outcome,
+  type Session,
+  type WriteOperation,
+  type WriteOutcome,
+} from '../../core/client'
+import {
+  decodeReply,
+  encodeCommand,
+  encodeQuery,
+  type Operation,
+  type Pair,
+  type Query,
+  type SingleOperation,
+} from '../../core/statemachine'
+import { connectCluster, type ConnectOptions } from './connect'
+import { inBackground } from './ports'
+import type { OperationClient } from './types'
+
+export type ReadResult<Value> = Result<Value, Extract<Outcome, { kind: 'failed' }>['code']>
+
+/**
+ * The client library for whoever likes promises; the same operations as `OperationClient` and `Session`, nothing added.
+ */
+export interface Client {
+  readonly cluster: OperationClient
+  openSession(timeoutMs: number): Promise<ReadResult<Session>>
+  /** Linearizable. Null: the key holds nothing. */
+  get(key: string, timeoutMs: number): Promise<ReadResult<Uint8Array | null>>
+  /** Linearizable; pairs in the order of their keys, from `from` on. */
+  list(
+    from: string,
+    limit: number,
+    timeoutMs: number,
+  ): Promise<ReadResult<{ readonly pairs: readonly Pair[]; readonly more: boolean }>>
+  close(): void
+}
+
+export function createClient(options: ConnectOptions): Client {
+  const cluster = connectCluster(options)
+  const run = (kind: 'propose' | 'read', payload: Uint8Array, timeoutMs: number): Promise<Outcome> =>
+    new Promise((done) => {
+      cluster.run({ kind, payload, repeatable: true, deadlineMs: cluster.nowMs() + timeoutMs, done })
+    })
+  const refused = (outcome: Outcome): ReadResult<never> =>
+    outcome.kind === 'failed'
+      ? fail(outcome.code, outcome.message)
+      : fail('refused', 'The node gave an answer that makes no sense here.')
+  return {
+    cluster,
+    openSession: (timeoutMs) =>
+      new Promise((resolve) => {
+        openSession(cluster, cluster.nowMs() + timeoutMs, resolve)
+      }),
+    get: async (key, timeoutMs) => {
+      const outcome = await run('read', encodeQuery({ kind: 'get', key }), timeoutMs)
+      const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
+      if (reply?.kind === 'value') return ok(reply.value)
+      return reply?.kind === 'not-found' ? ok(null) : refused(outcome)
+    },
+    list: async (from, limit, timeoutMs) => {
+      const outcome = await run('read', encodeQuery({ kind: 'list', from, limit }), timeoutMs)
+      const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
+      return reply?.kind === 'pairs' ? ok({ pairs: reply.pairs, more: reply.more }) : refused(outcome)
+    },
+    close: () => {
+      cluster.close()
+    },
+  }
+}
+
+/** Opens a session for a new random client. */
+export function openSession(
+  client: OperationClient,
+  deadlineMs: number,
+  done: (result: ReadResult<Session>) => void,
+): void {
+  open({ client, clientId: randomBytes(8).toString('hex'), after: inBackground }, deadlineMs, done)
+}
+
+/** `Session.write` as a promise. */
+export function write(session: Session, operation: WriteOperation, deadlineMs: number): Promise<WriteOutcome> {
+  return new Promise((resolve) => {
+    session.write(operation, deadlineMs, resolve)
+  })
+}
+
+/** `Session.operate` as a promise. */
+export function operate(session: Session, operation: Operation, deadlineMs: number): Promise<OperationOutcome> {
+  return new Promise((resolve) => {
+    session.operate(operation, deadlineMs, resolve)
+  })
+}
+
+/** One read, or one look at the state of a member. */
+export function query(
+  cluster: OperationClient,
+  asked: Query,
+  deadlineMs: number,
+  kind: 'read' | 'look' = 'read',
+): Promise<OperationOutcome> {
+  return new Promise((resolve) => {
+    cluster.run({
+      kind,
+      payload: encodeQuery(asked),
+      repeatable: true,
+      deadlineMs,
+      done: (outcome) => {
+        resolve(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome)
+      },
+    })
+  })
+}
+
+/**
+ * One operation without a session: one entry of the log, applied exactly once however often it is sent. The look before
+ * it costs none.
+ */
+export function operateOnce(
+  cluster: OperationClient,
+  operation: SingleOperation,
+  deadlineMs: number,
+): Promise<OperationOutcome> {
+  const clientId = randomBytes(8).toString('hex')
+  return new Promise((resolve) => {
+    const propose = (after: number): void => {
+      cluster.run({
+        kind: 'propose',
+        payload: encodeCommand({ kind: 'once', clientId, after, operation }),
+        repeatable: true,
+        deadlineMs,
+        done: (outcome) => {
+          resolve(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), outcome.repeated) : outcome)
+        },
+      })
+    }
+    if (cluster.isLeaderless === true) return propose(0)
+    cluster.run({
+      kind: 'look',
+      payload: encodeQuery({ kind: 'place' }),
+      repeatable: true,
+      deadlineMs,
+      done: (outcome) => {
+        const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
+        if (reply?.kind === 'number') propose(reply.value)
+        else if (outcome.kind === 'ok') resolve(operationOutcome(null, false))
+        else
+          resolve({
+            kind: 'failed',
+            code: outcome.kind === 'failed' ? outcome.code : 'no-leader',
+            message: outcome.message,
+          })
+      },
+    })
+  })
+}

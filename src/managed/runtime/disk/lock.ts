@@ -1,0 +1,146 @@
+/**
+ * One process per folder. Node has no flock, and the lock must end with its process, however that ends.
+ *
+ * On Linux it is an empty file in the folder itself, where no other user can put one. An abstract socket would not do,
+ * since every user can see and bind its name. A socket file in the folder would make programs fail that copy the
+ * folder.
+ * Windows has a named pipe, and other systems a socket file in the user's temporary folder, which is stale exactly when
+ * nobody listens on it.
+ */
+import fs from 'node:fs'
+import net from 'node:net'
+import os from 'node:os'
+import path from 'node:path'
+import { fail, ok, present, type Result } from '#core/base'
+import { errorCode } from '../wal'
+
+export interface FolderLock {
+  release(released: () => void): void
+}
+
+/** For a folder that is covered by the lock of another one. */
+export const NO_LOCK: FolderLock = {
+  release: (released) => {
+    released()
+  },
+}
+
+const LOCK_FILE = /^lock-(\d+)-/
+/** A hardened system may hide it. */
+const BOOT_ID = '/proc/sys/kernel/random/boot_id'
+/** In /proc/PID/stat, counted behind the command. */
+const FIELDS = { state: 0, threads: 17, startTicks: 19 } as const
+
+/** Throws what the system refuses. */
+export async function lockFolder(directory: string): Promise<Result<FolderLock, 'in-use'>> {
+  const lock = process.platform === 'linux' ? lockInside(directory) : await lockByName(directory)
+  return lock
+    ? ok(lock)
+    : fail(
+        'in-use',
+        `The data folder is in use by another process (${directory}).`,
+        'Stop the other node that runs from this folder, or choose another folder.',
+      )
+}
+
+/**
+ * A starter makes its own file first and looks for others then. So of two starters at least one sees the other: both
+ * may step back, and never do both go on. Returns null if the folder is in use.
+ */
+function lockInside(directory: string): FolderLock | null {
+  const own = present(lockFileOf('self', directory), 'this process runs')
+  const remove = (name: string): void => {
+    fs.rmSync(path.join(directory, name), { force: true })
+  }
+  if (fs.existsSync(path.join(directory, own))) return null
+  fs.writeFileSync(path.join(directory, own), '', { mode: 0o600 })
+  const others = fs.readdirSync(directory).filter((name) => name !== own && LOCK_FILE.test(name))
+  if (others.some((name) => name === lockFileOf(LOCK_FILE.exec(name)?.[1] ?? '', directory))) {
+    remove(own)
+    return null
+  }
+  others.forEach(remove)
+  // A file that cannot be removed is stale once this process has ended.
+  return {
+    release: (released) => {
+      fs.unlink(path.join(directory, own), () => {
+        released()
+      })
+    },
+  }
+}
+
+/**
+ * The name tells a process from later ones with its id, and a folder from its copies. Null if the process has ended.
+ */
+function lockFileOf(pid: string, directory: string): string | null {
+  let stat: string
+  try {
+    stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8')
+  } catch (error) {
+    // A process that is hidden from this one belongs to another user, who cannot enter the folder.
+    if (pid !== 'self' && ['ENOENT', 'ESRCH', 'EPERM', 'EACCES'].includes(errorCode(error))) return null
+    throw error
+  }
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  // Its parent has not asked for its end yet. While another of its threads is left, that one may still write.
+  if (fields[FIELDS.state] === 'Z' && fields[FIELDS.threads] === '1') return null
+  const boot = fs.existsSync(BOOT_ID) ? fs.readFileSync(BOOT_ID, 'utf8').trim() : ''
+  return [
+    'lock',
+    Number.parseInt(stat),
+    fields[FIELDS.startTicks],
+    fs.statSync(directory, { bigint: true }).ino,
+    boot,
+  ].join('-')
+}
+
+/**
+ * Named after what the folder is, not what it is called: two paths to one folder are one lock. Returns null if the
+ * folder is in use.
+ */
+async function lockByName(directory: string): Promise<FolderLock | null> {
+  const { dev, ino } = fs.statSync(directory, { bigint: true })
+  const name = `quorate-${dev}-${ino}`
+  const isPipe = process.platform === 'win32'
+  const address = isPipe ? `\\\\.\\pipe\\${name}` : path.join(os.tmpdir(), `${name}.lock`)
+  const attempt = (): Promise<FolderLock | null> =>
+    listen(address).then(
+      (server) => ({
+        release: (released) => {
+          server.close(() => {
+            released()
+          })
+        },
+      }),
+      () => null,
+    )
+  const lock = await attempt()
+  if (lock !== null || isPipe || (await someoneListens(address))) return lock
+  fs.rmSync(address, { force: true })
+  return attempt()
+}
+
+function listen(address: string): Promise<net.Server> {
+  return new Promise((resolve, reject) => {
+    const server = net.createServer((socket) => socket.destroy())
+    server.once('error', reject)
+    server.listen(address, () => {
+      resolve(server.unref())
+    })
+  })
+}
+
+/** Other errors prove nothing: a paused holder has a full queue in the end. */
+function someoneListens(address: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = net.connect(address)
+    socket.once('connect', () => {
+      socket.destroy()
+      resolve(true)
+    })
+    socket.once('error', (error) => {
+      resolve(!['ECONNREFUSED', 'ENOENT'].includes(errorCode(error)))
+    })
+  })
+}

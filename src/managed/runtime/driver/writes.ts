@@ -1,0 +1,25 @@
+/** The writes of a machine that are not yet durable, in order. A write without records rides on those before it. */
+import { assert } from '#core/base'
+import type { Persist } from '../../core/machine'
+
+export class Writes {
+  #pending: Persist[] = []
+
+  /** Returns false if there is nothing to wait for. */
+  add(persist: Persist): boolean {
+    if (persist.records.length === 0 && this.#pending.length === 0) return false
+    this.#pending.push(persist)
+    return true
+  }
+
+  /** Returns the write that has become durable, and those that rode on it. */
+  completed(persist: Persist): readonly Persist[] {
+    assert(this.#pending[0] === persist, 'writes become durable in the order given')
+    const next = this.#pending.findIndex((each, i) => i > 0 && each.records.length > 0)
+    return this.#pending.splice(0, next < 0 ? this.#pending.length : next)
+  }
+
+  stop(): void {
+    this.#pending = []
+  }
+}

@@ -1,0 +1,102 @@
+/** What becomes of a connection that was let in: a peer's frames, or a client's. */
+import type { Socket } from 'node:net'
+import { ByteReader } from '#core/base'
+import type { Hello, Refusal } from '../../core/wire'
+import type { Admitted } from '../handshake'
+import type { Clients } from './clients'
+import { Pieces } from './lanes'
+import { TCP_LIMITS } from './limits'
+import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PIECE, HEAD_PING, HEAD_PONG, type Link } from './link'
+import { Outbox } from './outbox'
+import type { ClientConnection, TcpOptions } from './types'
+
+export interface InboundHost extends Pick<
+  TcpOptions,
+  'credentials' | 'protocol' | 'clientsMustKnow' | 'onFrame' | 'onClient' | 'log'
+> {
+  readonly linkTo: (peerId: string) => Link | undefined
+  readonly markDirty: (outbox: Outbox) => void
+  readonly clients: Clients
+  /** The newest connection of each peer; an older one is closed. */
+  readonly peers: Map<string, Socket>
+}
+
+export function refusalOf(hello: Hello, host: InboundHost): Refusal | null {
+  if (hello.clusterId !== host.credentials.clusterId) return 'cluster'
+  if (hello.to !== host.credentials.name) return 'node'
+  const knows =
+    hello.protocol === host.protocol || (hello.kind === 'client' && hello.protocol === '' && !host.clientsMustKnow)
+  if (!knows) return 'protocol'
+  if (hello.kind === 'peer') return host.linkTo(hello.from) === undefined ? 'stranger' : null
+  return host.clients.size >= TCP_LIMITS.clientsMax ? 'full' : null
+}
+
+export const admit = (hello: Hello, socket: Socket, host: InboundHost): Admitted =>
+  hello.kind === 'peer' ? admitPeer(hello.from, socket, host) : admitClient(socket, host)
+
+/** Null unless the frame is a probe that carries its sequence number. */
+function sequenceOf(frame: Uint8Array): number | null {
+  if (frame[0] !== HEAD_PING) return null
+  const reader = new ByteReader(frame, 1)
+  const [sentUs, sequence] = [reader.varint(), reader.varint()]
+  return sentUs !== CARRYING_PROBE && reader.finished ? sequence : null
+}
+
+function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted {
+  const outbox = new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, host.markDirty)
+  host.peers.get(peerId)?.destroy()
+  host.peers.set(peerId, socket)
+  host.linkTo(peerId)?.peerAppeared()
+  const onGroupFrame = (reader: ByteReader, isOptional = false): void => {
+    const group = reader.varint()
+    if (reader.failed) socket.destroy()
+    else host.onFrame(peerId, reader.raw(reader.left), group, isOptional)
+  }
+  const pieces = new Pieces((group, frame) => {
+    host.onFrame(peerId, frame, group, false)
+  })
+  const count = host.linkTo(peerId)?.tally.connection()
+  const onFrame = (frame: Uint8Array): void => {
+    count?.(sequenceOf(frame))
+    const link = host.linkTo(peerId)
+    link?.heardFrom()
+    if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0, false)
+    else if (frame[0] === HEAD_GROUP) onGroupFrame(new ByteReader(frame, 1))
+    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2)
+      onGroupFrame(new ByteReader(frame, 2), true)
+    else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
+    else if (frame[0] !== HEAD_PIECE || !pieces.add(new ByteReader(frame, 1))) socket.destroy()
+  }
+  return {
+    frameBytesMax: TCP_LIMITS.frameBytesMax,
+    onFrame,
+    onClose: () => {
+      if (host.peers.get(peerId) === socket) host.peers.delete(peerId)
+    },
+  }
+}
+
+function admitClient(socket: Socket, host: InboundHost): Admitted {
+  const outbox = new Outbox(socket, TCP_LIMITS.clientQueueBytesMax, host.markDirty)
+  host.clients.add(socket, outbox)
+  const connection: ClientConnection = {
+    room: () => (socket.destroyed ? 'gone' : outbox.unread < TCP_LIMITS.clientReadsBytesMax ? 'free' : 'full'),
+    send: (frame) => {
+      if (!socket.destroyed && !outbox.add(-1, frame)) host.clients.end(socket, 'it has too many unread answers')
+    },
+    close: () => {
+      socket.end()
+    },
+  }
+  const handlers = host.onClient(connection)
+  return {
+    frameBytesMax: TCP_LIMITS.clientFrameBytesMax,
+    onFrame: (frame) => {
+      handlers.onFrame(frame)
+    },
+    onClose: () => {
+      host.clients.delete(socket)
+      handlers.onClose()
+    },
+  }
+}

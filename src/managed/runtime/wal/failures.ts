@@ -1,0 +1,42 @@
+import { fail, type Failure, type Result } from '#core/base'
+import type { StorageFailureCode } from '../ports'
+
+/** Why a log could not be opened. */
+export type OpenFailureCode = StorageFailureCode | 'wrong-folder' | 'in-use'
+
+/** The closed code for an operating system's refusal, with what the person can do about it. */
+export function storageFailure(error: unknown, doing: string): Failure<'no-space' | 'disk-failed'> {
+  const code = errorCode(error)
+  if (code === 'ENOSPC' || code === 'EDQUOT') {
+    return {
+      code: 'no-space',
+      message: `There is no space left on the disk (${doing}: ${code}).`,
+      hint: 'Free space on the disk that holds the data folder, then start the node again. Nothing acknowledged was lost.',
+    }
+  }
+  return {
+    code: 'disk-failed',
+    message: `The disk refused (${doing}: ${code}).`,
+    hint: 'Check the disk and the permissions of the data folder, then start the node again; it reads back what is durable.',
+  }
+}
+
+export const corrupt = (where: string, what: string): Result<never, 'corrupt'> =>
+  fail(
+    'corrupt',
+    `The log is damaged: ${what} (${where}).`,
+    'Acknowledged writes may be missing on this member. Rebuild it from the others (`quorate cluster member rebuild`), which removes its folder: copy that first if you want to look into it.',
+  )
+
+/** `marks` is the folder of the marks that show it. */
+export const olderCopy = (message: string, marks: string): Result<never, 'corrupt'> =>
+  fail(
+    'corrupt',
+    message,
+    `Put the newest folder back, or rebuild the member. To start this copy and risk acknowledged writes, remove ${marks}.`,
+  )
+
+export function errorCode(error: unknown): string {
+  if (error instanceof Error && 'code' in error && typeof error.code === 'string') return error.code
+  return error instanceof Error ? error.message : String(error)
+}

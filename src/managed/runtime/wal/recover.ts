@@ -1,0 +1,176 @@
+/**
+ * Reads every segment at start. The rule that tells a torn tail from damage: a batch is written only once the one
+ * before it is durable. So a bad record may be followed by valid records of its own batch (pages of one write reach the
+ * disk in any order), and that batch was never acknowledged; a valid record of a later batch proves that the bad one
+ * had been durable, and that is damage. After Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage",
+ * FAST 2018. The last flush has none after it to prove that it was durable: the mark proves it (mark.ts).
+ */
+import { assert, ok, present, type Result } from '#core/base'
+import type { Disk, RecoveredRecord } from '../ports'
+import { corrupt } from './failures'
+import { FLAG_END, FLAG_SEAL, RECORD_HEADER_BYTES, readRecord, recordBytes } from './record'
+import { readMark } from './mark'
+import { FIRST_ORIGIN, readOrigin, type Origin } from './origin'
+import { listSegments, locationOf, parseSegmentHeader, SEGMENT_HEADER_BYTES, segmentName, type LogId } from './segment'
+
+export interface Recovered {
+  /** How many records there are; `readRecords` gives them. */
+  readonly records: number
+  readonly origin: Origin
+  /** From the origin on, without a gap. */
+  readonly segments: readonly number[]
+  /** Segments before the origin that are still there. */
+  readonly released: readonly number[]
+  /** The number of the first flush in each segment that holds one. */
+  readonly firstBatches: ReadonlyMap<number, number>
+  /** Where the next record goes; null if there is no segment yet. */
+  readonly tail: { readonly segment: number; readonly offset: number; readonly nextBatch: number } | null
+  /**
+   * The last flush, as it was found sound. Nobody knows whether it is on the disk: it may have failed, and be read from
+   * the page cache all the same.
+   */
+  readonly lastFlush: { readonly segment: number; readonly from: number; readonly data: Uint8Array } | null
+  /** Bytes of an unfinished last batch that were found and are to be zeroed. */
+  readonly torn: { readonly from: number; readonly to: number } | null
+}
+
+interface Scan {
+  records: number
+  batch: number
+  /** Where in its segment the last flush begins. */
+  from: number
+  /** The last record read ended its batch. */
+  ended: boolean
+}
+
+interface SegmentEnd {
+  readonly offset: number
+  readonly sealed: boolean
+  /** The end of the last byte that is not zero, if it lies after `offset`. */
+  readonly dirtyTo: number
+}
+
+/** `log`: undefined where the log was not given an id yet, and no mark. `onProgress` is called after each segment. */
+export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => void): Result<Recovered, 'corrupt'> {
+  const began = readOrigin(disk)
+  if (!began.ok) return began
+  const origin = began.value
+  const listed = listSegments(disk)
+  const segments = listed.filter((sequence) => sequence >= origin.segment)
+  const scan: Scan = { records: 0, batch: origin.batch - 1, from: 0, ended: true }
+  const firstBatches = new Map<number, number>()
+  let tail: Recovered['tail'] = null
+  let lastFlush: Recovered['lastFlush'] = null
+  let torn: Recovered['torn'] = null
+  let sealed = true
+  for (const [index, sequence] of segments.entries()) {
+    const name = segmentName(sequence)
+    if (sequence !== origin.segment + index) return corrupt(segmentName(origin.segment + index), 'a segment is missing')
+    const file = present(disk.read(name), 'a file that is listed is there')
+    const header = parseSegmentHeader(disk, file, sequence)
+    if (header === undefined) return corrupt(name, 'the header of a segment is not readable')
+    if (log !== undefined && header.log !== log) return corrupt(name, 'a segment belongs to another log')
+    if (file.length !== header.bytes)
+      return corrupt(name, `a segment has ${file.length} bytes instead of ${header.bytes}`)
+    if (!sealed) {
+      // Prepared ahead and not used yet; a record in it would mean that the end of the segment before it was lost.
+      if (lastByteSet(file, SEGMENT_HEADER_BYTES) === SEGMENT_HEADER_BYTES) continue
+      return corrupt(segmentName(sequence - 1), 'the end of a segment is missing, and a later segment holds records')
+    }
+    // A segment begins with a flush of its own.
+    firstBatches.set(sequence, scan.batch + 1)
+    const end = scanSegment(disk, file, sequence, scan)
+    if (typeof end === 'string') return corrupt(name, end)
+    sealed = end.sealed
+    if (end.offset > SEGMENT_HEADER_BYTES)
+      lastFlush = { segment: sequence, from: scan.from, data: file.subarray(scan.from, end.offset) }
+    tail = { segment: sequence, offset: end.offset, nextBatch: scan.ended ? scan.batch + 1 : scan.batch }
+    torn = end.dirtyTo > end.offset ? { from: end.offset, to: end.dirtyTo } : null
+    onProgress?.()
+  }
+  const isNew = log === undefined && segments.length === 0 && origin.segment === FIRST_ORIGIN.segment
+  if (sealed && !isNew) return corrupt(segmentName(origin.segment + segments.length), 'the last segment is missing')
+  if (log !== undefined && tail !== null) {
+    const mark = readMark(disk, log)
+    if (!mark.ok) return mark
+    if (mark.value > locationOf(tail.segment, tail.offset))
+      return corrupt(segmentName(tail.segment), `what follows byte ${tail.offset} was on the disk and is not valid`)
+  }
+  const released = listed.filter((sequence) => sequence < origin.segment)
+  return ok({ records: scan.records, origin, segments, released, firstBatches, tail, lastFlush, torn })
+}
+
+/**
+ * The records that `recover` found sound, one segment in memory at a time: a log may be larger than memory. Payloads
+ * are views of their segment; whoever keeps one keeps all of it.
+ */
+export function* readRecords(disk: Disk, found: Recovered): Generator<RecoveredRecord> {
+  let left = found.records
+  for (const sequence of found.segments) {
+    if (left === 0) return
+    const file = present(disk.read(segmentName(sequence)), 'a segment that was found is still there')
+    for (let offset = SEGMENT_HEADER_BYTES; left > 0;) {
+      const header = readRecord(disk.crc32, file, offset, sequence)
+      if (header === undefined || (header.flags & FLAG_SEAL) !== 0) break
+      const start = offset + RECORD_HEADER_BYTES
+      yield {
+        type: header.type,
+        payload: file.subarray(start, start + header.length),
+        location: locationOf(sequence, offset),
+      }
+      left -= 1
+      offset += recordBytes(header.length)
+    }
+  }
+  assert(left === 0, 'the records that were found are still there')
+}
+
+/** Reads records to the end of what is valid; a string says why the segment is damaged. */
+function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan): SegmentEnd | string {
+  let offset = SEGMENT_HEADER_BYTES
+  for (;;) {
+    const header = readRecord(disk.crc32, file, offset, sequence)
+    const continues = header !== undefined && header.batch === (scan.ended ? scan.batch + 1 : scan.batch)
+    if (header === undefined || !continues) break
+    const next = offset + recordBytes(header.length)
+    if (header.batch !== scan.batch) scan.from = offset
+    scan.batch = header.batch
+    scan.ended = (header.flags & FLAG_END) !== 0
+    if ((header.flags & FLAG_SEAL) !== 0) {
+      if (lastByteSet(file, next) > next) return `bytes follow the end of the segment, from ${next}`
+      return { offset: next, sealed: true, dirtyTo: 0 }
+    }
+    scan.records += 1
+    offset = next
+  }
+  const dirtyTo = lastByteSet(file, offset)
+  const bad = scan.ended ? scan.batch + 1 : scan.batch
+  const later = firstLaterBatch(disk, file, sequence, offset, dirtyTo, bad)
+  if (later !== undefined) return `the record at ${offset} is not valid, but a later flush at ${later} is`
+  return { offset, sealed: false, dirtyTo }
+}
+
+/** Where the first valid record of a flush after `batch` lies, or undefined. Records are aligned to 8 bytes. */
+function firstLaterBatch(
+  disk: Disk,
+  file: Uint8Array,
+  sequence: number,
+  from: number,
+  to: number,
+  batch: number,
+): number | undefined {
+  for (let offset = from; offset < to; offset += 8) {
+    const header = readRecord(disk.crc32, file, offset, sequence)
+    if (header !== undefined && header.batch > batch) return offset
+  }
+  return undefined
+}
+
+/** The end of the last byte that is not zero, or `from` where all are. */
+function lastByteSet(file: Uint8Array, from: number): number {
+  const view = new DataView(file.buffer, file.byteOffset, file.length)
+  let end = file.length
+  while (end - 4 >= from && view.getUint32(end - 4) === 0) end -= 4
+  while (end > from && file[end - 1] === 0) end -= 1
+  return end
+}

@@ -1,0 +1,103 @@
+/**
+ * The configuration group as a real process runs it: Raft in every node, with a disk of its own, on the network of the
+ * data.
+ */
+import { assert } from '#core/base'
+import type { Reconfiguration } from '../../core/machine'
+import type { GroupObservation } from '#core/observation'
+import { ConfigurationGroup } from '../../runtime/driver'
+import { SimulatedDisk } from '../disk'
+import type { SimulatedNode } from '../node'
+import { streamOf } from '../streams'
+import { Decisions } from './decisions'
+
+const KEY = 'simulated'
+
+export class RaftGroup extends Decisions {
+  readonly #parts = new Map<SimulatedNode, { readonly disk: SimulatedDisk; readonly group: ConfigurationGroup }>()
+
+  started(node: SimulatedNode): void {
+    const { cluster } = this
+    const { seed, timing } = cluster.plan
+    const before = this.#parts.get(node)?.disk
+    before?.crash()
+    const disk = before ?? this.#newDisk(node)
+    const recovered = disk.start()
+    assert(recovered.ok, 'the disk of the configuration group is not damaged')
+    const flush = (): void => {
+      this.#parts.get(node)?.group.flush()
+      disk.endTurn()
+    }
+    const opened = ConfigurationGroup.open({
+      nodeId: node.id,
+      members: cluster.ids.map((id) => ({ id, name: id, address: id, voter: true })),
+      timing,
+      keys: [KEY],
+      random: streamOf(seed, `configuration ${node.id} ${node.incarnation}`),
+      storage: disk.log,
+      recovered: recovered.value,
+      transport: {
+        send: (to, bytes) => {
+          this.#send(node.id, cluster.node(to), bytes)
+        },
+        statistics: () => [],
+      },
+      requestFlush: () => {
+        cluster.callIn(node, cluster.nowMs, flush)
+      },
+      onBusy: () => {
+        cluster.rests?.busy(node)
+      },
+      told: (_key, configuration) => {
+        this.decided(configuration)
+        node.driver?.told(configuration)
+      },
+    })
+    assert(opened.ok, 'the configuration group opens its own log')
+    this.#parts.set(node, { disk, group: opened.value })
+    const tick = (): void => {
+      opened.value.tick()
+      cluster.callIn(node, cluster.nowMs + timing.tickMs / node.rate, tick)
+    }
+    // A rest gives the ticks to both groups.
+    if (cluster.rests === null) tick()
+  }
+
+  override groupOf(node: SimulatedNode): ConfigurationGroup | undefined {
+    return this.#parts.get(node)?.group
+  }
+
+  describe(node: SimulatedNode): readonly GroupObservation[] {
+    const part = this.#parts.get(node)
+    return part ? [part.group.describe()] : []
+  }
+
+  protected submit(node: SimulatedNode, { expected, next }: Reconfiguration): void {
+    this.#parts.get(node)?.group.propose(KEY, expected, next)
+  }
+
+  #newDisk(node: SimulatedNode): SimulatedDisk {
+    const { cluster } = this
+    const name = `${node.id} configuration`
+    return new SimulatedDisk(
+      name,
+      cluster.plan.disk,
+      streamOf(cluster.plan.seed, `disk ${name}`),
+      () => cluster.nowMs,
+      (atMs, run) => {
+        cluster.callIn(node, atMs, run)
+      },
+      () => undefined,
+    )
+  }
+
+  #send(from: string, to: SimulatedNode, bytes: Uint8Array): void {
+    const { cluster } = this
+    const sent = cluster.network.send(from, to.id, cluster.nowMs)
+    const arrive = (): void => {
+      if (!cluster.network.isCut(from, to.id)) this.#parts.get(to)?.group.driver.receive(from, bytes)
+    }
+    if (sent.kind === 'sent')
+      for (const each of [sent.delivery, sent.duplicate]) if (each !== null) cluster.callIn(to, each.atMs, arrive)
+  }
+}

@@ -1,0 +1,402 @@
+/**
+ * The files of one simulated node, under the port that a real folder has, and the real log in them. What is written
+ * lies in the memory of the system and can be read at once; a flush brings it to the medium after a time. When the
+ * process ends, a write that was under way is torn, sector by sector; when the power fails, what was in memory only is
+ * gone. Damage is done to the files, and the log has to find it.
+ */
+import { crc32, ok, present, type Random, type Result } from '#core/base'
+import type { Disk, DiskFile, RecoveredRecord } from '../../runtime/ports'
+import { DamagedRead, openLog, type OpenFailureCode, type Wal } from '../../runtime/wal'
+import type { DiskFault, DiskPlan } from '../plan'
+import { exponential, pick, quantise } from '../streams'
+
+/** Faults that wait for the next flush or read. */
+export type MomentaryFault = Extract<DiskFault['kind'], 'fsync-error' | 'misdirected-write' | 'misdirected-read'>
+
+/**
+ * Of failed flushes, the share that is still read after a restart: some file systems keep the pages, others read the
+ * medium again.
+ */
+const FAILED_BUT_READ_SHARE = 0.5
+/** A damaged mark is no damage to the log: it has two slots. */
+const MARK = 'mark'
+
+/** What the medium has where the memory of the system has something else. */
+interface Patch {
+  readonly at: number
+  readonly bytes: Uint8Array
+}
+
+interface File {
+  /** As it is read. */
+  readonly data: Uint8Array
+  /** Written and not flushed, the oldest first. */
+  unflushed: Patch[]
+  /** Of flushes that failed. These pages count as clean, so that no later flush brings them to the medium. */
+  lost: Patch[]
+}
+
+/** Small, so that a simulation fills several. */
+const SEGMENT_BYTES = 32 * 1024
+
+export class SimulatedDisk implements Disk {
+  readonly place: string
+  readonly crc32 = crc32
+  readonly counts = { tornWrites: 0, lostWrites: 0 }
+  readonly #plan: DiskPlan
+  readonly #random: Random
+  readonly #nowMs: () => number
+  readonly #schedule: (atMs: number, run: () => void) => void
+  readonly #onStruck: (kind: MomentaryFault) => void
+  readonly #segmentBytes: number
+  readonly #files = new Map<string, File>()
+  #log: Wal | null = null
+  #soon: (() => void)[] = []
+  /** What happens to the files by itself after a time; if the process ends before, it may have happened or not. */
+  #deeds = new Set<() => void>()
+  /** The write to the log that is under way. */
+  #writing: { readonly file: File; readonly patch: Patch } | null = null
+  /** Where the last flush of the log begins, until the mark on the medium covers it. */
+  #uncovered: { readonly file: File; readonly from: number } | null = null
+  /** What the medium holds while the disk lies about its flushes; null while it is honest. */
+  #medium: Map<string, Uint8Array> | null = null
+  /** A flush of the log has failed since the process started: it must say nothing more. */
+  hasFailed = false
+  /** How many writes to the log have ended. */
+  flushes = 0
+  isFailingNext = false
+  isMisdirectingNext = false
+  isMisreadingNext = false
+  isFull = false
+  stalledUntilMs = 0
+  slowerByMs = 0
+
+  /** `schedule` runs something later, unless the process has ended by then. */
+  constructor(
+    place: string,
+    plan: DiskPlan,
+    random: Random,
+    nowMs: () => number,
+    schedule: (atMs: number, run: () => void) => void,
+    onStruck: (kind: MomentaryFault) => void = () => undefined,
+    segmentBytes = SEGMENT_BYTES,
+  ) {
+    this.place = place
+    this.#plan = plan
+    this.#random = random
+    this.#nowMs = nowMs
+    this.#schedule = schedule
+    this.#onStruck = onStruck
+    this.#segmentBytes = segmentBytes
+  }
+
+  /** The process starts and reads its log. */
+  start(): Result<readonly RecoveredRecord[], OpenFailureCode> {
+    this.hasFailed = false
+    this.isFailingNext = false
+    const newId = Array.from({ length: 16 }, () => this.#random.integer(0, 16).toString(16)).join('')
+    const identity = { clusterId: 'simulated', nodeId: this.place }
+    const opened = openLog(this, {
+      identity,
+      newId,
+      segmentBytes: this.#segmentBytes,
+      hasLived: this.#log !== null,
+      nowMs: this.#nowMs,
+    })
+    if (!opened.ok) return opened
+    this.#log = opened.value.wal
+    return ok([...opened.value.recovered])
+  }
+
+  get log(): Wal {
+    return present(this.#log, 'the process has started')
+  }
+
+  /**
+   * The process dies, and with it what was not durable, but for the sectors of an unfinished write that happen to be
+   * there.
+   */
+  crash(): void {
+    if (this.#writing !== null) {
+      const { file, patch } = this.#writing
+      this.#tear(file, patch)
+      file.unflushed = file.unflushed.filter((each) => each !== patch)
+    }
+    for (const deed of this.#deeds) if (this.#random.next() < 0.5) deed()
+    this.#deeds.clear()
+    this.#writing = null
+    this.#soon = []
+    if (this.#medium === null) return
+    this.#files.clear()
+    for (const [name, data] of this.#medium) this.replace(name, data)
+    this.#uncovered = null
+  }
+
+  /**
+   * From now on flushes only reach the cache of the disk, which a crash empties. Returns what ends that and writes the
+   * cache out.
+   */
+  lie(): () => void {
+    this.#medium ??= new Map([...this.#files].map(([name, { data }]) => [name, data.slice()]))
+    return () => {
+      this.#medium = null
+    }
+  }
+
+  /** The machine lost power: what was in memory only is gone. To be called once the process is down. */
+  losePower(): void {
+    for (const file of this.#files.values()) {
+      for (const { at, bytes } of [...file.unflushed.reverse(), ...file.lost]) file.data.set(bytes, at)
+      file.unflushed = []
+      file.lost = []
+    }
+  }
+
+  /** An empty disk takes its place. To be called once the process is down. */
+  wipe(): void {
+    this.#files.clear()
+    this.#log = null
+    this.#uncovered = null
+    this.isMisdirectingNext = false
+  }
+
+  /**
+   * Turns one bit of what was durable. The last flush is spared as long as nobody could tell such damage from a torn
+   * write after a power loss (docs/internals/simulator.md).
+   */
+  rot(): void {
+    const places = this.#places(1)
+    let at = this.#random.integer(
+      0,
+      places.reduce((sum, { end }) => sum + end, 0),
+    )
+    for (const { data, end } of places) {
+      if (at >= 0 && at < end) data[at] = (data[at] as number) ^ (1 << this.#random.integer(0, 8))
+      at -= end
+    }
+  }
+
+  /**
+   * Reads for an observer: it meets no fault that waits for a read of the node, and uses none up. Null if what it reads
+   * is damaged.
+   */
+  watched<Result>(look: () => Result): Result | null {
+    const isMisreading = this.isMisreadingNext
+    this.isMisreadingNext = false
+    try {
+      return look()
+    } catch (error) {
+      if (error instanceof DamagedRead) return null
+      throw error
+    } finally {
+      this.isMisreadingNext = isMisreading
+    }
+  }
+
+  get isFlushing(): boolean {
+    return this.#writing !== null
+  }
+
+  /** The turn of the event loop ends. */
+  endTurn(): void {
+    if (this.#soon.length > 0) for (const run of this.#soon.splice(0)) run()
+  }
+
+  list(): readonly string[] {
+    return [...this.#files.keys()]
+  }
+
+  read(name: string): Uint8Array | null {
+    return this.#files.get(name)?.data.slice() ?? null
+  }
+
+  open(name: string): DiskFile {
+    const file = present(this.#files.get(name), 'a file that is opened is there')
+    const { data } = file
+    return {
+      bytes: data.length,
+      read: (position, length) => {
+        if (!this.isMisreadingNext) return data.slice(position, position + length)
+        this.isMisreadingNext = false
+        this.#onStruck('misdirected-read')
+        return new Uint8Array(length)
+      },
+      write: (bytes, position) => {
+        write(file, bytes, position)
+      },
+      flush: () => {
+        file.unflushed = []
+      },
+      writeDurably: (bytes, position, durable) => {
+        this.#writeDurably(file, bytes, position, durable)
+      },
+      close: () => undefined,
+    }
+  }
+
+  replace(name: string, data: Uint8Array): void {
+    this.#files.set(name, { data: data.slice(), unflushed: [], lost: [] })
+  }
+
+  create(
+    name: string,
+    data: Uint8Array,
+    bytes: number,
+    created: (error: unknown, file: DiskFile | null) => void,
+  ): void {
+    let isMade = false
+    this.#do(
+      () => {
+        const used = [...this.#files.values()].reduce((sum, file) => sum + file.data.length, 0)
+        if (this.isFull || used + bytes > this.#plan.capacityBytes) return
+        const whole = new Uint8Array(bytes)
+        whole.set(data)
+        this.replace(name, whole)
+        isMade = true
+      },
+      () => {
+        if (isMade) created(null, this.open(name))
+        else created(new Error('ENOSPC'), null)
+      },
+    )
+  }
+
+  remove(name: string): void {
+    this.#files.delete(name)
+  }
+
+  removeAside(name: string, ended: () => void): void {
+    this.#do(() => {
+      this.remove(name)
+    }, ended)
+  }
+
+  soon(run: () => void): void {
+    this.#soon.push(run)
+  }
+
+  later(ms: number, run: () => void): void {
+    this.#schedule(quantise(this.#nowMs() + ms), run)
+  }
+
+  close(closed: () => void): void {
+    closed()
+  }
+
+  #do(deed: () => void, done: () => void): void {
+    this.#deeds.add(deed)
+    this.#schedule(this.#flushedAtMs(), () => {
+      this.#deeds.delete(deed)
+      deed()
+      done()
+    })
+  }
+
+  #flushedAtMs(): number {
+    const { flushMinMs, flushMeanMs } = this.#plan
+    return quantise(
+      Math.max(
+        this.#nowMs() + flushMinMs + exponential(this.#random, Math.max(0, flushMeanMs - flushMinMs)) + this.slowerByMs,
+        this.stalledUntilMs,
+      ),
+    )
+  }
+
+  #writeDurably(file: File, data: Uint8Array, position: number, durable: (error: unknown) => void): void {
+    if (data.length === 0) return this.#flushMark(file, durable)
+    const patch = write(file, data, position)
+    this.#writing = { file, patch }
+    this.#schedule(this.#flushedAtMs(), () => {
+      this.#writing = null
+      this.flushes++
+      file.unflushed = []
+      if (this.isFailingNext) return this.#refuse(file, patch, durable)
+      this.#uncovered = { file, from: position }
+      if (this.isMisdirectingNext) this.#misdirect(data)
+      durable(null)
+    })
+  }
+
+  /** Only the mark is flushed without being written to. It covers what was durable when its flush began. */
+  #flushMark(file: File, durable: (error: unknown) => void): void {
+    const { unflushed } = file
+    const covered = this.#uncovered
+    this.#schedule(this.#flushedAtMs(), () => {
+      file.unflushed = file.unflushed.filter((patch) => !unflushed.includes(patch))
+      if (this.#uncovered === covered) this.#uncovered = null
+      durable(null)
+    })
+  }
+
+  /** A flush has failed. Its pages count as clean now: what is in them may still be read, until the power fails. */
+  #refuse(file: File, patch: Patch, durable: (error: unknown) => void): void {
+    this.isFailingNext = false
+    this.hasFailed = true
+    this.#onStruck('fsync-error')
+    const end = patch.at + patch.bytes.length
+    const read = file.data.slice(patch.at, end)
+    this.#tear(file, patch)
+    if (this.#random.next() < FAILED_BUT_READ_SHARE) {
+      file.lost.push({ at: patch.at, bytes: file.data.slice(patch.at, end) })
+      file.data.set(read, patch.at)
+    }
+    durable(new Error('EIO'))
+  }
+
+  /** Files of which at least `bytesMin` bytes are in use and durable, and damage to them can be told. */
+  #places(bytesMin: number): readonly { readonly data: Uint8Array; readonly end: number }[] {
+    return [...this.#files].flatMap(([name, file]) => {
+      let end = file.data.length
+      while (end > 0 && file.data[end - 1] === 0) end--
+      if (file === this.#writing?.file) end = Math.min(end, this.#writing.patch.at)
+      if (file === this.#uncovered?.file) end = Math.min(end, this.#uncovered.from)
+      return name === MARK || end < bytesMin ? [] : [{ data: file.data, end }]
+    })
+  }
+
+  /** The first sector of a flush that has just ended is written over another one's place too. */
+  #misdirect(data: Uint8Array): void {
+    const { sectorBytes } = this.#plan
+    const place = pick(this.#random, this.#places(sectorBytes))
+    if (place === undefined) return
+    this.isMisdirectingNext = false
+    this.#onStruck('misdirected-write')
+    place.data.set(
+      data.subarray(0, sectorBytes),
+      this.#random.integer(0, Math.floor(place.end / sectorBytes)) * sectorBytes,
+    )
+  }
+
+  /** Of the sectors of a write only some are on the medium; the others are as they were. */
+  #tear(file: File, { at: from, bytes }: Patch): void {
+    const { sectorBytes, tornShare } = this.#plan
+    const to = from + bytes.length
+    let [kept, gone] = [0, 0]
+    for (let at = from; at < to;) {
+      const next = Math.min(to, at + sectorBytes - (at % sectorBytes))
+      if (this.#random.next() < tornShare) kept++
+      else {
+        file.data.set(bytes.subarray(at - from, next - from), at)
+        gone++
+      }
+      at = next
+    }
+    if (kept > 0 && gone > 0) this.counts.tornWrites++
+    else if (gone > 0) this.counts.lostWrites++
+  }
+}
+
+/** Writes into the memory of the system; gives what the medium has in that place. */
+function write(file: File, data: Uint8Array, at: number): Patch {
+  const known = file.unflushed.find((patch) => patch.at === at && patch.bytes.length === data.length)
+  const patch = known ?? { at, bytes: file.data.slice(at, at + data.length) }
+  if (known === undefined) file.unflushed.push(patch)
+  file.data.set(data, at)
+  // Pages that are written again are no longer clean.
+  for (const { at: lostAt, bytes } of file.lost) {
+    const from = Math.max(at, lostAt)
+    const to = Math.min(at + data.length, lostAt + bytes.length)
+    if (from < to) bytes.set(data.subarray(from - at, to - at), from - lostAt)
+  }
+  return patch
+}

@@ -1,0 +1,86 @@
+/** All updates of one run, read from the durable records of its members. The invariants of the run share it. */
+import { ByteReader } from '#core/base'
+import { covers, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '#managed/core/clock'
+import type { StoreHost } from '#managed/core/machine'
+import {
+  decodeMessage,
+  readUpdate,
+  RECORDS,
+  type MultiPrimaryMachine,
+  type Update,
+} from '#managed/core/replication/multi-primary'
+import type { NodeView } from '../../invariant'
+
+export type Node = NodeView<StoreHost<MultiPrimaryMachine>>
+
+export const replicaOf = (node: Node) => node.machine.store.member.replica
+
+interface Disk {
+  read: number
+  vector: Vector
+  /** Keys that have changed since the member was last at rest. */
+  readonly touched: Set<string>
+}
+
+export class Journal {
+  /** The updates that the last step made durable, each with what its member had applied before. */
+  applied: { readonly update: Update; readonly before: Vector }[] = []
+  /** The keys to look at now: they have changed, and the member's memory holds nothing beyond its disk. */
+  atRest: readonly string[] = []
+  /** By writer and number. */
+  readonly #updates = new Map<string, Update[]>()
+  readonly #byName = new Map<string, Update[]>()
+  readonly #disks = new Map<string, Disk>()
+
+  update(dot: Dot): Update | undefined {
+    return this.#updates.get(dot.writer)?.[dot.number]
+  }
+
+  updatesOf(name: string, vector: Vector): Update[] {
+    return this.#byName.get(name)?.filter(({ dot }) => covers(vector, dot)) ?? []
+  }
+
+  durable({ id }: Node): Vector {
+    return this.#disks.get(id)?.vector ?? EMPTY_VECTOR
+  }
+
+  restart(node: Node): void {
+    this.#disks.set(node.id, { read: 0, vector: replicaOf(node).applied, touched: new Set(this.#byName.keys()) })
+    this.step(node)
+    // Their order cannot be judged: a snapshot holds an unknown part of them.
+    this.applied = []
+  }
+
+  step(node: Node): void {
+    const { id, durable = [] } = node
+    const disk = this.#disks.get(id) ?? { read: 0, vector: EMPTY_VECTOR, touched: new Set<string>() }
+    this.#disks.set(id, disk)
+    this.applied = []
+    this.atRest = []
+    for (let record; (record = durable[disk.read]); disk.read++) {
+      const reader = new ByteReader(record.payload)
+      // The number of the record, and its time.
+      reader.varint()
+      reader.varint()
+      if (record.type === RECORDS.update) this.#note(disk, readUpdate(reader).update)
+      const part = record.type === RECORDS.part ? decodeMessage(reader.raw(reader.left)) : null
+      if (part?.kind !== 'state' || !part.isLast) continue
+      disk.vector = join(disk.vector, part.vector)
+      for (const name of this.#byName.keys()) disk.touched.add(name)
+    }
+    if (disk.touched.size === 0 || node.machine.status().persistedIndex < node.machine.status().lastIndex) return
+    this.atRest = [...disk.touched]
+    disk.touched.clear()
+  }
+
+  #note(disk: Disk, update: Update): void {
+    this.applied.push({ update, before: disk.vector })
+    disk.vector = withDot(disk.vector, update.dot)
+    disk.touched.add(update.name)
+    if (this.update(update.dot)) return
+    const line = this.#updates.get(update.dot.writer) ?? []
+    line[update.dot.number] = update
+    this.#updates.set(update.dot.writer, line)
+    this.#byName.set(update.name, [...(this.#byName.get(update.name) ?? []), update])
+  }
+}

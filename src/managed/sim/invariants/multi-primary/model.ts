@@ -1,0 +1,40 @@
+/**
+ * What a key must show after these updates, by definition and without the merge of the product. An update stands after
+ * its causes in the list.
+ */
+import { toHex } from '#core/base'
+import { covers, dotText, EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'
+import type { ConflictPolicy } from '#managed/core/replication/keys'
+import type { Update } from '#managed/core/replication/multi-primary'
+
+export const countAfter = (updates: readonly Update[]): number =>
+  updates.reduce((sum, { change }) => sum + (change?.kind === 'add' ? change.delta : 0), 0)
+
+/** Returns the elements with an add that no removal of them had seen, in hexadecimal. */
+export function elementsAfter(updates: readonly Update[]): string[] {
+  const removed = new Map<string, Vector>()
+  const elements = new Set<string>()
+  for (const { change, dot, after } of [...updates].reverse()) {
+    if (change?.kind !== 'set-add' && change?.kind !== 'set-remove') continue
+    const element = toHex(change.value)
+    const seen = removed.get(element) ?? EMPTY_VECTOR
+    if (change.kind === 'set-remove') removed.set(element, join(seen, after))
+    else if (!covers(seen, dot)) elements.add(element)
+  }
+  return [...elements].sort()
+}
+
+/** Returns the dots of the values that no write has replaced; under `last-write` only that of the winner. */
+export function valuesAfter(updates: readonly Update[], policy: ConflictPolicy): string[] {
+  const replaced = updates
+    .map(({ change, after }) => (change?.kind === 'write' ? change.seen : null) ?? after)
+    .reverse()
+  const standing = updates
+    .filter(({ change, dot }) => change !== null && !replaced.some((seen) => covers(seen, dot)))
+    .sort((one, other) => other.stamp - one.stamp || (other.dot.writer > one.dot.writer ? 1 : -1))
+  return standing
+    .slice(0, policy === 'last-write' ? 1 : undefined)
+    .filter(({ change }) => change?.kind === 'write' && change.value !== null)
+    .map(({ dot }) => dotText(dot))
+    .sort()
+}

@@ -1,0 +1,53 @@
+/** What a leader may answer reads by. */
+import type { PaxosMachine } from '#managed/core/paxos'
+import { eachStep, type NodeView } from '../../invariant'
+import { eachFact } from './value'
+
+export const readIndex = eachFact(
+  'Linearizable reads: a read sees all that was known to be chosen when its round began',
+  "Ongaro's thesis, section 6.4, with ballots; Paxos Made Live, section 5.2, for leases",
+  () => {
+    let chosen = 0
+    const floors = new Map<string, number>()
+    return (fact, { id }) => {
+      if (fact.kind === 'chosen') chosen = Math.max(chosen, fact.entry.slot)
+      if (fact.kind !== 'read-begun' && fact.kind !== 'read-safe') return null
+      const round = `${id}/${fact.ballot}/${fact.round}`
+      const floor = floors.get(round) ?? chosen
+      if (fact.kind === 'read-begun') floors.set(round, chosen)
+      else floors.delete(round)
+      return fact.kind === 'read-safe' && fact.index < floor
+        ? `${id} serves a read as of slot ${fact.index}, and slot ${floor} was chosen before it began.`
+        : null
+    }
+  },
+)
+
+/**
+ * Whoever may propose in the next slot of a leader with a lease, in a later ballot: that leader would answer reads
+ * without what is chosen there.
+ */
+export const leaderLease = eachStep<PaxosMachine>(
+  'Lease: no later ballot is prepared for the slots of a leader that holds one',
+  'Chandra et al., Paxos Made Live, section 5.2',
+  (world) => {
+    const broken = (holder: NodeView<PaxosMachine>, other: NodeView<PaxosMachine>): string | null => {
+      const [held, later] = [holder.machine.inspect, other.machine.inspect]
+      if (!held.holdsLease || later.reigns <= held.reigns) return null
+      const next = held.history.at(holder.machine.status().committedIndex + 1)
+      return later.isPreparedFor(next)
+        ? `${other.id} is prepared in ballot ${later.reigns} while ${holder.id} holds the lease of ballot ${held.reigns}.`
+        : null
+    }
+    return (node) => {
+      const { options, reigns } = node.machine.inspect
+      if (options.reads !== 'lease' || reigns === 0) return null
+      for (const other of world.nodes) {
+        if (other.id === node.id || !other.isUp) continue
+        const found = broken(node, other) ?? broken(other, node)
+        if (found !== null) return found
+      }
+      return null
+    }
+  },
+)

@@ -1,0 +1,103 @@
+/**
+ * What the disks of a quorum cluster hold and have ever held, read from their records. All invariants of one run share
+ * it.
+ */
+import { ByteReader } from '#core/base'
+import { EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'
+import type { StoreHost } from '#managed/core/machine'
+import { highestStamp, type KeyState } from '#managed/core/replication/keys'
+import { readEntry, RECORDS, type QuorumMachine } from '#managed/core/replication/quorum'
+import type { Version } from '#managed/core/statemachine'
+import type { NodeView, World } from '../../invariant'
+
+export type Node = NodeView<StoreHost<QuorumMachine>>
+
+/** A key on one disk. Forgetting does not change it. */
+export interface Held {
+  readonly seen: Vector
+  readonly stamp: number
+  readonly versions: readonly Version[]
+}
+
+export interface Stored {
+  readonly name: string
+  readonly before: Held
+  readonly state: KeyState
+}
+
+export interface Write extends Version {
+  readonly name: string
+}
+
+const NOTHING: Held = { seen: EMPTY_VECTOR, stamp: 0, versions: [] }
+const SHARED = new WeakMap<object, Disks>()
+
+export class Disks {
+  /** What the last step made durable. */
+  stored: Stored[] = []
+  readonly #writes = new Map<string, Map<number, Write>>()
+  readonly #keys = new Map<string, Map<string, Held>>()
+  readonly #read = new Map<string, number>()
+
+  static of({ nodes }: World): Disks {
+    const disks = SHARED.get(nodes) ?? new Disks()
+    SHARED.set(nodes, disks)
+    return disks
+  }
+
+  /** The writes of a member by their numbers. */
+  writes(id: string): Map<number, Write> {
+    return within(this.#writes, id)
+  }
+
+  /** The keys on the present disk of a node, or on an earlier one. */
+  keys(node: Node, refills = node.refills ?? 0): Map<string, Held> {
+    return within(this.#keys, `${node.id} ${refills}`)
+  }
+
+  /** The states that have become durable since the last step of the node. */
+  unread({ id, durable = [] }: Node): readonly Pick<Stored, 'name' | 'state'>[] {
+    return durable
+      .slice(this.#read.get(id) ?? 0)
+      .filter(({ type }) => type === RECORDS.state)
+      .map(({ payload }) => {
+        const reader = new ByteReader(payload)
+        // The number that the host gave the record.
+        reader.varint()
+        return readEntry(reader)
+      })
+  }
+
+  step(node: Node): void {
+    const count = node.durable?.length ?? 0
+    this.stored = []
+    if (this.#read.get(node.id) === count) return
+    for (const { name, state } of this.unread(node)) this.#note(node, name, state)
+    this.#read.set(node.id, count)
+  }
+
+  /** A crash may have kept records that were not known to be durable. */
+  restart(node: Node): void {
+    const { keys } = node.machine.store.member.replica
+    this.stored = []
+    this.#read.set(node.id, node.durable?.length ?? 0)
+    for (const name of keys.names()) this.#note(node, name, keys.get(name))
+  }
+
+  #note(node: Node, name: string, state: KeyState): void {
+    const keys = this.keys(node)
+    const before = keys.get(name) ?? NOTHING
+    keys.set(name, {
+      seen: join(before.seen, state.context),
+      stamp: Math.max(before.stamp, highestStamp(state)),
+      versions: state.versions,
+    })
+    this.stored.push({ name, before, state })
+  }
+}
+
+function within<Key, Value>(maps: Map<string, Map<Key, Value>>, name: string): Map<Key, Value> {
+  const map = maps.get(name) ?? new Map<Key, Value>()
+  maps.set(name, map)
+  return map
+}

@@ -1,0 +1,176 @@
+/**
+ * What is committed or acknowledged is on disks. Majorities are counted here, so that a fault in core/quorum does not
+ * hide.
+ */
+import type { Configuration, Member, PeerView, RaftInspector, RaftMachine } from '#managed/core/raft'
+import { eachStep, type Invariant, type NodeView } from '../../invariant'
+import { DurableLog } from './durable-log'
+
+type Has = (id: string) => boolean
+
+const count = (members: readonly Member[], has: Has): { voters: number; having: number } => {
+  const voters = members.filter(({ kind }) => kind !== 'learner')
+  return { voters: voters.length, having: voters.filter(({ id }) => has(id)).length }
+}
+
+/** True where more than half of the voters have it; of both halves of a joint configuration. */
+const majorityHas = ({ members, outgoing }: Configuration, has: Has): boolean =>
+  [members, outgoing ?? members].every((half) => {
+    const { voters, having } = count(half, has)
+    return having * 2 > voters
+  })
+
+/** True where every quorum has a member that has it: those that do not are no quorum. */
+const everyQuorumHas = ({ members, outgoing }: Configuration, has: Has): boolean =>
+  [members, outgoing ?? members].some((half) => {
+    const { voters, having } = count(half, has)
+    return (voters - having) * 2 <= voters
+  })
+
+/** What a leader takes a follower to hold is on that follower's disk, in the leader's term at least. */
+export const acknowledgedIsDurable = eachStep<RaftMachine>(
+  'Acknowledged Is Durable',
+  'Ongaro and Ousterhout 2014, figure 2: persistent state is on stable storage before an answer',
+  (world) => {
+    const matches = new WeakMap<PeerView, number>()
+    return ({ id, machine: { inspect } }) => {
+      if (inspect.role !== 'leader') return null
+      for (const peer of inspect.peers) {
+        if (matches.get(peer) === peer.match) continue
+        matches.set(peer, peer.match)
+        const theirs = world.nodes.find((node) => node.id === peer.id)?.machine.inspect
+        // One that has gone on to a later term may have replaced what it acknowledged in this one.
+        if (theirs?.term !== inspect.term) continue
+        if (theirs.persisted < peer.match)
+          return `${id} takes ${peer.id} to hold ${peer.match}, of which only ${theirs.persisted} is on its disk`
+      }
+      return null
+    }
+  },
+)
+
+/** What a member said last. */
+interface Said {
+  readonly incarnation: number
+  readonly committed: number
+  readonly configuration: Configuration
+  readonly persisted: number
+  readonly persistedTerm: number
+  readonly installing: RaftInspector['installing']
+}
+
+/**
+ * What a leader commits lies on the disks of a majority; and what a member said to be durable is there when it comes
+ * back. A leader may commit before its own disk is done, since it counts itself only then.
+ */
+export const committedIsDurable: Invariant<RaftMachine> = {
+  name: 'CommittedIsDurable',
+  source: 'TLA+ specification of etcd-io/raft; thesis, section 10.2.1',
+  begin: (world) => {
+    // A member's own word may be wrong, and may be of a log that has changed since.
+    const disks = new Map<string, DurableLog>()
+    const diskOf = (node: NodeView<RaftMachine>): DurableLog => {
+      const disk = disks.get(node.id) ?? new DurableLog()
+      disks.set(node.id, disk)
+      return disk.look(node)
+    }
+    const said = new Map<string, Said>()
+    return {
+      afterStep: ({ id, incarnation, machine: { inspect } }) => {
+        const before = said.get(id)
+        const { role, committed, configuration, persisted, installing } = inspect
+        said.set(id, {
+          incarnation,
+          committed,
+          configuration,
+          persisted,
+          persistedTerm: inspect.termOf(persisted) ?? 0,
+          installing,
+        })
+        if (role !== 'leader' || before?.incarnation !== incarnation || committed <= before.committed) return null
+        const term = inspect.termOf(committed)
+        const has = (other: string): boolean =>
+          world.nodes.some((node) => node.id === other && diskOf(node).has(committed, term))
+        // One turn may commit by the old configuration, put the next one in force, and commit by that one.
+        return majorityHas(before.configuration, has) || majorityHas(configuration, has)
+          ? null
+          : `${id} committed entry ${committed} of term ${term}, which is not on the disks of a majority`
+      },
+      afterRestart: ({ id, machine: { inspect } }) => {
+        const { persisted, persistedTerm, installing } = said.get(id) ?? {
+          persisted: 0,
+          persistedTerm: 0,
+          installing: null,
+        }
+        // A state that a leader has sent was on disk and not yet in force: what this log held behind its place was not
+        // that leader's (Raft, section 7).
+        if (
+          installing !== null &&
+          inspect.firstIndex === installing.index + 1 &&
+          inspect.termOf(installing.index) === installing.term
+        )
+          return null
+        const term = inspect.firstIndex > persisted ? persistedTerm : (inspect.termOf(persisted) ?? 0)
+        return term === persistedTerm
+          ? null
+          : `${id} came back without entry ${persisted} of term ${persistedTerm}, which it had said to be durable`
+      },
+    }
+  },
+}
+
+/**
+ * Every quorum has a member whose log contains the committed prefix. Looked at when a leader commits, and when a log
+ * was cut or came back from its disk.
+ */
+export const quorumLogInv: Invariant<RaftMachine> = {
+  name: 'QuorumLogInv',
+  source: 'TLA+ specification of etcd-io/raft',
+  begin: (world) => {
+    const seen = new Map<
+      string,
+      { readonly logVersion: number; readonly committed: number; readonly configuration: Configuration }
+    >()
+    /** The newest entry that a leader was seen to commit, and by which configuration. */
+    let newest: { readonly index: number; readonly term: number; readonly configuration: Configuration } | null = null
+
+    const check = (): string | null => {
+      if (newest === null) return null
+      const { index, term, configuration } = newest
+      const has = (id: string): boolean => {
+        const node = world.nodes.find((each) => each.id === id)
+        if (node === undefined) return false
+        const { inspect } = node.machine
+        if (inspect.firstIndex > index) return true
+        // What a crashed member had not yet on its disk is gone.
+        return (node.isUp || inspect.persisted >= index) && inspect.termOf(index) === term
+      }
+      return everyQuorumHas(configuration, has)
+        ? null
+        : `there is a quorum without entry ${index} of term ${term}, which is committed`
+    }
+
+    const look = ({ id, machine: { inspect } }: NodeView<RaftMachine>): boolean => {
+      const before = seen.get(id)
+      const { role, logVersion, committed, configuration } = inspect
+      seen.set(id, { logVersion, committed, configuration })
+      const hasCommitted = role === 'leader' && committed > Math.max(before?.committed ?? 0, newest?.index ?? 0)
+      // The one that it was committed by: a change may have been appended in this very step.
+      if (hasCommitted)
+        newest = {
+          index: committed,
+          term: inspect.termOf(committed) ?? 0,
+          configuration: before?.configuration ?? configuration,
+        }
+      return before?.logVersion !== logVersion || hasCommitted
+    }
+
+    return {
+      afterStep: (node) => (look(node) ? check() : null),
+      afterRestart: (node) => {
+        look(node)
+        return check()
+      },
+    }
+  },
+}

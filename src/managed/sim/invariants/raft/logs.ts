@@ -1,0 +1,141 @@
+/** What logs hold, each by itself and compared with each other. */
+import type { Entry, PeerView, RaftMachine } from '#managed/core/raft'
+import { eachStep, LastSeen } from '../../invariant'
+
+/** A leader never overwrites or deletes entries in its log; it only appends new entries. */
+export const leaderAppendOnly = eachStep<RaftMachine>(
+  'Leader Append-Only',
+  'Ongaro and Ousterhout 2014, figure 3; section 5.3',
+  () => {
+    const seen = new LastSeen<{
+      readonly term: number
+      readonly isOwn: boolean
+      readonly logVersion: number
+      readonly lastIndex: number
+    }>()
+    return (node) => {
+      const { term, role, logVersion, lastIndex } = node.machine.inspect
+      // A candidate too: from its own vote on, the log that it asked with is the one that it leads with.
+      const before = seen.replace(node, {
+        term,
+        isOwn: role === 'leader' || role === 'candidate',
+        logVersion,
+        lastIndex,
+      })
+      if (role !== 'leader' || before?.isOwn !== true || before.term !== term) return null
+      return logVersion !== before.logVersion || lastIndex < before.lastIndex
+        ? `${node.id}, which leads term ${term}, replaced entries of its own log`
+        : null
+    }
+  },
+)
+
+/** What an entry of an index and a term was first seen to be. */
+interface Seen {
+  readonly term: number
+  readonly prevTerm: number
+  /** Null until a node was seen that holds it with its data in memory. */
+  fingerprint: number | null
+}
+
+/**
+ * If two logs contain an entry with the same index and term, then the logs are identical in all entries up through the
+ * given index. By induction: an entry of one index and term is the same everywhere and follows an entry of the same
+ * term everywhere.
+ */
+export const logMatching = eachStep<RaftMachine>(
+  'Log Matching',
+  'Ongaro and Ousterhout 2014, figure 3; section 5.3',
+  () => {
+    const entries: (Seen[] | undefined)[] = []
+    const logs = new LastSeen<{ readonly logVersion: number; readonly lastIndex: number }>()
+
+    const check = (
+      id: string,
+      index: number,
+      term: number,
+      prevTerm: number,
+      entry: Entry | undefined,
+    ): string | null => {
+      const there = (entries[index] ??= [])
+      const same = there.find((each) => each.term === term)
+      const fingerprint = fingerprintOf(entry)
+      if (same === undefined) {
+        there.push({ term, prevTerm, fingerprint })
+        return null
+      }
+      if (same.prevTerm !== prevTerm)
+        return `entry ${index} of term ${term} follows term ${prevTerm} on ${id} and term ${same.prevTerm} elsewhere`
+      if (fingerprint !== null && same.fingerprint !== null && fingerprint !== same.fingerprint)
+        return `entry ${index} of term ${term} is another one on ${id}`
+      same.fingerprint ??= fingerprint
+      return null
+    }
+
+    return (node) => {
+      const { inspect } = node.machine
+      const { logVersion, lastIndex, firstIndex, replacedFrom } = inspect
+      const before = logs.replace(node, { logVersion, lastIndex })
+      let from = firstIndex
+      if (before?.logVersion === logVersion) from = before.lastIndex + 1
+      // More than one replacement may lie between: then all is looked at again.
+      else if (before && before.logVersion + 1 === logVersion) from = Math.min(before.lastIndex + 1, replacedFrom)
+      for (let index = Math.max(from, firstIndex); index <= lastIndex; index++) {
+        const broken = check(
+          node.id,
+          index,
+          inspect.termOf(index) ?? 0,
+          inspect.termOf(index - 1) ?? 0,
+          inspect.entryInMemory(index),
+        )
+        if (broken !== null) return broken
+      }
+      return null
+    }
+  },
+)
+
+/** FNV-1a over the kind, the length and the data; null where the data is not in memory. */
+export function fingerprintOf(entry: Entry | undefined): number | null {
+  if (entry === undefined || entry.kind === 'stripped') return null
+  const { kind, data } = entry
+  let hash = 0x811c9dc5 ^ kind.length ^ (data.length << 8)
+  for (let i = 0; i < data.length; i++) hash = Math.imul(hash ^ (data[i] as number), 0x01000193)
+  return hash >>> 0
+}
+
+/**
+ * What the log has left behind is in a snapshot of what is applied; what is applied is committed; what is committed is
+ * in the log.
+ */
+export const logBounds = eachStep<RaftMachine>(
+  'Snapshot <= Applied <= Commit <= Last',
+  'Ongaro and Ousterhout 2014, section 7 and figure 2',
+  () => (node) => {
+    const { firstIndex, applied, committed, lastIndex } = node.machine.inspect
+    if (firstIndex - 1 <= applied && applied <= committed && committed <= lastIndex) return null
+    return `${node.id} begins behind ${firstIndex - 1}, has applied ${applied}, committed ${committed} and ends at ${lastIndex}`
+  },
+)
+
+/** In one reign the match index of a follower never goes back, and its next index is above it. */
+export const progressOrder = eachStep<RaftMachine>(
+  'Monotonic Match, Next Above Match',
+  'Ongaro and Ousterhout 2014, figure 2: nextIndex and matchIndex',
+  () => {
+    // By the view, which is another one for each reign, and for a member that left and came back, perhaps with an empty
+    // disk.
+    const matches = new WeakMap<PeerView, number>()
+    return ({ id, machine: { inspect } }) => {
+      if (inspect.role !== 'leader') return null
+      for (const peer of inspect.peers) {
+        if (peer.next <= peer.match)
+          return `${id} would send ${peer.id} entry ${peer.next}, which it holds already (match ${peer.match})`
+        const before = matches.get(peer) ?? 0
+        if (peer.match < before) return `${id} takes the match index of ${peer.id} back from ${before} to ${peer.match}`
+        if (peer.match !== before) matches.set(peer, peer.match)
+      }
+      return null
+    }
+  },
+)

@@ -1,0 +1,112 @@
+/** One simulated node: its process, which comes and goes, and its disk, which stays. */
+import type { Random } from '#core/base'
+import type { LogRecord, ProtocolMachine } from '../core/machine'
+import type { Driver } from '../runtime/driver'
+import type { CountedMachine } from './application'
+import type { SimulatedDisk } from './disk'
+import type { NodeView } from './invariant'
+
+/** What waits for a paused process. */
+export type Waiting =
+  | { readonly kind: 'message'; readonly from: string; readonly bytes: Uint8Array }
+  | { readonly kind: 'request'; readonly run: (node: SimulatedNode) => void }
+
+export class SimulatedNode implements NodeView {
+  /** Its identity; twins share one. */
+  readonly id: string
+  readonly index: number
+  /** 0, or 1 for the second of two twins. */
+  readonly copy: number
+  readonly isByzantine: boolean
+  readonly disk: SimulatedDisk
+  durable: LogRecord[] = []
+  released = 0
+  readonly random: Random
+  incarnation = 0
+  isUp = false
+  isPaused = false
+  /** Its disk is damaged and it does not start any more. */
+  isRotten = false
+  /** It was removed from the group, and its process and its disk are gone for good. */
+  isGone = false
+  /** Damage was done to its disk by plan. */
+  isDamaged = false
+  /** How often it was given an empty disk. */
+  refills = 0
+  /** How far its wall clock has jumped. */
+  jumpedMs = 0
+  /** Its storage has failed and it must say nothing more. */
+  hasStopped = false
+  /** How many faults hold it down now. */
+  downBy = 0
+  pausedBy = 0
+  driver: Driver | null = null
+  application: CountedMachine | null = null
+  committed = 0
+  firstIndex = 0
+  replacements = 0
+  /** How fast its clock runs. */
+  rate = 1
+  /** Its ticks wait until then, after a jump back. */
+  silentUntilMs = 0
+  isFlushDue = false
+  isTurnPlanned = false
+  missedTicks = 0
+  /** The latencies of scripted writes since its last report; null unless its metrics are read. */
+  commitsMs: number[] | null = null
+  readonly inbox: Waiting[] = []
+  #machine: ProtocolMachine | null = null
+
+  constructor(
+    id: string,
+    index: number,
+    copy: number,
+    isByzantine: boolean,
+    random: Random,
+    makeDisk: (node: SimulatedNode) => SimulatedDisk,
+  ) {
+    this.id = id
+    this.index = index
+    this.copy = copy
+    this.isByzantine = isByzantine
+    this.random = random
+    this.disk = makeDisk(this)
+  }
+
+  /** Of the running incarnation; of the last one where it is down. */
+  get machine(): ProtocolMachine {
+    if (this.#machine === null) throw new Error(`${this.id} has never started`)
+    return this.#machine
+  }
+
+  set machine(machine: ProtocolMachine) {
+    this.#machine = machine
+  }
+
+  /** Forgets what belonged to the last process. */
+  beginProcess(): void {
+    this.incarnation++
+    this.hasStopped = false
+    this.isFlushDue = false
+    this.isTurnPlanned = false
+    this.missedTicks = 0
+    this.committed = 0
+    this.firstIndex = 0
+    this.replacements = 0
+  }
+
+  endProcess(): void {
+    this.isUp = false
+    this.isPaused = false
+    this.driver = null
+    this.inbox.length = 0
+  }
+
+  get hasStarted(): boolean {
+    return this.#machine !== null
+  }
+
+  get isRunning(): boolean {
+    return this.isUp && !this.isPaused
+  }
+}

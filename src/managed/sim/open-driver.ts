@@ -1,0 +1,122 @@
+/** Opens the real driver over the simulated ports. */
+import type { Result } from '#core/base'
+import type { LogRecord, MachineEvent } from '../core/machine'
+import type { ReportedMember } from '#core/observation'
+import { Driver } from '../runtime/driver'
+import type { RecoveredRecord, Storage } from '../runtime/ports'
+import type { CountedMachine } from './application'
+import type { Decisions } from './configuration'
+import type { SimulatedNode } from './node'
+import type { SimulationPlan } from './plan'
+import type { AdaptedProtocol } from './protocols'
+import type { Rests } from './rests'
+import { streamOf } from './streams'
+import type { Trace } from './trace'
+
+/** The wall time at which a simulation begins: far enough from 0 for clocks to jump back. */
+const WALL_START_MS = 86_400_000
+
+interface Around {
+  readonly plan: SimulationPlan
+  readonly adapted: AdaptedProtocol
+  readonly founders: readonly ReportedMember[]
+  readonly configuration: Decisions | null
+  readonly trace: Trace
+  readonly rests: Rests | null
+  readonly nowMs: number
+  send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void
+  restored(node: SimulatedNode, index: number): void
+}
+
+export function openDriver(
+  cluster: Around,
+  node: SimulatedNode,
+  application: CountedMachine,
+  recovered: readonly RecoveredRecord[],
+  onEvent: (event: MachineEvent) => void,
+): Result<Driver, 'corrupt'> {
+  const { plan, adapted } = cluster
+  const { options } = plan
+  const { incarnation, id, copy } = node
+  return Driver.open({
+    protocol: adapted.open(id, copy, node.refills > 0),
+    groupId: 'simulated',
+    nodeId: id,
+    members: cluster.founders.some((member) => member.id === id)
+      ? cluster.founders
+      : [...cluster.founders, { id, name: id, address: id, voter: false }],
+    timing: plan.timing,
+    random: streamOf(plan.seed, `machine ${id} ${copy} ${incarnation}`),
+    storage: accountedFor(node, recovered),
+    transport: {
+      send: (to, bytes, kind) => {
+        if (node.incarnation === incarnation) cluster.send(node, to, bytes, kind ?? '')
+      },
+      statistics: () => [],
+    },
+    stateMachine: application,
+    wallMs: () =>
+      Math.floor(WALL_START_MS + cluster.nowMs + (plan.store?.wallSkewsMs[node.index] ?? 0) + node.jumpedMs),
+    recovered,
+    onRestored: (index) => {
+      cluster.restored(node, index)
+    },
+    requestFlush: () => {
+      if (node.incarnation === incarnation) node.isFlushDue = true
+    },
+    onEvent,
+    onBusy:
+      plan.rest &&
+      (() => {
+        cluster.rests?.busy(node)
+      }),
+    onReconfigure: (request) => {
+      cluster.configuration?.propose(node, request)
+    },
+    ...(plan.workload.sessionsPerLevel !== undefined && {
+      levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs },
+    }),
+    onStopped: () => {
+      if (node.incarnation !== incarnation) return
+      node.hasStopped = true
+      cluster.trace.did('fail-stop')
+    },
+    limits: {
+      appendBytesMax: options.appendBytesMax,
+      inflightMessagesMax: options.inflightMessagesMax,
+      logWindowBytesMax: options.logWindowBytesMax,
+      trailingEntriesMax: options.trailingEntriesMax,
+      snapshotChunkBytes: options.snapshotChunkBytes,
+      snapshotAfterEntries: options.snapshotAfterEntries === 0 ? Number.MAX_SAFE_INTEGER : options.snapshotAfterEntries,
+      snapshotExpansion: 0,
+      ...options.limits,
+    },
+  })
+}
+
+/** The node's disk; what it makes durable is noted before the node hears of it. */
+function accountedFor(node: SimulatedNode, recovered: readonly RecoveredRecord[]): Storage {
+  const { log } = node.disk
+  const durable: LogRecord[] = [...recovered]
+  const locations = recovered.map(({ location }) => location)
+  node.durable = durable
+  node.released = 0
+  return {
+    append: (records, done) => {
+      const placed = log.append(records, (result) => {
+        if (result.ok) {
+          durable.push(...records)
+          locations.push(...placed)
+        }
+        done(result)
+      })
+      return placed
+    },
+    release: (location) => {
+      while ((locations[node.released] ?? location) < location) node.released += 1
+      log.release(location)
+    },
+    read: (location) => log.read(location),
+    bytesUsed: () => log.bytesUsed(),
+  }
+}

@@ -1,0 +1,255 @@
+/** Plays the clients of a script, and keeps the history of what they asked and were told. */
+import { utf8Decode, utf8Encode, type Random } from '#core/base'
+import { HistoryRecorder, shown, type Operation, type Value } from '../../core/checker'
+import { SessionPositions, type Level } from '../../core/machine'
+import { decodeReply, encodeQuery, type Reply } from '../../core/statemachine'
+import type { ProposalOutcome, ReadOutcome } from '../../runtime/driver'
+import type { Cluster } from '../cluster'
+import { EVENTS } from '../events'
+import type { SimulatedNode } from '../node'
+import type { ScriptedClient, ScriptPlan, ScriptStep } from '../plan'
+import { streamOf } from '../streams'
+import { fingerprint } from '../trace-hash'
+import { ClientSession } from '../workload/session'
+
+/** One way between a client and a member. No fault of the network touches it. */
+const WAY_MS = 0.5
+/** After a refusal. */
+const RETRY_MS = 50
+/** How many election timeouts a request waits before it is sent again. */
+const RESEND_ELECTIONS = 2
+/** Client numbers from here on are of these clients. */
+const FIRST_CLIENT = 3_000
+
+type Outcome = ProposalOutcome | ReadOutcome
+
+export interface ScriptedOperation extends Operation {
+  /** The member that answered, or else the one that was asked last. */
+  readonly node: string
+  /** The latest reply of each member, also those that came after the end. */
+  readonly replies: Readonly<Record<string, Value>>
+}
+
+interface Request {
+  readonly step: ScriptStep
+  readonly bytes: Uint8Array
+  readonly note: { node: string; readonly replies: Record<string, Value> }
+  readonly end: (outcome: 'ok' | 'fail' | 'unknown', value?: Value) => void
+  level: Level
+  attempt: number
+  /** Attempts that were neither answered nor refused: a write may have taken effect. */
+  open: number
+  isEnded: boolean
+}
+
+/** Null for a key that holds nothing, and a list for siblings. Undefined if the reply is no result. */
+function valueOf(reply: Reply | null): Value | undefined {
+  const number = (bytes: Uint8Array | null): Value => bytes && Number(utf8Decode(bytes))
+  if (reply?.kind === 'value') return number(reply.value)
+  if (reply?.kind === 'number') return reply.value
+  if (reply?.kind === 'versions') return reply.versions.map(({ value }) => number(value))
+  return reply?.kind === 'done' || reply?.kind === 'not-found' ? null : undefined
+}
+
+export class Script {
+  readonly #cluster: Cluster
+  readonly #plan: ScriptPlan
+  readonly #recorder = new HistoryRecorder()
+  readonly #notes: Request['note'][] = []
+  readonly #commands = new Map<number, string>()
+  #written = 0
+
+  constructor(cluster: Cluster, plan: ScriptPlan) {
+    this.#cluster = cluster
+    this.#plan = plan
+    cluster.describeCommand = (command) => this.#commands.get(fingerprint(command)) ?? 'a command'
+    for (const [index, client] of plan.clients.entries()) {
+      const actor = new Actor(cluster, client, index, (step, key, then) => {
+        this.#begin(actor, step, key, then)
+      })
+      cluster.call(client.fromMs, () => {
+        actor.play(0)
+      })
+    }
+  }
+
+  operations(): readonly ScriptedOperation[] {
+    return this.#recorder
+      .history()
+      .operations.map((operation) => ({ ...operation, node: '', replies: {}, ...this.#notes[operation.index] }))
+  }
+
+  #begin(actor: Actor, step: ScriptStep, key: string, then: (value: Value) => void): void {
+    const cluster = this.#cluster
+    const { f } = step
+    const input = f === 'read' ? null : f === 'add' ? 1 : ++this.#written
+    const bytes =
+      f === 'read'
+        ? encodeQuery({ kind: 'get', key })
+        : actor.session.operateOnce(
+            f === 'add' ? { kind: 'add', key, delta: 1 } : { kind: 'put', key, value: utf8Encode(String(input)) },
+            0,
+          )
+    const about = {
+      client: actor.plan.name,
+      operation: this.#recorder.invoke(actor.plan.name, f, key, input, cluster.nowMs),
+      f,
+      key,
+    }
+    if (input !== null) {
+      cluster.adapted.issued(bytes)
+      cluster.ledger.asked(bytes)
+      this.#commands.set(fingerprint(bytes), `${f} ${key} ${input}`)
+    }
+    cluster.trace.tell({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input === null ? null : String(input) })
+    const request: Request = {
+      step,
+      bytes,
+      note: { node: '', replies: {} },
+      level: step.level ?? actor.plan.level ?? 'strong',
+      attempt: 0,
+      open: 0,
+      isEnded: false,
+      end: (outcome, value = null) => {
+        if (request.isEnded) return
+        request.isEnded = true
+        this.#recorder.complete(about.operation, outcome === 'unknown' ? 'info' : outcome, value, cluster.nowMs)
+        cluster.trace.counts[
+          outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown'
+        ]++
+        cluster.trace.hash.text(`${outcome} ${shown(value)}`)
+        cluster.trace.tell({
+          kind: 'completed',
+          atMs: cluster.nowMs,
+          ...about,
+          outcome,
+          value: value === null ? null : shown(value),
+          node: request.note.node,
+        })
+        then(value)
+      },
+    }
+    this.#notes.push(request.note)
+    cluster.call(cluster.nowMs + this.#plan.patienceMs, () => {
+      request.end(f !== 'read' && request.open > 0 ? 'unknown' : 'fail')
+    })
+    actor.attempt(request)
+  }
+}
+
+type Begin = (step: ScriptStep, key: string, then: (value: Value) => void) => void
+
+/** One client. It takes its steps one after the other. */
+class Actor {
+  readonly plan: ScriptedClient
+  readonly session: ClientSession
+  readonly #cluster: Cluster
+  readonly #begin: Begin
+  readonly #random: Random
+  readonly #positions = new SessionPositions()
+  /** The index of the member that it takes for the leader. */
+  #leader = 0
+
+  constructor(cluster: Cluster, plan: ScriptedClient, index: number, begin: Begin) {
+    this.#cluster = cluster
+    this.plan = plan
+    this.#begin = begin
+    this.session = new ClientSession(FIRST_CLIENT + index)
+    this.#random = streamOf(cluster.plan.seed, `actor ${index}`)
+  }
+
+  /** Takes the step at `place`, counted over all rounds, and then the following ones. */
+  play(place: number): void {
+    const cluster = this.#cluster
+    const { steps, rounds = 1, pauseMs = 0 } = this.plan
+    const step = steps[place % steps.length]
+    if (step === undefined || place >= rounds * steps.length) return
+    cluster.call(Math.max(step.atMs ?? 0, cluster.nowMs + pauseMs * (0.5 + this.#random.next())), () => {
+      this.#begin(step, step.key.replace('#', String(Math.floor(place / steps.length) + 1)), (value) => {
+        if (step.untilFound === true && value === null)
+          cluster.call(cluster.nowMs + RETRY_MS, () => {
+            this.play(place)
+          })
+        else this.play(place + 1)
+      })
+    })
+  }
+
+  attempt(request: Request): void {
+    if (request.isEnded) return
+    const cluster = this.#cluster
+    const {
+      ids,
+      plan: { store, timing },
+    } = cluster
+    const attempt = ++request.attempt
+    const at = request.step.at ?? ids[this.#leader % ids.length] ?? 'n1'
+    request.note.node = at
+    // Where no single member is believed, all are asked. Of twins, the client reaches the copy that its own member
+    // hears.
+    for (const id of this.#needed > 1 ? ids : [at])
+      this.#send(request, attempt, cluster.twins.hearer(cluster.node(id), at, 0))
+    // A store would carry out a write twice.
+    if (store) return
+    cluster.call(cluster.nowMs + RESEND_ELECTIONS * timing.electionTicks * timing.tickMs, () => {
+      if (request.attempt !== attempt || request.isEnded) return
+      this.#leader++
+      this.attempt(request)
+    })
+  }
+
+  get #needed(): number {
+    return this.#cluster.adapter.repliesNeeded(this.#cluster.ids.length)
+  }
+
+  #send(request: Request, attempt: number, node: SimulatedNode): void {
+    const cluster = this.#cluster
+    const arrivesAtMs = cluster.nowMs + WAY_MS
+    const done = (outcome: Outcome): void => {
+      if (outcome.kind === 'applied') node.commitsMs?.push(cluster.nowMs - arrivesAtMs)
+      cluster.call(cluster.nowMs + WAY_MS, () => {
+        this.#heard(request, attempt, node.id, outcome)
+      })
+    }
+    request.open++
+    // A process that is down refuses the connection.
+    if (!node.isUp) return done({ kind: 'busy' })
+    const positions = this.plan.hasSession === false ? new SessionPositions() : this.#positions
+    const demand = this.#needed > 1 ? undefined : positions.demand(request.level)
+    cluster.queue.push(arrivesAtMs, EVENTS.request, node, 0, 0, this.plan.name, ({ driver }: SimulatedNode) => {
+      if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
+      else driver?.propose(request.bytes, done, undefined, demand)
+    })
+  }
+
+  #heard(request: Request, attempt: number, nodeId: string, outcome: Outcome): void {
+    const cluster = this.#cluster
+    if ('reply' in outcome) {
+      const value = valueOf(decodeReply(outcome.reply))
+      if (value === undefined) return
+      const { replies } = request.note
+      replies[nodeId] = value
+      if (
+        request.isEnded ||
+        Object.values(replies).filter((each) => shown(each) === shown(value)).length < this.#needed
+      )
+        return
+      if (outcome.kind === 'applied') this.#positions.wrote(outcome.standing?.position ?? null)
+      else this.#positions.read(outcome.standing?.position ?? null)
+      request.note.node = nodeId
+      return request.end('ok', value)
+    }
+    if (outcome.kind === 'unknown') return
+    request.open--
+    if (request.isEnded || attempt !== request.attempt || this.#needed > 1) return
+    if (outcome.kind === 'unmet' && outcome.why === 'level-refused') request.level = 'eventual'
+    this.#leader =
+      outcome.kind === 'not-leader' && outcome.leaderId !== null
+        ? cluster.ids.indexOf(outcome.leaderId)
+        : this.#leader + 1
+    request.attempt++
+    cluster.call(cluster.nowMs + RETRY_MS, () => {
+      this.attempt(request)
+    })
+  }
+}

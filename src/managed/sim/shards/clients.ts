@@ -1,0 +1,211 @@
+/**
+ * All who ask the cluster for something: the drawn clients, and the operator, who also fills the store and runs the
+ * script.
+ */
+import { assert, utf8Encode } from '#core/base'
+import { all, ownerOf, parseSaga, parseTransaction, pause, type Procedure } from '../../core/shards'
+import { slotOf } from '#core/observation/slots'
+import { realSessions, shardStage, type RealSession } from '../sessions'
+import { exponential, streamOf } from '../streams'
+import { Caller } from './caller'
+import { OPERATOR, type ShardCluster } from './cluster'
+import { Histories } from './histories'
+import { operate } from './operator'
+import { textOf } from './oracle/contents'
+import type { Oracle } from './oracle/replay'
+import { REQUEST_KINDS, type Scripted } from './plan'
+import { filledValue, Requests, type Asker, type World } from './requests'
+import type { ScriptAnswer } from './types'
+
+const FILL_BATCH_KEYS = 500
+/** A client that pauses looks this often whether a move has begun. */
+const WAKE_EVERY_MS = 30
+
+export class Clients implements World {
+  readonly cluster: ShardCluster
+  readonly oracle: Oracle
+  readonly histories: Histories
+  readonly filled: string[] = []
+  readonly answers: ScriptAnswer[] = []
+  writeMsMax = 0
+  #operator: Caller
+  readonly #askers: Asker[]
+  readonly #sessions: readonly RealSession[]
+  #life = 0
+  #crashes = 0
+  /** The callers whose procedures are under way, once for each. */
+  #busy: Caller[] = []
+
+  constructor(cluster: ShardCluster, oracle: Oracle) {
+    this.cluster = cluster
+    this.oracle = oracle
+    this.histories = new Histories(cluster)
+    const { workload, changes } = cluster.plan
+    this.#operator = new Caller(cluster, OPERATOR)
+    this.#askers = Array.from({ length: workload.clients }, (_, i) =>
+      this.#askerOf(i + 1, new Caller(cluster, `c${i + 1}`)),
+    )
+    for (const asker of this.#askers) this.#begin(asker.caller, this.#work(asker))
+    this.#sessions = realSessions(shardStage(cluster), workload.realSessions)
+    for (const session of this.#sessions) session.begin()
+    this.#begin(this.#operator, this.#fill())
+    for (const wish of changes)
+      cluster.steps.schedule(wish, () => {
+        this.#begin(
+          this.#operator,
+          operate(wish, cluster, () => oracle.table),
+        )
+      })
+    for (const [at, request] of workload.script.entries())
+      cluster.steps.schedule(request, () => {
+        this.#begin(this.#operator, this.#scripted(request, at))
+      })
+  }
+
+  get isBusy(): boolean {
+    return this.#busy.length > 0 || this.#sessions.some(({ isWaiting }) => isWaiting)
+  }
+
+  /** Ends the drawn clients, or in a plan without them the script's client. Returns what starts new ones. */
+  crash(): () => void {
+    const dead = this.#askers.length > 0 ? this.#askers.map(({ caller }) => caller) : [this.#operator]
+    for (const caller of dead) caller.die()
+    this.#busy = this.#busy.filter((caller) => !dead.includes(caller))
+    const life = ++this.#life
+    if (this.#askers.length === 0) this.#operator = new Caller(this.cluster, OPERATOR, life)
+    this.#crashes++
+    return () => {
+      if (--this.#crashes > 0) return
+      for (const [at, old] of this.#askers.entries()) {
+        const asker = { ...old, caller: new Caller(this.cluster, `c${old.number}`, this.#life) }
+        this.#askers[at] = asker
+        this.#begin(asker.caller, this.#work(asker))
+      }
+    }
+  }
+
+  /** A client that knows nothing yet reads all keys. */
+  readAll(done: (areAnswered: boolean) => void): void {
+    const caller = new Caller(this.cluster, OPERATOR, ++this.#life)
+    const requests = new Requests(this, this.#askerOf(0, caller))
+    this.#begin(
+      caller,
+      (function* () {
+        done(yield* requests.readAll())
+      })(),
+    )
+  }
+
+  #askerOf(number: number, caller: Caller): Asker {
+    return {
+      number,
+      caller,
+      random: streamOf(this.cluster.plan.seed, `client ${number}`),
+      memory: { seen: new Map(), tokens: new Map(), written: 0 },
+    }
+  }
+
+  #begin(caller: Caller, procedure: Procedure<unknown>): void {
+    this.#busy.push(caller)
+    caller.begin(procedure, () => {
+      this.#busy.splice(this.#busy.indexOf(caller), 1)
+    })
+  }
+
+  *#work(asker: Asker): Procedure<void> {
+    const {
+      durationMs,
+      workload: { mix, thinkMs, rushMs },
+    } = this.cluster.plan
+    const requests = new Requests(this, asker)
+    const total = REQUEST_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0)
+    for (;;) {
+      const untilMs = this.cluster.nowMs + exponential(asker.random, thinkMs)
+      do
+        yield* pause(
+          Math.min(
+            untilMs - this.cluster.nowMs,
+            this.cluster.nowMs < this.cluster.movedAtMs + rushMs ? 1 : WAKE_EVERY_MS,
+          ),
+        )
+      while (this.cluster.nowMs < untilMs && this.cluster.nowMs >= this.cluster.movedAtMs + rushMs)
+      let draw = asker.random.next() * total
+      const kind = REQUEST_KINDS.find((each) => (draw -= mix[each] ?? 0) < 0)
+      if (kind === undefined || this.cluster.nowMs >= durationMs) return
+      yield* requests.make(kind)
+    }
+  }
+
+  *#fill(): Procedure<void> {
+    const {
+      firstTable,
+      plan: {
+        workload: { filled },
+      },
+    } = this.cluster
+    const keys = Array.from({ length: filled.keys }, (_, at) => `${filled.prefix}${at}`)
+    yield* all(
+      firstTable.groups.map(({ id }) => this.#fillWith(keys.filter((key) => ownerOf(firstTable, slotOf(key)) === id))),
+    )
+  }
+
+  *#fillWith(keys: readonly string[]): Procedure<void> {
+    const { cluster } = this
+    for (let from = 0; from < keys.length && cluster.nowMs < cluster.plan.durationMs;) {
+      const batch = keys.slice(from, from + FILL_BATCH_KEYS)
+      const write = batch.map((key) => ({ kind: 'put' as const, key, value: utf8Encode(filledValue(key)) }))
+      const { kind } = yield* this.#operator.router.transact(
+        { expect: [], read: [], write },
+        cluster.nowMs + cluster.plan.workload.patienceMs,
+      )
+      if (kind !== 'committed') continue
+      this.filled.push(...batch)
+      from += batch.length
+    }
+  }
+
+  *#scripted(request: Scripted, at: number): Procedure<void> {
+    const { cluster } = this
+    const askedAtMs = cluster.nowMs
+    const what = 'key' in request ? `${request.kind} ${request.key}` : request.kind
+    cluster.tell('request', `A client asks: ${what}`)
+    const answer = yield* this.#carryOut(request)
+    this.answers.push({ at, askedAtMs, answeredAtMs: cluster.nowMs, ...answer })
+    cluster.tell(
+      'answer',
+      `The client of ${what} is told: ${[answer.outcome, ...answer.values.map((value) => value ?? 'nothing')].join(', ')}`,
+    )
+  }
+
+  *#carryOut(request: Scripted): Procedure<Pick<ScriptAnswer, 'outcome' | 'values'>> {
+    const { router } = this.#operator
+    const untilMs = this.cluster.nowMs + this.cluster.plan.workload.patienceMs
+    if (request.kind === 'transact' || request.kind === 'saga') {
+      const parsed = request.kind === 'saga' ? parseSaga(request.text) : parseTransaction(request.text)
+      assert(parsed.ok, 'a script holds valid requests')
+      const outcome =
+        'steps' in parsed.value
+          ? yield* router.saga(parsed.value, untilMs)
+          : yield* router.transact(parsed.value, untilMs)
+      if (outcome.kind === 'committed' && outcome.id !== null)
+        this.oracle.commits.toldCommitted(outcome.id, 'its client')
+      return {
+        outcome: outcome.kind === 'failed' ? outcome.code : outcome.kind,
+        values: outcome.kind === 'committed' ? outcome.values.map(textOf) : [],
+      }
+    }
+    const { key } = request
+    const routed = yield* request.kind === 'put'
+      ? router.operate({ kind: 'put', key, value: utf8Encode(request.value) }, { untilMs })
+      : router.query({ kind: request.kind, key }, { untilMs })
+    if (routed.kind !== 'answered') return { outcome: routed.kind === 'failed' ? routed.code : routed.kind, values: [] }
+    const { reply } = routed
+    return {
+      outcome: 'ok',
+      values:
+        request.kind === 'put'
+          ? []
+          : [reply.kind === 'number' ? String(reply.value) : reply.kind === 'value' ? textOf(reply.value) : null],
+    }
+  }
+}

@@ -1,0 +1,64 @@
+/** What a simulation of a sharded cluster tells. All of it is plain JSON. */
+import type { ShardTable } from '#core/observation'
+import type { SimulationReport, Violation } from '../types'
+import type { ShardFault, ShardPlan, Step } from './plan'
+
+/** One line of the story. */
+export interface ShardEvent {
+  readonly kind: 'fault' | 'healed' | 'leader' | 'step' | 'request' | 'answer' | 'phase' | 'violated'
+  readonly atMs: number
+  readonly text: string
+  readonly group?: number
+  readonly step?: Step
+  /** The group has ended its part of a transaction so. */
+  readonly outcome?: 'commit' | 'abort'
+  /** What the step locks or changes. */
+  readonly keys?: readonly string[]
+  /** Of a fault that was aimed at `group`. Its `healed` has the same object. */
+  readonly fault?: { readonly kind: ShardFault['kind']; readonly nodes: readonly string[] }
+}
+
+export interface ShardSimulationOptions {
+  readonly onEvent?: (event: ShardEvent) => void
+  /** Stop only at the end, not at the first violation. */
+  readonly isGoingOn?: boolean
+}
+
+/** The answer to a request of the script. */
+export interface ScriptAnswer {
+  /** Its place in the script. */
+  readonly at: number
+  readonly askedAtMs: number
+  readonly answeredAtMs: number
+  /** `ok`, `committed`, `unmet`, `done`, `undone`, `running`, `unknown`, or the code of a failure, such as `locked`. */
+  readonly outcome: string
+  /** What it read. Null for a key that holds nothing. */
+  readonly values: readonly (string | null)[]
+}
+
+export interface ShardFigures {
+  /** Keys that came to another group, summed over all moves. */
+  readonly keysMoved: number
+  /** The table at the end, and how many keys each of its groups holds. */
+  readonly table: ShardTable
+  readonly keysByGroup: Readonly<Record<string, number>>
+  /** Transactions over several groups. `mixed`: one group committed what another aborted. */
+  readonly transactions: { readonly committed: number; readonly aborted: number; readonly mixed: number }
+  /** The longest time for which a group held keys for a transaction. */
+  readonly blockedMsMax: number
+  /** The longest time that a write of one key took. */
+  readonly writeMsMax: number
+  readonly answers: readonly ScriptAnswer[]
+}
+
+export interface ShardReport extends Omit<SimulationReport, 'plan' | 'liveness'> {
+  readonly plan: ShardPlan
+  /** With `isGoingOn`: the first violation of each invariant. */
+  readonly violations: readonly Violation[]
+  /**
+   * Three-phase commit broke *Atomic* in a plan that is not synchronous. The theory expects that, so `violation` is
+   * null.
+   */
+  readonly mixedOutcome: Violation | null
+  readonly figures: ShardFigures
+}

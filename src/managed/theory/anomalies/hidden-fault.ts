@@ -1,0 +1,93 @@
+/** Five Raft members under changing load, with a fault that the seed draws. The detectors see only their metrics. */
+import { seededRandom, type Random } from '#core/base'
+import { ClusterWatch, median, readingsOf, type MetricAnomaly, type SignalName } from '#core/foresight'
+import type { NodeObservation } from '#core/observation'
+import { scriptedPlan, Simulation, type FaultEvent, type ScriptedClient, type SimulationPlan } from '../../sim'
+
+export const MEMBER_IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
+export const HIDDEN_FAULT_KINDS = ['slow-disk', 'lossy-link', 'pause'] as const
+export type HiddenFault = Extract<FaultEvent, { kind: (typeof HIDDEN_FAULT_KINDS)[number] }>
+
+export interface HiddenFaultSetup {
+  /** How many members the fault strikes. */
+  readonly struck: number
+  readonly durationMs: number
+}
+
+export interface HiddenFaultRecord {
+  readonly durationMs: number
+  /** From the plan. */
+  readonly faults: readonly HiddenFault[]
+  readonly findings: readonly MetricAnomaly[]
+  /** For each member, a value per second; null if it is unknown. */
+  readonly series: Partial<Record<SignalName, readonly (number | null)[][]>>
+}
+
+/** The fault begins this long before the end. */
+const FAULT_BEFORE_END_MS = [13_000, 17_000] as const
+const FAULT_MS = [4_000, 11_000] as const
+/** Each phase of the load has its own rate. */
+const PHASE_MS = [3_000, 12_000] as const
+const WRITES_PER_SECOND = [1, 20] as const
+
+/** Uniform on a logarithmic scale. */
+const between = (random: Random, [low, high]: readonly [number, number]): number => low * (high / low) ** random.next()
+
+function drawLoad(random: Random, durationMs: number): ScriptedClient[] {
+  const clients: ScriptedClient[] = []
+  for (let fromMs = 0; fromMs < durationMs;) {
+    const [forMs, pauseMs] = [between(random, PHASE_MS), 1_000 / between(random, WRITES_PER_SECOND)]
+    const [steps, rounds] = [[{ f: 'write', key: 'k' } as const], Math.round(forMs / pauseMs)]
+    clients.push({ name: `c${clients.length + 1}`, fromMs, steps, rounds, pauseMs })
+    fromMs += forMs
+  }
+  return clients
+}
+
+function drawFaults(random: Random, { struck, durationMs }: HiddenFaultSetup): HiddenFault[] {
+  const atMs = Math.round(durationMs - between(random, FAULT_BEFORE_END_MS))
+  const time = { atMs, untilMs: Math.round(atMs + between(random, FAULT_MS)) }
+  const kinds = [
+    { kind: 'slow-disk', byMs: Math.round(between(random, [8, 100])) },
+    { kind: 'lossy-link', share: Math.round(between(random, [10, 50])) / 100 },
+    { kind: 'pause' },
+  ] as const
+  const [fault = kinds[0], first] = [kinds[random.integer(0, kinds.length)], random.integer(0, MEMBER_IDS.length)]
+  return [...MEMBER_IDS, ...MEMBER_IDS].slice(first, first + struck).map((node) => ({ ...fault, ...time, node }))
+}
+
+export function hiddenFaultPlan(
+  setup: HiddenFaultSetup,
+  seed: number,
+): SimulationPlan & Pick<HiddenFaultRecord, 'faults'> {
+  const random = seededRandom(seed)
+  const { durationMs } = setup
+  const [faults, clients] = [drawFaults(random, setup), drawLoad(random, durationMs)]
+  const delay = { shape: 'exponential', minMs: 0.2, meanMs: between(random, [0.5, 5]) } as const
+  const timing = { tickMs: 100, electionTicks: 10, heartbeatTicks: 2 }
+  const plan = scriptedPlan(
+    { protocol: 'raft', nodes: MEMBER_IDS.length, durationMs, clients, delay, timing },
+    seed,
+    [],
+  )
+  return { ...plan, faults, disk: { ...plan.disk, flushMeanMs: between(random, [1, 4]) } }
+}
+
+export function runHiddenFault(setup: HiddenFaultSetup, seed: number): HiddenFaultRecord {
+  const plan = hiddenFaultPlan(setup, seed)
+  const [watch, findings] = [new ClusterWatch(), [] as MetricAnomaly[]]
+  const responses = new Map<string, NodeObservation>()
+  const series: Partial<Record<SignalName, (number | null)[][]>> = {}
+  for (const moment of new Simulation(plan).metered()) {
+    const peers = moment.observations.flatMap(({ groups }) => groups[0]?.peers ?? [])
+    const watched = { ...moment, lag: peers.map(({ id, lag }) => ({ nodeId: id, ...lag })) }
+    findings.push(...watch.add(watched))
+    for (const { signal, values } of readingsOf(watched, responses).values())
+      for (const [nodeId, each] of values) {
+        series[signal] ??= MEMBER_IDS.map(() => Array<null>(plan.durationMs / 1_000 + 1).fill(null))
+        series[signal][MEMBER_IDS.indexOf(nodeId)]?.splice(moment.atMs / 1_000, 1, median(each))
+      }
+    for (const each of moment.observations) if (each.reachability === 'ok') responses.set(each.nodeId, each)
+  }
+  return { durationMs: plan.durationMs, faults: plan.faults, findings, series }
+}

@@ -1,0 +1,257 @@
+/**
+ * Goes from run to run until there is a verdict. The caller drives it, so it can show progress, and stop at any time.
+ */
+import { present } from '#core/base'
+import { faultTrial } from './fault-search'
+import type { Finding, Reason } from './finding'
+import type { FaultSearch, Half, Scenario, Search, Settings } from './scenario'
+import { SEED_MAX, sensible, settingsOf } from './settings'
+import { joined, type Text } from './text'
+import { isNeverAll, runTrial, searchTrial, type Trial } from './trial'
+
+/** How many runs may look for a break with the reader's own settings: the verdict has to come within 2 s. */
+const OWN_RUNS_MAX = 3
+
+export interface Question {
+  readonly half: Half
+  /** Absent: the scenario's. */
+  readonly seed?: number
+  /** In place of those of the half. A search has its own. */
+  readonly settings?: Settings
+}
+
+export interface Verdict {
+  /** `holds` is also what a search says that has found nothing. */
+  readonly outcome: 'holds' | 'breaks' | 'undecided'
+  /** The half ended as the theory says. */
+  readonly asExpected: boolean
+  readonly isDone: boolean
+  readonly runs: number
+  readonly runsMax: number
+  readonly sentence: Text
+  readonly reason: Reason | null
+  /** The last run: the one that broke the statement, if one did. */
+  readonly trial: Trial
+  /** How many runs had which findings, in the order of their first appearance. */
+  readonly tally: readonly { readonly label: Text; readonly runs: number }[]
+}
+
+const COMMA = { en: ', ', zh: '、' }
+const SEMICOLON = { en: '; ', zh: '；' }
+
+export class Inquiry {
+  readonly scenario: Scenario
+  readonly half: Half
+  readonly seed: number
+  readonly settings: Settings
+  readonly runsMax: number
+  readonly #search: Search | null
+  /** Null unless the question is the half "holds" as it stands, on the simulator. */
+  readonly #faultSearch: FaultSearch | null
+  readonly #tally = new Map<string, { readonly label: Text; runs: number }>()
+  #runs = 0
+  #undecided = 0
+  #last: Trial | null = null
+  /** The verdict of the story, once it holds and runs with drawn faults follow it. */
+  #held: Verdict | null = null
+
+  /** On processes there is one run: their steps show a break for certain. */
+  constructor(
+    scenario: Scenario,
+    { half, seed = scenario.seed, settings = {} }: Question,
+    on: 'simulator' | 'processes' = 'simulator',
+  ) {
+    const { breaks } = scenario
+    this.scenario = scenario
+    this.half = half
+    this.seed = seed
+    this.#search = half === 'breaks' && 'among' in breaks ? breaks : null
+    this.settings = sensible(scenario, this.#search ? {} : settings, half).settings
+    const isAs = (of: Half): boolean =>
+      Object.entries(settingsOf(scenario, of)).every(([id, value]) => this.settings[id] === value)
+    this.#faultSearch = (half === 'holds' && on === 'simulator' && isAs('holds') && scenario.holds.search) || null
+    if (this.#search) this.runsMax = breaks.runsMax
+    else
+      this.runsMax =
+        on === 'processes' || isAs('holds') || isNeverAll(scenario)
+          ? 1
+          : isAs('breaks')
+            ? breaks.runsMax
+            : Math.min(OWN_RUNS_MAX, breaks.runsMax)
+  }
+
+  /** The seed of the next run; null after the last. */
+  get nextSeed(): number | null {
+    return this.#runs >= this.runsMax || this.#last?.outcome === 'broken'
+      ? null
+      : (this.seed + this.#runs) % (SEED_MAX + 1)
+  }
+
+  /** Makes the next run. Returns the verdict so far. */
+  step(): Verdict {
+    if (this.#held && this.#faultSearch) return this.#searchFaults(this.#held, this.#faultSearch)
+    const seed = present(this.nextSeed, 'the inquiry is not done')
+    const verdict = this.add(
+      this.#search
+        ? searchTrial(this.scenario, this.#search, this.settings, seed)
+        : runTrial(this.scenario, this.settings, seed),
+    )
+    if (this.#faultSearch === null || verdict.outcome !== 'holds') return verdict
+    this.#held = { ...verdict, isDone: false, asExpected: false, runsMax: this.#runs + this.#faultSearch.runs }
+    return this.#held
+  }
+
+  /** Makes one run with drawn faults. The verdict keeps the run of the story, unless this one breaks the statement. */
+  #searchFaults(held: Verdict, search: FaultSearch): Verdict {
+    const trial = faultTrial(this.scenario, search, this.settings, (this.seed + this.#runs) % (SEED_MAX + 1))
+    const verdict = { ...held, runs: ++this.#runs }
+    if (trial.outcome === 'broken') {
+      const { en, zh } = clausesOf(trial)
+      const sentence = {
+        en: `It breaks under the random faults of seed ${trial.seed}: ${en}.`,
+        zh: `在种子 ${trial.seed} 的随机故障下不成立：${zh}。`,
+      }
+      return { ...verdict, outcome: 'breaks', isDone: true, trial, reason: reasonOf(trial), sentence }
+    }
+    if (trial.outcome === 'undecided') this.#undecided++
+    if (verdict.runs < held.runsMax) return verdict
+    const judged = search.runs - this.#undecided
+    const sentence = {
+      en: `${held.sentence.en} A search with random faults judged ${judged} more ${judged === 1 ? 'run' : 'runs'}, and found no counterexample.`,
+      zh: `${held.sentence.zh}随机故障搜索又判定了 ${judged} 次运行，没有找到反例。`,
+    }
+    return { ...verdict, isDone: true, asExpected: true, sentence }
+  }
+
+  finish(): Verdict {
+    let verdict = this.step()
+    while (!verdict.isDone) verdict = this.step()
+    return verdict
+  }
+
+  /** Takes a run that was made elsewhere, such as on real processes. Returns the verdict so far. */
+  add(trial: Trial): Verdict {
+    this.#runs++
+    this.#last = trial
+    if (trial.outcome === 'undecided') this.#undecided++
+    const label = joined(
+      trial.findings.map((finding) => finding.label),
+      COMMA,
+    )
+    const row = this.#tally.get(label.en) ?? { label, runs: 0 }
+    this.#tally.set(label.en, { label, runs: row.runs + 1 })
+    const isDone = this.nextSeed === null
+    const isUndecided = this.#search ? this.#undecided > 0 : trial.outcome === 'undecided'
+    const outcome = trial.outcome === 'broken' ? 'breaks' : isUndecided ? 'undecided' : 'holds'
+    const tally = [...this.#tally.values()]
+    return {
+      outcome,
+      isDone,
+      asExpected: isDone && outcome === (this.#search ? 'holds' : this.half),
+      runs: this.#runs,
+      runsMax: this.runsMax,
+      trial,
+      tally,
+      reason: this.#search && outcome !== 'breaks' ? null : reasonOf(trial),
+      sentence:
+        this.#search && outcome !== 'breaks'
+          ? searchSentence(this.#runs, this.#undecided, tally)
+          : this.#sentence(trial),
+    }
+  }
+
+  #sentence(trial: Trial): Text {
+    const runs = this.#runs
+    const { en, zh } = isNeverAll(this.scenario) ? labelsOf(trial) : clausesOf(trial)
+    if (trial.outcome === 'undecided') return { en: `The run decides nothing: ${en}.`, zh: `这次运行无法判定：${zh}。` }
+    const held = runs - this.#undecided
+    if (trial.outcome === 'kept' && held < runs) {
+      return {
+        en: `It holds in ${held} of ${runs} runs, and the rest decided nothing; in the last, ${en}.`,
+        zh: `${runs} 次运行中有 ${held} 次成立，其余无法判定；最后一次：${zh}。`,
+      }
+    }
+    if (trial.outcome === 'kept')
+      return runs === 1
+        ? { en: `It holds: ${en}.`, zh: `成立：${zh}。` }
+        : { en: `It holds in all ${runs} runs; in the last, ${en}.`, zh: `${runs} 次运行全部成立；最后一次：${zh}。` }
+    const after =
+      runs === 1
+        ? { en: '', zh: '' }
+        : { en: `; it took ${runs} runs, up to seed ${trial.seed}`, zh: `；共运行 ${runs} 次，直到种子 ${trial.seed}` }
+    const { assumptions, breaks } = this.scenario
+    const isTaken =
+      'without' in breaks && Object.entries(breaks.settings).every(([id, value]) => this.settings[id] === value)
+    const taken = isTaken && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
+    if (taken)
+      return {
+        en: `It breaks without the assumption “${taken.en}”: ${en}${after.en}.`,
+        zh: `去掉假设“${taken.zh}”后不再成立：${zh}${after.zh}。`,
+      }
+    return { en: `It breaks: ${en}${after.en}.`, zh: `不成立：${zh}${after.zh}。` }
+  }
+}
+
+/** The reason of the first check that says no, on whichever side; else of the first that has one. */
+function reasonOf({ findings }: Trial): Reason | null {
+  const against = [...new Set(findings.map(({ check }) => check))].flatMap((check) =>
+    findings.filter((finding) => finding.check === check && finding.outcome === 'broken'),
+  )
+  return [...against, ...findings].find(({ reason }) => reason !== null)?.reason ?? null
+}
+
+const withSide = ({ sides }: Trial, side: number, text: Text): Text => {
+  const title = sides.length > 1 ? sides[side]?.title : undefined
+  return title ? { en: `${text.en} (${title.en})`, zh: `${text.zh}（${title.zh}）` } : text
+}
+
+/** All clauses of a run that holds, else the first that speaks against it. */
+function clausesOf(trial: Trial): Text {
+  const told = trial.findings
+    .filter(({ outcome }) => outcome === trial.outcome)
+    .slice(0, trial.outcome === 'kept' ? undefined : 1)
+  const isCommon = ({ clause }: Finding): boolean =>
+    told.filter((other) => other.clause.en === clause.en).length === trial.sides.length
+  return joined(
+    told.flatMap((finding) =>
+      isCommon(finding)
+        ? finding.side === 0
+          ? [finding.clause]
+          : []
+        : [withSide(trial, finding.side, finding.clause)],
+    ),
+    SEMICOLON,
+  )
+}
+
+function labelsOf({ sides, findings }: Trial): Text {
+  return joined(
+    sides.map(({ title }, side) => {
+      const { en, zh } = joined(
+        findings.filter((finding) => finding.side === side).map(({ label }) => label),
+        COMMA,
+      )
+      return { en: `“${title.en}” is ${en}`, zh: `“${title.zh}”${zh}` }
+    }),
+    SEMICOLON,
+  )
+}
+
+function searchSentence(runs: number, undecided: number, tally: Verdict['tally']): Text {
+  const { en, zh } = joined(
+    tally.map(({ label, runs: count }) => ({
+      en: `${count} ${count === 1 ? 'was' : 'were'} ${label.en}`,
+      zh: `${count} 次${label.zh}`,
+    })),
+    SEMICOLON,
+  )
+  if (undecided > 0)
+    return {
+      en: `The search could not judge ${undecided} of ${runs} runs: ${en}.`,
+      zh: `${runs} 次运行中有 ${undecided} 次无法判定：${zh}。`,
+    }
+  return {
+    en: `The search found no counterexample in ${runs} ${runs === 1 ? 'run' : 'runs'}: ${en}.`,
+    zh: `搜索了 ${runs} 次运行，没有找到反例：${zh}。`,
+  }
+}

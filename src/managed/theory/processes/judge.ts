@@ -1,0 +1,135 @@
+/** Gives the records of a run on real processes to the checkers. */
+import { present } from '#core/base'
+import { scriptedPlan, type TraceEvent } from '../../sim'
+import { findingOf, judge } from '../checks'
+import { labels, type Observed } from '../checks/observed'
+import type { Finding } from '../finding'
+import type { Scenario } from '../scenario'
+import { outcomeOfSides, type Trial } from '../trial'
+import { issuesNamed, oneEventEach, recomputed } from './console'
+import { ledger, measuredAsSet, unknownNotZero } from './links'
+import { fiveSets, life, noFailedWrite, quorumKept, validated } from './members'
+import { namesFollow } from './names'
+import type { Procedure, ProcessCheck } from './plan'
+import type { Sheeted } from './reading'
+import { altered, type Look, type RunRecord } from './record'
+
+const LABELS = {
+  'five-sets': labels('equal sets', '集合相同', 'sets differ', '集合不同'),
+  validated: labels('bad members refused', '无效节点被拒绝', 'bad member not refused', '无效节点未被拒绝'),
+  life: labels('every state explained', '每个状态都有来由', 'state not explained', '状态没有来由'),
+  'names-follow': labels('names follow', '名称跟随成员', 'a name is wrong', '名称指向有误'),
+  'measured-as-set': labels('measured as set', '测量值符合设定', 'measured otherwise', '测量值不符合设定'),
+  'unknown-not-zero': labels('unknown stays unknown', '未知就是未知', 'invented figure', '编造的数值'),
+  ledger: labels('ledger balances', '账目相符', 'ledger does not balance', '账目不符'),
+  'one-event-each': labels('events complete', '事件完整', 'events wrong', '事件有误'),
+  recomputed: labels('figures follow', '指标可以重算', 'figure differs', '指标不符'),
+  'issues-named': labels('issues named', '问题被准确指出', 'issue missed', '问题未被准确指出'),
+  'no-failed-write': labels('no failed write', '没有写入失败', 'writes stopped', '写入停止'),
+  'quorum-kept': labels('quorum kept', '保有法定人数', 'quorum lost', '失去法定人数'),
+} as const
+
+/** The history and the partitions of a real run, as the checkers of simulated runs take them. */
+function observedIn({ cluster: { protocol, nodes }, first, last, deeds, operations }: RunRecord): Observed {
+  const since = (atMs: number): number => atMs - first.moment.atMs
+  const events = deeds.flatMap(({ step, atMs }, fault): TraceEvent[] => {
+    if (step.do !== 'partition') return []
+    const untilMs = since(deeds.slice(fault).find((later) => later.step.do === 'heal')?.atMs ?? Infinity)
+    return [
+      {
+        kind: 'fault-began',
+        atMs: since(atMs),
+        fault,
+        phase: 'idle',
+        text: '',
+        what: { kind: 'partition', shape: 'groups', groups: step.groups, atMs: since(atMs), untilMs },
+      },
+    ]
+  })
+  const plan = scriptedPlan({ protocol, nodes, durationMs: since(last.moment.atMs), clients: [] }, 0)
+  return {
+    plan,
+    events,
+    moments: new Map(),
+    violation: null,
+    operations: operations.map((operation) => ({ ...operation, replies: {} })),
+  }
+}
+
+export function judgeRecord(check: ProcessCheck, record: RunRecord, side = 0): Finding & Sheeted {
+  const look = (wanted: string): Look =>
+    present(
+      record.looks.find(({ name }) => name === wanted),
+      'a check names a look of its steps',
+    )
+  const own = (name: keyof typeof LABELS, judged: Sheeted): Finding & Sheeted =>
+    findingOf(name, side, judged, LABELS[name])
+  const since = (name: string): number =>
+    record.deeds.reduce((atMs, deed) => (deed.step.do === 'look' && deed.step.name === name ? deed.atMs : atMs), NaN) -
+    record.first.moment.atMs
+  switch (check.name) {
+    case 'five-sets':
+      return own(check.name, fiveSets(record, look(check.look), check.slowFromMs))
+    case 'validated':
+      return own(check.name, validated(record))
+    case 'life':
+      return own(check.name, life(record))
+    case 'names-follow':
+      return own(check.name, namesFollow(record))
+    case 'measured-as-set':
+      return own(check.name, measuredAsSet(record, look(check.look)))
+    case 'unknown-not-zero':
+      return own(check.name, unknownNotZero(record, look(check.look)))
+    case 'ledger':
+      return own(check.name, ledger(record, look(check.look)))
+    case 'one-event-each':
+      return own(check.name, oneEventEach(record))
+    case 'recomputed':
+      return own(check.name, recomputed(record, look(check.look)))
+    case 'issues-named':
+      return own(check.name, issuesNamed(record, check.withinMs))
+    case 'no-failed-write':
+      return own(check.name, noFailedWrite(record))
+    case 'quorum-kept':
+      return own(check.name, quorumKept(record))
+    case 'progress':
+      return findingOf(
+        check.name,
+        side,
+        judge({ name: check.name, fromMs: since(check.look), untilMs: since(check.untilLook) }, observedIn(record)),
+      )
+    default:
+      return findingOf(check.name, side, judge(check, observedIn(record)))
+  }
+}
+
+/** `records` has one for each side. The steps that alter an observation take effect here. */
+export function judgeRecords(
+  scenario: Scenario,
+  { sides, checks }: Procedure,
+  records: readonly RunRecord[],
+  seed: number,
+): Trial {
+  const judged = sides.map(({ title, steps }, side) => {
+    const record = steps.reduce(
+      (all, step) => (step.do === 'alter' ? altered(all, step) : all),
+      present(records[side], 'each side has run'),
+    )
+    const found = checks.map((check) => judgeRecord(check, record, side))
+    const { moment } = record.looks.findLast(({ name }) => name !== '') ?? record.last
+    return {
+      findings: found.map(({ table: _table, ...finding }) => finding),
+      side: {
+        title,
+        real: { moment, operations: record.operations, sheet: found.flatMap(({ table }) => table ?? []) },
+      },
+    }
+  })
+  const bySide = judged.map(({ findings }) => findings)
+  return {
+    seed,
+    outcome: outcomeOfSides(scenario, bySide),
+    sides: judged.map(({ side }) => side),
+    findings: bySide.flat(),
+  }
+}

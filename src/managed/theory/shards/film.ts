@@ -1,0 +1,164 @@
+/** Runs a story on the simulation of a sharded cluster, and records it. */
+import { present, utf8Encode } from '#core/base'
+import { derive, type ShardCondition } from '#core/observe'
+import { isPlanRunning } from '../../core/shards'
+import { murmur3 } from '#core/observation/slots'
+import {
+  calmPlan,
+  ShardSimulation,
+  STARTED_MS,
+  type Scripted,
+  type ShardEvent,
+  type ShardFigures,
+  type ShardPlan,
+} from '../../sim'
+import { answerInWords, stepOf } from './steps'
+import type { Lock, Resize, ShardFilm, ShardFrame, ShardRequest, ShardStory } from './types'
+
+/** Beside those at steps, a frame is taken this often. */
+const FRAME_EVERY_MS = 500
+
+interface Shot {
+  readonly frame: ShardFrame
+  readonly figures: ShardFigures
+}
+
+const scriptedOf = ({ atMs, after, asks }: ShardRequest): Scripted => ({
+  atMs,
+  ...(after && { after }),
+  ...('key' in asks ? asks : { kind: asks.kind, text: JSON.stringify(asks.body) }),
+})
+
+function shotOf(simulation: ShardSimulation): Shot {
+  const { nowMs: atMs } = simulation
+  const { figures } = simulation.report()
+  // Deriving costs more than the run, and only transactions and sagas need it.
+  const seen = simulation.plan.workload.script.length > 0 ? derive(simulation.moment(), atMs).shards : undefined
+  const stateOf = (id: number, slots: string): ShardCondition =>
+    simulation.isLed(id) ? 'going' : slots === '' || atMs < STARTED_MS ? 'starting' : 'leaderless'
+  const groups = figures.table.groups.map(({ id, slots }) => ({
+    id,
+    slots,
+    state: stateOf(id, slots),
+    keys: figures.keysByGroup[id] ?? 0,
+  }))
+  return {
+    figures,
+    frame: {
+      atMs,
+      groups,
+      moves: figures.table.moves,
+      inDoubt: seen?.inDoubt[0] ?? null,
+      saga: seen?.sagas[0] ?? null,
+    },
+  }
+}
+
+/** A group of these stories holds one transaction at a time. */
+function locksOf(events: readonly ShardEvent[]): readonly Lock[] {
+  return events.flatMap(({ step, group, atMs }, at) => {
+    if (step !== 'prepare' || group === undefined) return []
+    const end = events.slice(at).find((event) => event.group === group && event.outcome !== undefined)
+    return [{ group, fromMs: atMs, untilMs: end?.atMs ?? null, outcome: end?.outcome ?? null }]
+  })
+}
+
+function outagesOf(events: readonly ShardEvent[]): ShardFilm['outages'] {
+  return events.flatMap(({ kind, fault, group, atMs }) => {
+    if (
+      kind !== 'fault' ||
+      fault === undefined ||
+      group === undefined ||
+      fault.kind === 'disk-lies' ||
+      fault.nodes.length === 1
+    )
+      return []
+    const end = events.find((event) => event.kind === 'healed' && event.fault === fault)
+    return [
+      {
+        group,
+        kind: fault.kind === 'cut' ? ('cut' as const) : ('down' as const),
+        fromMs: atMs,
+        untilMs: end?.atMs ?? null,
+      },
+    ]
+  })
+}
+
+function resizesOf(rests: readonly Shot[], { workload: { filled } }: ShardPlan): readonly Resize[] {
+  const hashes = Array.from({ length: filled.keys }, (_, at) => murmur3(utf8Encode(`${filled.prefix}${at}`)))
+  return rests.slice(1).map((after, at) => {
+    const before = present(rests[at], 'a change has a rest before it')
+    const [from, to] = [before.frame.groups.length, after.frame.groups.length]
+    return {
+      fromMs: before.frame.atMs,
+      untilMs: after.frame.atMs,
+      from,
+      to,
+      keys: filled.keys,
+      moved: after.figures.keysMoved - before.figures.keysMoved,
+      movedByModulo: hashes.filter((hash) => hash % from !== hash % to).length,
+    }
+  })
+}
+
+/**
+ * The film ends with the story and its moves. `isAudited`: it goes on as a simulation does, until all transactions have
+ * ended and all keys have been read.
+ */
+export function filmOf({ requests = [], ...story }: ShardStory, seed: number, isAudited = false): ShardFilm {
+  const plan = calmPlan('transactions', seed, {
+    ...story,
+    workload: { ...story.workload, script: requests.map(scriptedOf) },
+  })
+  const events: ShardEvent[] = []
+  let dueMs = 0
+  const onEvent = (event: ShardEvent): void => {
+    events.push(event)
+    if (stepOf(event) !== null || event.step === 'saga-note' || event.step === 'finish') dueMs = 0
+  }
+  const simulation = new ShardSimulation(plan, { onEvent, isGoingOn: true })
+  const shots: Shot[] = []
+  const isOver = (): boolean =>
+    !isAudited &&
+    simulation.nowMs >= plan.durationMs &&
+    !shots.slice(-1).some((shot) => isPlanRunning(shot.figures.table))
+  do {
+    if (simulation.nowMs < dueMs) continue
+    shots.push(shotOf(simulation))
+    dueMs = simulation.nowMs + FRAME_EVERY_MS
+  } while (!isOver() && simulation.step())
+  shots.push(shotOf(simulation))
+  const { figures, violations, counts } = simulation.report()
+  const rests = shots.filter((shot, at) => shot.figures.table.plan.id !== shots[at + 1]?.figures.table.plan.id)
+  const isFilled = ({ groups }: ShardFrame): boolean =>
+    groups.reduce((sum, { keys }) => sum + keys, 0) >= plan.workload.filled.keys
+  // A checker must know that one of the last reads is missing.
+  const unanswered = requests.flatMap(({ is, atMs }, at) =>
+    is === 'last' && !figures.answers.some((answer) => answer.at === at)
+      ? [{ at, askedAtMs: atMs, answeredAtMs: simulation.nowMs, outcome: 'unknown', values: [] }]
+      : [],
+  )
+  return {
+    durationMs: Math.ceil(simulation.nowMs),
+    faultsUntilMs: plan.durationMs,
+    frames: shots.map(({ frame }) => frame),
+    steps: events.flatMap((event) => stepOf(event) ?? []),
+    locks: locksOf(events),
+    outages: outagesOf(events),
+    resizes: resizesOf(rests, plan),
+    rests: rests.map(({ frame }) => frame).filter(isFilled),
+    transactions: figures.transactions,
+    answered: counts.operationsOk,
+    violations,
+    requests: [...figures.answers, ...unanswered].map((answer) => {
+      const request = present(requests[answer.at], 'an answer has a request')
+      return {
+        ...answer,
+        label: request.label,
+        ...(request.is && { is: request.is }),
+        answer: answerInWords(answer, request),
+      }
+    }),
+  }
+}

@@ -1,0 +1,105 @@
+/** The plan of a scenario with shards, and the record of its run. All of it is plain data. */
+import type { Move, SagaSummary } from '#core/observation'
+import type { ShardGroup, TransactionInDoubt } from '#core/observe'
+import type { ScriptAnswer, ShardFigures, ShardOverrides, Violation } from '../../sim'
+import type { Text } from '../text'
+
+/**
+ * A request of a client. `is` says what the checkers expect of it: `first` writes the state at the start, `last` reads
+ * it at the end, `between` reads while others write.
+ */
+export interface ShardRequest {
+  readonly label: Text
+  readonly is?: 'first' | 'last' | 'between'
+  readonly atMs: number
+  readonly after?: NonNullable<ShardOverrides['changes']>[number]['after']
+  /** `body` is the JSON that `quorate data transact` or `saga` takes. */
+  readonly asks:
+    | {
+        readonly kind: 'transact' | 'saga'
+        readonly body: {
+          readonly read?: readonly string[]
+          readonly write?: readonly object[]
+          readonly steps?: readonly object[]
+        }
+      }
+    | { readonly kind: 'count'; readonly key: string }
+}
+
+export type ShardStory = ShardOverrides & { readonly requests?: readonly ShardRequest[] }
+
+/** A fault that a reader adds to a run: it meets the leader, a majority or all members of one group. */
+export interface ShardFork {
+  readonly kind: 'crash' | 'cut'
+  readonly whom: { readonly group: number; readonly who: 'leader' | 'majority' | 'all' }
+  readonly atMs: number
+  readonly untilMs: number
+}
+
+export type ShardCheck =
+  /** `times`: of the mean number of keys in a group. */
+  | { readonly name: 'even-load' | 'few-moves'; readonly times: number }
+  /** `sum`: of the counters that the last requests read. */
+  | { readonly name: 'all-or-none'; readonly sum: number }
+  | { readonly name: 'never-blocks'; readonly withinMs: number }
+  | { readonly name: 'no-read-misses' | 'done-or-undone' | 'isolated' }
+
+/** The cluster from `atMs` until the next frame. */
+export interface ShardFrame {
+  readonly atMs: number
+  readonly groups: readonly (Pick<ShardGroup, 'id' | 'slots' | 'state'> & { readonly keys: number })[]
+  readonly moves: readonly Move[]
+  readonly inDoubt: TransactionInDoubt | null
+  readonly saga: SagaSummary | null
+}
+
+export interface GroupSpan {
+  readonly group: number
+  readonly fromMs: number
+  /** Null if it lasted to the end of the run. */
+  readonly untilMs: number | null
+}
+
+/** From a group's yes to its outcome. */
+export interface Lock extends GroupSpan {
+  readonly outcome: 'commit' | 'abort' | null
+}
+
+/** A group was added or removed. */
+export interface Resize {
+  readonly fromMs: number
+  readonly untilMs: number
+  /** The number of groups before and after. */
+  readonly from: number
+  readonly to: number
+  readonly keys: number
+  readonly moved: number
+  /** How many of the same keys would have moved if the group of a key were its hash modulo the number of groups. */
+  readonly movedByModulo: number
+}
+
+export interface ShardFilm {
+  readonly durationMs: number
+  /** No fault begins after this time. The film goes on while a move does. */
+  readonly faultsUntilMs: number
+  readonly frames: readonly ShardFrame[]
+  readonly steps: readonly {
+    readonly atMs: number
+    readonly text: Text
+    readonly is: 'fault' | 'transaction' | 'outcome' | 'do' | 'undo' | 'other'
+    readonly keys: readonly string[]
+  }[]
+  readonly locks: readonly Lock[]
+  /** The faults that were aimed at a majority of a group. */
+  readonly outages: readonly (GroupSpan & { readonly kind: 'down' | 'cut' })[]
+  readonly requests: readonly (ScriptAnswer & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Text })[]
+  readonly resizes: readonly Resize[]
+  /**
+   * The frames in which all keys were written and none was under way: before each change of the table, and at the end.
+   */
+  readonly rests: readonly Pick<ShardFrame, 'atMs' | 'groups'>[]
+  readonly transactions: ShardFigures['transactions']
+  /** The requests of the drawn clients that were answered. */
+  readonly answered: number
+  readonly violations: readonly Violation[]
+}
