@@ -10,30 +10,88 @@ const FEATURE_MAY = ['src/contract', ...CORES, `${R}/ui`, `${R}/components`, `${
 const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'bson', 'kafka-ts', 'mysql2', 'pg', 'yaml']
 const row = (dir, may, node = false, pkg = []) => ({ dir, may, node, pkg })
 const CONSOLE = 'src/main/console'
-/** A module of the console: the other `modules` and the folders `outside` the console that it may import. */
-const moduleRow = (name, modules = [], outside = [], pkg = []) =>
-  row(
-    `${CONSOLE}/${name}`,
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/config/fields',
-      'src/main/outgoing',
-      ...['platform', 'options', ...modules].map((each) => `${CONSOLE}/${each}`),
-      ...outside,
-    ],
-    true,
-    ['valibot', ...pkg],
-  )
-/** The files that join a module to the others, and what they may import besides their row. */
-export const JOINTS = [
-  {
-    files: /^src\/main\/console\/[^/]+\/module\.ts$/,
-    may: [CONSOLE, 'src/main/config', 'src/main/kubernetes', 'src/main/ssh'],
-  },
-  { files: /^src\/main\/console\/.*(handlers|resource)(\.test)?\.ts$/, may: [CONSOLE, 'src/main/config'] },
+/** What every module may import. The three files of the console import no module. */
+const GROUND = [
+  'src/contract',
+  'src/core',
+  'src/wire',
+  'src/main/config/fields',
+  'src/main/outgoing',
+  ...['fork', 'module', 'options'].map((each) => `${CONSOLE}/${each}`),
 ]
+const floor = (name, needs, outside = [], pkg = []) => ({ name, needs, outside, pkg })
+const BASE = ['platform', 'clusters', 'hosts']
+/**
+ * The console's modules, lowest first (ADR 36). Each names the lower modules that it `needs`, and the folders `outside`
+ * the console and the packages that it may import. The rest of the console is the top, which no module imports.
+ */
+export const FLOORS = [
+  floor('platform', [], ['src/main/config', 'src/main/listening', 'src/main/text-file', 'src/trust']),
+  floor('clusters', ['platform'], [], ['better-sqlite3']),
+  floor(
+    'hosts',
+    ['platform', 'clusters'],
+    ['src/main/installed', 'src/main/kubernetes', 'src/main/ssh', 'src/main/terminal'],
+  ),
+  floor('access', ['platform', 'clusters']),
+  floor('operations', [...BASE, 'access'], ['src/main/ssh']),
+  floor(
+    'engines',
+    [...BASE, 'operations'],
+    ['src/main/kubernetes', 'src/main/ssh', 'src/main/text-file', 'src/trust'],
+    CLIENTS,
+  ),
+  floor('foresight', [...BASE, 'engines']),
+  floor(
+    'alerting',
+    [...BASE, 'access', 'operations', 'engines', 'foresight'],
+    ['src/main/config', 'src/main/programs', 'src/main/text-file'],
+    ['nodemailer'],
+  ),
+  floor('sites', ['platform', 'hosts', 'engines', 'alerting'], ['src/main/remote', 'src/main/ssh']),
+  // It makes the keys of its clusters, is their client, and tries its tuning advice in the simulator.
+  floor(
+    'managed',
+    [...BASE, 'operations', 'engines', 'alerting'],
+    [
+      'src/managed/core',
+      'src/managed/runtime/client',
+      'src/managed/runtime/handshake',
+      'src/managed/runtime/signer',
+      'src/managed/sim',
+      'src/managed/theory',
+      'src/trust',
+    ],
+    ['shamir-secret-sharing'],
+  ),
+  floor(
+    'traffic',
+    [...BASE, 'operations', 'engines', 'alerting', 'managed'],
+    ['src/main/config', 'src/main/listening', 'src/main/ssh', 'src/trust'],
+    ['dns-packet'],
+  ),
+  floor(
+    'functions',
+    [...BASE, 'access', 'operations', 'engines', 'alerting', 'traffic'],
+    ['src/main/config', 'src/main/installed', 'src/main/ssh', 'src/main/text-file'],
+    ['better-sqlite3', 'croner'],
+  ),
+  floor(
+    'maintenance',
+    [...BASE, 'access', 'operations', 'engines', 'alerting', 'traffic'],
+    ['src/main/config', 'src/main/ssh'],
+  ),
+  floor('diagnosis', [...BASE, 'access', 'operations', 'engines', 'alerting'], ['src/main/kubernetes', 'src/main/ssh']),
+  floor('readiness', [...BASE, 'operations', 'engines', 'alerting'], ['src/main/ssh']),
+]
+const floorRow = ({ name, needs, outside, pkg }) =>
+  row(`${CONSOLE}/${name}`, [...GROUND, ...needs.map((each) => `${CONSOLE}/${each}`), ...outside], true, [
+    'valibot',
+    ...pkg,
+  ])
+/** A folder of the top, which spans the modules. */
+const topRow = (name, pkg = []) =>
+  row(`${CONSOLE}/${name}`, [...GROUND, CONSOLE, 'src/main/config'], true, ['valibot', ...pkg])
 /** Quorate's own clusters. Whatever is no insider imports only the entry; an insider's row says what else it may. */
 export const WING = {
   dir: 'src/managed',
@@ -42,7 +100,6 @@ export const WING = {
     'src/managed',
     'src/main/cli/managed',
     `${CONSOLE}/managed`,
-    `${CONSOLE}/foresight/tuning`,
     `${R}/components/simulation`,
     `${R}/composables/simulation`,
     ...['lab', 'shards', 'simulator', 'theory', 'transactions'].map((page) => `${R}/features/${page}`),
@@ -130,7 +187,7 @@ export const LAYERS = [
     'yaml',
   ]),
   // The JSON that the command line and the HTTP API share.
-  row('src/main/public-json', ['src/contract', 'src/core', 'src/main/console/platform/messages']),
+  row('src/main/public-json', ['src/contract', 'src/core', 'src/main/console/engines/messages']),
   row('src/main/static-files', ['src/contract'], true),
   row(
     'src/main/desktop',
@@ -148,70 +205,11 @@ export const LAYERS = [
     true,
     ['electron', 'valibot'],
   ),
-  // The modules. Beyond these rows, a module declares the interface that it needs, and its module.ts passes it in.
-  // Engines bring messages of their own, and high availability reaches etcd through that driver's channel.
-  moduleRow('platform', ['engines', 'resources'], ['src/trust', 'src/main/listening', 'src/main/text-file']),
-  // It hands each module its part of the configuration file, and collects them for an export.
-  moduleRow('platform/config', [], [CONSOLE, 'src/main/config', 'src/main/kubernetes']),
-  moduleRow('platform/resources', ['module', 'resources'], ['src/main/config']),
-  moduleRow('access'),
-  moduleRow('hosts', [], ['src/main/installed', 'src/main/ssh', 'src/main/terminal']),
-  moduleRow(
-    'clusters',
-    ['alerting/health', 'alerting/incidents', 'engines', 'hosts'],
-    ['src/main/kubernetes'],
-    ['better-sqlite3'],
-  ),
-  moduleRow(
-    'alerting',
-    [
-      'clusters/events',
-      'clusters/happenings',
-      'clusters/live',
-      'clusters/recorder',
-      'engines/driver-table',
-      'foresight/anomalies',
-    ],
-    ['src/main/programs', 'src/main/text-file'],
-    ['nodemailer'],
-  ),
-  // A cluster's spec spans the settings of several modules.
-  moduleRow('clusters/resource', [], [CONSOLE, 'src/main/config']),
-  // It examines all modules.
-  moduleRow('doctor', [], [CONSOLE, 'src/main/config'], ['better-sqlite3']),
-  moduleRow('sites', [], ['src/main/remote', 'src/main/ssh']),
-  // It makes the keys of its clusters, and is their client.
-  moduleRow(
-    'managed',
-    ['hosts', 'operations'],
-    [
-      'src/managed/core',
-      'src/managed/runtime/client',
-      'src/managed/runtime/handshake',
-      'src/managed/runtime/signer',
-      'src/trust',
-      'src/managed/theory',
-    ],
-    ['shamir-secret-sharing'],
-  ),
-  moduleRow(
-    'engines',
-    ['operations'],
-    ['src/main/kubernetes', 'src/main/ssh/reset', 'src/main/ssh/shell', 'src/main/text-file', 'src/trust'],
-    CLIENTS,
-  ),
-  moduleRow('traffic', ['operations'], ['src/trust', 'src/main/listening', 'src/main/ssh'], ['dns-packet']),
-  moduleRow(
-    'functions',
-    ['clusters/happenings', 'clusters/history/database', 'operations'],
-    ['src/main/installed', 'src/main/ssh', 'src/main/text-file'],
-    ['better-sqlite3', 'croner'],
-  ),
-  moduleRow('operations', [], ['src/main/ssh']),
-  moduleRow('diagnosis', ['engines', 'hosts'], ['src/main/kubernetes', 'src/main/ssh']),
-  moduleRow('readiness', ['clusters/events', 'engines', 'operations'], ['src/main/ssh']),
-  // It tries its advice in the simulator.
-  moduleRow('foresight', [], ['src/managed/core', 'src/managed/sim']),
+  ...FLOORS.map(floorRow),
+  topRow('archive'),
+  topRow('cluster-spec'),
+  topRow('config'),
+  topRow('doctor', ['better-sqlite3']),
   // The one client for outgoing HTTP and WebSockets.
   row('src/main/outgoing', ['src/contract/loopback', 'src/main/text-file'], true, ['ws']),
   // What every HTTP port has.

@@ -1,6 +1,6 @@
 // Checks every import against the table in tools/layers.js: the path of a file says what it may touch.
 import { builtinModules } from 'node:module'
-import { APART, JOINTS, LAYERS, TEST_PACKAGES, WING } from '../../tools/layers.js'
+import { APART, LAYERS, TEST_PACKAGES, WING } from '../../tools/layers.js'
 import { targetOf } from '../../tools/specifiers.js'
 
 const BUILTIN = new Set(builtinModules)
@@ -41,7 +41,6 @@ export function importProblem(file, specifier) {
       return 'what these two share belongs to their family'
     // Tests may plant the bugs that stand beside them.
     if (isTest && isUnder(target, 'test')) return
-    if (JOINTS.some(({ files, may }) => files.test(file) && may.some((directory) => isUnder(target, directory)))) return
     if (isUnder(target, island) || row.may.some((directory) => isUnder(target, directory))) return
     return `${island} may import ${row.may.join(', ') || 'nothing else'}`
   }

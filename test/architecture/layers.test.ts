@@ -53,7 +53,7 @@ describe('layers', () => {
     ['src/managed/runtime/driver/x.ts', 'node:fs'],
     ['src/managed/runtime/tcp/x.ts', '../wal/log'],
     ['src/contract/x.ts', '../main/index'],
-    ['src/main/console/alerting/health/x.ts', '../../clusters/history/store'],
+    ['src/main/console/clusters/history/x.ts', '../../alerting/health'],
     ['src/main/console/clusters/history/x.ts', 'electron'],
     ['src/main/desktop/x.ts', '../console/service'],
     ['src/main/desktop/x.ts', 'better-sqlite3'],

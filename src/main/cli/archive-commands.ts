@@ -1,7 +1,7 @@
 /** `quorate backup` and `quorate restore`. */
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { createBackup, restoreBackup, type Restored } from '#console/platform/archive'
+import { createBackup, restoreBackup, type Restored } from '#console/archive'
 import { checkSnapshot, snapshotHistory } from '#console/clusters/history/snapshot'
 import { readClusterFiles } from '#console/managed/cluster-file'
 import { nativeBinding } from '../installed'

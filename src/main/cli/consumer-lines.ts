@@ -1,6 +1,6 @@
 /** Formats consumer groups as text tables. */
 import { formatCount, formatDuration, type ConsumerGroupRow, type ConsumerGroups } from '#core/observe'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { columnLines } from './columns'
 
 const count = (value: number | null): string => (value === null ? '?' : formatCount(value))

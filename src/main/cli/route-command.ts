@@ -16,7 +16,7 @@ import {
 import { fail, ok, oneLine, type Result } from '#core/base'
 import { SERVICE_ROLES } from '#core/observe'
 import type { ConsoleClient } from '#wire/client'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { publicRoute } from '../public-json/routes'
 import { formatColumns } from './columns'
 import { acquireConsole, noConsoleFailure } from './console-connection'

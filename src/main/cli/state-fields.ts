@@ -4,7 +4,7 @@ import { fieldsOf, type Words } from '#contract/state-fields'
 import { oneLine } from '#core/base'
 import type { Role } from '#core/observation'
 import { formatCount, formatDuration, formatTimeOfDay, type ClusterDerivation, type Condition } from '#core/observe'
-import { formatInEnglish, termsOf } from '#console/platform/messages'
+import { formatInEnglish, termsOf } from '#console/engines/messages'
 
 interface Tree {
   readonly [key: string]: Tree | string

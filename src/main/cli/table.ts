@@ -25,7 +25,7 @@ import {
 } from '#core/observe'
 import { ENGINES } from '#console/engines'
 import { CONDITION_NAMES, conditionOf } from '#core/observe/condition'
-import { formatInEnglish, termsOf } from '#console/platform/messages'
+import { formatInEnglish, termsOf } from '#console/engines/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
 import { consumerGroupLines } from './consumer-lines'

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { declaredClusters } from '#console/clusters/resource'
+import { declaredClusters } from '#console/cluster-spec'
 import { loadConfig, parseConfig } from './load'
 import type { Config } from './schema'
 

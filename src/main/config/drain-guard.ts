@@ -1,6 +1,6 @@
 /** The section `drainGuard`, which turns the webhook for evictions on. */
 import * as v from 'valibot'
-import type { DrainGuardSettings } from '#console/operations/drain-guard'
+import type { DrainGuardSettings } from '#console/maintenance/drain-guard'
 import { clusterReference, duration, optional, requireOneOf, secretKeys, secretOf, type Source } from './fields'
 
 const SECRET_CHARACTERS_MIN = 16

@@ -1,16 +1,19 @@
 /** The life cycle that all modules share. service.ts has the order of each step. */
 import type { ConsoleContract } from '#contract/console'
+import type { ClusterMoment, NodeObservation } from '#core/observation'
+import type { ClusterDerivation, ClusterEvent } from '#core/observe'
 import type { Channel } from '#wire/channel'
 import type { Caller, Handlers } from '#wire/handlers'
 import type { Config } from '#main/config'
-import type { ClusterUpdate } from './clusters/live'
 
-/**
- * All modules, by name. service.ts declares them, so that no module imports another through this file.
- * A constructor may use the modules that are constructed before it, and the others only in callbacks.
- */
-export interface Modules {
-  readonly lifecycle: Lifecycle
+export interface ClusterUpdate {
+  readonly moment: ClusterMoment
+  /** Observations received since the last update, in order. Empty if only time has passed. */
+  readonly observations: readonly NodeObservation[]
+  readonly events: readonly ClusterEvent[]
+  /** True if observations were received or the expected members changed; false if only time has passed. */
+  readonly changed: boolean
+  readonly derivation: ClusterDerivation
 }
 
 /** The steps, in the order of a console's life. The mode `history` skips `load`, `configure`, `start` and `resume`. */

@@ -3,7 +3,7 @@ import type { HostPort } from '#contract/discovery'
 import type { Appearance, Badge } from '#contract/host'
 import type { Log, SecretStore } from '#contract/ports'
 import type { Config } from '#main/config'
-import type { ForkAgent } from './hosts'
+import type { ForkAgent } from './fork'
 
 /**
  * How much a console does. Each mode does less than the one before it.

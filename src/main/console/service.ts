@@ -3,28 +3,38 @@ import { consoleContract, type ConsoleContract } from '#contract/console'
 import type { Duties } from '#contract/host'
 import { fail, ok, type Result } from '#core/base'
 import type { Channel } from '#wire/channel'
-import type { Caller, Handlers } from '#wire/handlers'
+import type { Caller, Guard, Handlers } from '#wire/handlers'
 import { serveChannel } from '#wire/serve'
 import type { Config } from '#main/config'
 import { localCaller } from './access'
 import { AccessModule } from './access/module'
 import { AlertingModule } from './alerting/module'
+import { clusterResource } from './cluster-spec'
+import { ClusterController } from './cluster-spec/controller'
 import { ClustersModule } from './clusters/module'
 import { openCommandSocket, type CommandSocket } from './command-socket'
+import { configHandlers, Reloader } from './config'
 import { DiagnosisModule } from './diagnosis/module'
-import { dutiesOf } from './duties'
 import { doctorHandlers } from './doctor/handlers'
+import { dutiesOf } from './duties'
+import { openHaStore } from './engines/driver-table'
+import { formatInEnglish } from './engines/messages'
 import { EnginesModule } from './engines/module'
 import { ForesightModule } from './foresight/module'
 import { FunctionsModule } from './functions/module'
 import { HostsModule } from './hosts/module'
+import type { DrainGuard } from './maintenance/drain-guard'
+import { MaintenanceModule } from './maintenance/module'
+import { sandboxTest } from './managed/cluster-file'
 import { ManagedModule } from './managed/module'
-import type { Lifecycle, Module, Modules } from './module'
-import type { DrainGuard } from './operations/drain-guard'
+import type { Lifecycle, Module } from './module'
+import type { Modules } from './modules'
+import { openGuard } from './open-guard'
+import { operableCluster } from './operable'
 import { OperationsModule } from './operations/module'
+import { leftOutParticipant } from './operations/repair/left-out'
 import { runsForCommand, type ConsoleOptions } from './options'
 import { runInBackground } from './platform/background'
-import { Reloader } from './platform/config'
 import {
   COMMAND_HOLDER,
   openDataDirectory,
@@ -36,9 +46,11 @@ import {
 import type { Ha } from './platform/ha'
 import type { MetricsEndpoint } from './platform/metrics'
 import { PlatformModule } from './platform/module'
+import { resourceHandlers } from './platform/resources/handlers'
 import type { Notices } from './platform/system'
 import type { ServerCertificate } from './platform/system/certificate'
 import { ReadinessModule } from './readiness/module'
+import { RESOURCES } from './resources'
 import { ownsSites, withSites } from './sites'
 import { SitesModule } from './sites/module'
 import type { Discovery } from './traffic/discovery/handlers'
@@ -47,48 +59,29 @@ import { TrafficModule } from './traffic/module'
 export type { Badge } from '#contract/host'
 export type { ConsoleOptions, Notification } from './options'
 
-declare module './module' {
-  interface Modules {
-    readonly platform: PlatformModule
-    readonly hosts: HostsModule
-    readonly sites: SitesModule
-    readonly clusters: ClustersModule
-    readonly alerting: AlertingModule
-    readonly managed: ManagedModule
-    readonly engines: EnginesModule
-    readonly traffic: TrafficModule
-    readonly access: AccessModule
-    readonly functions: FunctionsModule
-    readonly operations: OperationsModule
-    readonly foresight: ForesightModule
-    readonly readiness: ReadinessModule
-    readonly diagnosis: DiagnosisModule
-  }
-}
-
 type ModuleName = Exclude<keyof Modules, 'lifecycle'>
 
 /** The modules that go first in a step. The others follow in the order of their construction. */
 const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
   // High availability precedes what it shares.
-  configure: ['platform', 'operations', 'traffic', 'functions', 'access', 'alerting'],
+  configure: ['platform', 'maintenance', 'traffic', 'functions', 'access', 'alerting'],
   // The consumers of updates are ready before the first poll.
   start: ['alerting', 'clusters', 'traffic', 'functions', 'engines'],
-  resume: ['hosts', 'sites', 'operations', 'traffic', 'managed'],
+  resume: ['hosts', 'sites', 'operations', 'maintenance', 'traffic', 'managed'],
   // Traffic does not wait for the disk.
   onUpdate: ['traffic', 'alerting'],
   onWake: ['clusters'],
   // The history follows those who record in it.
-  forget: ['traffic', 'functions', 'alerting', 'clusters'],
+  forget: ['traffic', 'functions', 'alerting', 'clusters', 'engines'],
   // A rollback needs all other modules. The lease is released once nothing acts under it.
   stop: [
     // A notice that is withdrawn by the shutdown has not recovered.
     'alerting',
+    'maintenance',
     'operations',
     'functions',
     'traffic',
     'platform',
-    'foresight',
     'diagnosis',
     'hosts',
     'sites',
@@ -99,27 +92,91 @@ const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
   close: ['hosts', 'alerting', 'clusters', 'access'],
 }
 
+/** Constructs the modules from the lowest floor up. */
 function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycle: Lifecycle): Modules {
-  const modules = { lifecycle } as { -readonly [Name in keyof Modules]: Modules[Name] }
-  modules.platform = new PlatformModule(modules, options, directory)
-  modules.hosts = new HostsModule(modules)
-  modules.clusters = new ClustersModule(modules)
-  modules.alerting = new AlertingModule(modules)
-  modules.sites = new SitesModule(modules)
-  modules.managed = new ManagedModule(modules, createConsole)
-  modules.engines = new EnginesModule(modules)
-  modules.traffic = new TrafficModule(modules)
-  modules.access = new AccessModule(modules)
-  modules.functions = new FunctionsModule(modules)
-  modules.operations = new OperationsModule(modules)
-  modules.foresight = new ForesightModule(modules)
-  modules.diagnosis = new DiagnosisModule(modules)
-  modules.readiness = new ReadinessModule(modules)
-  return modules
+  const isSandbox = sandboxTest(directory.file('sandboxes'))
+  const platform = new PlatformModule({ options, directory, kinds: RESOURCES, openStore: openHaStore })
+  const clusters = new ClustersModule({ platform, lifecycle, formatInEnglish })
+  const hosts = new HostsModule({ platform, clusters })
+  const access = new AccessModule({ platform, clusters })
+  const operations = new OperationsModule({ platform, clusters, hosts, access, formatInEnglish })
+  const engines = new EnginesModule({ platform, clusters, hosts, operations, lifecycle })
+  const foresight = new ForesightModule({ platform, clusters, hosts, engines })
+  const alerting = new AlertingModule({ platform, clusters, hosts, operations, engines, foresight, isSandbox })
+  const sites = new SitesModule({ platform, hosts, alerting })
+  const managed = new ManagedModule(
+    { platform, clusters, hosts, operations, engines, alerting, lifecycle },
+    createConsole,
+  )
+  const traffic = new TrafficModule({ platform, clusters, hosts, operations, engines, alerting, managed })
+  const functions = new FunctionsModule({ platform, clusters, hosts, access, alerting, traffic, isSandbox })
+  const maintenance = new MaintenanceModule({
+    platform,
+    clusters,
+    hosts,
+    access,
+    operations,
+    engines,
+    alerting,
+    traffic,
+  })
+  const diagnosis = new DiagnosisModule({ platform, clusters, hosts, engines, alerting })
+  const readiness = new ReadinessModule({ platform, clusters, hosts, operations, engines, alerting, lifecycle })
+  return {
+    lifecycle,
+    platform,
+    clusters,
+    hosts,
+    access,
+    operations,
+    engines,
+    foresight,
+    alerting,
+    sites,
+    managed,
+    traffic,
+    functions,
+    maintenance,
+    diagnosis,
+    readiness,
+  }
 }
 
-const handlersOf = (modules: Modules): Handlers<ConsoleContract> => ({
+/** Registers what spans several modules, and what has an order other than that of the floors. */
+function joinModules(modules: Modules): void {
+  const { platform, operations, engines, managed, traffic, functions, readiness } = modules
+  const { reservations } = modules.maintenance.maintenance
+  platform.resources.control(clusterResource, new ClusterController(modules))
+  operations.hooks.cluster.register((clusterId) => operableCluster(modules, clusterId))
+  operations.participants.push(
+    reservations.participant,
+    leftOutParticipant(operations.operations),
+    functions.functions.participant,
+    traffic.routes.participant,
+    readiness.participant,
+  )
+  engines.annotators.push(
+    operations.settings.managers,
+    engines.canaries,
+    engines.dependencies,
+    traffic.routes,
+    operations.operations,
+    reservations,
+  )
+  managed.annotators.push(traffic.routes, reservations)
+}
+
+function configurationHandlers({ platform, engines }: Modules, guard: Guard) {
+  const { options, resources, document, settings } = platform
+  return {
+    ...resourceHandlers({ ...options, resources, guard, loaded: () => engines.loaded() }),
+    ...configHandlers(() => ({ resources, config: platform.config, document, settings: settings.get() })),
+  }
+}
+
+const handlersOf = (modules: Modules, guard: Guard): Handlers<ConsoleContract> => ({
   ...modules.platform.handlers(),
+  ...configurationHandlers(modules, guard),
   ...modules.hosts.handlers(),
   ...modules.sites.handlers(),
   ...modules.clusters.handlers(),
@@ -130,6 +187,7 @@ const handlersOf = (modules: Modules): Handlers<ConsoleContract> => ({
   ...modules.access.handlers(),
   ...modules.functions.handlers(),
   ...modules.operations.handlers(),
+  ...modules.maintenance.handlers(),
   ...modules.foresight.handlers(),
   ...modules.diagnosis.handlers(),
   ...modules.readiness.handlers(),
@@ -183,6 +241,7 @@ export class ConsoleService {
   private readonly options: ConsoleOptions
   private readonly orders = new Map<keyof Module, readonly Module[]>()
   private readonly modules: Modules
+  private readonly guard: Guard
   /** The handlers for the user that runs the console, which reach its sites too. */
   private readonly handlersWithSites: Handlers<ConsoleContract>
   private commandSocket: CommandSocket | null = null
@@ -198,14 +257,16 @@ export class ConsoleService {
       onWake: (...span) => this.inOrder('onWake').forEach((each) => each.onWake?.(...span)),
       forget: (...args) => this.inOrder('forget').forEach((each) => each.forget?.(...args)),
     })
-    const { platform, sites, traffic, operations } = this.modules
+    joinModules(this.modules)
+    this.guard = openGuard(this.modules)
+    const { platform, sites, traffic, maintenance } = this.modules
     this.dataDirectory = directory.path
     this.metrics = platform.metrics
     this.notices = platform.notices
     this.ha = platform.ha
     this.discovery = traffic.discovery
-    this.drainGuard = operations.drainGuard
-    this.handlers = handlersOf(this.modules)
+    this.drainGuard = maintenance.drainGuard
+    this.handlers = handlersOf(this.modules, this.guard)
     this.handlersWithSites = withSites(sites.sites, this.handlers)
     this.reloader = new Reloader(this.modules, (config) =>
       this.inOrder('configure').forEach((each) => each.configure?.(config)),
@@ -298,8 +359,7 @@ export class ConsoleService {
   }
 
   private serve(channel: Channel, caller: Caller, handlers: Handlers<ConsoleContract>): void {
-    const { guard } = this.modules.access
-    serveChannel(channel, consoleContract, handlers, { log: this.options.log, caller, guard })
+    serveChannel(channel, consoleContract, handlers, { log: this.options.log, caller, guard: this.guard })
   }
 
   /** Opens the socket for the CLI. A failure does not affect the window. */

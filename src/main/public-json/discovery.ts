@@ -1,7 +1,7 @@
 /** The JSON of answers and service instances (docs/reference/discovery.md). */
 import type { InstanceStatus } from '#contract/discovery'
 import type { Answer, Candidate } from '#core/observe'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 
 const withText = <Each extends Candidate>(each: Each) => ({ ...each, reason: formatInEnglish(each.reason) })
 

@@ -1,7 +1,7 @@
 /** The console's faults, and the findings of `quorate doctor`, as JSON. */
 import { isProblem, worstFirst, type DoctorReport } from '#contract/doctor'
 import { faultCode, isFault, type SystemNotice } from '#contract/system'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 
 export const publicFaults = (notices: readonly SystemNotice[]) =>
   notices

@@ -21,7 +21,7 @@ import type {
 } from '#core/observe'
 import { consumerGroupsOf } from '#core/observe/consumer-groups'
 import { publicConsumerGroups } from './consumer-groups'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { JSON_VERSION } from './version'
 
 export interface ClusterIdentity {

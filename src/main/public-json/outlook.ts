@@ -1,6 +1,6 @@
 /** An item of the outlook as JSON. */
 import type { OutlookItem } from '#contract/outlook'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 
 export function publicOutlookItem(item: OutlookItem, cluster: string | null) {
   const { clusterId, kind, nodeId, name, slot, forecast, trend } = item

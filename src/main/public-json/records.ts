@@ -6,7 +6,7 @@ import { alertMembersOf, type AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import { adviceKeysOf, titledMessagesOf, type Incident } from '#contract/incidents'
 import type { Run } from '#contract/plans'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 
 /** Returns the name of a cluster, or its id if the name is unknown. */
 export type NameOf = (clusterId: string | null) => string | null

@@ -2,7 +2,7 @@
 import type { Span } from '#contract/availability'
 import type { Report } from '#contract/report/gather'
 import { fail, ok, parseTime, type Result } from '#core/base'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { publicFinding, publicUnchecked } from './readiness'
 import { publicIncident, publicRun, type NameOf } from './records'
 

@@ -1,6 +1,6 @@
 /** The documented JSON of a route (docs/reference/routes.md). */
 import { needsConsole, type RouteStatus } from '#contract/routes'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import type { NameOf } from './records'
 
 export const publicRoute = (route: RouteStatus, nameOf: NameOf) => ({

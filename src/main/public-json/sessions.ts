@@ -2,7 +2,7 @@
 import type { ClusterView } from '#contract/clusters'
 import type { MemberSessions } from '#contract/sessions'
 import { fail, filterByName, ok, type Result } from '#core/base'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 
 export type SessionsOfMember = { readonly nodeId: string; readonly name: string } & (
   | ({ readonly error: null } & MemberSessions)

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Eviction, Verdict } from '#console/operations/drain-guard'
+import type { Eviction, Verdict } from '#console/maintenance/drain-guard'
 import { serveDrainGuard } from './drain-guard'
 
 const REQUEST = {

@@ -1,7 +1,7 @@
 /** The drain guard's webhook: an AdmissionReview (admission.k8s.io/v1) in, and the same with its verdict out. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as v from 'valibot'
-import type { Eviction, Verdict } from '#console/operations/drain-guard'
+import type { Eviction, Verdict } from '#console/maintenance/drain-guard'
 import { parseBody } from './api/input'
 import { ApiError } from './api/route'
 import { sendFailure, sendJson, sendText } from './respond'

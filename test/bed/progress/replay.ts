@@ -12,7 +12,7 @@ import {
 import { ProgressTracker } from '#core/progress'
 import { engineOf } from '#console/engines'
 import { asAlertRule, DEFAULT_RULES, engineLimits } from '#console/alerting/health/rules'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import type { Poll, Recording } from './recording'
 
 const STEP_MS = 950

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isUnknown, positionLabel, type Measured, type Position } from '#core/observation'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { value } from '../support/console'
 import { MONITOR, PostgresCluster, program } from './support/postgres'
 import { installed } from './support/servers'

@@ -14,7 +14,7 @@ import { toJson } from '#core/base'
 import { IncidentStore } from '#console/clusters/history/incident-store'
 import type { Capture } from '#console/diagnosis/causes/capture'
 import { HISTORY_FILE } from '#console/platform/data-directory'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import {
   canRun,
   DATA,

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Incident } from '#contract/incidents'
 import { ok } from '#core/base'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { bytes, everyone, REFUSING, Standbys } from './standbys'
 
 const WELL = { down: {}, says: {}, groups: {} }

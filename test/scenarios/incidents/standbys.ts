@@ -9,7 +9,7 @@ import {
 } from '#core/observation'
 import { responding, expectedMembers, NOW, unreachable } from '#core/observe/cluster.fixture'
 import { ENGINES } from '#console/engines/driver-table'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { Watching } from './watching'
 
 const POLL_MS = 500

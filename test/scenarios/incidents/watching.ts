@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { onTestFinished, vi } from 'vitest'
+import { formatInEnglish } from '#console/engines/messages'
 import type { Incident } from '#contract/incidents'
 import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
 import { SETTINGS_DEFAULTS } from '#contract/system'
@@ -107,7 +108,7 @@ export class Watching {
       directory: { path: directory, historyFile: `${directory}/history.db`, isReadOnly: false },
       notices: createNotices(nowMs, quiet),
       settings: () => SETTINGS_DEFAULTS,
-      members: () => [],
+      formatInEnglish,
     })
     const evaluator = new Evaluator({
       ...shared,
@@ -115,7 +116,7 @@ export class Watching {
       nowMs,
       cluster,
       pollIntervalMs: () => 500,
-      anomalies: () => anomalies,
+      anomalies,
       notify: (incident, messages) => notifier.notify(incident, messages, cluster(incident.clusterId).name),
       hosts: () => [],
       collections: inMemoryCollections(),

@@ -12,7 +12,7 @@ metadata: { name: {{ $name }}, labels: {{ include "quorate.labels" . }} }
 data: {{ toJson $data }}
 {{- if .Values.drainGuard.enabled }}
 {{- if not .Values.namespaces }}{{ fail "The drain guard needs namespaces: those with the pods of your clusters." }}{{ end }}
-{{- /* As chartKeyOf in src/main/console/operations/drain-guard/keys.ts. */}}
+{{- /* As chartKeyOf in src/main/console/maintenance/drain-guard/keys.ts. */}}
 {{- $key := printf "%s.%s" (b64enc "in-cluster" | trimAll "=") (print "in-cluster:" (b64dec $data.guard) | sha256sum) }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -11,7 +11,7 @@ import {
 import { entryText } from '#contract/logs'
 import { oneLine } from '#core/base'
 import { formatTimeOfDay } from '#core/observe'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `   ${oneLine(line)}`)
 const paragraph = (title: string, lines: readonly string[]): string[] =>

@@ -5,7 +5,7 @@ import { REPORT_LANGUAGES, titledMessagesOf, type Incident, type ReportLanguage 
 import { commandLine } from '#contract/receivers'
 import { ok, oneLine, type Result } from '#core/base'
 import { formatDuration, formatTimeOfDay } from '#core/observe'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { inEnglish, publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Outcome, type Finish } from '../outcome'

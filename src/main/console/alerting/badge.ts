@@ -3,7 +3,7 @@ import type { Badge } from '#contract/host'
 import { diff } from '#core/base'
 import { conditionOf, CONDITIONS, type ClusterDerivation, type Status } from '#core/observe'
 
-interface BadgeCluster {
+export interface BadgeCluster {
   readonly id: string
   readonly name: string
   readonly status: Status | null

@@ -22,7 +22,7 @@ import {
   switchoverEvent,
   type NewEvent,
 } from '../clusters/events'
-import type { Happening } from '../clusters/happenings'
+import type { Happening } from './happenings'
 import type { ClusterUpdate } from '../clusters/live'
 import type { Recorder } from '../clusters/recorder'
 import { ENGINES } from '../engines/driver-table'
@@ -47,7 +47,7 @@ export interface EvaluatorPorts {
   readonly recorder: Recorder
   readonly nowMs: ExpiryClock
   readonly thresholds: (clusterId: string) => Thresholds
-  readonly anomalies: () => Anomalies
+  readonly anomalies: Anomalies
   readonly notify: (incident: Incident, messages: readonly LocalizedMessage[]) => void
   readonly collections: Pick<Resources, 'of'>
   readonly sharing?: Sharing
@@ -215,10 +215,10 @@ export class Evaluator {
     const isChanging = isOperating || (lab !== null && isOperationInProgress(lab.operation))
     const isSuspended = isChanging || switchovers.phase === 'on-time' || this.ports.cluster(clusterId)?.paused !== false
     // They trigger nothing, so they bypass `event`.
-    const anomalies = this.ports.anomalies().observe(moment, derivation, isSuspended)
+    const anomalies = this.ports.anomalies.observe(moment, derivation, isSuspended)
     this.ports.recorder.history?.recordEvents(anomalies)
     const deviations = this.health.rule(clusterId, 'anomaly')?.enabled
-      ? this.ports.anomalies().issuesOf(moment, derivation.atMs)
+      ? this.ports.anomalies.issuesOf(moment, derivation.atMs)
       : []
     const withHosts = {
       ...derivation,
@@ -257,7 +257,7 @@ export class Evaluator {
       changesOf: (sinceMs, untilMs) =>
         [
           ...(this.ports.changesBefore?.(clusterId, sinceMs) ?? []),
-          ...this.ports.anomalies().changesOf(moment, sinceMs, untilMs),
+          ...this.ports.anomalies.changesOf(moment, sinceMs, untilMs),
         ].sort((one, other) => one.atMs - other.atMs),
     })
   }

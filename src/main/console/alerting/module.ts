@@ -1,15 +1,26 @@
 /** Turns the state of clusters into alerts and incidents, and notifies people of them. */
-import { CONSOLE_ALERTS_ID } from '#contract/health'
+import type { Evidence } from '#contract/diagnosis'
+import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
+import type { Incident } from '#contract/incidents'
+import { isRunning } from '#contract/plans'
 import { ok } from '#core/base'
+import type { HostStatus } from '#core/observe'
 import type { Config } from '#main/config'
 import type { ClusterUpdate } from '../clusters/live'
+import type { ClustersModule } from '../clusters/module'
 import { canFire } from '../engines'
-import { sandboxTest } from '../managed/cluster-file'
-import type { Module, Modules } from '../module'
+import type { EnginesModule } from '../engines/module'
+import type { ForesightModule } from '../foresight/module'
+import type { HostsModule } from '../hosts/module'
+import type { Module } from '../module'
+import type { OperationsModule } from '../operations/module'
+import type { LostWritesCounter } from '../operations/repair/lost-writes'
 import { isReadOnly, runsForCommand } from '../options'
-import { badgeOf, BadgePublisher } from './badge'
+import { createHook } from '../platform/hook'
+import type { PlatformModule } from '../platform/module'
+import { badgeOf, BadgePublisher, type BadgeCluster } from './badge'
 import { alertOnFaults } from './console-alerts'
-import { Evaluator } from './evaluator'
+import { Evaluator, type EvaluatorPorts } from './evaluator'
 import { Receivers, type Health } from './health'
 import { ruleController, silenceController } from './health/controllers'
 import { faultIdOf } from './health/receivers/dispatcher'
@@ -20,21 +31,45 @@ import { silenceResource } from './health/silence-resource'
 import type { Incidents } from './incidents'
 import { Notifier } from './notifier'
 import { reportHandlers } from './report/handlers'
+import { reportStatus } from './status-report'
 import { watchPolling } from './watchdog'
 
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly operations: OperationsModule
+  readonly engines: EnginesModule
+  readonly foresight: ForesightModule
+  /** True for a managed cluster whose members all run on this machine. */
+  readonly isSandbox: (clusterId: string) => boolean
+}
+
 export class AlertingModule implements Module {
+  readonly hooks = {
+    lab: createHook<Required<EvaluatorPorts>['lab']>(),
+    overdue: createHook<Required<EvaluatorPorts>['overdue']>(),
+    disputes: createHook<Required<EvaluatorPorts>['disputes']>(),
+    findings: createHook<Required<EvaluatorPorts>['findings']>(),
+    changesBefore: createHook<Required<EvaluatorPorts>['changesBefore']>(),
+    withoutPlannedReboot: createHook<(status: HostStatus) => HostStatus>(),
+    evidenceOf: createHook<(incident: Incident) => Promise<Evidence>>(),
+    siteAlerts: createHook<() => readonly AlertState[]>(),
+    siteStatuses: createHook<() => readonly BadgeCluster[]>(),
+  }
   readonly evaluator: Evaluator
   readonly notifier: Notifier
   readonly health: Health
   readonly incidents: Incidents
   readonly receivers: Receivers
   readonly badge: BadgePublisher
-  readonly #modules: Modules
+  readonly #modules: Needs
   /** Before the start, and for a command, the clusters of the configuration file are missing but not removed. */
   #knowsAllClusters = false
+  #lostWrites: LostWritesCounter | null = null
   #stops: readonly (() => void)[] = []
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { options, settings, ha, resources, clock } = modules.platform
     const { registry, live, recorder, describe, thresholds, pollIntervalMs } = modules.clusters
     this.#modules = modules
@@ -49,17 +84,15 @@ export class AlertingModule implements Module {
       collections: resources,
       sharing: ha,
       cluster: registry.get,
-      lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
+      lab: this.hooks.lab,
       hosts: (clusterId) =>
-        modules.hosts.used
-          .statusesFor(clusterId)
-          .map((each) => modules.operations.maintenance.reservations.withoutPlannedReboot(each)),
-      overdue: (clusterId) => modules.readiness.backups.issuesOf(clusterId),
-      disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
-      findings: (clusterId) => modules.readiness.issuesOf(clusterId),
-      changesBefore: (clusterId, atMs) => modules.readiness.checker.changesBefore(clusterId, atMs),
+        modules.hosts.used.statusesFor(clusterId).map((each) => this.hooks.withoutPlannedReboot(each)),
+      overdue: this.hooks.overdue,
+      disputes: this.hooks.disputes,
+      findings: this.hooks.findings,
+      changesBefore: this.hooks.changesBefore,
       foreseen: (clusterId, days) => modules.foresight.outlook.issuesOf(clusterId, days),
-      anomalies: () => modules.foresight.anomalies,
+      anomalies: modules.foresight.anomalies,
       onPlanned: (clusterId) => live.markPlannedChange(clusterId),
       notify: (incident, messages) => this.notifier.notify(incident, messages, registry.get(incident.clusterId)?.name),
     })
@@ -74,23 +107,25 @@ export class AlertingModule implements Module {
     this.badge = new BadgePublisher(
       () =>
         badgeOf(
-          [...this.health.open(), ...modules.sites.sites.alerts()],
+          [...this.health.open(), ...this.hooks.siteAlerts()],
           [
             ...registry
               .list()
               .flatMap(({ id, name, paused }) => (paused ? [] : { id, name, status: live.lastPublished(id) })),
-            ...modules.sites.sites.statuses(),
+            ...this.hooks.siteStatuses(),
           ],
         ),
       options.onBadge,
     )
     this.health.onChange(() => this.badge.refresh())
+    this.#register()
   }
 
   handlers() {
-    const { engines } = this.#modules.engines
-    const { options } = this.#modules.platform
-    const { recorder, describe, thresholds, engineMetrics } = this.#modules.clusters
+    const { engines, engineMetrics } = this.#modules.engines
+    const { options, startedAtMs } = this.#modules.platform
+    const { registry, live, recorder, describe, thresholds } = this.#modules.clusters
+    const isLive = !runsForCommand(options.mode)
     const applicableRules: Health['handlers']['health.rules'] = (scope) => {
       const [rules, { clusterId }] = [this.health.handlers['health.rules'](scope), scope]
       return rules.ok && clusterId !== undefined
@@ -117,11 +152,13 @@ export class AlertingModule implements Module {
         options,
         recorder,
         incidents: this.incidents,
-        evidenceOf: (incident) => this.#modules.diagnosis.causes.evidenceOf(incident),
+        evidenceOf: this.hooks.evidenceOf,
         describe,
         thresholds,
         engineMetrics,
       }),
+      'clusters.status': async () =>
+        ok(await reportStatus({ registry, live, alerting: this, nowMs: options.nowMs, startedAtMs, isLive })),
       'health.rules': applicableRules,
       'silences.add': addSilence,
     }
@@ -146,6 +183,11 @@ export class AlertingModule implements Module {
   resume(): void {
     const { options, notices, settings } = this.#modules.platform
     if (runsForCommand(options.mode)) return
+    if (this.#modules.clusters.activeRecorder) {
+      const { operations } = this.#modules.operations
+      this.#lostWrites = operations.countLostWrites((...found) => this.incidents.recordWrites(...found))
+      this.incidents.watch((incident) => this.#lostWrites?.onIncident(incident))
+    }
     this.#stops = [
       alertOnFaults(notices, this.health),
       watchPolling({
@@ -161,6 +203,7 @@ export class AlertingModule implements Module {
 
   stop(): void {
     for (const stop of this.#stops) stop()
+    this.#lostWrites?.close()
   }
 
   onWake(fromMs: number, toMs: number): void {
@@ -199,7 +242,7 @@ export class AlertingModule implements Module {
         wasAbandoned: (alertId) => this.evaluator.wasAbandoned(alertId),
         unseenMembers: (clusterId) => this.#modules.engines.sharedIds.unseenIn(clusterId),
       },
-      isSandbox: sandboxTest(this.#modules.platform.directory.file('sandboxes')),
+      isSandbox: this.#modules.isSandbox,
       summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),
       incident: (id) => {
         const found = this.incidents.find(id)
@@ -219,5 +262,22 @@ export class AlertingModule implements Module {
     this.health.onChange(() => receivers.sync(this.health.open()))
     receivers.sync(this.health.open())
     return receivers
+  }
+
+  #register(): void {
+    const { platform, clusters, operations, engines } = this.#modules
+    platform.hooks.alertsOf.register((clusterId) => this.health.open(clusterId))
+    platform.metricSources.push(this.receivers)
+    clusters.lists.subscribe(() => this.badge.listChanged())
+    clusters.hooks.thresholds.register((clusterId, defaults) => this.health.thresholds(clusterId, defaults))
+    clusters.hooks.tick.register((refreshViews) => {
+      this.health.tick()
+      this.evaluator.batch(refreshViews)
+    })
+    if (clusters.activeRecorder) operations.operations.subscribe((run) => this.evaluator.onRun(run))
+    engines.hooks.isOperating.register((clusterId) => isRunning(this.evaluator.runOf(clusterId) ?? { state: 'done' }))
+    engines.idsChanging.subscribe((clusterId) =>
+      this.incidents.recordPlannedChange(clusterId, platform.options.nowMs()),
+    )
   }
 }

@@ -6,7 +6,7 @@ import type { LocalizedMessage } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
 import type { ConsoleOptions } from '../options'
-import { notificationText } from '../platform/messages'
+import { notificationText } from '../engines/messages'
 
 export class Notifier {
   readonly handlers: Pick<Handlers<typeof incidentsContract>, 'incidents.notifications'> = {

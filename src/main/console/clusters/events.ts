@@ -7,7 +7,12 @@ import type { Run } from '#contract/plans'
 import type { RecoveryLosses } from '#contract/shards'
 import type { ClusterDerivation, ClusterEvent } from '#core/observe'
 import { CONFIGURATION_GROUP } from '#managed'
-import type { CompletedSwitchover } from '../alerting/incidents'
+
+export interface CompletedSwitchover {
+  readonly fromIds: readonly string[]
+  readonly toIds: readonly string[]
+  readonly tookMs: number
+}
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
 type Parameters = RecordedEvent['sentence']['parameters']

@@ -1,15 +1,17 @@
 /** Handlers of contract/clusters.ts. */
-import { fail, ok } from '#core/base'
 import type { ClusterInfo, clustersContract } from '#contract/clusters'
+import { fail, ok } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { Topic } from '#wire/topic'
-import { reportStatus, type StatusSources } from './status'
+import type { StatusSources } from './status'
 
-export interface ClusterHandlersOptions extends StatusSources {
+export interface ClusterHandlersOptions extends Pick<StatusSources, 'registry' | 'live'> {
   readonly lists: Topic<readonly ClusterInfo[]>
 }
 
-export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeof clustersContract> {
+export function clusterHandlers(
+  options: ClusterHandlersOptions,
+): Omit<Handlers<typeof clustersContract>, 'clusters.status'> {
   const { registry, live, lists } = options
   return {
     'clusters.list': () => ok(registry.list()),
@@ -19,7 +21,6 @@ export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeo
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) =>
       registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.'),
-    'clusters.status': async () => ok(await reportStatus(options)),
     'clusters.watch': (_input, sink) => {
       sink.push(registry.list())
       return ok(lists.subscribe((list) => sink.push(list)))

@@ -1,29 +1,44 @@
 /** What every cluster has: its entry in the registry, its live state, its history and its settings. */
 import type { ClusterInfo } from '#contract/clusters'
-import type { EngineMetric } from '#contract/engines'
-import { thresholdsFor, type Thresholds } from '#core/observe'
+import { thresholdsFor, type LocalizedMessage, type Thresholds } from '#core/observe'
 import { createTopic } from '#wire/topic'
-import { engineOf, type Engines } from '../engines'
-import type { Module, Modules } from '../module'
-import { isReadOnly, runsForCommand } from '../options'
-import { formatInEnglish } from '../platform/messages'
+import type { Lifecycle, Module } from '../module'
+import { isReadOnly } from '../options'
+import { createHook } from '../platform/hook'
+import type { PlatformModule } from '../platform/module'
 import { limitHeapGrowth } from '../platform/system'
 import type { ClockJump } from '../platform/time/clock'
 import { consoleEvent, GAP_EVENT_MIN_MS, Recorder } from '.'
-import { Canaries, canaryCollection } from './canary'
-import { Dependencies, dependencyCollection } from './dependencies'
 import { groupHandlers } from './group-handlers'
 import { clusterHandlers } from './handlers'
-import { createLive, createSleepDetector, type ClusterUpdate, type Live, type SleepDetector } from './live'
-import { impactHandlers, Placements, placementCollection } from './placement'
-import { Prometheus, prometheusCollection } from './prometheus'
+import { createLive, createSleepDetector, type Live, type SleepDetector } from './live'
+import { Placements, placementCollection } from './placement'
+import type { PlacementPorts } from './placement/placements'
 import { clusterCollection, createRegistry, declaredSchema, detachedSchema, type Registry } from './registry'
-import { clusterResource } from './resource'
-import { ClusterController } from './resource/controller'
 import { waitForFirstPolls } from './status'
 import { summaryHandlers } from './summaries'
 
+interface Needs {
+  readonly platform: PlatformModule
+  readonly lifecycle: Lifecycle
+  /** Knows the messages of the engines' rules too. */
+  readonly formatInEnglish: (message: LocalizedMessage) => string
+}
+
 export class ClustersModule implements Module {
+  readonly hooks = {
+    sshHostsOf: createHook<Required<PlacementPorts>['sshHostsOf']>(),
+    viaOf: createHook<PlacementPorts['viaOf']>(),
+    /** Resolves once the attached clusters are loaded. */
+    loaded: createHook<() => Promise<void>>(),
+    intervalMsMin: createHook<(kind: string) => number>(),
+    /** The factor by which an overloaded console stretches a cluster's poll interval. */
+    slowdownOf: createHook<(clusterId: string) => number>(),
+    /** Applies the limits of the user's rules. */
+    thresholds: createHook<(clusterId: string, defaults: Thresholds) => Thresholds>(),
+    /** Runs `refreshViews`, and evaluates its updates in one transaction. */
+    tick: createHook<(refreshViews: () => void) => void>(),
+  }
   readonly registry: Registry
   readonly isFirstStart: boolean
   readonly recorder: Recorder
@@ -31,29 +46,20 @@ export class ClustersModule implements Module {
   readonly activeRecorder: Recorder | null
   readonly live: Live
   readonly placements: Placements
-  readonly canaries: Canaries
-  readonly dependencies: Dependencies
-  readonly prometheus: Prometheus
-  readonly #modules: Modules
-  readonly #lists = createTopic<readonly ClusterInfo[]>()
+  readonly lists = createTopic<readonly ClusterInfo[]>()
+  readonly #modules: Needs
   #sleep: SleepDetector | undefined
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { options, directory, document, resources, notices, settings } = modules.platform
-    const { hosts, tunnels, kubernetes } = modules.hosts
-    const attached: Engines['attached'] = (clusterId) => modules.engines.engines.attached(clusterId)
-    const targetOf: Engines['targetOf'] = (clusterId) => modules.engines.engines.targetOf(clusterId)
     const list = resources.of(clusterCollection)
     this.#modules = modules
-    resources.control(clusterResource, new ClusterController(modules))
     this.isFirstStart = list.isNew
     this.registry = createRegistry(
       list,
       () => {
         modules.platform.resources.clustersChanged()
-        modules.alerting.badge.listChanged()
-        modules.traffic.discovery.namesChanged()
-        this.#lists.publish(this.registry.list())
+        this.lists.publish(this.registry.list())
       },
       document('detached.json', detachedSchema, []),
       document('declared.json', declaredSchema, []),
@@ -65,11 +71,7 @@ export class ClustersModule implements Module {
       directory,
       notices,
       settings: () => settings.get(),
-      thresholds: (clusterId) => this.thresholds(clusterId),
-      members: (clusterId) =>
-        modules.managed.clusters
-          .cluster(clusterId)
-          ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: hosts.remote(node.host) }] : [])) ?? [],
+      formatInEnglish: modules.formatInEnglish,
     })
     this.activeRecorder = isReadOnly(options.mode) ? null : this.recorder
     this.live = createLive({
@@ -85,53 +87,26 @@ export class ClustersModule implements Module {
       stored: resources.of(placementCollection),
       listedZonesOf: this.registry.zonesOf,
       hostZones: () => settings.get().zones,
-      sshHostsOf: (clusterId, members) =>
-        new Map(
-          modules.hosts.members.residents(clusterId, members).map(({ nodeId, service }) => [nodeId, service.host]),
-        ),
-      viaOf: (clusterId) => targetOf(clusterId)?.via,
-      loaded: () => modules.engines.loaded(),
+      sshHostsOf: this.hooks.sshHostsOf,
+      viaOf: this.hooks.viaOf,
+      loaded: this.hooks.loaded,
       onPlaced: this.live.expected,
     })
-    this.canaries = new Canaries({
-      ...options,
-      attached,
-      viewOf: this.live.view,
-      stored: resources.of(canaryCollection),
-    })
-    this.dependencies = new Dependencies({
-      attached,
-      clusters: this.registry,
-      derivationOf: this.live.lastPublished,
-      stored: resources.of(dependencyCollection),
-    })
-    this.prometheus = new Prometheus({
-      ...options,
-      stored: resources.of(prometheusCollection),
-      tunnels,
-      kubernetes,
-      targetOf,
-      viewOf: this.live.lastPublishedView,
-      recorded: (query) => this.recorder.series(query),
-    })
+    this.#register()
   }
 
   /** Also knows the detached clusters whose history was retained. */
   readonly describe = (clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined =>
     this.registry.get(clusterId) ?? this.registry.former(clusterId)
 
-  readonly engineMetrics = (clusterId: string): readonly EngineMetric[] =>
-    engineOf({ engine: this.describe(clusterId)?.kind ?? '' })?.metrics?.filter((each) => typeof each !== 'string') ??
-    []
-
   readonly pollIntervalMs = (clusterId: string): number => {
-    const { intervalMsMin = 0 } = engineOf({ engine: this.registry.get(clusterId)?.kind ?? '' }) ?? {}
+    const intervalMsMin = this.hooks.intervalMsMin(this.registry.get(clusterId)?.kind ?? '')
     return Math.max(intervalMsMin, this.#modules.platform.settings.get().pollIntervalMs)
   }
 
   readonly thresholds = (clusterId: string): Thresholds => {
-    const intervalMs = this.pollIntervalMs(clusterId) * this.#modules.engines.engines.slowdownOf(clusterId)
-    return this.#modules.alerting.health.thresholds(clusterId, thresholdsFor(intervalMs))
+    const intervalMs = this.pollIntervalMs(clusterId) * this.hooks.slowdownOf(clusterId)
+    return this.hooks.thresholds(clusterId, thresholdsFor(intervalMs))
   }
 
   /** Waits for the first poll of every cluster. */
@@ -141,42 +116,21 @@ export class ClustersModule implements Module {
   }
 
   handlers() {
-    const { registry, live, recorder, placements, polled } = this
-    const { platform, alerting, operations } = this.#modules
-    const { nowMs, mode } = platform.options
+    const { registry, live, recorder, placements } = this
+    const { nowMs } = this.#modules.platform.options
     return {
-      ...clusterHandlers({
-        registry,
-        live,
-        lists: this.#lists,
-        recorder,
-        alerting,
-        nowMs,
-        startedAtMs: platform.startedAtMs,
-        isLive: !runsForCommand(mode),
-      }),
+      ...clusterHandlers({ registry, live, lists: this.lists }),
       ...summaryHandlers({ registry, live, nowMs }),
       ...groupHandlers({ registry, live, past: recorder.past }),
-      ...impactHandlers({
-        clusters: registry,
-        live,
-        placements,
-        polled,
-        verbsOf: operations.operations.handlers['operations.verbs'],
-        formatInEnglish,
-      }),
       ...recorder.handlers,
       ...placements.handlers,
-      ...this.canaries.handlers,
-      ...this.dependencies.handlers,
-      ...this.prometheus.handlers,
     }
   }
 
   start(): void {
     // Only now is a declared retention known.
     this.recorder.retain()
-    const { platform, alerting } = this.#modules
+    const { platform } = this.#modules
     const [{ clock }, { version }] = [platform, platform.options]
     this.activeRecorder?.event(
       consoleEvent(
@@ -189,8 +143,7 @@ export class ClustersModule implements Module {
     this.#sleep = createSleepDetector({
       nowMs: clock.steadyMs,
       onTick: () => {
-        alerting.health.tick()
-        alerting.evaluator.batch(this.live.tick)
+        this.hooks.tick(this.live.tick)
         limitHeapGrowth()
       },
       onGap: (fromMs, toMs) => this.#modules.lifecycle.onWake(fromMs + clock.offsetMs(), toMs + clock.offsetMs()),
@@ -199,7 +152,7 @@ export class ClustersModule implements Module {
   }
 
   #onClockJump({ byMs, atMs }: ClockJump): void {
-    const { platform, engines } = this.#modules
+    const { platform, formatInEnglish } = this.#modules
     const key = byMs > 0 ? 'event.clock-set-ahead' : 'event.clock-set-back'
     const event = consoleEvent(
       'console-clock',
@@ -209,12 +162,6 @@ export class ClustersModule implements Module {
     )
     platform.options.log.warn(formatInEnglish(event.sentence))
     this.activeRecorder?.event(event)
-    for (const { id } of this.registry.list()) engines.engines.attached(id)?.observed.forgetProgress()
-  }
-
-  onUpdate(update: ClusterUpdate): void {
-    // A console opened for a single command sends no canary writes.
-    if (!runsForCommand(this.#modules.platform.options.mode)) this.canaries.observe(update)
   }
 
   onWake(fromMs: number, toMs: number): void {
@@ -234,17 +181,31 @@ export class ClustersModule implements Module {
   forget(clusterId: string, keepsHistory: boolean): void {
     this.placements.forget(clusterId)
     this.recorder.forget(clusterId, keepsHistory)
-    this.dependencies.releaseDependants(clusterId)
   }
 
   stop(): void {
     const atMs = this.#modules.platform.options.nowMs()
-    for (const part of [this.#sleep, this.live, this.canaries, this.prometheus]) part?.close()
+    this.#sleep?.close()
+    this.live.close()
     this.activeRecorder?.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs, clusterId: null }))
   }
 
   close(): void {
     this.registry.close()
     this.recorder.close()
+  }
+
+  #register(): void {
+    const { platform } = this.#modules
+    platform.hooks.clusters.register(this.registry.list)
+    platform.hooks.cluster.register(this.registry.get)
+    platform.hooks.clusterName.register((clusterId) => this.describe(clusterId)?.name)
+    platform.hooks.viewOf.register(this.live.lastPublishedView)
+    platform.hooks.isRecording.register(() => this.recorder.history?.status().recording ?? false)
+    platform.hooks.databaseBytes.register(() => this.recorder.databaseBytes())
+    platform.settingsChanged.subscribe((settings) => {
+      this.placements.refresh()
+      this.recorder.retain(settings)
+    })
   }
 }

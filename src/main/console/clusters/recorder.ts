@@ -7,20 +7,25 @@ import type { LoadSample } from '#contract/load'
 import type { Settings } from '#contract/system'
 import { fail, type Result } from '#core/base'
 import { shareOf, type HostFigures } from '#core/host'
-import { isUnknown, type ClusterMoment, type Measured } from '#core/observation'
+import { isUnknown, type ClusterMoment, type Measured, type NodeObservation } from '#core/observation'
 import { samplesOfLag, type LocalizedMessage, type Sample } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
 import { runsForCommand, type ConsoleOptions } from '../options'
 import { HISTORY_FILE, type DataDirectory } from '../platform/data-directory'
-import { formatInEnglish } from '../platform/messages'
 import type { Notices } from '../platform/system'
-import { Backfill, type BackfillOptions } from './backfill'
 import type { NewEvent } from './events'
 import { groupsWithMetrics, historyHandlers, openHistory, type History } from './history'
 import type { ClusterUpdate } from './live'
 
-export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
+interface GapFiller {
+  beforeRecord(observation: NodeObservation): void
+  forget(clusterId: string): void
+  close(): void
+}
+
+export interface RecorderOptions {
+  readonly formatInEnglish: (message: LocalizedMessage) => string
   readonly options: ConsoleOptions
   readonly directory: Pick<DataDirectory, 'path' | 'historyFile' | 'isReadOnly'>
   readonly notices: Notices
@@ -37,21 +42,13 @@ export class Recorder {
   /** Publishes each event as it is recorded. */
   readonly recorded = createTopic<NewEvent>()
   private readonly dependencies: RecorderOptions
-  private readonly backfill: Backfill | null
+  /** Registered by whoever can fill gaps in the history. */
+  backfill: GapFiller | null = null
   private noticeIds: readonly string[] = []
 
   constructor(dependencies: RecorderOptions) {
     this.dependencies = dependencies
     this.history = this.open()
-    this.backfill =
-      this.history &&
-      new Backfill({
-        history: this.history,
-        members: dependencies.members,
-        thresholds: dependencies.thresholds,
-        nowMs: dependencies.options.nowMs,
-        log: dependencies.options.log,
-      })
     this.handlers = historyHandlers(this.history, {
       cluster: dependencies.nameOf,
       member: (clusterId, nodeId, atMs) => {
@@ -146,7 +143,7 @@ export class Recorder {
       nativeBinding,
       now: nowMs,
       log,
-      formatMessage: formatInEnglish,
+      formatMessage: this.dependencies.formatInEnglish,
     })
     if (opened.ok) return opened.value
     log.error(`${opened.error.message} ${opened.error.hint ?? ''}`)

@@ -1,7 +1,7 @@
 import type { doctorContract, DoctorReport } from '#contract/doctor'
 import { ok } from '#core/base'
 import type { Handlers } from '#wire/handlers'
-import type { Modules } from '../module'
+import type { Modules } from '../modules'
 
 /** Concurrent calls share one check, because it reads the whole history. */
 export function doctorHandlers(modules: Modules): Handlers<typeof doctorContract> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { MEMORY_ONLY_SECRET_STORE } from '#contract/ports'
-import { formatInEnglish } from '../platform/messages'
+import { formatInEnglish } from '../engines/messages'
 import { checkReceiver } from './receivers'
 
 test.each([null, { atMs: 0, reason: 'It responded with 404.', hint: 'Check the URL.' }])(

@@ -1,5 +1,6 @@
 /** The engines that Quorate attaches to. */
 import type { EngineDescription, Target } from '#contract/engines'
+import type { OpenStore } from '../platform/ha/ports'
 import type { Engine } from './engine'
 import { CONSUL } from './drivers/consul/description'
 import { DOCKER } from './drivers/docker/description'
@@ -71,3 +72,7 @@ export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(
 /** Returns null for an unknown engine, as when a newer version of Quorate attached the cluster. */
 export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null =>
   engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null)
+
+/** The store of high availability, loaded on first use. */
+export const openHaStore: OpenStore = async (...args) =>
+  (await import('./drivers/etcd/ha-store')).openEtcdStore(...args)

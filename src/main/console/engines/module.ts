@@ -1,39 +1,87 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
-import { isRunning } from '#contract/plans'
+import type { EngineMetric } from '#contract/engines'
+import { createTopic } from '#wire/topic'
 import { consoleEvent } from '../clusters'
-import { canaryCollection } from '../clusters/canary'
-import { prometheusCollection } from '../clusters/prometheus'
-import type { Module, Modules } from '../module'
+import { annotated, type Annotator } from '../clusters/annotator'
+import type { ClustersModule } from '../clusters/module'
+import type { HostsModule } from '../hosts/module'
+import type { ClusterUpdate, Lifecycle, Module } from '../module'
+import type { OperationsModule } from '../operations/module'
 import { operationSettingsCollection } from '../operations/settings'
+import { runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
+import { createHook } from '../platform/hook'
+import type { PlatformModule } from '../platform/module'
 import { hasSecret, isMissing } from '../platform/stored-secret/held'
-import { Engines } from '.'
+import { declaredManager, engineOf, Engines } from '.'
+import { Canaries, canaryCollection } from './canary'
 import { inspect, type Inspection } from './control'
+import { Dependencies, dependencyCollection } from './dependencies'
 import type { Engine } from './engine'
+import { registerWithGate } from './fleet'
+import { hostAccessHandlers } from './host-access'
+import { Prometheus, prometheusCollection } from './prometheus'
 import { SharedIds } from './shared-ids'
 
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly operations: OperationsModule
+  readonly lifecycle: Lifecycle
+}
+
 export class EnginesModule implements Module {
+  readonly hooks = { isOperating: createHook<(clusterId: string) => boolean>() }
+  readonly annotators: Annotator[] = []
+  /** Each round of polls. */
+  readonly rounds = createTopic<void>()
+  /** The id of a cluster whose members are about to get other ids. */
+  readonly idsChanging = createTopic<string>()
+  readonly canaries: Canaries
+  readonly dependencies: Dependencies
+  readonly prometheus: Prometheus
   readonly engines: Engines
   readonly sharedIds: SharedIds
-  readonly #modules: Modules
+  readonly #modules: Needs
   #loaded: Promise<void> = Promise.resolve()
   #pollTimer: NodeJS.Timeout | undefined
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { platform, hosts, clusters } = modules
-    const { secrets, nowMs, log } = platform.options
-    const { registry, placements, canaries, dependencies, live, recorder } = clusters
+    const { options, resources } = platform
+    const { secrets, nowMs, log } = options
+    const { tunnels, kubernetes } = hosts
+    const { registry, placements, live, recorder } = clusters
+    const attached: Engines['attached'] = (clusterId) => this.engines.attached(clusterId)
+    const targetOf: Engines['targetOf'] = (clusterId) => this.engines.targetOf(clusterId)
     this.#modules = modules
+    this.canaries = new Canaries({ ...options, attached, viewOf: live.view, stored: resources.of(canaryCollection) })
+    this.dependencies = new Dependencies({
+      attached,
+      clusters: registry,
+      derivationOf: live.lastPublished,
+      stored: resources.of(dependencyCollection),
+    })
+    this.prometheus = new Prometheus({
+      ...options,
+      stored: resources.of(prometheusCollection),
+      tunnels,
+      kubernetes,
+      targetOf,
+      viewOf: live.lastPublishedView,
+      recorded: (query) => recorder.series(query),
+    })
     this.sharedIds = new SharedIds({
       ha: platform.ha,
       engines: () => this.engines,
       declaredIds: () => registry.list().flatMap(({ id, isDeclared }) => (isDeclared ? id : [])),
-      isOperating: (clusterId) => [modules.alerting.evaluator.runOf(clusterId)].some((run) => run && isRunning(run)),
+      isOperating: this.hooks.isOperating,
       observationsOf: (clusterId) => live.lastPublishedView(clusterId)?.moment.observations ?? [],
       // The primary's new id is no failover.
       beforeChange: (clusterId) => {
         live.remove(clusterId)
-        modules.alerting.incidents.recordPlannedChange(clusterId, nowMs())
+        this.idsChanging.publish(clusterId)
       },
     })
     this.engines = new Engines({
@@ -41,19 +89,11 @@ export class EnginesModule implements Module {
       nowMs,
       log,
       clusters: registry,
-      tunnels: hosts.tunnels,
-      kubernetes: hosts.kubernetes,
+      tunnels,
+      kubernetes,
       onObservation: (observation) => {
         placements.observe(observation)
-        const annotators = [
-          modules.operations.settings.managers,
-          canaries,
-          dependencies,
-          modules.traffic.routes,
-          modules.operations.operations,
-          modules.operations.maintenance.reservations,
-        ]
-        live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
+        live.observe(annotated(observation, this.annotators))
       },
       onExpected: (clusterId, expected) => {
         modules.operations.settings.followMembers(clusterId, expected)
@@ -61,18 +101,18 @@ export class EnginesModule implements Module {
       },
       onAttaching: (clusterId) => {
         // The settings of its former id may have outlived a crash during the detachment.
-        platform.resources.of(operationSettingsCollection).forget(clusterId, false)
+        resources.of(operationSettingsCollection).forget(clusterId, false)
         modules.operations.settings.managers.forget(clusterId)
       },
       onReconnected: (clusterId) => {
-        canaries.disconnect(clusterId)
-        clusters.prometheus.disconnect((entry) => entry.clusterId === clusterId)
+        this.canaries.disconnect(clusterId)
+        this.prometheus.disconnect((entry) => entry.clusterId === clusterId)
         platform.warnOfUnsavedSecrets()
       },
       hasOtherSecrets: (clusterId) => {
-        const { operator, replication } = platform.resources.of(operationSettingsCollection).get(clusterId) ?? {}
-        const canary = platform.resources.of(canaryCollection).get(clusterId)
-        const prometheus = platform.resources.of(prometheusCollection).get(clusterId)
+        const { operator, replication } = resources.of(operationSettingsCollection).get(clusterId) ?? {}
+        const canary = resources.of(canaryCollection).get(clusterId)
+        const prometheus = resources.of(prometheusCollection).get(clusterId)
         const holders = [
           operator?.password,
           replication?.password,
@@ -94,28 +134,50 @@ export class EnginesModule implements Module {
       },
       onDetached: (clusterId, keepsHistory) => clusters.remove(clusterId, keepsHistory),
     })
+    this.#register()
   }
 
   handlers() {
-    return this.engines.handlers
+    return {
+      ...this.engines.handlers,
+      ...this.canaries.handlers,
+      ...this.dependencies.handlers,
+      ...this.prometheus.handlers,
+      ...hostAccessHandlers({ ...this.#modules, engines: this }),
+    }
   }
 
   start(): void {
+    const { platform, clusters } = this.#modules
+    platform.clock.onJump(() => {
+      for (const { id } of clusters.registry.list()) this.engines.attached(id)?.observed.forgetProgress()
+    })
     this.poll()
-    this.#loaded = runInBackground(this.#modules.platform.options.log, 'the attached clusters', () =>
-      this.#resumeAttached(),
-    )
+    this.#loaded = runInBackground(platform.options.log, 'the attached clusters', () => this.#resumeAttached())
+  }
+
+  onUpdate(update: ClusterUpdate): void {
+    // A console opened for a single command sends no canary writes.
+    if (!runsForCommand(this.#modules.platform.options.mode)) this.canaries.observe(update)
   }
 
   forget(clusterId: string): void {
+    this.dependencies.releaseDependants(clusterId)
     this.sharedIds.forget(clusterId)
   }
 
   stop(): void {
+    this.canaries.close()
+    this.prometheus.close()
     this.sharedIds.close()
     clearTimeout(this.#pollTimer)
     this.engines.close()
   }
+
+  readonly engineMetrics = (clusterId: string): readonly EngineMetric[] =>
+    engineOf({ engine: this.#modules.clusters.describe(clusterId)?.kind ?? '' })?.metrics?.filter(
+      (each) => typeof each !== 'string',
+    ) ?? []
 
   /** Null unless the cluster is attached. */
   engineOf(clusterId: string): Engine | null {
@@ -152,7 +214,7 @@ export class EnginesModule implements Module {
     const nextAtMs = Math.max(dueAtMs + pollIntervalMs, nowMs + pollIntervalMs / 2)
     this.#pollTimer = setTimeout(() => this.poll(nextAtMs), nextAtMs - nowMs)
     this.engines.pollAll(pollIntervalMs)
-    this.#modules.managed.clusters.poll()
+    this.rounds.publish()
   }
 
   async #resumeAttached(): Promise<void> {
@@ -166,5 +228,22 @@ export class EnginesModule implements Module {
         })
     this.engines.pollAll()
     platform.warnOfUnsavedSecrets()
+  }
+
+  #register(): void {
+    const { platform, clusters, hosts, operations } = this.#modules
+    platform.settingsChanged.subscribe(() => this.poll())
+    platform.hooks.hasUnsavedSecrets.register(() => this.engines.hasUnsavedSecrets)
+    clusters.hooks.viaOf.register((clusterId) => this.engines.targetOf(clusterId)?.via)
+    clusters.hooks.loaded.register(() => this.loaded())
+    clusters.hooks.intervalMsMin.register((kind) => engineOf({ engine: kind })?.intervalMsMin ?? 0)
+    clusters.hooks.slowdownOf.register((clusterId) => this.engines.slowdownOf(clusterId))
+    hosts.hooks.targetOf.register((clusterId) => this.engines.targetOf(clusterId))
+    hosts.hooks.signatureOf.register(
+      async (clusterId) => (await this.engineOf(clusterId)?.loadDiscovery?.())?.DISCOVERY.traces,
+    )
+    operations.hooks.declaredManager.register(declaredManager)
+    operations.hooks.members.register((clusterId) => this.engines.attached(clusterId)?.observed.expected ?? [])
+    registerWithGate(this.#modules, this.dependencies)
   }
 }

@@ -7,7 +7,7 @@ import type { Plan, Run } from '#contract/plans'
 import { TRIGGER_NAMES, TRIGGERS, type Trigger } from '#contract/triggers'
 import { clientAddressOf, type ClusterMoment } from '#core/observation'
 import { isWritableKind, leaderOf, soleLeaderOf } from '#core/observe'
-import { formatInEnglish } from '../platform/messages'
+import { formatInEnglish } from '../engines/messages'
 
 export type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'kind' | 'isManaged'>
 export type View = Pick<ClusterView, 'moment' | 'derivation'>

@@ -1,9 +1,14 @@
 /** Runs the user's code on events, on schedules and as steps of operations. */
 import type { Config } from '#main/config'
-import { sandboxTest } from '../managed/cluster-file'
-import type { Module, Modules } from '../module'
+import type { AccessModule } from '../access/module'
+import type { AlertingModule } from '../alerting/module'
+import type { ClustersModule } from '../clusters/module'
+import type { HostsModule } from '../hosts/module'
+import type { Module } from '../module'
 import { isReadOnly, runsForCommand } from '../options'
 import { FUNCTIONS_FILE } from '../platform/data-directory/format'
+import type { PlatformModule } from '../platform/module'
+import type { TrafficModule } from '../traffic/module'
 import { Functions } from '.'
 import { createController } from './controller'
 import { functionHandlers } from './handlers'
@@ -11,12 +16,23 @@ import { functionResource } from './resource'
 import { functionsFile } from './settings'
 import { vetoCollection } from './vetoes'
 
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly access: AccessModule
+  readonly alerting: AlertingModule
+  readonly traffic: TrafficModule
+  /** True for a managed cluster whose members all run on this machine. */
+  readonly isSandbox: (clusterId: string) => boolean
+}
+
 export class FunctionsModule implements Module {
   readonly functions: Functions
-  readonly #modules: Modules
+  readonly #modules: Needs
   #config: Config | undefined
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { options, directory, document, notices, settings, ha, resources } = modules.platform
     const { registry, live } = modules.clusters
     this.#modules = modules
@@ -36,11 +52,12 @@ export class FunctionsModule implements Module {
       runsForCommand: runsForCommand(options.mode),
       clusters: () => registry.list(),
       cluster: registry.get,
-      isSandbox: sandboxTest(directory.file('sandboxes')),
+      isSandbox: modules.isSandbox,
       detached: registry.former,
       onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
     })
     modules.alerting.evaluator.subscribe(this.functions.onHappening)
+    modules.platform.metricSources.push(this.functions)
   }
 
   handlers() {

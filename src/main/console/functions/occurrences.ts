@@ -4,8 +4,8 @@ import type { Incident } from '#contract/incidents'
 import { isRunning, type Run } from '#contract/plans'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { Trigger } from '#contract/triggers'
-import type { Happening } from '../clusters/happenings'
-import { formatInEnglish } from '../platform/messages'
+import type { Happening } from '../alerting/happenings'
+import { formatInEnglish } from '../engines/messages'
 import {
   eventData,
   leadersIn,

@@ -2,9 +2,12 @@
  * A machine that runs cluster members. Clusters and nodes use a machine only through this interface, so it can be
  * remote: any call may be slow or fail with an error code, and none throws.
  */
-import type { Result } from '#core/base'
 import type { FromAgent, NodeStart, ToAgent } from '#contract/agent'
 import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '#contract/ssh-connection'
+import type { Result } from '#core/base'
+import type { AgentExit, AgentSignal } from '../fork'
+
+export type { AgentExit, AgentSignal }
 
 /** The host was unreachable or rejected the login. */
 export type HostAccessCode = 'unreachable' | SshRejectedCode
@@ -126,13 +129,3 @@ export interface Agent {
   /** Fails with `wrong-state` if the process has already exited. */
   signal(signal: AgentSignal): Promise<Result<null, 'wrong-state' | 'unsupported'>>
 }
-
-export interface AgentExit {
-  readonly code: number | null
-  /** The signal that terminated the process, if known. */
-  readonly signal: string | null
-  /** Set if the process died with its whole host, in which case it should be restarted. */
-  readonly why?: string
-}
-
-export type AgentSignal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'

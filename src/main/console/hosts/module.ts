@@ -3,20 +3,33 @@ import { parseFromAgent } from '#contract/agent'
 import { Kubernetes } from '#main/kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '#main/ssh'
 import type { ClusterUpdate } from '../clusters/live'
-import type { Module, Modules } from '../module'
+import type { ClustersModule } from '../clusters/module'
+import type { Module } from '../module'
 import { runsForCommand } from '../options'
+import { createHook } from '../platform/hook'
+import type { PlatformModule } from '../platform/module'
 import { Hosts, localHost, watchNetworkChanges, type Roaming } from '.'
 import { openAllowedCommands } from './allowed-commands'
 import { createConnectionTraces } from './connection-traces'
-import { hostAccessHandlers } from './detection/handlers'
-import { MemberProcesses } from './detection/processes'
+import { MemberProcesses, type ProcessPorts } from './detection/processes'
 import { hostHandlers } from './handlers'
-import { MemberHosts } from './member-hosts'
+import { MemberHosts, type MemberHostsPorts } from './member-hosts'
 import { createPromptBroker, type PromptBroker } from './prompts'
 import { openSavedSecrets } from './saved-secrets'
-import { UsedHosts } from './used-hosts'
+import { UsedHosts, type UsedHostsOptions } from './used-hosts'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+}
 
 export class HostsModule implements Module {
+  readonly hooks = {
+    servicesOf: createHook<MemberHostsPorts['servicesOf']>(),
+    signatureOf: createHook<ProcessPorts['signatureOf']>(),
+    targetOf: createHook<UsedHostsOptions['targetOf']>(),
+    stateOf: createHook<UsedHostsOptions['stateOf']>(),
+  }
   readonly prompts: PromptBroker
   readonly hosts: Hosts
   readonly members: MemberHosts
@@ -27,13 +40,11 @@ export class HostsModule implements Module {
   readonly tunnels = (via: string, sshConfig: string | null): Tunnels => new Tunnels(this.network(sshConfig), via)
   readonly #traces = createConnectionTraces()
   readonly #roaming: Roaming
-  readonly #modules: Modules
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { options, directory, document, settings } = modules.platform
     const { log, nowMs } = options
     const placed = (clusterId: string) => modules.clusters.placements.membersOf(clusterId)
-    this.#modules = modules
     this.prompts = createPromptBroker(openAllowedCommands(document), openSavedSecrets(document, options.secrets, log))
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
@@ -53,15 +64,14 @@ export class HostsModule implements Module {
     this.members = new MemberHosts({
       clusterIds: () => modules.clusters.registry.list().map(({ id }) => id),
       state: (...args) => this.processes.state(...args),
-      servicesOf: (clusterId) => modules.operations.settings.settings(clusterId).services,
+      servicesOf: this.hooks.servicesOf,
       network: this.network,
     })
     this.processes = new MemberProcesses({
       nowMs,
       hosts: this.members,
       endpointOf: (clusterId, nodeId) => placed(clusterId).find(({ id }) => id === nodeId)?.endpoint,
-      signatureOf: async (clusterId) =>
-        (await modules.engines.engineOf(clusterId)?.loadDiscovery?.())?.DISCOVERY.traces,
+      signatureOf: this.hooks.signatureOf,
       figuresOf: (service) => this.used.figuresOf({ ...service, name: service.host }),
     })
     this.used = new UsedHosts({
@@ -81,21 +91,19 @@ export class HostsModule implements Module {
       onMetrics: (...args) => modules.clusters.activeRecorder?.recordHostMetrics(...args),
       network: this.network,
       clusters: () => modules.clusters.registry.list(),
-      targetOf: (clusterId) => modules.engines.engines.targetOf(clusterId),
-      stateOf: (clusterId) => {
-        const state = modules.managed.clusters.state(clusterId)
-        return state.ok ? state.value : null
-      },
+      targetOf: this.hooks.targetOf,
+      stateOf: this.hooks.stateOf,
     })
     if (options.mode === 'history') this.used.close()
     this.#roaming = watchNetworkChanges(this.hosts, this.used)
+    modules.clusters.hooks.sshHostsOf.register(
+      (clusterId, members) =>
+        new Map(this.members.residents(clusterId, members).map(({ nodeId, service }) => [nodeId, service.host])),
+    )
   }
 
   handlers() {
-    return {
-      ...hostHandlers({ prompts: this.prompts, traces: this.#traces, used: this.used }),
-      ...hostAccessHandlers(this.#modules),
-    }
+    return hostHandlers({ prompts: this.prompts, traces: this.#traces, used: this.used })
   }
 
   onUpdate({ observations }: ClusterUpdate): void {

@@ -3,11 +3,19 @@ import type { ClusterInfo } from '#contract/clusters'
 import type { LoadState } from '#contract/load'
 import type { ManagedClusterState } from '#contract/managed'
 import { createTopic } from '#wire/topic'
+import type { AlertingModule } from '../alerting/module'
 import { nodeExitEvent, operationEvents } from '../clusters'
-import type { Module, Modules } from '../module'
+import { annotated, type Annotator } from '../clusters/annotator'
+import type { ClustersModule } from '../clusters/module'
+import type { EnginesModule } from '../engines/module'
+import type { HostsModule } from '../hosts/module'
+import type { Lifecycle, Module } from '../module'
+import type { OperationsModule } from '../operations/module'
 import { isReadOnly, runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
+import type { PlatformModule } from '../platform/module'
 import { ManagedClusters, type ClusterFile } from '.'
+import { Backfill } from './backfill'
 import { ManagedCommands } from './commands'
 import { conflictHandlers } from './conflicts'
 import type { ConsistencyTests } from './consistency-test'
@@ -26,14 +34,27 @@ import { registerManagedClusters } from './registry-sync'
 import { shardHandlers } from './shards/handlers'
 import { openTheory, type TheoryRuns } from './theory/handlers'
 import { transactionHandlers } from './transactions'
+import { openTuner, type Tuner } from './tuning/handlers'
 import { operableManagedCluster } from './verbs'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly operations: OperationsModule
+  readonly engines: EnginesModule
+  readonly alerting: AlertingModule
+  readonly lifecycle: Lifecycle
+}
 
 const FIRST_CLUSTER = { name: 'Local cluster', nodes: 3 }
 const STOP_TIMEOUT_MS = 4_500
 
 export class ManagedModule implements Module {
+  readonly annotators: Annotator[] = []
   readonly clusters: ManagedClusters
-  private readonly modules: Modules
+  private readonly modules: Needs
+  private readonly tuner: Tuner
   private readonly theory: TheoryRuns
   private readonly context: ManagedHandlersOptions
   private readonly consistencyTests: ConsistencyTests
@@ -42,8 +63,8 @@ export class ManagedModule implements Module {
   private files: readonly ClusterFile[] = []
 
   /** `openConsole` opens the scratch consoles of the theory scenarios. */
-  constructor(modules: Modules, openConsole: Parameters<typeof openTheory>[2]) {
-    const { options, directory, notices } = modules.platform
+  constructor(modules: Needs, openConsole: Parameters<typeof openTheory>[2]) {
+    const { options, directory, document, ha, notices } = modules.platform
     const { hosts, prompts } = modules.hosts
     const { registry, live, recorder, placements } = modules.clusters
     const expectMembers = (clusterId: string): void => placements.expect(clusterId, this.clusters.expected(clusterId))
@@ -55,10 +76,7 @@ export class ManagedModule implements Module {
       log: options.log,
       nowMs: options.nowMs,
       zoneOf: (clusterId, { nodeId, host }) => placements.zoneOf(clusterId, nodeId, host?.name),
-      onObservation: (observation) =>
-        live.observe(
-          modules.operations.maintenance.reservations.annotate(modules.traffic.routes.annotate(observation)),
-        ),
+      onObservation: (observation) => live.observe(annotated(observation, this.annotators)),
       onState: (state) => this.onState(state),
       onMembers: expectMembers,
       onStarted: async (clusterId) => {
@@ -90,6 +108,19 @@ export class ManagedModule implements Module {
     }
     this.consistencyTests = openConsistencyTests(this.context, live, modules.alerting.health)
     this.theory = openTheory(options, directory.file('theory-scratch'), openConsole)
+    this.tuner = openTuner({
+      nowMs: options.nowMs,
+      registry,
+      live,
+      recorder,
+      document,
+      managed: this.clusters,
+      modeOf: (clusterId) => modules.operations.settings.settings(clusterId).mode,
+      mayAct: () =>
+        !runsForCommand(options.mode) && !modules.lifecycle.isStopping() && (ha.role() ?? 'active') === 'active',
+      connect: (channel, caller) => modules.lifecycle.serve(channel, caller),
+    })
+    this.register()
   }
 
   handlers() {
@@ -101,6 +132,7 @@ export class ManagedModule implements Module {
       ...loadHandlers(this.context),
       ...this.consistencyTests.handlers,
       ...this.theory.handlers,
+      ...this.tuner.handlers,
     }
   }
 
@@ -129,7 +161,12 @@ export class ManagedModule implements Module {
     void runInBackground(this.modules.platform.options.log, 'the clusters that ran', () => this.resumeClusters())
   }
 
+  forget(clusterId: string): void {
+    this.tuner.forget(clusterId)
+  }
+
   async stop(): Promise<void> {
+    this.tuner.close()
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     const stopped = [this.theory.close(), this.consistencyTests.close().then(() => this.clusters.close())]
     await Promise.race([Promise.all(stopped), timer])
@@ -183,5 +220,28 @@ export class ManagedModule implements Module {
       if (event && !isReadOnly(options.mode)) recorder.event(event)
     registry.pause(clusterId, phase === 'stopped' || phase === 'stopping')
     this.context.states.publish(state)
+  }
+
+  private register(): void {
+    const { platform, clusters, hosts, engines, alerting } = this.modules
+    const { recorder, thresholds } = clusters
+    recorder.backfill =
+      recorder.history &&
+      new Backfill({
+        history: recorder.history,
+        members: (clusterId) =>
+          this.clusters
+            .cluster(clusterId)
+            ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: hosts.hosts.remote(node.host) }] : [])) ?? [],
+        thresholds,
+        nowMs: platform.options.nowMs,
+        log: platform.options.log,
+      })
+    hosts.hooks.stateOf.register((clusterId) => {
+      const state = this.clusters.state(clusterId)
+      return state.ok ? state.value : null
+    })
+    engines.rounds.subscribe(() => this.clusters.poll())
+    alerting.hooks.lab.register((clusterId) => this.clusters.cluster(clusterId)?.state() ?? null)
   }
 }

@@ -1,44 +1,60 @@
-/** Plans and runs changes to clusters, and guards them against drains. */
-import type { Config } from '#main/config'
+/** Plans and runs changes to clusters. */
+import type { LocalizedMessage } from '#core/observe'
+import type { AccessModule } from '../access/module'
 import { tokenResource } from '../access/tokens/resource'
-import { impactSubjectOf } from '../clusters/placement'
-import { canFire, declaredManager } from '../engines'
-import type { Module, Modules } from '../module'
+import type { ClustersModule } from '../clusters/module'
+import { impactHandlers } from '../clusters/placement'
+import type { HostsModule } from '../hosts/module'
+import type { Module } from '../module'
 import { runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
-import { formatInEnglish } from '../platform/messages'
-import { Approvals, approvalsSchema, Operations } from '.'
-import { DrainGuard } from './drain-guard'
-import { openFleet } from './gate/handlers'
-import type { HostMaintenance } from './maintenance'
-import { openMaintenance } from './maintenance/handlers'
-import { withMaintenanceVerb } from './maintenance/verb'
-import { leftOutParticipant } from './repair/left-out'
-import type { LostWritesCounter } from './repair/lost-writes'
-import { detectedManagersSchema, operationSettingsCollection, OperationSettingsStore } from './settings'
+import { createHook } from '../platform/hook'
+import type { PlatformModule } from '../platform/module'
+import { Approvals, approvalsSchema, Operations, type Participant } from '.'
+import { createFleetHooks, openFleet } from './gate/handlers'
+import type { OperationsPorts } from './ports'
+import {
+  detectedManagersSchema,
+  operationSettingsCollection,
+  OperationSettingsStore,
+  type OperationSettingsPorts,
+} from './settings'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly access: AccessModule
+  /** Knows the messages of the engines' rules too. */
+  readonly formatInEnglish: (message: LocalizedMessage) => string
+}
 
 export class OperationsModule implements Module {
+  readonly hooks = {
+    declaredManager: createHook<OperationSettingsPorts['declaredManager']>(),
+    members: createHook<OperationSettingsPorts['members']>(),
+    cluster: createHook<OperationsPorts['cluster']>(),
+  }
+  readonly fleetHooks = createFleetHooks()
+  /** They add their steps and conditions to a plan, in this order. */
+  readonly participants: Participant[] = []
   readonly settings: OperationSettingsStore
   readonly approvals: Approvals
   readonly operations: Operations
-  readonly drainGuard: DrainGuard
-  readonly maintenance: HostMaintenance
-  readonly #modules: Modules
-  #lostWrites: LostWritesCounter | null = null
+  readonly #modules: Needs
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { options, document, ha } = modules.platform
-    const { registry, live, placements, recorder, polled } = modules.clusters
-    const { engines } = modules.engines
+    const { registry, placements, polled } = modules.clusters
     this.#modules = modules
     this.settings = new OperationSettingsStore({
       ...options,
       stored: modules.platform.resources.of(operationSettingsCollection),
       detected: document('managers.json', detectedManagersSchema, []),
-      declaredManager,
+      declaredManager: this.hooks.declaredManager,
       polled,
       cluster: registry.get,
-      members: (clusterId) => engines.attached(clusterId)?.observed.expected ?? [],
+      members: this.hooks.members,
       network: modules.hosts.network,
     })
     modules.platform.resources.of(operationSettingsCollection).watch(() => placements.refresh())
@@ -50,51 +66,30 @@ export class OperationsModule implements Module {
     })
     modules.platform.resources.of(tokenResource).watch(() => this.approvals.notify())
     this.operations = this.#openOperations()
-    this.maintenance = openMaintenance(modules, {
-      operations: this.operations,
-      approvals: this.approvals,
-      shell: this.settings.shell,
-      evictedIn: (clusterId) => this.drainGuard.evictedIn(clusterId),
-    })
-    this.drainGuard = new DrainGuard({
-      reservedIn: (clusterId) => this.maintenance.reservations.in(clusterId),
-      nowMs: options.nowMs,
-      attached: engines.attached,
-      formatInEnglish,
-      loaded: () => modules.engines.loaded(),
-      clusters: registry.list,
-      poll: (clusterId) => engines.observeAll(clusterId),
-      subjectOf: (id) => impactSubjectOf({ clusters: registry, live, placements }, id),
-      shared: ha,
-      event: (event) => recorder.event(event),
-      audit: modules.access.audit.record,
-    })
+    modules.hosts.hooks.servicesOf.register((clusterId) => this.settings.settings(clusterId).services)
   }
 
   handlers() {
+    const { registry, live, placements, polled } = this.#modules.clusters
     return {
       ...this.settings.handlers,
       ...this.approvals.handlers,
       ...this.operations.handlers,
-      ...this.drainGuard.handlers,
-      ...this.maintenance.handlers,
+      ...impactHandlers({
+        clusters: registry,
+        live,
+        placements,
+        polled,
+        verbsOf: this.operations.handlers['operations.verbs'],
+        formatInEnglish: this.#modules.formatInEnglish,
+      }),
     }
-  }
-
-  configure(config: Config): void {
-    this.drainGuard.declare(config.drainGuard ?? null)
   }
 
   resume(): void {
     const { options, directory } = this.#modules.platform
     if (runsForCommand(options.mode)) return
     if (!directory.isReadOnly) this.operations.watch()
-    this.maintenance.watch()
-    if (this.#modules.clusters.activeRecorder) {
-      const { incidents } = this.#modules.alerting
-      this.#lostWrites = this.operations.countLostWrites((...found) => incidents.recordWrites(...found))
-      incidents.watch((incident) => this.#lostWrites?.onIncident(incident))
-    }
     void runInBackground(options.log, 'the interrupted operations', () => this.#warnOfInterrupted())
   }
 
@@ -103,55 +98,28 @@ export class OperationsModule implements Module {
   }
 
   stop(): Promise<void> {
-    this.maintenance.close()
-    this.#lostWrites?.close()
     return this.operations.close()
   }
 
   #openOperations(): Operations {
-    const { platform, clusters, managed, traffic, functions, access } = this.#modules
+    const { platform, access } = this.#modules
     const { options, directory, ha, notices } = platform
-    const { registry, live, activeRecorder } = clusters
-    const { engines } = this.#modules.engines
     const operations: Operations = new Operations({
       ...options,
       nowMs: platform.clock.expiry(() => operations.deadlines()),
       directory: directory.isReadOnly ? null : directory.file('operations'),
       ha,
-      fleet: openFleet(this.#modules, (clusterId) => this.maintenance.reservations.out(clusterId)),
+      fleet: openFleet(this.#modules, this.fleetHooks),
       onInterrupted: () => void this.#warnOfInterrupted(),
-      cluster: async (clusterId) => {
-        await this.#modules.engines.loaded()
-        const info = registry.get(clusterId)
-        if (info?.isManaged) return withMaintenanceVerb(managed.operable(info))
-        const cluster = info && (await engines.operable(info, () => live.view(clusterId)))
-        const own = canFire('primary-unconfirmed', engines.attached(clusterId)) ? [traffic.discovery.confirmVerb] : []
-        return withMaintenanceVerb(
-          cluster && {
-            ...cluster,
-            verbs: async () => [...(await cluster.verbs()), ...own],
-            lastResponses: () => live.lastResponses(clusterId),
-            promotedAtMs: () => this.operations.promotedAtMs(clusterId),
-          },
-        )
-      },
+      cluster: this.hooks.cluster,
       settings: (clusterId) => this.settings.settings(clusterId),
       logins: (clusterId) => this.settings.logins(clusterId),
       shell: (...args) => this.settings.shell(...args),
-      participants: () => [
-        this.maintenance.reservations.participant,
-        leftOutParticipant(this.operations),
-        functions.functions.participant,
-        traffic.routes.participant,
-        this.#modules.readiness.participant,
-      ],
+      participants: () => this.participants,
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: access.audit.record,
     })
-    operations.subscribe((run) => {
-      notices.withdraw(`interrupted-${run.plan.id}`)
-      if (activeRecorder) this.#modules.alerting.evaluator.onRun(run)
-    })
+    operations.subscribe((run) => notices.withdraw(`interrupted-${run.plan.id}`))
     return operations
   }
 

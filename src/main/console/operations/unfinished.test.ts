@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { derive } from '#core/observe'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { derive, renderMessage } from '#core/observe'
 import { expectedMembers, NOW, responding } from '#core/observe/cluster.fixture'
-import { formatInEnglish } from '../platform/messages'
 import { withUnfinishedRun } from './unfinished'
 
 function derived(fields) {
@@ -18,7 +18,7 @@ test.each([
   [{ state: 'rolling-back' }, /operations wait 0000000a/],
 ])('the summary names a run that is %o, and the way out', (fields, wayOut) => {
   const { sentence, issues } = derived(fields)
-  expect(formatInEnglish(sentence)).toMatch(wayOut)
+  expect(renderMessage(sentence, CONSOLE_MESSAGES)).toMatch(wayOut)
   expect(issues[0]).toMatchObject({ code: 'operation-unfinished', severity: 'critical' })
   expect(issues.find(({ code }) => code === 'no-leader').advice).toBe('advice.operation')
 })

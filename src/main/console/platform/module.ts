@@ -1,28 +1,50 @@
 /** What every module builds on: the data directory, notices, settings, high availability and metrics. */
+import type { ClusterInfo } from '#contract/clusters'
 import { SETTINGS_DEFAULTS, settingsSchema, type Settings, type SystemStatus } from '#contract/system'
 import { createTopic, type Topic } from '#wire/topic'
 import type { Config } from '#main/config'
-import { portOwner } from '../hosts'
-import type { Module, Modules } from '../module'
+import type { Module } from '../module'
 import { runsForCommand, type ConsoleOptions } from '../options'
-import { RESOURCES } from '../resources'
 import { runInBackground } from './background'
-import { configHandlers } from './config'
 import type { DataDirectory, OpenDocument } from './data-directory'
 import { Ha, haStateSchema } from './ha'
+import type { OpenStore } from './ha/ports'
+import { createHook } from './hook'
 import { MetricsEndpoint } from './metrics'
 import { consoleFamilies } from './metrics/console-families'
-import { Resources } from './resources'
-import { resourceHandlers } from './resources/handlers'
+import type { MetricsEndpointOptions } from './metrics/endpoint'
+import type { MetricFamily } from './metrics/exposition'
+import { Resources, type Resource } from './resources'
 import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
 import type { ServerCertificate } from './system/certificate'
 import { restoreDeferredNotices } from './system/deferred-notices'
 import { DiskWatch } from './system/disk-watch'
 import { systemHandlers } from './system/handlers'
+import { portOwner } from './system/port-owner'
 import { reportingInvalidData } from './system/stored-data-notices'
 import { createClock, type Clock } from './time/clock'
 
+interface Needs {
+  readonly options: ConsoleOptions
+  readonly directory: DataDirectory
+  readonly kinds: readonly Resource[]
+  readonly openStore: OpenStore
+}
+
 export class PlatformModule implements Module {
+  readonly hooks = {
+    clusters: createHook<() => readonly ClusterInfo[]>(),
+    cluster: createHook<(clusterId: string) => ClusterInfo | null>(),
+    /** Also of a detached cluster. */
+    clusterName: createHook<(clusterId: string) => string | undefined>(),
+    viewOf: createHook<MetricsEndpointOptions['viewOf']>(),
+    alertsOf: createHook<MetricsEndpointOptions['alertsOf']>(),
+    isRecording: createHook<() => boolean>(),
+    databaseBytes: createHook<() => SystemStatus['databaseBytes']>(),
+    hasUnsavedSecrets: createHook<() => boolean>(),
+  }
+  readonly metricSources: { metricFamilies(): readonly MetricFamily[] }[] = []
+  readonly settingsChanged = createTopic<Settings>()
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly clock: Clock
@@ -37,19 +59,17 @@ export class PlatformModule implements Module {
   readonly metrics: MetricsEndpoint
   /** The one that the server presents. Null without TLS. */
   certificate: ServerCertificate | null = null
-  readonly #modules: Modules
+  /** The configuration in force. */
+  config: Config | undefined
   readonly #updates: UpdateChecker | null
   readonly #saveDeferredNotices: () => void
   /** Null while the modules are constructed, which already raises notices. */
   #statuses: Topic<SystemStatus> | null = null
   #secretStore: SystemStatus['secretStore'] = 'system'
-  /** The configuration in force. */
-  #config: Config | undefined
   #configuredAtMs: number | null = null
 
-  constructor(modules: Modules, options: ConsoleOptions, directory: DataDirectory) {
+  constructor({ options, directory, kinds, openStore }: Needs) {
     const isForCommand = runsForCommand(options.mode)
-    this.#modules = modules
     this.options = options
     this.directory = directory
     this.clock = createClock(options.nowMs)
@@ -62,24 +82,23 @@ export class PlatformModule implements Module {
     this.ha = new Ha({
       ...options,
       dataDirectory: directory.path,
-      registry: { list: () => modules.clusters.registry.list(), get: (id) => modules.clusters.registry.get(id) },
+      openStore,
+      registry: { list: this.hooks.clusters, get: this.hooks.cluster },
       notices: this.notices,
       state: this.document('ha.json', haStateSchema, { writer: null, pending: [] }),
       openFile: (name, schema) => this.document(`${name}.json`, schema, []),
     })
     this.ha.onChange(() => this.#publishStatus())
     this.resources = new Resources({
-      kinds: RESOURCES,
+      kinds,
       document: this.document,
       openShared: this.ha.openList,
-      clusters: () => modules.clusters.registry.list(),
-      clusterName: (id) => (modules.clusters.registry.get(id) ?? modules.clusters.registry.former(id))?.name,
+      clusters: this.hooks.clusters,
+      clusterName: this.hooks.clusterName,
     })
     this.#updates = isForCommand ? null : new UpdateChecker(options.version, this.notices)
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
-      modules.engines.poll()
-      modules.clusters.placements.refresh()
-      modules.clusters.recorder.retain(settings)
+      this.settingsChanged.publish(settings)
       this.#applySettings(settings)
     })
     this.metrics = new MetricsEndpoint({
@@ -92,33 +111,29 @@ export class PlatformModule implements Module {
       otherFamilies: () => [
         ...consoleFamilies({
           faults: this.notices.faults(),
-          isRecording: modules.clusters.recorder.history?.status().recording ?? false,
+          isRecording: this.hooks.isRecording(),
           configuredAtMs: this.#configuredAtMs,
           certificateEndsAtMs: this.certificate?.endsAtMs ?? null,
         }),
-        ...modules.alerting.receivers.metricFamilies(),
-        ...modules.functions.functions.metricFamilies(),
+        ...this.metricSources.flatMap((each) => each.metricFamilies()),
       ],
-      clusters: () => modules.clusters.registry.list(),
-      viewOf: (clusterId) => modules.clusters.live.lastPublishedView(clusterId),
-      alertsOf: (clusterId) => modules.alerting.health.open(clusterId),
+      clusters: this.hooks.clusters,
+      viewOf: this.hooks.viewOf,
+      alertsOf: this.hooks.alertsOf,
     })
   }
 
   handlers() {
-    const { notices, settings, document, resources } = this
-    const { access, engines } = this.#modules
+    const { notices, settings } = this
     this.#statuses = createTopic<SystemStatus>()
     return {
       ...this.metrics.handlers,
       ...systemHandlers({ notices, settings, statuses: this.#statuses, status: () => this.#status() }),
-      ...resourceHandlers({ ...this.options, resources, guard: access.guard, loaded: () => engines.loaded() }),
-      ...configHandlers(() => ({ resources, config: this.#config, document, settings: settings.get() })),
     }
   }
 
   configure(config: Config): void {
-    this.#config = config
+    this.config = config
     this.#configuredAtMs = this.options.nowMs()
     this.#publishStatus()
     void this.ha.declare(config.ha ?? null)
@@ -148,7 +163,7 @@ export class PlatformModule implements Module {
 
   /** Warns that the secret store is unavailable, but only if there are secrets to store. */
   warnOfUnsavedSecrets(): void {
-    if (this.#secretStore !== 'system' && this.#modules.engines.engines.hasUnsavedSecrets)
+    if (this.#secretStore !== 'system' && this.hooks.hasUnsavedSecrets())
       this.notices.raise('secrets-in-memory', 'info', 'notice.secrets-in-memory')
   }
 
@@ -171,7 +186,7 @@ export class PlatformModule implements Module {
       version,
       transport,
       dataDirectory: this.directory.path,
-      databaseBytes: this.#modules.clusters.recorder.databaseBytes(),
+      databaseBytes: this.hooks.databaseBytes(),
       secretStore: this.#secretStore,
       startedAtMs: this.startedAtMs,
       ...(this.options.config && {

@@ -4,18 +4,34 @@ import { fail, ok } from '#core/base'
 import { knownOr } from '#core/observation'
 import { soleLeaderOf, type HealthIssue } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
+import type { AlertingModule } from '../alerting/module'
 import type { ClusterUpdate } from '../clusters/live'
+import type { ClustersModule } from '../clusters/module'
 import { impactSubjectOf } from '../clusters/placement'
-import type { Module, Modules } from '../module'
+import type { EnginesModule } from '../engines/module'
+import type { HostsModule } from '../hosts/module'
+import type { Lifecycle, Module } from '../module'
+import type { OperationsModule } from '../operations/module'
 import type { Participant } from '../operations/participants'
 import { isReadOnly, runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
+import type { PlatformModule } from '../platform/module'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { acceptanceResource } from './acceptance-resource'
 import { ClusterBackups } from './backups/handlers'
 import { Checker, type FindingSource } from './checker'
 import { issuesOf, planParticipant } from './consumers'
 import { Schedule, TICK_MS } from './schedule'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly operations: OperationsModule
+  readonly engines: EnginesModule
+  readonly alerting: AlertingModule
+  readonly lifecycle: Lifecycle
+}
 
 const CHECKS_AT_ONCE = 4
 const POLL_WAIT_MS = 2_000
@@ -26,13 +42,13 @@ export class ReadinessModule implements Module {
   readonly checker: Checker
   readonly backups: ClusterBackups
   readonly participant: Participant
-  readonly #modules: Modules
+  readonly #modules: Needs
   readonly #schedule = new Schedule()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(modules: Modules) {
-    const { platform, hosts, engines } = modules
-    const { registry, live, placements, dependencies, activeRecorder } = modules.clusters
+  constructor(modules: Needs) {
+    const { platform, hosts, engines, alerting } = modules
+    const { registry, live, placements, activeRecorder } = modules.clusters
     const [{ nowMs, mode }, acceptances] = [platform.options, platform.resources.of(acceptanceResource)]
     this.#modules = modules
     this.backups = new ClusterBackups(modules)
@@ -45,7 +61,7 @@ export class ReadinessModule implements Module {
       mayStore: !isReadOnly(mode),
       cluster: registry.get,
       inspect: (...args) => engines.inspect(...args),
-      storeOf: (clusterId) => registry.get(dependencies.dependencyOf(clusterId) ?? ''),
+      storeOf: (clusterId) => registry.get(engines.dependencies.dependencyOf(clusterId) ?? ''),
       subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
       derivationOf: (clusterId) => live.view(clusterId).derivation,
       rulesOf: async (clusterId) => (await engines.engineOf(clusterId)?.loadReadiness?.())?.READINESS,
@@ -60,6 +76,9 @@ export class ReadinessModule implements Module {
         return saved.ok ? ok({ entry: saved.value }) : saved
       },
     })
+    alerting.hooks.overdue.register((clusterId) => this.backups.issuesOf(clusterId))
+    alerting.hooks.findings.register((clusterId) => this.issuesOf(clusterId))
+    alerting.hooks.changesBefore.register((clusterId, atMs) => this.checker.changesBefore(clusterId, atMs))
   }
 
   handlers() {

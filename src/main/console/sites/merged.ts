@@ -9,7 +9,7 @@ import { diff, ok, type Result } from '#core/base'
 import { compareConditions, conditionOf } from '#core/observe'
 import type { StreamSink, Handlers } from '#wire/handlers'
 import type { Topic } from '#wire/topic'
-import { formatFor, formatInEnglish } from '../platform/messages'
+import { formatFor, formatInEnglish } from '../engines/messages'
 import type { Mirror } from './mirror'
 import type { OpenSite, Sites } from './sites'
 

@@ -1,22 +1,40 @@
 /** Leads clients to the right member: discovery, routes and the mesh. */
 import type { Config } from '#main/config'
+import type { AlertingModule } from '../alerting/module'
 import type { ClusterUpdate } from '../clusters/live'
-import type { Module, Modules } from '../module'
+import type { ClustersModule } from '../clusters/module'
+import type { EnginesModule } from '../engines/module'
+import type { HostsModule } from '../hosts/module'
+import type { ManagedModule } from '../managed/module'
+import type { Module } from '../module'
+import type { OperationsModule } from '../operations/module'
 import { runsForCommand } from '../options'
+import type { PlatformModule } from '../platform/module'
+import { isEnabled } from '../platform/resources'
 import { openDiscovery, type Discovery } from './discovery/handlers'
 import { serviceResource } from './discovery/resource'
 import type { Mesh, Routes } from './routes'
-import { openRoutes } from './routes/handlers'
+import { openRoutes, queryOf } from './routes/handlers'
 import { meshRuleResource, meshRulesIn } from './routes/mesh/resource'
 import { routeResource } from './routes/resource'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly operations: OperationsModule
+  readonly engines: EnginesModule
+  readonly alerting: AlertingModule
+  readonly managed: ManagedModule
+}
 
 export class TrafficModule implements Module {
   readonly discovery: Discovery
   readonly routes: Routes
   readonly mesh: Mesh
-  readonly #modules: Modules
+  readonly #modules: Needs
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { options, directory, document, ha, notices, resources } = modules.platform
     const { registry, live, recorder, activeRecorder } = modules.clusters
     const { engines } = modules.engines
@@ -50,6 +68,7 @@ export class TrafficModule implements Module {
     resources.control(serviceResource, this.discovery.services.controller)
     resources.control(routeResource, this.routes.controller)
     resources.control(meshRuleResource, this.mesh.controller)
+    this.#register()
   }
 
   handlers() {
@@ -82,5 +101,26 @@ export class TrafficModule implements Module {
     this.mesh.close()
     await this.routes.close()
     await this.discovery.close()
+  }
+
+  #register(): void {
+    const { clusters, operations, alerting } = this.#modules
+    clusters.lists.subscribe(() => this.discovery.namesChanged())
+    alerting.hooks.disputes.register((clusterId) => this.discovery.issuesOf(clusterId))
+    operations.fleetHooks.settled.register((clusterId) =>
+      clusters.polled().then(() => this.discovery.untilSettled(clusterId)),
+    )
+    operations.fleetHooks.successionOf.register((clusterId) => this.discovery.successionOf(clusterId))
+    operations.fleetHooks.routesOf.register((clusterId) =>
+      this.routes
+        .list()
+        .filter(
+          (route) => route.clusterId === clusterId && isEnabled(route) && route.to !== 'primary' && !route.fallback,
+        )
+        .map((route) => {
+          const answer = this.discovery.resolve(queryOf(route))
+          return { name: route.name, memberIds: answer.ok ? answer.value.endpoints.map(({ id }) => id) : [] }
+        }),
+    )
   }
 }

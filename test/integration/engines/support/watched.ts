@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import type { Target } from '#contract/engines'
 import type { ClusterView } from '#contract/clusters'
-import { formatInEnglish } from '#console/platform/messages'
+import { formatInEnglish } from '#console/engines/messages'
 import { startConsole, value } from '../../support/console'
 import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'

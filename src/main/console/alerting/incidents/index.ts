@@ -1,4 +1,4 @@
 export { Incidents } from './incidents'
 export { startingMemberIds, type IncidentSnapshot } from './symptoms'
-export { SwitchoverTracker, type CompletedSwitchover } from './switchover'
+export { SwitchoverTracker } from './switchover'
 export { explainsIssues, hasSettled, isHandingOver, unexpectedIssues, type RunProgress } from './planned-operation'

@@ -4,6 +4,7 @@
 import type { AlertState } from '#contract/health'
 import type { ClusterMoment } from '#core/observation'
 import { leaderOf, sharedRule, type ClusterDerivation, type HealthIssue } from '#core/observe'
+import type { CompletedSwitchover } from '../../clusters/events'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { countWritableGroups } from './leader-terms'
 
@@ -15,12 +16,6 @@ interface LeaderChange {
   untilMs: number | null
   isPlanned: boolean
   isReported: boolean
-}
-
-export interface CompletedSwitchover {
-  readonly fromIds: readonly string[]
-  readonly toIds: readonly string[]
-  readonly tookMs: number
 }
 
 function leadersIn(derivation: ClusterDerivation): string[] {

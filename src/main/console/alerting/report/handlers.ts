@@ -11,7 +11,7 @@ import type { Handlers } from '#wire/handlers'
 import { seenBy } from '../../access/seen-by'
 import type { Recorder } from '../../clusters/recorder'
 import type { ConsoleOptions } from '../../options'
-import { notificationText } from '../../platform/messages'
+import { notificationText } from '../../engines/messages'
 import type { Incidents } from '../incidents'
 import { renderIncidentReport, type RecordedCluster } from '.'
 

@@ -13,12 +13,12 @@ import {
   withPlannedChange,
   withShownGroups,
   type ClusterDerivation,
-  type ClusterEvent,
   type DerivationState,
   type Thresholds,
 } from '#core/observe'
-import { LinkQuality } from './link-quality'
+import type { ClusterUpdate } from '../../module'
 import { Batches } from './batches'
+import { LinkQuality } from './link-quality'
 
 /**
  * Without new observations, a view is derived again only at this age. At the default poll interval, new observations
@@ -36,15 +36,7 @@ const TICK_MS_MAX = 100
 /** An observation dated further from now than this is from before the clock was set. */
 const CLOCK_TOLERANCE_MS = 1_000
 
-export interface ClusterUpdate {
-  readonly moment: ClusterMoment
-  /** Observations received since the last update, in order. Empty if only time has passed. */
-  readonly observations: readonly NodeObservation[]
-  readonly events: readonly ClusterEvent[]
-  /** True if observations were received or the expected members changed; false if only time has passed. */
-  readonly changed: boolean
-  readonly derivation: ClusterDerivation
-}
+export type { ClusterUpdate }
 
 export interface LiveOptions {
   readonly nowMs: () => number

@@ -4,12 +4,25 @@ import { ok } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { seenBy } from '../../access/seen-by'
 import { NO_INCIDENT } from '../../alerting/incidents/incidents'
-import type { Modules } from '../../module'
+import type { AlertingModule } from '../../alerting/module'
+import type { ClustersModule } from '../../clusters/module'
+import type { EnginesModule } from '../../engines/module'
+import type { HostsModule } from '../../hosts/module'
 import { operationSettingsCollection } from '../../operations/settings'
+import type { PlatformModule } from '../../platform/module'
+import type { Logs } from '../logs'
 import { readSessions } from '../sessions/handlers'
 import { Causes } from '.'
 
-export function openCauses(modules: Modules): Causes {
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly engines: EnginesModule
+  readonly alerting: AlertingModule
+}
+
+export function openCauses(modules: Needs, logs: Logs): Causes {
   const { platform, clusters, engines, hosts, alerting } = modules
   const stored = clusters.recorder.history?.incidents
   return new Causes({
@@ -22,7 +35,7 @@ export function openCauses(modules: Modules): Causes {
           name: clusters.describe(clusterId)?.name ?? clusterId,
           engine: attached.engine.id,
           isCaptured: platform.resources.of(operationSettingsCollection).get(clusterId)?.capture !== false,
-          storeId: clusters.dependencies.dependencyOf(clusterId),
+          storeId: engines.dependencies.dependencyOf(clusterId),
           members: attached.observed.expected,
         }
       )
@@ -34,7 +47,7 @@ export function openCauses(modules: Modules): Causes {
       const read = service && (await hosts.members.read(service, script, { signal }))
       return read?.ok ? read.value.output : null
     },
-    logs: (...request) => modules.diagnosis.logs.read(...request),
+    logs: (...request) => logs.read(...request),
     sessions: async (clusterId, nodeId, signal) => {
       const seen = clusters.live
         .lastPublishedView(clusterId)
@@ -57,7 +70,7 @@ export function openCauses(modules: Modules): Causes {
 }
 
 export const causeHandlers = (
-  { alerting, clusters }: Modules,
+  { alerting, clusters }: Needs,
   causes: Causes,
 ): Pick<Handlers<typeof incidentsContract>, 'incidents.evidence'> => ({
   'incidents.evidence': async ({ incidentId }, { caller }) => {

@@ -3,21 +3,31 @@ import type { LogEntry, logsContract } from '#contract/logs'
 import { fail, isSameName, ok } from '#core/base'
 import { knownOr, type ExpectedMember } from '#core/observation'
 import type { Handlers } from '#wire/handlers'
-import type { Modules } from '../../module'
+import type { ClustersModule } from '../../clusters/module'
+import type { EnginesModule } from '../../engines/module'
+import type { HostsModule } from '../../hosts/module'
+import type { PlatformModule } from '../../platform/module'
 import { Logs } from '.'
 
-const membersOf = ({ engines, clusters }: Modules, clusterId: string): readonly ExpectedMember[] =>
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly engines: EnginesModule
+}
+
+const membersOf = ({ engines, clusters }: Needs, clusterId: string): readonly ExpectedMember[] =>
   engines.engines.attachment(clusterId)?.observed.expected ??
   clusters.live.lastPublishedView(clusterId)?.moment.expected ??
   []
 
-export function openLogs(modules: Modules): Logs {
+export function openLogs(modules: Needs): Logs {
   const { platform, hosts, clusters, engines } = modules
   return new Logs({
     nowMs: platform.options.nowMs,
     hosts: hosts.members,
     membersOf: (clusterId) => membersOf(modules, clusterId),
-    storeOf: (clusterId) => clusters.dependencies.dependencyOf(clusterId),
+    storeOf: (clusterId) => engines.dependencies.dependencyOf(clusterId),
     engineOf: (clusterId) => engines.engineOf(clusterId),
     inspect: (...args) => engines.inspect(...args),
     podOf: (clusterId, nodeId) => {
@@ -34,7 +44,7 @@ export function openLogs(modules: Modules): Logs {
   })
 }
 
-export const logHandlers = (modules: Modules, logs: Logs): Handlers<typeof logsContract> => ({
+export const logHandlers = (modules: Needs, logs: Logs): Handlers<typeof logsContract> => ({
   'logs.read': async ({ member, ...query }, { signal }) => {
     const { platform, hosts, clusters, engines } = modules
     const { clusterId, sinceMs, untilMs = Infinity } = query

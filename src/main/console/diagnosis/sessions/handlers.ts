@@ -2,14 +2,22 @@
 import { SESSIONS_TIMEOUT_MS, type MemberSessions, type sessionsContract } from '#contract/sessions'
 import { fail, ok, redactMessage } from '#core/base'
 import type { Handlers } from '#wire/handlers'
-import type { Modules } from '../../module'
+import type { ClustersModule } from '../../clusters/module'
+import type { EnginesModule } from '../../engines/module'
+import type { PlatformModule } from '../../platform/module'
 import { summarize } from './summary'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly engines: EnginesModule
+}
 
 const ERROR_CHARACTERS_MAX = 600
 
 /** Null if the engine has no sessions to list. Throws if they cannot be read. */
 export async function readSessions(
-  { engines, clusters, platform }: Modules,
+  { engines, clusters, platform }: Needs,
   clusterId: string,
   nodeId: string,
   signal: AbortSignal,
@@ -22,7 +30,7 @@ export async function readSessions(
   return summarize(raw, engine, platform.options.nowMs())
 }
 
-export function sessionsHandlers(modules: Modules): Handlers<typeof sessionsContract> {
+export function sessionsHandlers(modules: Needs): Handlers<typeof sessionsContract> {
   /** Callers share a read in progress, so that many windows take one connection. */
   const reading = new Map<string, Promise<MemberSessions | null>>()
   return {

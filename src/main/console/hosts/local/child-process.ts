@@ -5,7 +5,7 @@ import { StringDecoder } from 'node:string_decoder'
 import { fail, fromJson, ok, toJson } from '#core/base'
 import { AGENT_LIMITS } from '#contract/agent'
 import { agentArguments } from '#main/installed'
-import type { ForkAgent, ForkedProcess } from './local-host'
+import type { ForkAgent, ForkedProcess } from '../../fork'
 
 export interface ChildProcessOptions {
   /** Path of the bundled agent script. */

@@ -4,27 +4,15 @@
  */
 import { readdir } from 'node:fs/promises'
 import path from 'node:path'
-import type { Result } from '#core/base'
-import { fail, ok } from '#core/base'
 import type { FromAgent, ToAgent } from '#contract/agent'
+import { fail, ok } from '#core/base'
+import type { ForkAgent, ForkedProcess } from '../../fork'
+import { portOwner } from '../../platform/system/port-owner'
 import type { Agent, AgentExit, AgentSignal, Host } from '../host'
 import { localFolder } from './folder'
-import { freePort, LOOPBACK, portOwner } from './ports'
+import { freePort, LOOPBACK } from './ports'
 import { holdPort, checkReachability } from './reachability'
 import { createReaper } from './reaper'
-
-/** An agent process as provided by Node or Electron. */
-export interface ForkedProcess {
-  readonly pid: number
-  /** Registers the listeners. Called once, right after the fork. `message` is not parsed yet. */
-  listen(onMessage: (message: unknown) => void, onExit: (exit: AgentExit) => void): void
-  post(message: ToAgent): void
-  /** Returns false if the process has exited. May throw. */
-  kill(signal: AgentSignal): boolean
-}
-
-/** Forks an agent: a child process of plain Node, or a utility process of Electron. */
-export type ForkAgent = (name: string, program?: string) => Promise<Result<ForkedProcess, 'start-failed'>>
 
 export interface LocalHostOptions {
   /** Parent directory of all cluster folders. */

@@ -1,19 +1,22 @@
 /** Joins the gate to the other modules. */
-import type { ProcessSignature } from '#core/host'
 import { isDown } from '#core/observation'
 import { sshHostOf } from '#core/observe'
+import type { ClustersModule } from '../../clusters/module'
 import { impactSubjectOf } from '../../clusters/placement'
-import { ENGINES } from '../../engines'
-import type { Modules } from '../../module'
-import { isEnabled } from '../../platform/resources'
-import { queryOf } from '../../traffic/routes/handlers'
-import { placedMembers } from '../maintenance/handlers'
-import { hostNamed } from '../maintenance/host-names'
+import { hostNamed } from '../../hosts/host-names'
+import type { HostsModule } from '../../hosts/module'
+import { placedMembers } from '../../hosts/placed-members'
+import { createHook } from '../../platform/hook'
 import { observationOf } from '../restart/readiness'
 import type { Fleet } from './fleet'
 import type { Server } from './situation'
 
-function serverOf({ clusters, hosts }: Modules, clusterId: string, id: string): Server[] {
+interface Needs {
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+}
+
+function serverOf({ clusters, hosts }: Needs, clusterId: string, id: string): Server[] {
   const info = clusters.registry.get(clusterId)
   const member = clusters.placements.membersOf(clusterId).find((each) => each.id === id)
   if (info === null || info.isManaged || member === undefined) return []
@@ -25,7 +28,7 @@ function serverOf({ clusters, hosts }: Modules, clusterId: string, id: string): 
   return [{ clusterId, clusterName: info.name, kind: info.kind, id, name, endpoint, service, report, state }]
 }
 
-function serversBeside(modules: Modules, clusterId: string, memberId: string): Server[] {
+function serversBeside(modules: Needs, clusterId: string, memberId: string): Server[] {
   const all = placedMembers(modules)
   const own = all.find((each) => each.clusterId === clusterId && each.nodeId === memberId)
   const name = own?.names.find(Boolean)
@@ -37,40 +40,22 @@ function serversBeside(modules: Modules, clusterId: string, memberId: string): S
   )
 }
 
-async function signatures(): Promise<Map<string, ProcessSignature>> {
-  const loaded = await Promise.all(ENGINES.map(async (each) => (await each.loadDiscovery?.())?.DISCOVERY.traces))
-  return new Map(ENGINES.flatMap(({ id }, i) => (loaded[i] && !loaded[i].isAlsoAgent ? [[id, loaded[i]]] : [])))
-}
+/** What the gate asks of the higher floors. */
+export const createFleetHooks = () => ({
+  signatures: createHook<Fleet['signatures']>(),
+  dependentsOf: createHook<Fleet['dependentsOf']>(),
+  lacksStore: createHook<Fleet['lacksStore']>(),
+  settled: createHook<Fleet['settled']>(),
+  successionOf: createHook<Fleet['successionOf']>(),
+  routesOf: createHook<Fleet['routesOf']>(),
+  outIn: createHook<Fleet['outIn']>(),
+})
 
-export function openFleet(modules: Modules, outIn: Fleet['outIn']): Fleet {
-  const { registry, live, placements, dependencies, polled } = modules.clusters
-  const outlastsStore = (clusterId: string): boolean =>
-    live
-      .view(clusterId)
-      .moment.observations.some(({ groups }) => groups.some((each) => each.hasFailsafe ?? each.failover === 'paused'))
+export function openFleet(modules: Needs, hooks: ReturnType<typeof createFleetHooks>): Fleet {
+  const { registry, live, placements } = modules.clusters
   return {
-    outIn,
-    signatures,
-    settled: (clusterId) => polled().then(() => modules.traffic.discovery.untilSettled(clusterId)),
-    successionOf: (clusterId) => modules.traffic.discovery.successionOf(clusterId),
+    ...hooks,
     subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
     serversBeside: (clusterId, memberId) => serversBeside(modules, clusterId, memberId),
-    routesOf: (clusterId) =>
-      modules.traffic.routes
-        .list()
-        .filter(
-          (route) => route.clusterId === clusterId && isEnabled(route) && route.to !== 'primary' && !route.fallback,
-        )
-        .map((route) => {
-          const answer = modules.traffic.discovery.resolve(queryOf(route))
-          return { name: route.name, memberIds: answer.ok ? answer.value.endpoints.map(({ id }) => id) : [] }
-        }),
-    async dependentsOf(clusterId) {
-      const others = registry.list().filter(({ id, paused }) => id !== clusterId && !paused && !outlastsStore(id))
-      const stores = await Promise.all(others.map(({ id }) => dependencies.storeOf(id)))
-      return others.flatMap(({ name }, i) => (stores[i] === clusterId ? name : []))
-    },
-    lacksStore: async (clusterId) =>
-      (await dependencies.needsStore(clusterId)) && (await dependencies.storeOf(clusterId)) === null,
   }
 }

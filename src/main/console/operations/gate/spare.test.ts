@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { NodeObservation } from '#core/observation'
 import { DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE } from '#core/observe'
 import { leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
-import { hostNamed } from '../maintenance/host-names'
+import { hostNamed } from '../../hosts/host-names'
 import { whyNotSpared } from './spare'
 
 function judge(

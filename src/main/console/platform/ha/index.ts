@@ -31,11 +31,8 @@ export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters' | 'serv
     raise(id: string, severity: 'warning', key: string, parameters: Record<string, string>, dismissible: boolean): void
     withdraw(id: string): void
   }
-  /** Default: etcd. */
-  readonly openStore?: OpenStore
+  readonly openStore: OpenStore
 }
-
-const openEtcdStore: OpenStore = async (...args) => (await import('./etcd-store')).openEtcdStore(...args)
 
 export class Ha {
   readonly openList: OpenSharedList
@@ -77,7 +74,7 @@ export class Ha {
     const left = this.#election?.close()
     if (left !== undefined) await left
     if (settings !== this.#settings) return
-    const { openStore = openEtcdStore, version } = this.#ports
+    const { openStore, version } = this.#ports
     this.#election =
       settings &&
       new Election({

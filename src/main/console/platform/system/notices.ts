@@ -3,10 +3,11 @@
  * here, and becomes an alert, a metric and a line of `quorate status`.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import type { Log } from '#contract/ports'
 import { isFault, type SystemNotice } from '#contract/system'
+import { renderMessage } from '#core/observe'
 import { createTopic } from '#wire/topic'
-import { formatInEnglish } from '../messages'
 
 /** Bounds memory in a console that runs for months. */
 const NOTICES_MAX = 5_000
@@ -65,7 +66,8 @@ export function createNotices(nowMs: () => number, onChange: () => void, log?: L
         before?.notice.severity === severity &&
         before.notice.sentence.key === key &&
         performance.now() - before.loggedAtMs < LOG_INTERVAL_MS
-      if (!isLogged && isFault(notice)) log?.[severity === 'critical' ? 'error' : 'warn'](formatInEnglish(sentence))
+      if (!isLogged && isFault(notice))
+        log?.[severity === 'critical' ? 'error' : 'warn'](renderMessage(sentence, CONSOLE_MESSAGES))
       held.set(id, { notice, dismissible, loggedAtMs: isLogged ? before.loggedAtMs : performance.now() })
       if (held.size > NOTICES_MAX)
         held.delete([...held.values()].find((each) => each.dismissible === true)?.notice.id ?? id)
@@ -76,7 +78,7 @@ export function createNotices(nowMs: () => number, onChange: () => void, log?: L
       const notice = held.get(id)?.notice
       if (notice === undefined) return
       held.delete(id)
-      if (isFault(notice)) log?.info(`Cleared: ${formatInEnglish(notice.sentence)}`)
+      if (isFault(notice)) log?.info(`Cleared: ${renderMessage(notice.sentence, CONSOLE_MESSAGES)}`)
       changes.publish()
     },
     /** Dismisses a notice for the user. Returns false if it does not exist or is not dismissible. */

@@ -8,13 +8,29 @@ import { fail, isSameName, ok, oneLine, redactMessage, type Result } from '#core
 import type { HealthIssue } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import { missingPermission } from '#main/ssh/shell'
+import type { AlertingModule } from '../../alerting/module'
+import type { ClustersModule } from '../../clusters/module'
 import type { BackupsReading, Repository } from '../../engines/backups'
 import { ENGINES } from '../../engines/driver-table'
-import type { Modules } from '../../module'
+import type { EnginesModule } from '../../engines/module'
+import type { HostsModule } from '../../hosts/module'
+import type { Lifecycle } from '../../module'
+import type { OperationsModule } from '../../operations/module'
 import { groupsLedBy, responds } from '../../operations/restart/readiness'
+import type { PlatformModule } from '../../platform/module'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { backupSourceResource, type StoredSource } from './resource'
 import { overdueIssue, RECORD_KINDS, statusOf, type RecordKind, type Status } from './status'
+
+interface Needs {
+  readonly platform: PlatformModule
+  readonly clusters: ClustersModule
+  readonly hosts: HostsModule
+  readonly operations: OperationsModule
+  readonly engines: EnginesModule
+  readonly alerting: AlertingModule
+  readonly lifecycle: Lifecycle
+}
 
 const READ_EVERY_MS = 5 * 60_000
 const TIMEOUT_MS = { member: 8_000, repository: 60_000 }
@@ -52,7 +68,7 @@ interface Check {
 const placeOf = ({ tool, host, stanza }: StoredSource): string => [tool, host, stanza].join(' ')
 
 export class ClusterBackups {
-  readonly #modules: Modules
+  readonly #modules: Needs
   readonly #sources: Collection<StoredSource>
   readonly #records: Collection<BackupRecord>
   /** By cluster id. */
@@ -60,7 +76,7 @@ export class ClusterBackups {
   readonly #reading = new Map<string, Promise<void>>()
   readonly #dueAtMs = new Map<string, number>()
 
-  constructor(modules: Modules) {
+  constructor(modules: Needs) {
     const { resources } = modules.platform
     this.#modules = modules
     this.#sources = resources.of(backupSourceResource)

@@ -8,7 +8,7 @@ import { alertMembersOf, type AlertState } from '#contract/health'
 import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '#contract/incidents'
 import { SEVERITIES, type Severity } from '#contract/receivers'
 import type { LocalizedMessage } from '#core/observe'
-import { notificationText, termsOf } from '#console/platform/messages'
+import { notificationText, termsOf } from '#console/engines/messages'
 
 /** Go's zero time, used as `endsAt` of an unresolved alert. */
 const NO_END = '0001-01-01T00:00:00Z'

@@ -1,0 +1,58 @@
+/** The status of all clusters, ranked as in the overview. Summaries are rendered here, so the CLI loads no catalog. */
+import type { ClusterStatus, StatusReport } from '#contract/clusters'
+import { affectedClusterIds, INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { isClusterSilenced, rankOf, sectionOf, withOpenRecords, worstFirst } from '#contract/ranking'
+import { derivedStatus, waitForFirstPolls, type StatusSources } from '../clusters/status'
+import { formatFor, formatInEnglish } from '../engines/messages'
+import type { Health } from './health'
+import type { Incidents } from './incidents'
+
+interface ReportSources extends StatusSources {
+  readonly alerting: { readonly health: Health; readonly incidents: Incidents }
+  /** False in a console that runs for one command. Its alerts and incidents are left over from an earlier run. */
+  readonly isLive: boolean
+}
+
+export async function reportStatus(sources: ReportSources): Promise<StatusReport> {
+  await waitForFirstPolls(sources)
+  const { registry, live, alerting, isLive } = sources
+  const atMs = sources.nowMs()
+  const activeSilences = alerting.health.silences.active()
+  const incidents = isLive
+    ? alerting.incidents.list({ clusterId: null, fromMs: atMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
+    : []
+  const ranked = registry.list().map((cluster) => {
+    const view = live.recentView(cluster.id)
+    const open = {
+      alerts: isLive ? alerting.health.open(cluster.id).filter(({ phase }) => phase === 'firing') : [],
+      incidents: incidents.filter((each) => each.untilMs === null && affectedClusterIds(each).includes(cluster.id)),
+    }
+    const status = withOpenRecords(derivedStatus(cluster, view, atMs), open)
+    const isSilenced = status.need !== 'well' && isClusterSilenced(cluster.id, activeSilences, open)
+    const canLose = ['stopped', 'behind'].includes(status.state) ? null : view.derivation.margin.canLose
+    const evidence = (status.writes === view.derivation.writes ? view.derivation.evidence?.kind : null) ?? 'none'
+    return {
+      ...rankOf(status),
+      cluster,
+      isSilenced,
+      status,
+      canLose,
+      evidence,
+      hasOpenIncident: open.incidents.length > 0,
+    }
+  })
+  const clusters = ranked.sort(worstFirst).map((each): ClusterStatus => {
+    const { cluster, canLose, evidence, hasOpenIncident, status } = each
+    const { state, writes, need } = status
+    const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence }
+    return {
+      cluster,
+      section: sectionOf(each),
+      condition: each.condition,
+      text: formatFor(cluster, status.sentence),
+      hasOpenIncident,
+      summary,
+    }
+  })
+  return { atMs, isLive, clusters }
+}

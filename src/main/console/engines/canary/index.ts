@@ -1,0 +1,182 @@
+/** The canaries that the user has enabled, and the handlers that start and stop them. */
+import { isDeepStrictEqual } from 'node:util'
+import * as v from 'valibot'
+import type { canaryContract, CanaryStatus } from '#contract/canary'
+import type { ClusterView } from '#contract/clusters'
+import { clusterId as clusterIdSchema } from '#contract/fields'
+import type { NewLogin } from '#contract/operation-settings'
+import type { SecretStore } from '#contract/ports'
+import { asSentence, fail, ok, type Result } from '#core/base'
+import type { NodeObservation } from '#core/observation'
+import { derive } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
+import type { AttachedCluster } from '..'
+import { defineCollection, type Collection } from '../../platform/resources'
+import { readSecret, sealedFields, withSealed } from '../../platform/stored-secret/held'
+import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { writableLeader } from './leader'
+import { CANARY_LIMITS, CanaryWriter } from './writer'
+
+const entrySchema = v.object({ clusterId: clusterIdSchema, user: v.nullable(v.string()), ...sealedFields })
+export type StoredCanary = v.InferOutput<typeof entrySchema>
+
+export const canaryCollection = defineCollection<StoredCanary>({
+  kind: 'canary',
+  stored: { file: 'canaries', entry: entrySchema },
+  key: ({ clusterId }) => clusterId,
+  countMax: Infinity,
+  sharing: 'this-server',
+  onDetach: 'remove',
+})
+
+type View = Pick<ClusterView, 'moment' | 'derivation'>
+
+interface Running {
+  readonly entry: StoredCanary
+  readonly writer: CanaryWriter
+}
+
+export interface CanaryPorts {
+  readonly secrets: SecretStore
+  readonly nowMs: () => number
+  readonly stored: Collection<StoredCanary>
+  /** Null if the cluster is not attached. */
+  readonly attached: (clusterId: string) => AttachedCluster | null
+  readonly viewOf: (clusterId: string) => ClusterView
+}
+
+const NO_CANARY = fail(
+  'no-canary',
+  'This kind of cluster has no canary.',
+  '`quorate cluster canary --help` lists the engines that have one.',
+)
+
+export class Canaries {
+  readonly #ports: CanaryPorts
+  readonly #running = new Map<string, Running>()
+  #isClosed = false
+
+  constructor(ports: CanaryPorts) {
+    this.#ports = ports
+    ports.stored.watch((origin) => {
+      // A reload recreates all entries. A canary that is started again gets a new writer, even with an equal entry.
+      const isSame = origin === 'file' ? isDeepStrictEqual : Object.is
+      for (const [clusterId, { entry, writer }] of this.#running) {
+        const current = ports.stored.get(clusterId)
+        if (current && isSame(entry, current)) this.#running.set(clusterId, { entry: current, writer })
+        else this.disconnect(clusterId)
+      }
+    })
+  }
+
+  readonly handlers = {
+    'canary.status': ({ clusterId }) => this.#status(clusterId),
+    'canary.start': async ({ clusterId, auth, passwordFile }, { caller }) => {
+      const login = auth && { ...auth, ...(caller.channel === 'terminal' && passwordFile && { passwordFile }) }
+      const tested = await this.test(clusterId, login)
+      if (!tested.ok) return tested
+      const saved = this.#ports.attached(clusterId) === null ? NO_CANARY : this.#ports.stored.set(tested.value.entry)
+      if (saved.ok) this.#running.set(clusterId, tested.value)
+      else tested.value.writer.close()
+      return saved.ok ? this.#status(clusterId) : saved
+    },
+    'canary.stop': ({ clusterId }) => {
+      const saved = this.#ports.stored.assign(clusterId, null)
+      return saved.ok ? this.#status(clusterId) : saved
+    },
+  } satisfies Handlers<typeof canaryContract>
+
+  /**
+   * Writes once, if there is a leader, and stores nothing. `trial` is a connection that is not in use yet. The caller
+   * closes the writer.
+   */
+  async test(
+    clusterId: string,
+    login: NewLogin | null,
+    trial?: AttachedCluster,
+  ): Promise<Result<Running, 'no-canary' | 'canary-failed'>> {
+    const { secrets, attached, viewOf } = this.#ports
+    const cluster = trial ?? attached(clusterId)
+    if (cluster?.engine.canaryTarget === undefined) return NO_CANARY
+    const fields = { clusterId, user: login?.user ?? null }
+    const entry = await withSealed(secrets, fields, login?.password ?? '', login?.passwordFile)
+    const [writer, moment] = [this.#createWriter(entry, trial), trial?.observed.moment()]
+    const view = moment ? { moment, derivation: derive(moment, moment.atMs) } : viewOf(clusterId)
+    await withTimeoutOr(
+      writer.step(writableLeader(view, cluster.observed.canaryGroupId)),
+      CANARY_LIMITS.connectMs + CANARY_LIMITS.blockedAfterMs,
+      undefined,
+    )
+    const { result } = writer
+    if (result?.outcome !== 'failed') return ok({ entry, writer })
+    writer.close()
+    return fail(
+      'canary-failed',
+      `The canary cannot write: ${asSentence(result.error)}`,
+      `Check its login, and that it may write ${cluster.engine.canaryTarget}. docs/guide/privileges.md has the commands that set both up.`,
+    )
+  }
+
+  /** Advances the cluster's canary, if it has one. Call it with each new view. */
+  observe(view: View): void {
+    const { clusterId } = view.moment
+    const entry = this.#ports.stored.get(clusterId)
+    if (entry === undefined || this.#isClosed) return
+    const running = this.#running.get(clusterId) ?? { entry, writer: this.#createWriter(entry) }
+    this.#running.set(clusterId, running)
+    void running.writer.step(writableLeader(view, this.#ports.attached(clusterId)?.observed.canaryGroupId))
+  }
+
+  annotate(observation: NodeObservation): NodeObservation {
+    return this.#running.get(observation.clusterId)?.writer.annotate(observation) ?? observation
+  }
+
+  /** The next write reconnects. */
+  disconnect(clusterId: string): void {
+    this.#running.get(clusterId)?.writer.close()
+    this.#running.delete(clusterId)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const { writer } of this.#running.values()) writer.close()
+  }
+
+  #createWriter(entry: StoredCanary, trial?: AttachedCluster): CanaryWriter {
+    return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
+      const attached = trial ?? this.#ports.attached(entry.clusterId)
+      const password = await readSecret(this.#ports.secrets, entry)
+      if (password === null) throw new Error('Its password was not saved on this machine.')
+      const auth = entry.user === null ? null : { user: entry.user, password }
+      const openCanary = (await attached?.engine.driver())?.openCanary
+      const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
+      if (!openCanary || !access)
+        throw new Error(`The password is not sent to ${endpoint}: specify its address with the others.`)
+      try {
+        const connection = await openCanary({ endpoint, clientAddress }, access)
+        return {
+          write: () => connection.write(),
+          close: () => {
+            connection.close()
+            access.tunnel?.close()
+          },
+        }
+      } catch (error) {
+        access.tunnel?.close()
+        throw error
+      }
+    }, this.#ports.nowMs)
+  }
+
+  #status(clusterId: string): Result<CanaryStatus, 'no-canary'> {
+    const [target, stored] = [this.#ports.attached(clusterId)?.engine.canaryTarget, this.#ports.stored.get(clusterId)]
+    if (target === undefined) return NO_CANARY
+    return ok({
+      isOn: stored !== undefined,
+      target,
+      user: stored?.user ?? null,
+      isInMemory: stored?.sealed === null && stored.file === undefined,
+      result: this.#running.get(clusterId)?.writer.result ?? null,
+    })
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * A cluster's part in a maintenance. As an operation, it is subject to the mode, to vetoes and to the gate. It runs
+ * first as the cluster's consent, which sends nothing, and last to prepare the members that stop with their host.
+ */
+import type { EffectOf } from '../operations/effects'
+import type { OperableCluster } from '../operations/ports'
+import { mergeConditions } from '../operations/restart/hand-over'
+import { groupsLedBy } from '../operations/restart/readiness'
+import { text, type Step, type Verb } from '../operations/verb'
+
+export const PREPARE = 'prepare.'
+
+export interface Reboot extends Omit<EffectOf<'reboots'>, 'kind'> {
+  /** The members that no `stop` takes down, so that nothing else checks how they come back. */
+  readonly unstoppedIds: readonly string[]
+}
+
+/** `hookFacts` are by member id. The plans of earlier releases have only the members' ids, or nothing. */
+type Facts = (Reboot & { readonly hookFacts: Readonly<Record<string, unknown>> }) | readonly string[] | undefined
+
+export const withMaintenanceVerb = (cluster: OperableCluster | null): OperableCluster | null =>
+  cluster && { ...cluster, verbs: async () => [...(await cluster.verbs()), maintenanceVerb(cluster)] }
+
+export const maintenanceVerb = (cluster: OperableCluster, reboot?: Reboot): Verb<unknown, Facts> => ({
+  id: 'maintenance',
+  isInternal: true,
+  title: text('Host maintenance', '主机维护'),
+  description: text('Lets a host go into maintenance.', '允许主机进入维护。'),
+  risk: 'none',
+  inputs: { host: 'required' },
+  async inspect(context, snapshot) {
+    if (reboot === undefined) return undefined
+    const facts = reboot.unstoppedIds.map(
+      async (id) => [id, await cluster.restartHook?.inspect?.(context, snapshot, id)] as const,
+    )
+    return { ...reboot, hookFacts: Object.fromEntries(await Promise.all(facts)) }
+  },
+  plan(snapshot, { host = '' }, facts) {
+    const { canLose } = snapshot.derivation.margin
+    const reserve: Step<unknown> = {
+      id: 'reserve',
+      memberId: null,
+      title: text(`Reserve ${host}`, `预留 ${host}`),
+      command: '',
+    }
+    const described = {
+      summary: text(`${host} goes into maintenance.`, `${host} 将进入维护。`),
+      tolerates: { during: canLose, after: canLose },
+      undo: text(`End the maintenance of ${host}.`, `结束 ${host} 的维护。`),
+    }
+    if (facts === undefined || !('hookFacts' in facts)) return { ...described, conditions: [], steps: [reserve] }
+    const { unstoppedIds, hookFacts, ...effect } = facts
+    const parts = unstoppedIds.map((id) => {
+      const isFollower = id in effect.successors || groupsLedBy(snapshot.moment, id).length === 0
+      return cluster.restartHook?.(snapshot, id, isFollower, hookFacts[id]) ?? {}
+    })
+    const ofEngine = cluster.maintenanceConditions?.(snapshot, effect.isWhole ? [] : effect.memberIds) ?? []
+    return {
+      ...described,
+      warnings: parts.flatMap(({ warnings = [] }) => warnings),
+      conditions: [...ofEngine, ...mergeConditions(parts.flatMap(({ conditions = [] }) => conditions))],
+      steps: [
+        ...parts.flatMap(({ beforeStop = [] }, i) =>
+          beforeStop.map((step) => ({ ...step, id: `${PREPARE}${i + 1}.${step.id}` })),
+        ),
+        { ...reserve, effects: [{ kind: 'reboots', ...effect }] },
+      ],
+    }
+  },
+})

@@ -1,0 +1,24 @@
+/** A cluster as operations see it, managed or attached, with the verbs that other modules add. */
+import { canFire } from './engines'
+import { withMaintenanceVerb } from './maintenance/verb'
+import type { Modules } from './modules'
+import type { OperableCluster } from './operations/ports'
+
+export async function operableCluster(modules: Modules, clusterId: string): Promise<OperableCluster | null> {
+  const { managed, operations, traffic } = modules
+  const { registry, live } = modules.clusters
+  const { engines } = modules.engines
+  await modules.engines.loaded()
+  const info = registry.get(clusterId)
+  if (info?.isManaged) return withMaintenanceVerb(managed.operable(info))
+  const cluster = info && (await engines.operable(info, () => live.view(clusterId)))
+  const own = canFire('primary-unconfirmed', engines.attached(clusterId)) ? [traffic.discovery.confirmVerb] : []
+  return withMaintenanceVerb(
+    cluster && {
+      ...cluster,
+      verbs: async () => [...(await cluster.verbs()), ...own],
+      lastResponses: () => live.lastResponses(clusterId),
+      promotedAtMs: () => operations.operations.promotedAtMs(clusterId),
+    },
+  )
+}
