@@ -74,7 +74,7 @@ export default defineConfig({
   test: {
     // How long a test may take says nothing about the code: a busy machine is slow.
     testTimeout: 300_000,
-    setupFiles: ['./test/properties.ts'],
+    setupFiles: ['./test/properties.ts', './test/texts.ts'],
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
     // The default leaves one core to the user, which is half of a small machine.

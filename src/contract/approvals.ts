@@ -4,6 +4,7 @@ import type { ClusterInfo } from './clusters'
 import { ACCESS_LEVELS, call, stream, visibleEntries } from './define'
 import { clusterId, timeMs } from './fields'
 import { planId } from './plans'
+import { translationsSchema } from './texts'
 import { nameKey } from '#core/base'
 
 export const needsApproval = ({ critical, approval }: Pick<ClusterInfo, 'critical' | 'approval'>): boolean =>
@@ -14,7 +15,7 @@ export const approvalSchema = v.object({
   id: planId,
   clusterId,
   author: v.string(),
-  summary: v.object({ en: v.string(), 'zh-CN': v.string() }),
+  summary: translationsSchema,
   /** What the approver needs, like the author. */
   access: v.picklist(ACCESS_LEVELS),
   /** For a change without a plan: the SHA-256 of its call and input. Null for a plan. */

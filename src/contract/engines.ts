@@ -1,7 +1,7 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
 import type { AdviceTarget } from '#core/observe/advice-targets'
 import * as v from 'valibot'
-import { isKubernetesAddress, KUBERNETES_SCHEME } from '#core/base'
+import { isKubernetesAddress, KUBERNETES_SCHEME, type Language, type Translations } from '#core/base'
 import type { SignalName } from '#core/foresight'
 import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName, Role } from '#core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '#core/observe'
@@ -13,9 +13,6 @@ import { SSH_ERROR_CODES } from './ssh-connection'
 
 /** Connection settings that an engine may accept in addition to member addresses. */
 export type TargetField = 'ca' | 'certificate' | 'key' | 'serverName' | 'user' | 'password'
-
-/** A text in each UI language. */
-export type Translations<Text = string> = Readonly<Record<'en' | 'zh-CN', Text>>
 
 /** An engine-specific alert rule. Members report readings for it, and the user can change it like any other rule. */
 export interface EngineRule extends EngineLimit {
@@ -29,25 +26,29 @@ export interface EngineRule extends EngineLimit {
   readonly isMissingGrant?: true
   /** Who publishes the rule, or "Quorate" if the engine's project has none. */
   readonly source: string
+  readonly title: Translations
   /**
-   * `message` describes the problem, and may contain {name}, {subject}, {detail}, {value} and {limit}; for a duration
+   * It describes the problem, and may contain {name}, {subject}, {detail}, {value} and {limit}; for a duration
    * the last two are {valueMs} and {limitMs}. {reporters} lists the members that report it: {reporting} of the
    * {answering} responding members. `cause` and `advice` take no parameters.
    */
-  readonly translations: Translations<Readonly<Record<'title' | 'message' | 'cause' | 'advice', string>>>
+  readonly message: Translations
+  readonly cause: Translations
+  readonly advice: Translations
 }
 
 /** Returns the messages of rules in one language, under the keys that their issues use. */
-export const messagesOfRules = (rules: readonly EngineRule[], language: keyof Translations): Record<string, string> =>
+export const messagesOfRules = (rules: readonly EngineRule[], language: Language): Record<string, string> =>
   Object.fromEntries(
-    rules.flatMap(({ code, translations, appendsDetail }) => {
-      const { title, message, cause, advice } = translations[language]
+    rules.flatMap(({ code, title, message, cause, advice, appendsDetail }) => {
       return [
-        [`rule.${code}`, title],
-        [`issue.${code}`, message],
-        ...(appendsDetail ? [[`issue.${code}.detail`, message.replace(/(?=[.。]$)/, ' ({detail})')] as const] : []),
-        [`cause.${code}`, cause],
-        [`advice.${code}`, advice],
+        [`rule.${code}`, title[language]],
+        [`issue.${code}`, message[language]],
+        ...(appendsDetail
+          ? [[`issue.${code}.detail`, message[language].replace(/(?=[.。]$)/, ' ({detail})')] as const]
+          : []),
+        [`cause.${code}`, cause[language]],
+        [`advice.${code}`, advice[language]],
       ]
     }),
   )
@@ -72,8 +73,9 @@ export interface EngineMetric {
   readonly watchedAs?: SignalName
   /** The alert rule that applies to it. */
   readonly rule?: IssueCode
-  /** `help` describes in one sentence what it measures, and names its source in the engine. */
-  readonly translations: Translations<Readonly<Record<'title' | 'help', string>>>
+  readonly title: Translations
+  /** It describes in one sentence what it measures, and names its source in the engine. */
+  readonly help: Translations
 }
 
 /** An engine-specific setting, such as a database name. In an address it is `?name=value`. */

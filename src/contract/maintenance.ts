@@ -4,6 +4,7 @@ import { call, stream, type Sees } from './define'
 import { marked } from './marks'
 import type { Refusable } from './operations'
 import { codeSchema, STEP_STATUSES, type Plan } from './plans'
+import { translationsSchema } from './texts'
 
 export const MAINTENANCE_LIMITS = {
   forMs: 2 * 3_600_000,
@@ -12,8 +13,6 @@ export const MAINTENANCE_LIMITS = {
   /** A request waits for those before it, and checks several plans. */
   callTimeoutMs: 300_000,
 } as const
-
-const translations = v.object({ en: v.string(), 'zh-CN': v.string() })
 
 /** Another server may know a cluster or a member by another id, and finds it by its name or endpoint. */
 const memberSchema = v.object({
@@ -42,8 +41,10 @@ export const maintenanceSchema = v.object({
   stop: v.boolean(),
   members: v.array(memberSchema),
   /** Of the latest start or end. */
-  steps: v.array(v.object({ title: translations, status: v.picklist(STEP_STATUSES), results: v.array(translations) })),
-  failure: v.nullable(v.object({ message: translations, advice: v.exactOptional(translations) })),
+  steps: v.array(
+    v.object({ title: translationsSchema, status: v.picklist(STEP_STATUSES), results: v.array(translationsSchema) }),
+  ),
+  failure: v.nullable(v.object({ message: translationsSchema, advice: v.exactOptional(translationsSchema) })),
   /** The operation that is in progress, or did not complete. */
   operationId: v.nullable(v.string()),
   waived: v.array(v.string()),

@@ -1,6 +1,6 @@
 /** Operations as the window and the command line see them: the verbs of a cluster, a plan, and the run of a plan. */
 import * as v from 'valibot'
-import type { Translations } from './engines'
+import type { Translations } from '#core/base'
 import { groupId, nodeId, SITE_NAME } from './fields'
 import type { FoundWrites } from './lost-writes'
 import { marked } from './marks'

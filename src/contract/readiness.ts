@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Severity } from '#core/observe'
 import { call, visibleEntries } from './define'
-import type { Translations } from './engines'
+import type { Language, Translations } from '#core/base'
 import { clusterId } from './fields'
 
 export type FindingArea =
@@ -157,7 +157,7 @@ export const needsAttention = ({ severity, accepted }: Finding): boolean => seve
 export const isReady = ({ findings, unchecked, failure }: Readiness): boolean =>
   failure === null && !findings.some(needsAttention) && !unchecked.some(({ isUnread }) => isUnread)
 
-export const sentenceOf = ({ title, consequence }: Finding, language: keyof Translations): string =>
+export const sentenceOf = ({ title, consequence }: Finding, language: Language): string =>
   [title, consequence]
     .map((each) => each[language] + (language === 'en' ? '. ' : '。'))
     .join('')

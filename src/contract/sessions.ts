@@ -1,7 +1,7 @@
 /** The sessions of a database server: who holds its connections, and who blocks whom. */
 import * as v from 'valibot'
 import { call } from './define'
-import type { Translations } from './engines'
+import type { Translations } from '#core/base'
 import { clusterId, nodeId } from './fields'
 
 export const SESSION_STATES = ['active', 'waiting', 'idle-in-transaction', 'idle'] as const

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { TimeoutRange } from '#core/foresight'
 import { call } from './define'
-import type { Translations } from './engines'
+import type { Translations } from '#core/base'
 import { clusterId } from './fields'
 import { marked } from './marks'
 

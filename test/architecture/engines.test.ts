@@ -14,7 +14,8 @@ const FORMATS = /discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdCl
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 /** The tables of engines and of their managers, tests, and the made-up console, which plays a user's clusters. */
-const MAY_NAME = /engines\/(driver-table|managers\/(known|pod-marks))\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
+const MAY_NAME =
+  /console\/chinese\.ts$|engines\/(driver-table|managers\/(known|pod-marks))\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
 
 /** High availability is a client of one engine, whatever the clusters run. */
 const HIGH_AVAILABILITY = /^src\/main\/(config\/ha\.ts$|console\/platform\/ha\/)/
@@ -57,11 +58,9 @@ describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
 
   it('has rules of its own, each with a source and the same parameters in both languages', () => {
     expect(new Set(rules.map(({ code }) => code)).size).toBe(rules.length)
-    for (const { code, source, limit, translations } of rules) {
+    for (const { code, source, limit, title, message, cause, advice } of rules) {
       // An engine that manages databases also lists rules of their engine.
-      const lenders = takesDbAuth
-        ? ENGINES.filter((each) => each.rules.some((rule) => rule.translations === translations))
-        : []
+      const lenders = takesDbAuth ? ENGINES.filter((each) => each.rules.some((rule) => rule.message === message)) : []
       expect(code).toMatch(new RegExp(`^(${[id, ...lenders.map((each) => each.id)].join('|')})\\.[a-z-]+$`))
       expect(source, code).not.toBe('')
       const given = [
@@ -73,10 +72,9 @@ describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
         'answering',
         ...(limit?.unit === 'ms' ? ['valueMs', 'limitMs'] : limit === null ? ['value'] : ['value', 'limit']),
       ]
-      expect(given, code).toEqual(expect.arrayContaining(placeholders(translations.en.message)))
-      expect(placeholders(translations['zh-CN'].message), code).toEqual(placeholders(translations.en.message))
-      for (const { title, cause, advice } of Object.values(translations))
-        expect(placeholders(title + cause + advice), code).toEqual([])
+      expect(given, code).toEqual(expect.arrayContaining(placeholders(message.en)))
+      expect(placeholders(message['zh-CN']), code).toEqual(placeholders(message.en))
+      for (const text of [title, cause, advice]) expect(placeholders(text.en + text['zh-CN']), code).toEqual([])
     }
   })
 })

@@ -34,6 +34,8 @@ export function importProblem(file, specifier) {
   const isTest = /\.test\.ts$/.test(file)
   const target = targetOf(file, specifier)
   if (target !== undefined) {
+    // A process lists the catalogues of all that it runs.
+    if (file.endsWith('/chinese.ts') && target.endsWith('/zh-CN.json')) return
     if (target === WING.entry) return isUnder(file, 'src/core') ? 'src/core knows nothing of the wing' : undefined
     if (isUnder(target, WING.dir) && !WING.insiders.some((directory) => isUnder(file, directory)))
       return "import the wing through its entry, '#managed'"

@@ -106,24 +106,14 @@ export function alertRulesPage(): string {
     '## Shared rules',
     table(
       ['Rule', 'Meaning', ...TIMING],
-      DEFAULT_RULES.map((rule) => [
-        code(rule.code),
-        sharedRule(rule.code)?.translations.en.description ?? '',
-        ...timing(rule),
-      ]),
+      DEFAULT_RULES.map((rule) => [code(rule.code), sharedRule(rule.code)?.description.en ?? '', ...timing(rule)]),
     ),
     '## Presets',
     table(['Rule', 'Local', 'Same site', 'WAN'], presetRows),
     ...ENGINES.flatMap(({ id, name, rules }) => {
       const rows = rules
         .filter((rule) => !rule.isLayout && !rule.isAdvice && rule.code.startsWith(`${id}.`))
-        .map((rule) => [
-          code(rule.code),
-          rule.translations.en.title,
-          rule.severity,
-          ...timing(asAlertRule(rule)),
-          rule.source,
-        ])
+        .map((rule) => [code(rule.code), rule.title.en, rule.severity, ...timing(asAlertRule(rule)), rule.source])
       return rows.length === 0 ? [] : [`## ${name}`, table(['Rule', 'Title', 'Severity', ...TIMING, 'Source'], rows)]
     }),
   )

@@ -1,4 +1,5 @@
 import { sharedRuleMessages } from '#core/observe'
+import '../chinese'
 import consoleSentences from './console-messages'
 import sentences from './messages'
 

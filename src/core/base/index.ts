@@ -5,6 +5,7 @@ export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Enco
 export { crc32 } from './crc32'
 export { formatExactly, parseDuration, UNIT_MS, type DurationRule, type DurationUnit } from './durations'
 export { parseExactJson } from './exact-json'
+export * from './i18n'
 export { Inflights } from './inflights'
 export { fromJson, toJson, toPublicJson } from './json'
 export { lineReader } from './lines'

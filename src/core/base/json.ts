@@ -3,6 +3,7 @@
  * Used wherever structured clone is not at hand (WebSocket, standard output, SQLite).
  */
 import { fromHex, toHex } from './bytes'
+import { areTranslations } from './i18n'
 import { escapeControls } from './printable'
 
 /** Copies only the parts that hold such values. JSON.stringify with a replacer is several times slower. */
@@ -45,9 +46,12 @@ export function fromJson(text: string): unknown {
   return JSON.parse(text, text.includes('$b') ? unpack : undefined) as unknown
 }
 
-/** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/reference/json.md. */
+function publicValue(key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return value.toString()
+  return key === 'localized' && areTranslations(value) ? undefined : value
+}
+
+/** For programs outside Quorate: English only, and 64-bit integers as decimal strings. See docs/reference/json.md. */
 export function toPublicJson(value: unknown, indent?: number): string {
-  return escapeControls(
-    JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent),
-  )
+  return escapeControls(JSON.stringify(value, publicValue, indent))
 }

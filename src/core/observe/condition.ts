@@ -1,4 +1,5 @@
 /** The one word for a cluster's state that the window, the tray and the command line show. */
+import { t } from '../base'
 import type { ClusterDerivation, QuorumMargin } from './types'
 
 /** Worst first. `stopped` is for a managed cluster that was stopped on purpose, which is not judged. */
@@ -6,13 +7,13 @@ export const CONDITIONS = ['down', 'partly-down', 'at-risk', 'degraded', 'unknow
 export type Condition = (typeof CONDITIONS)[number]
 
 export const CONDITION_NAMES: Readonly<Record<Condition, { readonly en: string; readonly 'zh-CN': string }>> = {
-  down: { en: 'Down', 'zh-CN': '不可用' },
-  'partly-down': { en: 'Partly down', 'zh-CN': '部分不可用' },
-  'at-risk': { en: 'At risk', 'zh-CN': '有风险' },
-  degraded: { en: 'Degraded', 'zh-CN': '已降级' },
-  unknown: { en: 'Unknown', 'zh-CN': '未知' },
-  healthy: { en: 'Healthy', 'zh-CN': '健康' },
-  stopped: { en: 'Stopped', 'zh-CN': '已停止' },
+  down: t`Down`,
+  'partly-down': t`Partly down`,
+  'at-risk': t`At risk`,
+  degraded: t`Degraded`,
+  unknown: t`Unknown`,
+  healthy: t`Healthy`,
+  stopped: t`Stopped`,
 }
 
 export interface Status extends Pick<

@@ -1,4 +1,5 @@
 /** The results of deriving a ClusterMoment. The UI, alerts and the CLI show these and derive nothing themselves. */
+import type { Localized } from '../base'
 import type {
   ReportedValue,
   EngineRuleCode,
@@ -49,7 +50,7 @@ export type ClusterState = QuorumState | 'behind'
 export type AttentionLevel = 'needs-you' | 'watch' | 'well'
 
 /** A message key with its parameters. The UI renders it in the user's language, and messages.ts in English. */
-export interface LocalizedMessage {
+export interface LocalizedMessage extends Localized<string> {
   readonly key: string
   readonly parameters: Readonly<Record<string, string | number>>
   /**

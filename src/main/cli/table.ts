@@ -275,9 +275,9 @@ function metricLines(observations: readonly NodeObservation[]): string[] {
   const members = observations.filter(({ metrics }) => metrics !== undefined)
   const rows = [...METRICS.values()]
     .filter(({ name }) => members.some(({ metrics }) => metrics?.[name] !== undefined))
-    .map(({ name, unit, translations: words }) => [
+    .map(({ name, unit, title }) => [
       '',
-      words.en.title,
+      title.en,
       ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : UNIT_FORMATTERS[unit](metrics[name]))),
     ])
   return rows.length === 0 || members.length > METRIC_COLUMNS_MAX

@@ -1,7 +1,7 @@
 /** The documented JSON of alerts, incidents, plans and runs (docs/reference/json.md). */
 import { diagnosisMessages, quotedLines, rootCauseOf, type Diagnosis, type Evidence } from '#contract/diagnosis'
 import { entryText } from '#contract/logs'
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import { adviceKeysOf, titledMessagesOf, type Incident } from '#contract/incidents'

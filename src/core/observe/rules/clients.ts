@@ -1,4 +1,5 @@
 /** What keeps clients from writing although the members are well: the canary, operations, routes and dependencies. */
+import { t } from '../../base'
 import type { SharedRule } from './rule'
 
 export const CLIENT_RULES = [
@@ -11,28 +12,15 @@ export const CLIENT_RULES = [
     needs: 'canary',
     family: 'effect',
     isAttachedOnly: true,
-    translations: {
-      en: {
-        title: 'Canary write rejected',
-        description: 'The engine rejects or blocks the canary write.',
-        'issue.canary.refused': '{name} rejects the test write: {error}.',
-        'issue.canary.blocked': 'The test write to {name} has been blocked for {forMs}.',
-        'cause.canary.refused': 'The engine rejects writes, for the reason in its error.',
-        'cause.canary.blocked': 'The commit waits for a lock, the disk or a synchronous replica.',
-        'advice.canary.refused':
-          'Look up the error in the documentation of the engine, and read the log of the leader.',
-        'advice.canary.blocked': 'Check what the sessions on the leader are waiting for.',
-      },
-      'zh-CN': {
-        title: '金丝雀写入被拒绝',
-        description: '引擎拒绝或阻塞了金丝雀的写入。',
-        'issue.canary.refused': '{name} 拒绝了测试写入：{error}。',
-        'issue.canary.blocked': '对 {name} 的测试写入已被阻塞 {forMs}。',
-        'cause.canary.refused': '引擎拒绝写入，原因见其错误信息。',
-        'cause.canary.blocked': '提交正在等待锁、磁盘或同步副本。',
-        'advice.canary.refused': '在引擎文档中查找该错误，并查看领导者的日志。',
-        'advice.canary.blocked': '在领导者上查看各会话在等待什么。',
-      },
+    title: t`Canary write rejected`,
+    description: t`The engine rejects or blocks the canary write.`,
+    messages: {
+      'issue.canary.refused': t`{name} rejects the test write: {error}.`,
+      'issue.canary.blocked': t`The test write to {name} has been blocked for {forMs}.`,
+      'cause.canary.refused': t`The engine rejects writes, for the reason in its error.`,
+      'cause.canary.blocked': t`The commit waits for a lock, the disk or a synchronous replica.`,
+      'advice.canary.refused': t`Look up the error in the documentation of the engine, and read the log of the leader.`,
+      'advice.canary.blocked': t`Check what the sessions on the leader are waiting for.`,
     },
   },
   {
@@ -42,21 +30,12 @@ export const CLIENT_RULES = [
     notify: true,
     needs: 'canary',
     isAttachedOnly: true,
-    translations: {
-      en: {
-        title: 'Canary cannot write',
-        description: 'Its authentication, privileges or connection failed.',
-        'issue.canary.failed': 'The canary cannot write to {name}: {error}.',
-        'cause.canary.failed': 'Its login, grant or connection fails. That says nothing about other writes.',
-        'advice.canary.failed': 'Check the login of the canary and its key or table, then enable it again.',
-      },
-      'zh-CN': {
-        title: '金丝雀无法写入',
-        description: '它的认证、授权或连接失败。',
-        'issue.canary.failed': '金丝雀无法向 {name} 写入：{error}。',
-        'cause.canary.failed': '它的登录、授权或连接失败。这不能说明其他写入的情况。',
-        'advice.canary.failed': '检查金丝雀的登录及其键或表，然后重新开启它。',
-      },
+    title: t`Canary cannot write`,
+    description: t`Its authentication, privileges or connection failed.`,
+    messages: {
+      'issue.canary.failed': t`The canary cannot write to {name}: {error}.`,
+      'cause.canary.failed': t`Its login, grant or connection fails. That says nothing about other writes.`,
+      'advice.canary.failed': t`Check the login of the canary and its key or table, then enable it again.`,
     },
   },
   {
@@ -68,26 +47,14 @@ export const CLIENT_RULES = [
     isAttachedOnly: true,
     isNewFailure: true,
     isNeverSuppressed: true,
-    translations: {
-      en: {
-        title: 'Operation unfinished',
-        description: 'An operation has left writes paused, has stopped half way, or may still take effect.',
-        'issue.operation.paused': 'Operation {id} ({verb}) has paused writes, and has not resumed them.',
-        'issue.operation.unknown': 'What operation {id} ({verb}) has sent may still take effect.',
-        'issue.operation.stopped': 'Operation {id} ({verb}) stopped half way.',
-        'cause.operation': 'An operation of Quorate could not be completed.',
-        'advice.operation':
-          'See why in the Operations tab, or with quorate operations. Cancel it before you repair the cluster by hand.',
-      },
-      'zh-CN': {
-        title: '操作未完成',
-        description: '某个操作使写入仍处于暂停状态、中途停止，或仍可能生效。',
-        'issue.operation.paused': '操作 {id}（{verb}）已暂停写入，且尚未恢复。',
-        'issue.operation.unknown': '操作 {id}（{verb}）发出的命令仍可能生效。',
-        'issue.operation.stopped': '操作 {id}（{verb}）中途停止。',
-        'cause.operation': 'Quorate 的一个操作未能完成。',
-        'advice.operation': '请在“操作”页或用 quorate operations 查看原因。手动修复集群之前，请先取消该操作。',
-      },
+    title: t`Operation unfinished`,
+    description: t`An operation has left writes paused, has stopped half way, or may still take effect.`,
+    messages: {
+      'issue.operation.paused': t`Operation {id} ({verb}) has paused writes, and has not resumed them.`,
+      'issue.operation.unknown': t`What operation {id} ({verb}) has sent may still take effect.`,
+      'issue.operation.stopped': t`Operation {id} ({verb}) stopped half way.`,
+      'cause.operation': t`An operation of Quorate could not be completed.`,
+      'advice.operation': t`See why in the Operations tab, or with quorate operations. Cancel it before you repair the cluster by hand.`,
     },
   },
   {
@@ -96,34 +63,18 @@ export const CLIENT_RULES = [
     pendingForMs: 2_000,
     resolveAfterMs: 3_000,
     notify: true,
-    translations: {
-      en: {
-        title: 'Route down',
-        description: 'A route to the primary leads nowhere, or to another member.',
-        'issue.route.empty': 'The route {name} leads nowhere.',
-        'issue.route.failed': 'The route {name} leads nowhere: its proxy does not start.',
-        'issue.route.astray': 'The route {name} still leads to {member}, which is not the primary.',
-        'cause.route-down.empty': 'There is no primary, or the proxy cannot connect to it.',
-        'cause.route-down.failed': 'Its port is in use, or HAProxy cannot run on its host.',
-        'cause.route-down.astray': 'The primary has changed, and the console could not move the proxy.',
-        'advice.route.empty': 'Check the primary, and the network from the host of the proxy. See: quorate route list',
-        'advice.route.failed': 'Read the error on the Services page, or with: quorate route list',
-        'advice.route.astray':
-          'Restore the connection from the console to the host of the proxy. The route then moves by itself.',
-      },
-      'zh-CN': {
-        title: '路由中断',
-        description: '通向主节点的路由未指向任何成员，或指向了其他成员。',
-        'issue.route.empty': '路由 {name} 未指向任何成员。',
-        'issue.route.failed': '路由 {name} 未指向任何成员：其代理无法启动。',
-        'issue.route.astray': '路由 {name} 仍指向 {member}，而它不是主节点。',
-        'cause.route-down.empty': '没有主节点，或代理无法连接主节点。',
-        'cause.route-down.failed': '其端口被占用，或 HAProxy 无法在其主机上运行。',
-        'cause.route-down.astray': '主节点已变更，而控制台未能切换代理。',
-        'advice.route.empty': '请检查主节点，以及从代理所在主机到它的网络。参见：quorate route list',
-        'advice.route.failed': '请在“服务”页查看错误，或运行：quorate route list',
-        'advice.route.astray': '请恢复控制台到代理所在主机的连接，路由随后会自行切换。',
-      },
+    title: t`Route down`,
+    description: t`A route to the primary leads nowhere, or to another member.`,
+    messages: {
+      'issue.route.empty': t`The route {name} leads nowhere.`,
+      'issue.route.failed': t`The route {name} leads nowhere: its proxy does not start.`,
+      'issue.route.astray': t`The route {name} still leads to {member}, which is not the primary.`,
+      'cause.route-down.empty': t`There is no primary, or the proxy cannot connect to it.`,
+      'cause.route-down.failed': t`Its port is in use, or HAProxy cannot run on its host.`,
+      'cause.route-down.astray': t`The primary has changed, and the console could not move the proxy.`,
+      'advice.route.empty': t`Check the primary, and the network from the host of the proxy. See: quorate route list`,
+      'advice.route.failed': t`Read the error on the Services page, or with: quorate route list`,
+      'advice.route.astray': t`Restore the connection from the console to the host of the proxy. The route then moves by itself.`,
     },
   },
   {
@@ -136,25 +87,13 @@ export const CLIENT_RULES = [
     isSpecific: true,
     isNewFailure: true,
     isNeverSuppressed: true,
-    translations: {
-      en: {
-        title: 'Dependency down',
-        description: 'A cluster that this one depends on is not accepting writes.',
-        'issue.dependency-down.plain': '{name}, which this cluster depends on, accepts no writes.',
-        'issue.dependency-down.failsafe':
-          '{name}, which this cluster depends on, accepts no writes. Failsafe mode keeps the primary until one more member fails.',
-        'cause.dependency-down': 'Without its store, no member can take over, and a leader lock cannot be renewed.',
-        'advice.dependency-down': 'Restore that cluster first; this one then recovers automatically.',
-      },
-      'zh-CN': {
-        title: '依赖不可用',
-        description: '本集群依赖的集群无法写入。',
-        'issue.dependency-down.plain': '本集群依赖的 {name} 无法写入。',
-        'issue.dependency-down.failsafe':
-          '本集群依赖的 {name} 无法写入。在再有成员故障之前，failsafe 模式会保住主节点。',
-        'cause.dependency-down': '没有配置存储，领导者无法续锁，也没有成员能够接管。',
-        'advice.dependency-down': '先恢复那个集群；本集群随后会自行恢复。',
-      },
+    title: t`Dependency down`,
+    description: t`A cluster that this one depends on is not accepting writes.`,
+    messages: {
+      'issue.dependency-down.plain': t`{name}, which this cluster depends on, accepts no writes.`,
+      'issue.dependency-down.failsafe': t`{name}, which this cluster depends on, accepts no writes. Failsafe mode keeps the primary until one more member fails.`,
+      'cause.dependency-down': t`Without its store, no member can take over, and a leader lock cannot be renewed.`,
+      'advice.dependency-down': t`Restore that cluster first; this one then recovers automatically.`,
     },
   },
 ] as const satisfies readonly SharedRule[]

@@ -1,4 +1,5 @@
 /** A host's own metrics. Its members may not notice these problems for a long time. */
+import { t } from '../../base'
 import { pendingTimes, percentages, type Detector, type HostStatus, type SharedRule } from './rule'
 
 const exhausted =
@@ -41,19 +42,11 @@ export const HOST_RULES = [
       isReachable
         ? null
         : { message: 'issue.host-away', cause: 'cause.tunnel', advice: 'advice.see-hosts', isSeenByConsole: true },
-    translations: {
-      en: {
-        title: 'Host unreachable',
-        description: 'A host is unreachable over SSH.',
-        'issue.host-away': '{name} is not responding over SSH.',
-        'advice.see-hosts': 'Open the Hosts page: it shows at which step the connection fails.',
-      },
-      'zh-CN': {
-        title: '主机不可达',
-        description: '无法通过 SSH 连接主机。',
-        'issue.host-away': '{name} 的 SSH 无响应。',
-        'advice.see-hosts': '请打开“主机”页面，查看连接在哪一步中断。',
-      },
+    title: t`Host unreachable`,
+    description: t`A host is unreachable over SSH.`,
+    messages: {
+      'issue.host-away': t`{name} is not responding over SSH.`,
+      'advice.see-hosts': t`Open the Hosts page: it shows at which step the connection fails.`,
     },
   },
   {
@@ -65,21 +58,12 @@ export const HOST_RULES = [
     needs: 'ssh',
     family: 'space',
     detectOnHost: (host, limit) => fullVolume(host, limit) ?? fullHome(host, limit),
-    translations: {
-      en: {
-        title: 'Host disk nearly full',
-        description: 'Members stop when they cannot write.',
-        'issue.host-disk': 'The disk of {name} is {share} % full; the limit is {limit} %.',
-        'issue.host-volume': 'The volume {mount} of {name} is {share} % full; the limit is {limit} %.',
-        'advice.free-disk': 'Free some space on the host: a member stops when it cannot write.',
-      },
-      'zh-CN': {
-        title: '主机磁盘将满',
-        description: '成员无法写入时会停止。',
-        'issue.host-disk': '{name} 的磁盘已用 {share} %，上限为 {limit} %。',
-        'issue.host-volume': '{name} 的卷 {mount} 已用 {share} %，上限为 {limit} %。',
-        'advice.free-disk': '请在该主机上释放空间：成员无法写入时会停止。',
-      },
+    title: t`Host disk nearly full`,
+    description: t`Members stop when they cannot write.`,
+    messages: {
+      'issue.host-disk': t`The disk of {name} is {share} % full; the limit is {limit} %.`,
+      'issue.host-volume': t`The volume {mount} of {name} is {share} % full; the limit is {limit} %.`,
+      'advice.free-disk': t`Free some space on the host: a member stops when it cannot write.`,
     },
   },
   {
@@ -92,21 +76,12 @@ export const HOST_RULES = [
     isAttachedOnly: true,
     family: 'space',
     detectOnHost: onVolume('inodeShare', 'issue.host-inodes', 'cause.host-inodes', 'advice.free-inodes'),
-    translations: {
-      en: {
-        title: 'Host inodes low',
-        description: 'Members stop when they cannot create a file.',
-        'issue.host-inodes': 'The volume {mount} of {name} uses {share} % of its inodes; the limit is {limit} %.',
-        'cause.host-inodes': 'The volume holds many small files.',
-        'advice.free-inodes': 'Find the directory with the most files, and remove those that are not needed.',
-      },
-      'zh-CN': {
-        title: '主机 inode 不足',
-        description: '成员无法创建文件时会停止。',
-        'issue.host-inodes': '{name} 的卷 {mount} 已用 {share} % 的 inode，上限为 {limit} %。',
-        'cause.host-inodes': '该卷上有大量小文件。',
-        'advice.free-inodes': '请找出文件最多的目录，并删除不需要的文件。',
-      },
+    title: t`Host inodes low`,
+    description: t`Members stop when they cannot create a file.`,
+    messages: {
+      'issue.host-inodes': t`The volume {mount} of {name} uses {share} % of its inodes; the limit is {limit} %.`,
+      'cause.host-inodes': t`The volume holds many small files.`,
+      'advice.free-inodes': t`Find the directory with the most files, and remove those that are not needed.`,
     },
   },
   {
@@ -119,21 +94,12 @@ export const HOST_RULES = [
     isAttachedOnly: true,
     family: 'disk',
     detectOnHost: onVolume('latencyMs', 'issue.host-io', 'cause.host-io', 'advice.host-io'),
-    translations: {
-      en: {
-        title: 'Host I/O slow',
-        description: 'Commits wait for the volume.',
-        'issue.host-io': 'I/O on the volume {mount} of {name} takes {tookMs}; the limit is {limitMs}.',
-        'cause.host-io': 'The device is saturated, throttled or failing.',
-        'advice.host-io': 'Check what else uses the volume, such as a backup, and its I/O limits.',
-      },
-      'zh-CN': {
-        title: '主机 I/O 缓慢',
-        description: '提交需要等待该卷。',
-        'issue.host-io': '{name} 的卷 {mount} 的 I/O 耗时 {tookMs}，上限为 {limitMs}。',
-        'cause.host-io': '设备已饱和、被限流或出现故障。',
-        'advice.host-io': '请检查还有什么在使用该卷（例如备份），以及它的 I/O 限额。',
-      },
+    title: t`Host I/O slow`,
+    description: t`Commits wait for the volume.`,
+    messages: {
+      'issue.host-io': t`I/O on the volume {mount} of {name} takes {tookMs}; the limit is {limitMs}.`,
+      'cause.host-io': t`The device is saturated, throttled or failing.`,
+      'advice.host-io': t`Check what else uses the volume, such as a backup, and its I/O limits.`,
     },
   },
   {
@@ -153,21 +119,12 @@ export const HOST_RULES = [
             advice: 'advice.host-rebooted',
           }
         : null,
-    translations: {
-      en: {
-        title: 'Host rebooted',
-        description: 'A host has rebooted in the last ten minutes.',
-        'issue.host-rebooted': '{name} has rebooted.',
-        'cause.host-rebooted': 'Maintenance, a power failure or a kernel panic.',
-        'advice.host-rebooted': 'If it was not planned, read the journal of the previous boot.',
-      },
-      'zh-CN': {
-        title: '主机已重启',
-        description: '主机在最近十分钟内重启过。',
-        'issue.host-rebooted': '{name} 已重启。',
-        'cause.host-rebooted': '维护、断电或内核崩溃。',
-        'advice.host-rebooted': '如果不是计划内的，请查看上一次启动的系统日志。',
-      },
+    title: t`Host rebooted`,
+    description: t`A host has rebooted in the last ten minutes.`,
+    messages: {
+      'issue.host-rebooted': t`{name} has rebooted.`,
+      'cause.host-rebooted': t`Maintenance, a power failure or a kernel panic.`,
+      'advice.host-rebooted': t`If it was not planned, read the journal of the previous boot.`,
     },
   },
   {
@@ -178,18 +135,9 @@ export const HOST_RULES = [
     limit: { value: 0.95, unit: 'share', threshold: 'hostMemoryShare' },
     needs: 'ssh',
     detectOnHost: exhausted('memoryShare', 'issue.host-memory', 'cause.host-busy', 'advice.relieve-host'),
-    translations: {
-      en: {
-        title: 'Host memory low',
-        description: 'The OOM killer may end a member.',
-        'issue.host-memory': '{name} uses {share} % of its memory; the limit is {limit} %.',
-      },
-      'zh-CN': {
-        title: '主机内存不足',
-        description: '成员可能因 OOM 被终止。',
-        'issue.host-memory': '{name} 的内存已用 {share} %，上限为 {limit} %。',
-      },
-    },
+    title: t`Host memory low`,
+    description: t`The OOM killer may end a member.`,
+    messages: { 'issue.host-memory': t`{name} uses {share} % of its memory; the limit is {limit} %.` },
   },
   {
     code: 'host-cpu',
@@ -199,18 +147,9 @@ export const HOST_RULES = [
     limit: { value: 0.95, unit: 'share', threshold: 'hostCpuShare' },
     needs: 'ssh',
     detectOnHost: exhausted('cpuShare', 'issue.host-cpu', 'cause.host-busy', 'advice.relieve-host'),
-    translations: {
-      en: {
-        title: 'Host CPU saturated',
-        description: 'Late heartbeats cause elections.',
-        'issue.host-cpu': '{name} uses {share} % of its CPU; the limit is {limit} %.',
-      },
-      'zh-CN': {
-        title: '主机 CPU 不足',
-        description: '心跳延迟会引发选举。',
-        'issue.host-cpu': '{name} 的 CPU 已用 {share} %，上限为 {limit} %。',
-      },
-    },
+    title: t`Host CPU saturated`,
+    description: t`Late heartbeats cause elections.`,
+    messages: { 'issue.host-cpu': t`{name} uses {share} % of its CPU; the limit is {limit} %.` },
   },
   {
     code: 'host-clock',
@@ -233,19 +172,11 @@ export const HOST_RULES = [
         value,
       }
     },
-    translations: {
-      en: {
-        title: 'Host clock skew',
-        description: 'It differs from the clock of this computer.',
-        'issue.host-clock.ahead': 'The clock of {name} is {offMs} ahead of this one; the limit is {limitMs}.',
-        'issue.host-clock.behind': 'The clock of {name} is {offMs} behind this one; the limit is {limitMs}.',
-      },
-      'zh-CN': {
-        title: '主机时钟偏差',
-        description: '它与本机的时钟不同。',
-        'issue.host-clock.ahead': '{name} 的时钟比本机快 {offMs}，上限为 {limitMs}。',
-        'issue.host-clock.behind': '{name} 的时钟比本机慢 {offMs}，上限为 {limitMs}。',
-      },
+    title: t`Host clock skew`,
+    description: t.context('hosts')`It differs from the clock of this computer.`,
+    messages: {
+      'issue.host-clock.ahead': t`The clock of {name} is {offMs} ahead of this one; the limit is {limitMs}.`,
+      'issue.host-clock.behind': t`The clock of {name} is {offMs} behind this one; the limit is {limitMs}.`,
     },
   },
 ] as const satisfies readonly SharedRule[]

@@ -1,4 +1,5 @@
 /** The alert rules that all engines share, and what derives from their records. */
+import type { Language } from '../../base'
 import { AVAILABILITY_RULES } from './availability'
 import { CAPACITY_RULES } from './capacity'
 import { CLIENT_RULES } from './clients'
@@ -37,9 +38,7 @@ export const DEFAULT_LIMITS = Object.fromEntries(
 ) as Readonly<Record<ThresholdName, number>>
 
 /** By message key. */
-export const sharedRuleMessages = (language: keyof SharedRule['translations']): Readonly<Record<string, string>> =>
+export const sharedRuleMessages = (language: Language): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    SHARED_RULES.flatMap(({ translations }) =>
-      Object.entries(translations[language]).filter(([key]) => key.includes('.')),
-    ),
+    SHARED_RULES.flatMap(({ messages = {} }) => Object.entries(messages).map(([key, text]) => [key, text[language]])),
   )

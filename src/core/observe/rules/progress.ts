@@ -1,4 +1,5 @@
 /** The findings of `core/progress/`. They have lasted already, so their pending times are short. */
+import { t } from '../../base'
 import type { SharedRule } from './rule'
 
 export const PROGRESS_RULES = [
@@ -10,25 +11,13 @@ export const PROGRESS_RULES = [
     resolveAfterMs: 5_000,
     notify: true,
     family: 'effect',
-    translations: {
-      en: {
-        title: 'Writes stalled',
-        description: 'Writes have waited for 15 s, and none has completed.',
-        'rule.writes-stalled': 'Writes wait, and none completes',
-        'progress.finding.stalled': '{writesKey} on {name}, and none has completed for {forMs}',
-        'cause.progress.stalled': 'Something that every commit needs does not respond.',
-        'advice.progress.stalled':
-          'Start with what the writes wait for, if that is named; else with the member’s log, its disk, and the members that must confirm. Find the cause before a restart or failover: waiting writes may still commit.',
-      },
-      'zh-CN': {
-        title: '写入停滞',
-        description: '写入已等待 15 秒，且没有一个完成。',
-        'rule.writes-stalled': '写入在等待，且没有一个完成',
-        'progress.finding.stalled': '{name} 上，{writesKey}，已有 {forMs}没有写入完成',
-        'cause.progress.stalled': '每次提交都依赖的某个环节没有响应。',
-        'advice.progress.stalled':
-          '若已指出写入在等待什么，先从那里查起；否则检查该成员的日志、磁盘以及需要确认写入的成员。重启或故障转移前先查明原因：等待中的写入仍可能提交。',
-      },
+    title: t`Writes stalled`,
+    description: t`Writes have waited for 15 s, and none has completed.`,
+    messages: {
+      'rule.writes-stalled': t`Writes wait, and none completes`,
+      'progress.finding.stalled': t`{writesKey} on {name}, and none has completed for {forMs}`,
+      'cause.progress.stalled': t`Something that every commit needs does not respond.`,
+      'advice.progress.stalled': t`Start with what the writes wait for, if that is named; else with the member’s log, its disk, and the members that must confirm. Find the cause before a restart or failover: waiting writes may still commit.`,
     },
   },
   {
@@ -39,35 +28,19 @@ export const PROGRESS_RULES = [
     notify: true,
     family: 'effect',
     isAttachedOnly: true,
-    translations: {
-      en: {
-        title: 'Writes failing',
-        description: 'A member keeps failing writes, or every request.',
-        'rule.writes-failing': 'Writes fail, and none completes',
-        'progress.finding.failing': 'Writes fail on {name}, and none has completed for {forMs}',
-        'cause.progress.failing': 'The member’s count of failed writes rises, and its count of commits does not.',
-        'advice.progress.failing': 'Read the error in its log, or in a client’s.',
-        'progress.finding.client': '{name} has failed requests for {forMs}',
-        'cause.progress.client': 'It reports its status, but fails requests on the path that applications take.',
-        'advice.progress.client': 'Look up the error in its log.',
-        'progress.finding.some-failing': 'Some writes have failed on {name} for {forMs}',
-        'cause.progress.some-failing': 'The member keeps failing writes.',
-        'advice.progress.some-failing': 'Read its log to see which writes fail, and why.',
-      },
-      'zh-CN': {
-        title: '写入失败',
-        description: '成员的写入或全部请求持续失败。',
-        'rule.writes-failing': '写入失败，且没有一个完成',
-        'progress.finding.failing': '{name} 上的写入失败，已有 {forMs}没有写入完成',
-        'cause.progress.failing': '该成员的写入失败计数在增长，提交计数却没有。',
-        'advice.progress.failing': '在该成员或客户端的日志中查看错误。',
-        'progress.finding.client': '{name} 的请求已持续失败 {forMs}',
-        'cause.progress.client': '它能报告状态，但应用所走的请求路径失败。',
-        'advice.progress.client': '在它的日志中查找该错误。',
-        'progress.finding.some-failing': '{name} 上的部分写入已持续失败 {forMs}',
-        'cause.progress.some-failing': '该成员不断有写入失败。',
-        'advice.progress.some-failing': '查看它的日志，确认哪些写入失败及其原因。',
-      },
+    title: t`Writes failing`,
+    description: t`A member keeps failing writes, or every request.`,
+    messages: {
+      'rule.writes-failing': t`Writes fail, and none completes`,
+      'progress.finding.failing': t`Writes fail on {name}, and none has completed for {forMs}`,
+      'cause.progress.failing': t`The member’s count of failed writes rises, and its count of commits does not.`,
+      'advice.progress.failing': t`Read the error in its log, or in a client’s.`,
+      'progress.finding.client': t`{name} has failed requests for {forMs}`,
+      'cause.progress.client': t`It reports its status, but fails requests on the path that applications take.`,
+      'advice.progress.client': t`Look up the error in its log.`,
+      'progress.finding.some-failing': t`Some writes have failed on {name} for {forMs}`,
+      'cause.progress.some-failing': t`The member keeps failing writes.`,
+      'advice.progress.some-failing': t`Read its log to see which writes fail, and why.`,
     },
   },
   {
@@ -77,43 +50,22 @@ export const PROGRESS_RULES = [
     pendingForMs: 2_000,
     resolveAfterMs: 10_000,
     notify: true,
-    translations: {
-      en: {
-        title: 'Writes blocked',
-        description: 'Some writes have waited for 15 s, such as behind a lock.',
-        'rule.writes-waiting': 'Writes wait or fail, and none was seen to complete',
-        'progress.finding.commit': '{writesKey} on {name}, for up to {forMs}',
-        'cause.progress.commit': 'They need something that does not respond. Other writes may not need it.',
-        'advice.progress.commit': 'Check what they wait for. A write that is cancelled now may still commit.',
-        'progress.finding.table-lock': '{writesKey} for a table lock on {name}, in a queue that has lasted {forMs}',
-        'cause.progress.table-lock': 'A session holds a lock on the table, or waits for one ahead of them.',
-        'advice.progress.table-lock':
-          'If a schema change waits in the queue, cancelling it frees the writes behind it. Otherwise have the blocking transaction finished; terminating its session rolls it back.',
-        'progress.finding.row-lock': '{writesKey} for a row lock on {name}, in a queue that has lasted {forMs}',
-        'cause.progress.row-lock': 'An open transaction has locked rows that they need.',
-        'advice.progress.row-lock': 'Have the blocking transaction finished. Terminating its session rolls it back.',
-        'progress.finding.uncertain': 'Requests wait on {name}, and no write has completed for {forMs}',
-        'cause.progress.uncertain': 'The engine does not show whether they are writes.',
-        'advice.progress.uncertain': 'Check whether applications can write.',
-      },
-      'zh-CN': {
-        title: '写入被阻塞',
-        description: '部分写入已等待 15 秒，例如在等待锁。',
-        'rule.writes-waiting': '写入在等待或失败，且未观察到任何写入完成',
-        'progress.finding.commit': '{name} 上，{writesKey}，最长已等待 {forMs}',
-        'cause.progress.commit': '它们依赖的某个环节没有响应。其他写入可能不依赖它。',
-        'advice.progress.commit': '检查它们在等待什么。此时取消的写入仍可能提交。',
-        'progress.finding.table-lock': '{name} 上，{writesKey}表锁，队列已持续 {forMs}',
-        'cause.progress.table-lock': '有会话持有该表的锁，或排在它们前面等待该锁。',
-        'advice.progress.table-lock':
-          '若队列中有等待的结构变更，取消它即可放行其后的写入。否则请让阻塞的事务结束；终止其会话会使该事务回滚。',
-        'progress.finding.row-lock': '{name} 上，{writesKey}行锁，队列已持续 {forMs}',
-        'cause.progress.row-lock': '一个未结束的事务锁住了它们需要的行。',
-        'advice.progress.row-lock': '请让阻塞的事务结束。终止其会话会使该事务回滚。',
-        'progress.finding.uncertain': '{name} 上有请求在等待，已有 {forMs}没有写入完成',
-        'cause.progress.uncertain': '引擎未表明它们是否为写入。',
-        'advice.progress.uncertain': '检查应用能否写入。',
-      },
+    title: t`Writes blocked`,
+    description: t`Some writes have waited for 15 s, such as behind a lock.`,
+    messages: {
+      'rule.writes-waiting': t`Writes wait or fail, and none was seen to complete`,
+      'progress.finding.commit': t`{writesKey} on {name}, for up to {forMs}`,
+      'cause.progress.commit': t`They need something that does not respond. Other writes may not need it.`,
+      'advice.progress.commit': t`Check what they wait for. A write that is cancelled now may still commit.`,
+      'progress.finding.table-lock': t`{writesKey} for a table lock on {name}, in a queue that has lasted {forMs}`,
+      'cause.progress.table-lock': t`A session holds a lock on the table, or waits for one ahead of them.`,
+      'advice.progress.table-lock': t`If a schema change waits in the queue, cancelling it frees the writes behind it. Otherwise have the blocking transaction finished; terminating its session rolls it back.`,
+      'progress.finding.row-lock': t`{writesKey} for a row lock on {name}, in a queue that has lasted {forMs}`,
+      'cause.progress.row-lock': t`An open transaction has locked rows that they need.`,
+      'advice.progress.row-lock': t`Have the blocking transaction finished. Terminating its session rolls it back.`,
+      'progress.finding.uncertain': t`Requests wait on {name}, and no write has completed for {forMs}`,
+      'cause.progress.uncertain': t`The engine does not show whether they are writes.`,
+      'advice.progress.uncertain': t`Check whether applications can write.`,
     },
   },
   {
@@ -123,23 +75,12 @@ export const PROGRESS_RULES = [
     resolveAfterMs: 10_000,
     notify: true,
     isAttachedOnly: true,
-    translations: {
-      en: {
-        title: 'Connections rejected',
-        description: 'A member turns new connections away.',
-        'progress.finding.connect': 'New connections to {name} have failed for {forMs}',
-        'cause.progress.connect': 'It serves open connections, but turns some new ones away.',
-        'advice.progress.connect':
-          'Fix what the error names. At a connection limit, first find the client that holds most. Clients that are restarted meanwhile may not get back in.',
-      },
-      'zh-CN': {
-        title: '连接被拒绝',
-        description: '成员拒绝新连接。',
-        'progress.finding.connect': '到 {name} 的新连接已持续失败 {forMs}',
-        'cause.progress.connect': '它仍为已有连接服务，但拒绝了部分新连接。',
-        'advice.progress.connect':
-          '处理错误中指出的问题。若已达连接上限，先找出占用连接最多的客户端。此时重启的客户端可能无法重新连接。',
-      },
+    title: t`Connections rejected`,
+    description: t`A member turns new connections away.`,
+    messages: {
+      'progress.finding.connect': t`New connections to {name} have failed for {forMs}`,
+      'cause.progress.connect': t`It serves open connections, but turns some new ones away.`,
+      'advice.progress.connect': t`Fix what the error names. At a connection limit, first find the client that holds most. Clients that are restarted meanwhile may not get back in.`,
     },
   },
   {
@@ -149,36 +90,18 @@ export const PROGRESS_RULES = [
     resolveAfterMs: 10_000,
     notify: true,
     family: 'effect',
-    translations: {
-      en: {
-        title: 'Member stalled',
-        description: 'A member stands still behind the leader, or keeps restarting its copy.',
-        'progress.finding.received': '{name} is behind the leader, and has stored nothing for {forMs}',
-        'cause.progress.received':
-          'It responds, but the log does not reach its disk. It confirms no write, and cannot take over.',
-        'advice.progress.received':
-          'Read its log, and check its disk and its link to the leader. Restart no other member meanwhile.',
-        'progress.finding.applied': '{name} has a backlog, and has applied nothing for {forMs}',
-        'cause.progress.applied': 'Something holds up its replay. Its reads are stale, and it cannot take over.',
-        'advice.progress.applied':
-          'Find what its replay waits for, in its sessions and its log. Do not promote it until it has caught up.',
-        'progress.finding.copy': '{name} has started its full copy {count} times in {forMs}',
-        'cause.progress.copy': 'The copy fails, or the leader no longer has the writes that arrived during it.',
-        'advice.progress.copy': 'Read in the logs of both why the last attempt ended. Each attempt loads the leader.',
-      },
-      'zh-CN': {
-        title: '成员停滞',
-        description: '成员落后于领导者且没有进展，或反复重新开始全量复制。',
-        'progress.finding.received': '{name} 落后于领导者，已有 {forMs}没有存储新数据',
-        'cause.progress.received': '它有响应，但日志没有写入它的磁盘。它无法确认写入，也无法接管。',
-        'advice.progress.received': '查看它的日志，检查它的磁盘以及到领导者的链路。在此期间不要重启其他成员。',
-        'progress.finding.applied': '{name} 有积压，已有 {forMs}没有应用任何日志',
-        'cause.progress.applied': '它的回放受阻。从它读到的是旧数据，它也无法接管。',
-        'advice.progress.applied': '在它的会话和日志中查找回放在等待什么。追上之前不要提升它。',
-        'progress.finding.copy': '{name} 在 {forMs}内已 {count} 次开始全量复制',
-        'cause.progress.copy': '复制失败，或领导者已不再保留复制期间到达的写入。',
-        'advice.progress.copy': '在双方的日志中查看上一次复制为何中止。每次尝试都会加重领导者的负载。',
-      },
+    title: t`Member stalled`,
+    description: t`A member stands still behind the leader, or keeps restarting its copy.`,
+    messages: {
+      'progress.finding.received': t`{name} is behind the leader, and has stored nothing for {forMs}`,
+      'cause.progress.received': t`It responds, but the log does not reach its disk. It confirms no write, and cannot take over.`,
+      'advice.progress.received': t`Read its log, and check its disk and its link to the leader. Restart no other member meanwhile.`,
+      'progress.finding.applied': t`{name} has a backlog, and has applied nothing for {forMs}`,
+      'cause.progress.applied': t`Something holds up its replay. Its reads are stale, and it cannot take over.`,
+      'advice.progress.applied': t`Find what its replay waits for, in its sessions and its log. Do not promote it until it has caught up.`,
+      'progress.finding.copy': t`{name} has started its full copy {count} times in {forMs}`,
+      'cause.progress.copy': t`The copy fails, or the leader no longer has the writes that arrived during it.`,
+      'advice.progress.copy': t`Read in the logs of both why the last attempt ended. Each attempt loads the leader.`,
     },
   },
   {
@@ -190,22 +113,12 @@ export const PROGRESS_RULES = [
     needs: 'engine',
     isAttachedOnly: true,
     isNewFailure: true,
-    translations: {
-      en: {
-        title: 'Member diverged',
-        description: 'Members at the same position hold different data.',
-        'progress.finding.contents': '{name} holds other data than its peers at the same position',
-        'cause.progress.contents': 'Data was changed or lost outside replication.',
-        'advice.progress.contents':
-          'Do not promote it. Compare the data, and back up both sides, before you rebuild either.',
-      },
-      'zh-CN': {
-        title: '成员数据不一致',
-        description: '处于相同位置的成员持有不同的数据。',
-        'progress.finding.contents': '{name} 在相同位置上的数据与其他成员不同',
-        'cause.progress.contents': '有数据在复制之外被修改或丢失。',
-        'advice.progress.contents': '不要提升它。重建任何一方之前，先比对数据并备份双方。',
-      },
+    title: t`Member diverged`,
+    description: t`Members at the same position hold different data.`,
+    messages: {
+      'progress.finding.contents': t`{name} holds other data than its peers at the same position`,
+      'cause.progress.contents': t`Data was changed or lost outside replication.`,
+      'advice.progress.contents': t`Do not promote it. Compare the data, and back up both sides, before you rebuild either.`,
     },
   },
   {
@@ -215,23 +128,12 @@ export const PROGRESS_RULES = [
     notify: true,
     needs: 'engine',
     isAttachedOnly: true,
-    translations: {
-      en: {
-        title: 'Delivery stalled',
-        description: 'Messages are ready, and connected consumers receive none.',
-        'progress.finding.delivered': 'Messages are ready on {name}, and its consumers have received none for {forMs}',
-        'cause.progress.delivered':
-          'The consumers acknowledge nothing, or the broker does not deliver. Publishing is not affected.',
-        'advice.progress.delivered':
-          'Compare the consumers’ unacknowledged messages with their limit. If they are below it, read the broker’s log.',
-      },
-      'zh-CN': {
-        title: '投递停滞',
-        description: '有待投递的消息，但已连接的消费者没有收到。',
-        'progress.finding.delivered': '{name} 上有待投递的消息，其消费者已有 {forMs}没有收到消息',
-        'cause.progress.delivered': '消费者没有确认消息，或消息代理没有投递。发布不受影响。',
-        'advice.progress.delivered': '将消费者未确认的消息数与其上限比较。若未达上限，查看消息代理的日志。',
-      },
+    title: t`Delivery stalled`,
+    description: t`Messages are ready, and connected consumers receive none.`,
+    messages: {
+      'progress.finding.delivered': t`Messages are ready on {name}, and its consumers have received none for {forMs}`,
+      'cause.progress.delivered': t`The consumers acknowledge nothing, or the broker does not deliver. Publishing is not affected.`,
+      'advice.progress.delivered': t`Compare the consumers’ unacknowledged messages with their limit. If they are below it, read the broker’s log.`,
     },
   },
   {
@@ -241,28 +143,15 @@ export const PROGRESS_RULES = [
     notify: true,
     family: 'effect',
     isAttachedOnly: true,
-    translations: {
-      en: {
-        title: 'Request failing',
-        description: 'A health check, or a request that used to succeed, keeps failing.',
-        'progress.finding.request': 'A request to {name} has failed for {forMs}',
-        'cause.progress.request': 'The member responds to other requests. What this one shows is unknown meanwhile.',
-        'advice.progress.request':
-          'Look up the error in its log. If it is about a permission, restore that of the monitoring login.',
-        'progress.finding.health': 'The health check of {name} has failed for {forMs}',
-        'cause.progress.health': 'The engine itself reports a fault.',
-        'advice.progress.health': 'Look up the error in its log.',
-      },
-      'zh-CN': {
-        title: '请求持续失败',
-        description: '健康检查或曾经成功的请求持续失败。',
-        'progress.finding.request': '对 {name} 的一个请求已持续失败 {forMs}',
-        'cause.progress.request': '该成员能响应其他请求。此请求提供的数值暂时未知。',
-        'advice.progress.request': '在它的日志中查找该错误。若与权限有关，请恢复监控账号的权限。',
-        'progress.finding.health': '{name} 的健康检查已持续失败 {forMs}',
-        'cause.progress.health': '引擎自身报告了故障。',
-        'advice.progress.health': '在它的日志中查找该错误。',
-      },
+    title: t`Request failing`,
+    description: t`A health check, or a request that used to succeed, keeps failing.`,
+    messages: {
+      'progress.finding.request': t`A request to {name} has failed for {forMs}`,
+      'cause.progress.request': t`The member responds to other requests. What this one shows is unknown meanwhile.`,
+      'advice.progress.request': t`Look up the error in its log. If it is about a permission, restore that of the monitoring login.`,
+      'progress.finding.health': t`The health check of {name} has failed for {forMs}`,
+      'cause.progress.health': t`The engine itself reports a fault.`,
+      'advice.progress.health': t`Look up the error in its log.`,
     },
   },
 ] as const satisfies readonly SharedRule[]

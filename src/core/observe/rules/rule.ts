@@ -1,4 +1,5 @@
 /** The record of a shared alert rule. Its code, threshold, settings, texts and reference page derive from it. */
+import type { Translations } from '../../base'
 import type { NodeObservation } from '../../observation'
 
 export type Severity = 'info' | 'warning' | 'critical'
@@ -56,9 +57,6 @@ export type Detector<Subject> = (subject: Subject, limit: number) => Violation |
 type Tuning = Readonly<Partial<Record<'limit' | 'pendingForMs' | 'resolveAfterMs', number>>>
 type Presets = Readonly<Record<'local' | 'same-site' | 'wan', Tuning>>
 
-/** A key with a dot is a message key. Messages that several rules use are in `messages.ts`. */
-type Texts = Readonly<Record<'title' | 'description' | `${string}.${string}`, string>>
-
 /**
  * A rule about one member or host has its detector here. One that rests on the derived state of a group is raised
  * through `issues.ts`, and one that needs history by the console.
@@ -102,7 +100,10 @@ export interface SharedRule<Code extends string = string, Threshold extends stri
   /** Judges every member: becoming unreachable renews no certificate and frees no space. */
   readonly detectLasting?: Detector<MemberStatus<NodeObservation | undefined>>
   readonly detectOnHost?: Detector<HostStatus>
-  readonly translations: Readonly<Record<'en' | 'zh-CN', Texts>>
+  readonly title: Translations
+  readonly description: Translations
+  /** By message key. Those that several rules use are in `messages.ts`. */
+  readonly messages?: Readonly<Record<`${string}.${string}`, Translations>>
 }
 
 /** Election timeouts grow with the RTT, and long routes occasionally lose packets. */

@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { ClusterInfo } from '#contract/clusters'
 import { CHECK_TIMEOUT_MS, isReady, type Readiness } from '#contract/readiness'
-import type { Result } from '#core/base'
+import { t, type Result } from '#core/base'
 import type { ConsoleClient } from '#wire/client'
 import { publicParameters, publicReadiness } from '../../public-json/readiness'
 import { historyCommand } from '../alerts/history-access'
@@ -43,16 +43,7 @@ const exitCodeFor = ({ failure }: Readiness, isFine: boolean): ExitCode =>
 /** One cluster that fails, as at a site that is not connected, must not hide the others. */
 const unanswered = (clusterId: string, reason: string): Readiness => ({
   ...{ clusterId, checkedAtMs: null, failure: 'unreachable', failovers: [], findings: [], passed: 0 },
-  unchecked: [
-    {
-      code: 'cluster',
-      members: [],
-      title: { en: 'The cluster', 'zh-CN': '集群' },
-      reason,
-      grant: null,
-      isUnread: true,
-    },
-  ],
+  unchecked: [{ code: 'cluster', members: [], title: t`The cluster`, reason, grant: null, isUnread: true }],
 })
 
 const showReadiness: Work = async (client, clusters) => {

@@ -1,7 +1,8 @@
 /** Functions as steps of operations. */
 import { STEP_TRIGGERS } from '#contract/triggers'
+import { t } from '#core/base'
 import type { AddedStep, Participant, ParticipantContext } from '../operations'
-import { OperationError, text } from '../operations/verb'
+import { OperationError } from '../operations/verb'
 import { isEnabled } from '../platform/resources'
 import { limitsOf, type Definition, type Definitions } from './definitions'
 import { leadersIn, memberIn, operationData, type Member, type Occurrence, type View } from './events'
@@ -28,7 +29,7 @@ function stepOf(definition: Definition, at: AddedStep['at']): AddedStep {
   return {
     id: name,
     at,
-    title: text(`Run the function ${name}`, `运行函数 ${name}`),
+    title: t`Run the function ${name}`,
     command: `${command[0] ?? ''}${command.length > 1 ? ' …' : ''}`,
     ...(host !== undefined && { host }),
     // It may have to wait for its own run for an event.
@@ -58,7 +59,7 @@ export const createParticipant = ({ definitions, vetoes, nowMs, run }: Participa
     ),
   conditions({ cluster, verb }) {
     const missing = vetoes.missing({ clusterId: cluster.info.id, verb })
-    const title = text('This server has every function that may veto', '此服务器具备所有可否决此操作的函数')
+    const title = t`This server has every function that may veto`
     return missing.length === 0 ? [] : [{ code: 'vetoes-present', text: title, check: () => explainMissing(missing) }]
   },
   async run(step, context) {
@@ -68,9 +69,8 @@ export const createParticipant = ({ definitions, vetoes, nowMs, run }: Participa
     if (at !== 'after' && missing.length > 0) throw new OperationError(explainMissing(missing))
     const [definition, trigger] = [definitions.get(name), STEP_TRIGGERS.find((each) => POSITIONS[each] === at)]
     if (definition === undefined || trigger === undefined || !definition.on.includes(trigger))
-      return context.report(text(`The function ${name} no longer exists.`, `函数 ${name} 已不存在。`))
-    if (!isEnabled(definition))
-      return context.report(text(`The function ${name} is disabled.`, `函数 ${name} 已停用。`))
+      return context.report(t`The function ${name} no longer exists.`)
+    if (!isEnabled(definition)) return context.report(t`The function ${name} is disabled.`)
     const occurrence = { trigger, cluster: context.cluster.info, atMs: nowMs(), data: await dataOf(step, context) }
     const { id, outcome, reason } = await run(definition, occurrence, context.signal)
     if (outcome === 'ok') return
@@ -78,12 +78,9 @@ export const createParticipant = ({ definitions, vetoes, nowMs, run }: Participa
     throw new OperationError({
       message:
         at !== 'after' && step.isRequired
-          ? text(`The function ${name} vetoed the operation: ${why}`, `函数 ${name} 否决了此操作：${why}`)
-          : text(`The function ${name} failed: ${why}`, `函数 ${name} 失败：${why}`),
-      advice: text(
-        `See its output: quorate function runs --run ${id}`,
-        `查看其输出：quorate function runs --run ${id}`,
-      ),
+          ? t`The function ${name} vetoed the operation: ${why}`
+          : t`The function ${name} failed: ${why}`,
+      advice: t`See its output: quorate function runs --run ${id}`,
     })
   },
 })

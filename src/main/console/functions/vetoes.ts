@@ -8,7 +8,7 @@ import type { CommonErrorCode } from '#contract/define'
 import { FUNCTION_LIMITS, functionName, vetoTriggersOf, type MissingVeto } from '#contract/functions'
 import { VERB_IDS, type Explanation } from '#contract/plans'
 import { commandLine } from '#contract/receivers'
-import { fail, isSameName, nameKey, type Result } from '#core/base'
+import { fail, isSameName, nameKey, t, type Result } from '#core/base'
 import { text } from '../operations/verb'
 import type { Ha } from '../platform/ha'
 import { defineCollection, type Collection } from '../platform/resources'
@@ -77,10 +77,7 @@ export function explainMissing(vetoes: readonly MissingVeto[]): Explanation {
         )
         .join(''),
     ),
-    advice: text(
-      `Add the same function here, or remove it there. If that server is gone, an admin can run: ${commands}`,
-      `请在此添加相同的函数，或在那台服务器上将其移除。如果那台服务器已不存在，管理员可以运行：${commands}`,
-    ),
+    advice: t`Add the same function here, or remove it there. If that server is gone, an admin can run: ${commands}`,
   }
 }
 

@@ -8,7 +8,8 @@ import { withTimeoutOr } from '../platform/time/with-timeout'
 import { namesOf } from '../operations/members'
 import { responds } from '../operations/restart/readiness'
 import { isUnitBusy } from '../operations/restart/transition'
-import { joined, text } from '../operations/verb'
+import { joined, t } from '#core/base'
+import { text } from '../operations/verb'
 import type { MaintenancePorts } from './ports'
 import { about, type Share } from './share'
 import { SETTLING, type Task } from './work'
@@ -26,11 +27,11 @@ const ranBefore = ({ members }: Share): MaintainedMember[] => members.filter(({ 
 
 async function whyDown(service: Service, { shell }: MaintenancePorts): Promise<Explanation | null> {
   const asked = shell(service, IS_UP, AbortSignal.timeout(SSH_TIMEOUT_MS)).then(
-    ({ exitCode }) => (exitCode === 0 ? null : text('It is shutting down.', '它正在关机。')),
+    ({ exitCode }) => (exitCode === 0 ? null : t`It is shutting down.`),
     ({ message }: Error) => text(message, message),
   )
-  const why = await withTimeoutOr(asked, SSH_TIMEOUT_MS, text('SSH does not respond.', 'SSH 没有响应。'))
-  return why && { message: joined(text(`${service.host} is not back.`, `${service.host} 尚未恢复。`), why) }
+  const why = await withTimeoutOr(asked, SSH_TIMEOUT_MS, t`SSH does not respond.`)
+  return why && { message: joined(t`${service.host} is not back.`, why) }
 }
 
 const isStarting = async (service: Service | undefined, { shell }: MaintenancePorts): Promise<boolean> =>
@@ -43,15 +44,15 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
   const ssh: Task[] = [service ?? []]
     .flat()
     .map((each) => ({
-      title: text(`Wait until ${host} accepts SSH`, `等待 ${host} 接受 SSH 连接`),
+      title: t`Wait until ${host} accepts SSH`,
       run: (work) => work.until(() => whyDown(each, ports), Infinity),
     }))
   const start = (share: Share, member: MaintainedMember): Task => {
     const { id, name, checked } = member
     const runs = async (): Promise<boolean> => responds((await share.cluster.observe()).moment, id)
-    const starting = { message: text(`${name} is starting.`, `${name} 正在启动。`) }
+    const starting = { message: t`${name} is starting.` }
     return {
-      title: about(share.info.name, text(`Start ${name}, unless it runs`, `启动 ${name}（如尚未运行）`)),
+      title: about(share.info.name, t`Start ${name}, unless it runs`),
       isIndependent: true,
       async run(work) {
         await work.until(
@@ -76,9 +77,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
       return !own.isComplete(view)
     })
     const [names, silent] = [namesOf(behind), namesOf(behind.filter(({ id }) => !responds(view.moment, id)))]
-    const message = silent
-      ? text(`No response from ${silent}.`, `${silent} 没有响应。`)
-      : text(`${names} has not caught up.`, `${names} 尚未追上。`)
+    const message = silent ? t`No response from ${silent}.` : t`${names} has not caught up.`
     return names ? { message: about(share.info.name, message) } : null
   }
   return [
@@ -87,7 +86,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
       ranBefore(share).flatMap((each) => (share.info.isManaged || serviceOf(each)?.start ? start(share, each) : [])),
     ),
     {
-      title: text('Wait until all members have caught up', '等待所有成员追上'),
+      title: t`Wait until all members have caught up`,
       async run(work) {
         const caughtUp = (): Promise<void> =>
           work.until(async () => (await Promise.all(shares.map(whyBehind))).find(Boolean) ?? null, Infinity)

@@ -1,12 +1,12 @@
 /** The reserved hosts. Their members count as lost wherever something else is about to be taken out. */
 import type { SharedList } from '#contract/ha'
 import { isReserved, type MaintainedMember, type Reservation } from '#contract/maintenance'
-import { nameKey, type Result } from '#core/base'
+import { nameKey, t, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { sshHostOf, type HostStatus } from '#core/observe'
 import { whyNotSpared } from '../operations/gate/spare'
 import type { Participant, PlannedOperation } from '../operations/participants'
-import { OperationError, text, type Reason } from '../operations/verb'
+import { OperationError, type Reason } from '../operations/verb'
 import type { MaintenancePorts } from './ports'
 
 export const RESERVATIONS = 'maintenance'
@@ -15,7 +15,7 @@ export const RESERVED_CONDITION = 'reservations-honoured'
 const RELEASED_MAX = 20
 /** These take their member out without a step that stops it. */
 const TAKES_MEMBER_OUT = ['defragment', 'rebuild', 'reinitialize', 'remove', 'replace']
-const HONOURED = text('A quorum remains without the hosts in maintenance', '不计维护中的主机，仍保有法定人数')
+const HONOURED = t`A quorum remains without the hosts in maintenance`
 
 type Ports = Pick<MaintenancePorts, 'cluster' | 'membersOf' | 'subjectOf' | 'evictedIn' | 'nowMs'> & {
   readonly ha: Pick<MaintenancePorts['ha'], 'idOf'>
@@ -44,7 +44,7 @@ export class Reservations {
         id: memberId,
         memberId,
         at: operation.restartedIds.includes(memberId) ? 'before-restart' : 'before',
-        title: text('Check the hosts in maintenance', '检查维护中的主机'),
+        title: t`Check the hosts in maintenance`,
         command: '',
         timeoutMs: 30_000,
         isRequired: true,

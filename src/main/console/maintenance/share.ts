@@ -1,6 +1,6 @@
 /** One cluster's share of a host, and the plans of its verbs for those members. */
 import type { ClusterInfo, ClusterView } from '#contract/clusters'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { MaintainedMember } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, VerbId, VerbInput } from '#contract/plans'
@@ -117,10 +117,7 @@ export class Share {
       const next = await this.draft('switchover', { ...input, to: id })
       if (!('code' in next) && next.header.plan.canApply) return next
     }
-    return {
-      code: 'no-candidate',
-      message: text('No member on a host that stays can take over.', '其余主机上没有可以接管的成员。'),
-    }
+    return { code: 'no-candidate', message: t`No member on a host that stays can take over.` }
   }
 }
 

@@ -1,5 +1,5 @@
 /** The plan that takes a host out: its conditions, gathered from the plans of all clusters, and its tasks. */
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import type { MaintainedMember, MaintenancePlan } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, PlanCondition, PlanStep } from '#contract/plans'
@@ -13,7 +13,7 @@ import { isSatisfied } from '../operations/preflight'
 import { INSPECTION_TIMED_OUT, NO_OTHER_OPERATION } from '../operations/refusals'
 import { groupsLedBy, responds } from '../operations/restart/readiness'
 import { SUCCESSOR_STAYS } from '../operations/stalled-members'
-import { joined, OperationError, text } from '../operations/verb'
+import { OperationError, text } from '../operations/verb'
 import type { KnownHost } from './ports'
 import { RESERVED_CONDITION } from './reservations'
 import { about, explainAbout, type Setting, type Share } from './share'
@@ -29,8 +29,8 @@ const MAY_PASS = ['quorum-holds', 'member-can-be-spared']
 
 const commandOf = (steps: readonly PlanStep[]): string => steps.flatMap(({ command }) => command || []).join('\n')
 const stillLeads = (names: string): Explanation => ({
-  message: text(`${names} leads.`, `${names} 是领导者。`),
-  advice: text('Start the maintenance again, which hands over.', '请重新开始维护以完成交接。'),
+  message: t.context('maintenance')`${names} leads.`,
+  advice: t`Start the maintenance again, which hands over.`,
 })
 
 /** Nothing can be asked of such a cluster. */
@@ -69,10 +69,7 @@ export class StartPlan {
     this.#checkHost()
     await this.#planConsent()
     if (this.#conditions.every(isSatisfied)) {
-      this.tasks.push({
-        title: text(`Silence the members on ${name}`, `静默 ${name} 上的成员`),
-        run: (work) => this.#silence(work),
-      })
+      this.tasks.push({ title: t`Silence the members on ${name}`, run: (work) => this.#silence(work) })
       const successors = new Map<Share, Successors>()
       for (const share of shares) successors.set(share, await this.#planHandOver(share))
       this.#planDrain(members)
@@ -82,7 +79,7 @@ export class StartPlan {
         if (!isSilentWithHost(share)) last.push(await this.#planReboot(share, successors.get(share) ?? {}, stop))
       }
       this.tasks.push({
-        title: text(`Verify that writes go on without ${name}`, `确认缺少 ${name} 时写入仍可继续`),
+        title: t`Verify that writes go on without ${name}`,
         command: commandOf(this.#preparing),
         run: (work) => Promise.all(last.map((each) => each(work))),
       })
@@ -133,13 +130,10 @@ export class StartPlan {
 
   #checkHost(): void {
     const [{ name, carriesConsole, routes }, { ports, reservations }] = [this.#host, this.#setting]
-    const unobserved = text(
-      `The console runs on ${name}, or connects through it. While it is down, alerts may be missed.`,
-      `控制台运行在 ${name} 上或经由它连接。它停机期间可能漏发告警。`,
-    )
+    const unobserved = t`The console runs on ${name}, or connects through it. While it is down, alerts may be missed.`
     this.#require(
       'console-elsewhere',
-      text('The console does not depend on the host', '控制台不依赖该主机'),
+      t`The console does not depend on the host`,
       carriesConsole ? { message: unobserved } : null,
       { canWaive: true },
     )
@@ -154,16 +148,11 @@ export class StartPlan {
           .every((other) => out.some((each) => each.name === other.name)),
       )
     const names = namesOf(onlyHere([...routes, ...reserved.flatMap((each) => each?.routes ?? [])]))
-    const unrouted = text(
-      `${name} runs the only proxy of ${names}. While it is down, those clients cannot connect.`,
-      `${names} 唯一的代理运行在 ${name} 上。它停机期间，这些客户端无法连接。`,
-    )
-    this.#require(
-      'proxy-elsewhere',
-      text('Every route has a proxy on another host', '每条路由在其他主机上都有代理'),
-      names ? { message: unrouted } : null,
-      { canWaive: true, mayPass: onlyHere(routes).length === 0 },
-    )
+    const unrouted = t`${name} runs the only proxy of ${names}. While it is down, those clients cannot connect.`
+    this.#require('proxy-elsewhere', t`Every route has a proxy on another host`, names ? { message: unrouted } : null, {
+      canWaive: true,
+      mayPass: onlyHere(routes).length === 0,
+    })
   }
 
   async #planConsent(): Promise<void> {
@@ -178,20 +167,16 @@ export class StartPlan {
     const asked = this.#shares.filter((share) => !isSilentWithHost(share))
     const drafts = await Promise.all(asked.map(async (share) => [share, await consent(share)] as const))
     const steps: PlanStep[] = []
-    for (const [share, draft] of drafts)
-      steps.push(...this.#include(share, text('Its members respond', '其成员有响应'), draft))
+    for (const [share, draft] of drafts) steps.push(...this.#include(share, t`Its members respond`, draft))
     // One that is known to be down has nothing to lose.
     for (const share of this.#shares.filter(({ isWhole }) => isWhole)) {
       if (share.ids.every((id) => hasFailed(share.cluster.view().moment, id))) continue
-      const title = about(share.info.name, text(`It can spare ${name}`, `可以缺少 ${name}`))
-      const message = text(
-        `All its members are on ${name}, so it goes down.`,
-        `其全部成员都在 ${name} 上，它将停止服务。`,
-      )
+      const title = about(share.info.name, t`It can spare ${name}`)
+      const message = t`All its members are on ${name}, so it goes down.`
       this.#require('members-elsewhere', title, { message }, { canWaive: true })
     }
     this.tasks.push({
-      title: text(`Reserve ${name} in its clusters`, `在各集群中预留 ${name}`),
+      title: t`Reserve ${name} in its clusters`,
       command: commandOf(steps),
       async run(work) {
         for (const share of asked) await work.operate(share, () => consent(share))
@@ -225,27 +210,23 @@ export class StartPlan {
     const electing = namesOf(
       share.members.filter((each) => ledBy(each) > 0 && !leaders.some(({ id }) => id === each.id)),
     )
-    const election = text(
-      `When ${electing} stops, writes to what it leads wait for an election.`,
-      `${electing} 停止时，其所领导部分的写入将等待选举完成。`,
-    )
+    const election = t`When ${electing} stops, writes to what it leads wait for an election.`
     if (electing && !share.isWhole) this.#warnings.push(about(info.name, election))
     const successors: Record<string, string | null> = {}
     for (const leader of leaders) {
       const draft = await share.handOver(leader.id)
-      const steps = this.#include(share, text(`${leader.name} can hand over`, `${leader.name} 可以交接`), draft)
+      const steps = this.#include(share, t`${leader.name} can hand over`, draft)
       successors[leader.id] = ('code' in draft ? null : draft.header.plan.candidate?.memberId) ?? null
       const expectedMs = 'code' in draft ? undefined : draft.header.plan.pause?.expectedMs
       const pause = formatDuration(expectedMs ?? 0)
-      if (expectedMs)
-        this.#warnings.push(about(info.name, text(`Writes pause for about ${pause}.`, `写入将暂停约 ${pause}。`)))
+      if (expectedMs) this.#warnings.push(about(info.name, t`Writes pause for about ${pause}.`))
       const next = async (): Promise<Draft | Refusal | null> => {
         const now = share.leaders(await cluster.observe())
         const from = now.find(({ id }) => id === leader.id || leader === leaders.at(-1))
         return from === undefined ? null : share.handOver(from.id)
       }
       this.tasks.push({
-        title: about(info.name, text(`Switch over from ${leader.name}`, `从 ${leader.name} 切换`)),
+        title: about(info.name, t`Switch over from ${leader.name}`),
         command: commandOf(steps),
         async run(work) {
           for (let left = ledBy(leader) + EXTRA_HAND_OVERS; left > 0 && share.leaders().length > 0; left--)
@@ -261,7 +242,7 @@ export class StartPlan {
     const names = namesOf(routes().filter((route) => members.some(({ clusterId }) => clusterId === route.clusterId)))
     if (names === '') return
     this.tasks.push({
-      title: text(`Drain ${this.#host.name} in ${names}`, `在 ${names} 中排空 ${this.#host.name}`),
+      title: t`Drain ${this.#host.name} in ${names}`,
       run: ({ signal }) => Promise.all(members.map(({ clusterId, id }) => drain(clusterId, id, signal))),
     })
   }
@@ -269,14 +250,12 @@ export class StartPlan {
   async #planStops(share: Share): Promise<void> {
     const { info, cluster } = share
     if (share.isWhole || !(await share.offers('stop')))
-      return void this.#warnings.push(
-        about(info.name, text('Its members stop only with the host.', '其成员只会随主机停止。')),
-      )
+      return void this.#warnings.push(about(info.name, t`Its members stop only with the host.`))
     for (const { id, name } of share.members.filter((each) => responds(cluster.view().moment, each.id))) {
       const stop = (): Promise<Draft | Refusal> => share.draft('stop', { member: id })
-      const steps = this.#include(share, text(`${name} can be stopped`, `${name} 可以停止`), await stop(), OUTDATED)
+      const steps = this.#include(share, t`${name} can be stopped`, await stop(), OUTDATED)
       this.tasks.push({
-        title: about(info.name, text(`Stop ${name}`, `停止 ${name}`)),
+        title: about(info.name, t`Stop ${name}`),
         command: commandOf(steps.filter((step) => !step.id.includes('hand-over.'))),
         run: async (work) => {
           await this.#verify(share, work)
@@ -301,7 +280,7 @@ export class StartPlan {
     const unstoppedIds = share.members.flatMap(({ id, checked }) =>
       (responds(share.cluster.view().moment, id) ? stops : checked !== undefined) ? [] : id,
     )
-    const title = text('Its members can stop with the host', '其成员可以随主机停止')
+    const title = t`Its members can stop with the host`
     const steps = this.#include(share, title, await share.reboot(name, { successors, unstoppedIds }))
     this.#preparing.push(...steps.filter(({ id }) => id.startsWith(PREPARE)))
     return async (work) => {
@@ -330,11 +309,11 @@ export function refusalOf(plan: MaintenancePlan, passing: ReadonlySet<PlanCondit
     /^(operate-mode|not-offered|spare-replicas|own-commands|servers-attached|.*-elsewhere)$/.test(code)
   const lasting = unmet.find((each) => !passing.has(each) && (isSetup(each) || !isSettling))
   const { code = '', text: title, reason, canWaive } = lasting ?? unmet[0] ?? {}
-  const waiver = text(`To go on without it: --waive ${code}`, `如要继续：--waive ${code}`)
+  const waiver = t`To go on without it: ${remedy.waive(code)}`
   const advice = reason?.advice ?? (canWaive ? waiver : undefined)
   return {
     code: lasting === undefined ? 'busy' : (REFUSAL_CODES[code] ?? 'conditions-not-met'),
-    message: joined(title && text(`Not met: "${title.en}".`, `未满足：“${title['zh-CN']}”。`), reason?.message),
+    message: joined(title && t`Not met: "${title}".`, reason?.message),
     ...(advice && { advice }),
   }
 }

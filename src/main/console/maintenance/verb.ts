@@ -2,11 +2,12 @@
  * A cluster's part in a maintenance. As an operation, it is subject to the mode, to vetoes and to the gate. It runs
  * first as the cluster's consent, which sends nothing, and last to prepare the members that stop with their host.
  */
+import { t } from '#core/base'
 import type { EffectOf } from '../operations/effects'
 import type { OperableCluster } from '../operations/ports'
 import { mergeConditions } from '../operations/restart/hand-over'
 import { groupsLedBy } from '../operations/restart/readiness'
-import { text, type Step, type Verb } from '../operations/verb'
+import type { Step, Verb } from '../operations/verb'
 
 export const PREPARE = 'prepare.'
 
@@ -24,8 +25,8 @@ export const withMaintenanceVerb = (cluster: OperableCluster | null): OperableCl
 export const maintenanceVerb = (cluster: OperableCluster, reboot?: Reboot): Verb<unknown, Facts> => ({
   id: 'maintenance',
   isInternal: true,
-  title: text('Host maintenance', '主机维护'),
-  description: text('Lets a host go into maintenance.', '允许主机进入维护。'),
+  title: t`Host maintenance`,
+  description: t`Lets a host go into maintenance.`,
   risk: 'none',
   inputs: { host: 'required' },
   async inspect(context, snapshot) {
@@ -37,16 +38,11 @@ export const maintenanceVerb = (cluster: OperableCluster, reboot?: Reboot): Verb
   },
   plan(snapshot, { host = '' }, facts) {
     const { canLose } = snapshot.derivation.margin
-    const reserve: Step<unknown> = {
-      id: 'reserve',
-      memberId: null,
-      title: text(`Reserve ${host}`, `预留 ${host}`),
-      command: '',
-    }
+    const reserve: Step<unknown> = { id: 'reserve', memberId: null, title: t`Reserve ${host}`, command: '' }
     const described = {
-      summary: text(`${host} goes into maintenance.`, `${host} 将进入维护。`),
+      summary: t`${host} goes into maintenance.`,
       tolerates: { during: canLose, after: canLose },
-      undo: text(`End the maintenance of ${host}.`, `结束 ${host} 的维护。`),
+      undo: t`End the maintenance of ${host}.`,
     }
     if (facts === undefined || !('hookFacts' in facts)) return { ...described, conditions: [], steps: [reserve] }
     const { unstoppedIds, hookFacts, ...effect } = facts

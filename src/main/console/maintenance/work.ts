@@ -1,5 +1,5 @@
 /** A start or an end in progress. Each task looks at what is left to do, so that all can be repeated. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Reservation } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import { isRunning, type Explanation, type Run } from '#contract/plans'
@@ -8,7 +8,7 @@ import type { Caller } from '#wire/handlers'
 import { retry, waitUntil } from '../platform/time/wait'
 import type { Draft } from '../operations/planner'
 import { conditionsNotMet } from '../operations/refusals'
-import { OperationError, text } from '../operations/verb'
+import { OperationError } from '../operations/verb'
 import type { MaintenancePorts } from './ports'
 import { explain } from './reasons'
 import { explainAbout, type Share } from './share'
@@ -120,11 +120,11 @@ export class Work {
     await waitUntil(() => !isRunning(current()), { timeoutMs: Infinity, intervalMs: 100, signal: this.signal })
     const { state, failure, pausedForMs, results } = current()
     const pause = formatDuration(pausedForMs ?? 0)
-    const paused = text(`Writes paused for at most ${pause}.`, `写入最多暂停了 ${pause}。`)
+    const paused = t`Writes paused for at most ${pause}.`
     this.report(...(pausedForMs === null ? [] : [paused]), ...results)
     if (state === 'done') return this.change({ operationId: before })
     this.signal.throwIfAborted()
-    const message = text(`Operation ${id} did not complete.`, `操作 ${id} 未完成。`)
+    const message = t`Operation ${id} did not complete.`
     throw new OperationError(explainAbout(clusterName, failure ?? { message }))
   }
 

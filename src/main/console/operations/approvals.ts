@@ -6,7 +6,7 @@ import { approvalSchema, isSamePerson, type Approval, type approvalsContract } f
 import { hasAccess } from '#contract/define'
 import type { Refusal } from '#contract/operations'
 import { PLAN_LIFETIME_MS, type Plan } from '#contract/plans'
-import { fail, ok, toJson, type Result } from '#core/base'
+import { fail, ok, t, toJson, type Result } from '#core/base'
 import type { Handlers, Request } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
 import type { ExpiryClock } from '../platform/time/clock'
@@ -87,11 +87,8 @@ export class Approvals {
       ])
     return {
       code: 'approval-needed',
-      message: text(
-        `A change of ${clusterName} needs the approval of somebody other than ${author}.`,
-        `变更 ${clusterName} 需要 ${author} 以外的人批准。`,
-      ),
-      advice: text(`Ask them to run: quorate approve ${id}`, `请对方运行：quorate approve ${id}`),
+      message: t`A change of ${clusterName} needs the approval of somebody other than ${author}.`,
+      advice: t`Ask them to run: quorate approve ${id}`,
     }
   }
 

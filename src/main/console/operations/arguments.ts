@@ -1,10 +1,8 @@
 /** Checks the arguments of a verb, and resolves the members that they name. Pure. */
-import type { Translations } from '#contract/engines'
+import { filterByName, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { InputName, VerbDescription, VerbInput } from '#contract/plans'
-import { filterByName } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
-import { text } from './verb'
 
 /** As the command line spells them. */
 const SPELLINGS: Readonly<Record<InputName, string>> = {
@@ -44,21 +42,17 @@ export function resolveArguments(
 ): { readonly input: VerbInput } | Refusal {
   const { id, inputs } = verb
   const usage = `${id} ${formatArguments(verb)}`.trim()
-  const advice = text(`Usage: ${usage}`, `用法：${usage}`)
+  const advice = t`Usage: ${usage}`
   const isGiven = (name: InputName): boolean => input[name] !== undefined && input[name] !== false
   for (const [name, withValue] of Object.entries(SPELLINGS) as [InputName, string][]) {
     const spelling = withValue.replace(/ .*/, '')
-    if (isGiven(name) && inputs[name] === undefined)
-      return badArgument(text(`${id} does not take ${spelling}.`, `${id} 不接受 ${spelling}。`), advice)
+    if (isGiven(name) && inputs[name] === undefined) return badArgument(t`${id} does not take ${spelling}.`, advice)
     // The plan must show the loss before the user can accept it.
     if (!isGiven(name) && inputs[name] === 'required' && name !== 'acceptLoss')
-      return badArgument(text(`${id} needs ${spelling}.`, `${id} 需要 ${spelling}。`), advice)
+      return badArgument(t`${id} needs ${spelling}.`, advice)
   }
   if (inputs.member !== undefined && inputs.all !== undefined && isGiven('member') === isGiven('all'))
-    return badArgument(
-      text(`${id} needs either a member or --all.`, `${id} 需要指定一个成员或 --all，二者择一。`),
-      advice,
-    )
+    return badArgument(t`${id} needs either a member or --all.`, advice)
   const resolved = { ...input }
   for (const name of ['member', 'to'] as const) {
     const given = input[name]
@@ -69,10 +63,8 @@ export function resolveArguments(
       .join(', ')
     if (found === undefined || another !== undefined)
       return badArgument(
-        found === undefined
-          ? text(`There is no member ${given}.`, `没有成员 ${given}。`)
-          : text(`Several members are called ${given}.`, `有多个成员名为 ${given}。`),
-        text(`Name one of: ${names}.`, `请指定其中之一：${names}。`),
+        found === undefined ? t`There is no member ${given}.` : t`Several members are called ${given}.`,
+        t`Name one of: ${names}.`,
       )
     resolved[name] = found.id
   }

@@ -1,15 +1,12 @@
 /** Explains a command that failed on a member's host. */
 import type { Service } from '#contract/operation-settings'
 import type { Explanation } from '#contract/plans'
-import { redactCommand, redactMessage } from '#core/base'
+import { redactCommand, redactMessage, t } from '#core/base'
 import { text, type ShellResult } from './verb'
 
 const OUTPUT_CHARACTERS_MAX = 400
 
-export const CHECK_COMMANDS = text(
-  'Check the member’s log, and its host commands: quorate cluster service.',
-  '请检查该成员的日志及其主机命令（quorate cluster service）。',
-)
+export const CHECK_COMMANDS = t`Check the member’s log, and its host commands: quorate cluster service.`
 
 /** `command` is quoted if given; omit it for a long script. */
 export function commandFailure(

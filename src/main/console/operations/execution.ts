@@ -1,17 +1,18 @@
 /** What the steps of a run share, forward and back: its journal, its connections, and the budget of its pause. */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { PendingCommands, type AttemptTracking } from './pending-commands'
 import type { Change, Progress } from './progress'
 import type { RunServices, Session } from './session'
-import { OperationError, text, type Context, type Procedure } from './verb'
+import { OperationError, type Context, type Procedure } from './verb'
 
 export const STEP_TIMEOUT_MS = 30_000
 export const POLL_INTERVAL_MS = { paused: 10, usual: 100 }
 
-export const CANCELLED: Explanation = { message: text('It was cancelled.', '操作已取消。') }
+export const CANCELLED: Explanation = { message: t`It was cancelled.` }
 export const JOURNAL_FAILED: Explanation = {
-  message: text('The journal cannot be written.', '无法写入操作日志。'),
-  advice: text('Free some space on the disk of the data directory.', '请释放数据目录所在磁盘的空间。'),
+  message: t`The journal cannot be written.`,
+  advice: t`Free some space on the disk of the data directory.`,
 }
 
 export class Execution {

@@ -1,4 +1,5 @@
 /** The condition of a failover that the old primary takes no more writes. */
+import { remedy, t } from '#core/base'
 import { OperationError, text, type Condition } from './verb'
 
 export const FENCED = 'old-primary-fenced'
@@ -10,9 +11,7 @@ export const fencedCondition = <Control>(
   willStop: boolean,
 ): Condition<Control> => ({
   code: FENCED,
-  text: willStop
-    ? text(`${name} is stopped by its host command`, `${name} 将由其主机命令停止`)
-    : text(`${name} is stopped or cut off from its clients`, `${name} 已停止，或已与其客户端隔离`),
+  text: willStop ? t`${name} is stopped by its host command` : t`${name} is stopped or cut off from its clients`,
   ...(willStop && { command: 'true' }),
   canWaive: true,
   timeoutMs: LOGIN_TIMEOUT_MS,
@@ -29,10 +28,7 @@ export const fencedCondition = <Control>(
         `Quorate cannot tell whether clients still write to ${name}. ${reason}`.trim(),
         `Quorate 无法判断是否仍有客户端写入 ${name}。${reason}`,
       ),
-      advice: text(
-        `Make sure that it is down and stays down, and confirm that with --waive ${FENCED}. Or set its stop command with: quorate cluster service`,
-        `请确认它已停止且不会重启，并用 --waive ${FENCED} 确认。或用 quorate cluster service 设置其停止命令。`,
-      ),
+      advice: t`Make sure that it is down and stays down, and confirm that with ${remedy.flag('--waive', FENCED)}. Or set its stop command with: quorate cluster service`,
     })
   },
 })

@@ -1,8 +1,8 @@
 /** Requests to members that may hang, and the condition on those that an operation does not act on. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import { withTimeoutOr } from '../platform/time/with-timeout'
-import { joined, OperationError, text, type Condition, type Context, type VerbRequest } from './verb'
+import { OperationError, type Condition, type Context, type VerbRequest } from './verb'
 
 const RESPONSE_TIMEOUT_MS = 2_000
 const BYSTANDERS = 'bystanders-respond'
@@ -16,8 +16,8 @@ export const namesOf = (members: readonly Pick<Member, 'name'>[]): string => mem
 
 export const noResponse = (name: string): OperationError =>
   new OperationError({
-    message: text(`${name} does not respond.`, `${name} 没有响应。`),
-    advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
+    message: t`${name} does not respond.`,
+    advice: t`Check that it runs and can be reached, and try again.`,
   })
 
 /**
@@ -65,21 +65,15 @@ export const bystandersCondition = <Control>(
   { describe, consequence, ...overrides }: BystanderOptions = {},
 ): Condition<Control> => ({
   code: BYSTANDERS,
-  text: text('The other members respond', '其他成员均有响应'),
+  text: t`The other members respond`,
   canWaive: true,
   ...overrides,
   async check(context) {
     const names = namesOf(await findMissing(context))
     if (names === '') return null
     throw new OperationError({
-      message: describe?.(names) ?? text(`No response from ${names}.`, `${names} 没有响应。`),
-      advice: joined(
-        consequence,
-        text(
-          `Bring them back, or go on without them: --waive ${BYSTANDERS}`,
-          `请恢复这些成员，或在没有它们的情况下继续：--waive ${BYSTANDERS}`,
-        ),
-      ),
+      message: describe?.(names) ?? t`No response from ${names}.`,
+      advice: joined(consequence, t`Bring them back, or go on without them: ${remedy.waive(BYSTANDERS)}`),
     })
   },
 })

@@ -2,7 +2,7 @@
  * The port by which other domains take part in operations. A participant's steps are plain data, which is stored with
  * the plan: a run can be resumed whatever has been configured since, and a command never comes from a stored plan.
  */
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { Plan, RunState, VerbInput } from '#contract/plans'
 import { isClosing, POSITIONS, type AddedStep, type Addition } from './added-step'
 import { ofKind } from './effects'

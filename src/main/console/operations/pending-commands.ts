@@ -4,14 +4,14 @@
  */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { isDown, type ClusterMoment, type Reachability } from '#core/observation'
 import { sleep, waitUntil } from '../platform/time/wait'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { cancellation, GONE, registration } from './host-command'
 import { PENDING_KEY, type Progress } from './progress'
 import type { Session, Tracking } from './session'
-import { memberName, OperationError, text } from './verb'
+import { memberName, OperationError } from './verb'
 
 const CANCEL = { timeoutMs: 5_000, intervalMs: 200, waitMs: 2_000 }
 const NEXT_POLL = { timeoutMs: 1_500, intervalMs: 20 }
@@ -163,7 +163,7 @@ export class PendingCommands {
 
   describe(commands: readonly PendingCommand[]): Translations {
     const names = [...new Set(commands.map(({ memberId }) => memberName(this.#session.snapshot, memberId)))].join(', ')
-    return text(`A command to ${names} may still take effect.`, `发往 ${names} 的命令仍可能生效。`)
+    return t`A command to ${names} may still take effect.`
   }
 
   /** Goes on cancelling for a while. */

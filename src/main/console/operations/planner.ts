@@ -1,7 +1,7 @@
 /** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
 import { randomBytes } from 'node:crypto'
 import { needsApproval } from '#contract/approvals'
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import {
   pauseRollsBack,
@@ -26,7 +26,6 @@ import { electionConditions } from './shared'
 import { snapshotOf } from './snapshot'
 import { stallWarnings, successorConditions } from './stalled-members'
 import {
-  joined,
   OperationError,
   text,
   type ClusterSnapshot,
@@ -63,7 +62,7 @@ export async function freshSnapshot(
   const { name } = cluster.info
   return {
     code: rejected === undefined ? 'unreachable' : 'login-rejected',
-    message: text(`No member of ${name} can be polled.`, `无法轮询 ${name} 的任何成员。`),
+    message: t`No member of ${name} can be polled.`,
     ...(reason !== '' && { advice: text(reason, reason) }),
   }
 }
@@ -80,19 +79,13 @@ export function whyNotAllowed(
   const quoted = /^[\w.-]+$/.test(name) ? name : id
   if (mode === 'read-only')
     return {
-      message: text(`${name} is read-only in Quorate.`, `${name} 在 Quorate 中为只读模式。`),
-      advice: text(
-        `Allow operations in its Settings tab, or with: quorate cluster mode ${quoted} operate`,
-        `请在其“设置”页中允许操作，或运行：quorate cluster mode ${quoted} operate`,
-      ),
+      message: t`${name} is read-only in Quorate.`,
+      advice: t`Allow operations in its Settings tab, or with: quorate cluster mode ${quoted} operate`,
     }
   if (!lacksSecret) return null
   return {
-    message: text('The password for changes was not stored.', '用于变更的密码未被保存。'),
-    advice: text(
-      `Enter it again in the Settings tab, or with: quorate cluster operator ${quoted}`,
-      `请在“设置”页中重新输入，或运行：quorate cluster operator ${quoted}`,
-    ),
+    message: t`The password for changes was not stored.`,
+    advice: t`Enter it again in the Settings tab, or with: quorate cluster operator ${quoted}`,
   }
 }
 
@@ -106,24 +99,21 @@ export function allConditions(
 ): readonly Condition<unknown>[] {
   const lossAccepted: Condition<unknown> = {
     code: 'loss-accepted',
-    text: text('The possible loss of data is accepted', '已接受可能的数据丢失'),
+    text: t`The possible loss of data is accepted`,
     check: () =>
       acceptLoss === true
         ? null
         : {
-            message: text('This operation can lose acknowledged writes.', '此操作可能丢失已确认的写入。'),
-            advice: text(
-              'To accept that, plan it with --accept-loss.',
-              '如接受，请在生成计划时选择接受丢失（--accept-loss）。',
-            ),
+            message: t`This operation can lose acknowledged writes.`,
+            advice: t`To accept that, plan it with --accept-loss.`,
           },
   }
   const canLose = verb.inputs.acceptLoss !== undefined && (procedure.risk ?? verb.risk) === 'can-lose-data'
   return [
-    { code: 'operate-mode', text: text('Operations are allowed', '已允许操作'), check: () => whyNot.allowed },
+    { code: 'operate-mode', text: t`Operations are allowed`, check: () => whyNot.allowed },
     {
       code: NO_OTHER_OPERATION,
-      text: text('No other operation is in progress', '没有其他进行中的操作'),
+      text: t`No other operation is in progress`,
       ...(whyNot.idle?.canWaive && { canWaive: true }),
       check() {
         if (whyNot.idle?.canWaive) throw new OperationError(whyNot.idle)
@@ -167,8 +157,7 @@ export interface Draft {
   readonly passing?: readonly string[]
 }
 
-const cancelsWarning = ({ id, verb }: Plan): Translations =>
-  text(`Applying this plan cancels operation ${id} (${verb}).`, `执行此计划会取消操作 ${id}（${verb}）。`)
+const cancelsWarning = ({ id, verb }: Plan): Translations => t`Applying this plan cancels operation ${id} (${verb}).`
 
 export async function makePlan(
   { cluster, verb, input: given, waive, author, whyBusy, yielding }: PlanRequest,
@@ -226,15 +215,13 @@ export async function makePlan(
       const codes = asked.flatMap(({ code, canWaive }) => (canWaive ? [code] : [])).join(', ')
       return {
         code: 'bad-argument',
-        message: text(`This plan has no condition ${unknownCode}.`, `此计划没有条件 ${unknownCode}。`),
+        message: t`This plan has no condition ${unknownCode}.`,
         advice: text(`Conditions that can be waived: ${codes || 'none'}.`, `可豁免的条件：${codes || '无'}。`),
       }
     }
     const { conditions, passing } = await checkConditions(session, asked, waive, verb.id)
     const unchecked = conditions.flatMap(({ isWaived, reason, text: title }, i) =>
-      asked[i]?.onlyWarns && isWaived
-        ? joined(text(`Unknown: "${title.en}".`, `未知：“${title['zh-CN']}”。`), reason?.message)
-        : [],
+      asked[i]?.onlyWarns && isWaived ? joined(t`Unknown: "${title}".`, reason?.message) : [],
     )
     const described = { ...procedure, warnings: [...(procedure.warnings ?? []), ...unchecked] }
     const plan = describePlan(basis, verb, described, { conditions, author, createdAtMs: ports.nowMs() })
@@ -296,14 +283,8 @@ function describePlan(
 ): Plan {
   const { summary, candidate = null, risk = verb.risk, pause, loss = null, undo, warnings = [] } = procedure
   const budgetMs = Math.min(input.maxPauseMs ?? PAUSE_BUDGET_MS, pause?.capMs ?? Infinity)
-  const capped = text(
-    `The write pause is limited to ${budgetMs} ms, below the engine's own failure timeout.`,
-    `写入暂停上限为 ${budgetMs} ms，低于引擎自身的故障超时。`,
-  )
-  const tooShort = text(
-    'The budget is below the expected write pause, so the operation is likely to roll back.',
-    '暂停上限低于预计的写入暂停，操作很可能会回滚。',
-  )
+  const capped = t`The write pause is limited to ${budgetMs} ms, below the engine's own failure timeout.`
+  const tooShort = t`The budget is below the expected write pause, so the operation is likely to roll back.`
   const canRollBack = pauseRollsBack(procedure)
   const atLeastZero = (count: number | null): number | null => count && Math.max(0, count)
   return {

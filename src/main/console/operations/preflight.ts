@@ -1,7 +1,6 @@
 /** The checks before a run: its conditions, and whether the cluster is still as its plan saw it. */
-import type { Translations } from '#contract/engines'
+import { present, t, type Translations } from '#core/base'
 import type { Explanation, PlanCondition } from '#contract/plans'
-import { present } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import { AttemptTimeout, type Session } from './session'
 import { memberName, OperationError, text, type Condition } from './verb'
@@ -87,15 +86,14 @@ function leadershipOf({ observations }: ClusterMoment): Map<string, Leadership> 
 export function topologyChange(planned: ClusterMoment, now: ClusterMoment, groupId?: string): Explanation | null {
   const changed = (message: Translations): Explanation => ({
     message,
-    advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+    advice: t`Check the cluster, and make a new plan.`,
   })
   const members = ({ expected }: ClusterMoment): string =>
     expected
       .map(({ id, voter }) => `${id} ${voter}`)
       .sort()
       .join()
-  if (members(planned) !== members(now))
-    return changed(text('The membership has changed since the plan was made.', '生成计划之后，集群成员已发生变化。'))
+  if (members(planned) !== members(now)) return changed(t`The membership has changed since the plan was made.`)
   const [before, after] = [leadershipOf(planned), leadershipOf(now)]
   for (const [id, was] of before) {
     const is = after.get(id)
@@ -111,12 +109,7 @@ export function topologyChange(planned: ClusterMoment, now: ClusterMoment, group
         ),
       )
     if (was.epoch !== null && is.epoch !== null && was.epoch !== is.epoch)
-      return changed(
-        text(
-          `The epoch has changed since the plan was made: from ${was.epoch} to ${is.epoch}.`,
-          `生成计划之后，纪元已从 ${was.epoch} 变为 ${is.epoch}。`,
-        ),
-      )
+      return changed(t`The epoch has changed since the plan was made: from ${was.epoch} to ${is.epoch}.`)
   }
   return null
 }

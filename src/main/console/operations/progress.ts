@@ -1,6 +1,6 @@
 /** The progress of a run, as a fold over its journal's records. The live runner and the next console share it. Pure. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import { lostWritesSchema } from '#contract/lost-writes'
 import {
   isRunning,

@@ -1,11 +1,12 @@
 /** Takes a run further that has stopped with something left to do, without the user. Its state stays until it moves. */
 import { PLAN_LIFETIME_MS, type Run } from '#contract/plans'
 import type { ClusterView } from '#contract/clusters'
+import { t } from '#core/base'
 import { STEP_TIMEOUT_MS, type Execution } from './execution'
 import { isLingeringStop } from './pending-commands'
 import { rivalsIn, undoSteps } from './rollback'
 import type { Runner } from './runner'
-import { memberName, OperationError, text, type Step } from './verb'
+import { memberName, OperationError, type Step } from './verb'
 
 const PROBE_TIMEOUT_MS = 5_000
 /** How much longer than its timeout an accepted command is given, at most. */
@@ -13,7 +14,7 @@ const LATE_EFFECT_MS_MAX = 120_000
 /** After this, a host that has not returned is taken to have lost its commands. Only for a run that was closed. */
 const ABANDONED_WATCH_MS = 24 * 3_600_000
 
-const UNAIDED = text('The console resumed it by itself.', '控制台已自行恢复此操作。')
+const UNAIDED = t`The console resumed it by itself.`
 
 const isDone = (execution: Execution, step: Step<unknown> | undefined): Promise<boolean> =>
   execution.attempt((context) => step?.isDone?.(context) ?? false, PROBE_TIMEOUT_MS)
@@ -107,7 +108,7 @@ async function mayContinue(execution: Execution, run: Run, view: ClusterView, ag
   const rivals = isOwnPause || step === undefined ? rivalsIn(execution, view.moment) : []
   if (rivals[0] !== undefined && !rivals.some((id) => isIntended(execution, id))) {
     const name = memberName(session.snapshot, rivals[0])
-    return giveUp({ message: text(`${name} has become the leader instead.`, `成为领导者的是 ${name}。`) })
+    return giveUp({ message: t`${name} has become the leader instead.` })
   }
   try {
     if (step === undefined || (await isDone(execution, step))) return true
@@ -119,7 +120,7 @@ async function mayContinue(execution: Execution, run: Run, view: ClusterView, ag
   // With writes going on, the engine's own change is not requested a second time.
   if (!isOwnPause && step.isPointOfNoReturn) {
     if (ageMs < Math.min(step.timeoutMs ?? STEP_TIMEOUT_MS, LATE_EFFECT_MS_MAX)) return false
-    const never = text(`"${step.title.en}" has not taken effect.`, `“${step.title['zh-CN']}”未生效。`)
+    const never = t`"${step.title}" has not taken effect.`
     return giveUp({ ...run.failure, message: never })
   }
   return !(await execution.attempt((context) => procedure.guard?.(context, step), STEP_TIMEOUT_MS))

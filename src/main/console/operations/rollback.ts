@@ -6,7 +6,8 @@ import { POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
 import { reachabilityOf, type PendingCommand } from './pending-commands'
 import { AttemptTimeout } from './session'
 import { successorsOf } from './successors'
-import { joined, memberName, OperationError, text, type Step } from './verb'
+import { joined, t } from '#core/base'
+import { memberName, OperationError, type Step } from './verb'
 
 export interface Obstacle {
   /** Null if only a command that can still act is in the way. */
@@ -31,20 +32,11 @@ function assertNoRival(execution: Execution, step: Step<unknown>): void {
   if (rival === undefined) return
   const [name, former] = [rival, step.memberId ?? ''].map((id) => memberName(execution.session.snapshot, id))
   throw new UnsafeUndo({
-    message: text(
-      `${name} has been promoted, so ${former} would become a second primary.`,
-      `${name} 已被提升，回滚会使 ${former} 成为第二个主节点。`,
-    ),
+    message: t`${String(name)} has been promoted, so ${String(former)} would become a second primary.`,
     advice:
       rival === plan.candidate?.memberId
-        ? text(
-            `Continue the operation instead: quorate operations continue ${plan.id}`,
-            `请改为继续此操作：quorate operations continue ${plan.id}`,
-          )
-        : text(
-            `Check that the other members follow ${name}, and cancel the operation.`,
-            `请确认其他成员都跟随 ${name}，然后取消此操作。`,
-          ),
+        ? t`Continue the operation instead: quorate operations continue ${plan.id}`
+        : t`Check that the other members follow ${String(name)}, and cancel the operation.`,
   })
 }
 
@@ -115,7 +107,7 @@ export async function undoSteps(execution: Execution, seen?: ClusterMoment): Pro
       obstacle ??= { explanation: null, isUnsafe: false }
     } catch (error) {
       const { message, advice } = session.explain(error)
-      const what = text(`Undoing "${step.title.en}" failed.`, `撤销“${step.title['zh-CN']}”失败。`)
+      const what = t`Undoing "${step.title}" failed.`
       const explanation = { message: joined(what, message), ...(advice && { advice }) }
       if (error instanceof OperationError) return { explanation, isUnsafe: error instanceof UnsafeUndo }
       obstacle ??= { explanation, isUnsafe: false }

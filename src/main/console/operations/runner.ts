@@ -3,7 +3,7 @@
  * observed, so that the next console knows what may have happened.
  */
 import { channel } from 'node:diagnostics_channel'
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import type { Explanation, Recovery, RunState } from '#contract/plans'
 import { formatDuration } from '#core/observe'
 import { sleep } from '../platform/time/wait'
@@ -18,7 +18,7 @@ import { topologyChange } from './preflight'
 import type { Change, Progress } from './progress'
 import { undoSteps, type Obstacle } from './rollback'
 import { AttemptTimeout, type Session } from './session'
-import { joined, memberName, OperationError, text, type Context, type Procedure, type Step } from './verb'
+import { memberName, OperationError, type Context, type Procedure, type Step } from './verb'
 
 const RECONCILE_TIMEOUT_MS = 3_000
 /** If the other servers take longer to learn of a step, the cluster is checked again before it is sent. */
@@ -28,9 +28,7 @@ const GATE_TIMEOUT_MS = 90_000
 /** Publishes `{ id, stepId, phase }` before a step is sent, after `send` has returned, and once the step is done. */
 const STEP_CHANNEL = channel('quorate:operation:step')
 
-const LEFT_AT_SAFE_POINT: Explanation = {
-  message: text('It was held up for too long to go on unasked.', '操作中断时间过长，不再自行继续。'),
-}
+const LEFT_AT_SAFE_POINT: Explanation = { message: t`It was held up for too long to go on unasked.` }
 
 const changesTopology = (step: Step<unknown>): boolean =>
   (step.pausesWrites ?? step.isPointOfNoReturn ?? step.changesTopology) === true
@@ -167,8 +165,8 @@ export class Runner {
     )
     if (replaced === undefined) return null
     const name = memberName(this.#session.snapshot, replaced.memberId)
-    const message = text(`The change to the data of ${name} was not undone.`, `对 ${name} 数据的更改未被撤销。`)
-    const advice = text('Continue the operation, or plan it again.', '请继续此操作，或重新生成计划。')
+    const message = t`The change to the data of ${name} was not undone.`
+    const advice = t`Continue the operation, or plan it again.`
     return { explanation: { message, advice }, isUnsafe: true }
   }
 
@@ -433,17 +431,11 @@ export class Runner {
   ): Explanation {
     const budget = formatDuration(this.#progress.plan.pause?.budgetMs ?? 0)
     const what = isOverBudget
-      ? text(
-          `The write pause exceeded its budget of ${budget} at "${title.en}".`,
-          `写入暂停在“${title['zh-CN']}”时超出了 ${budget} 的上限。`,
-        )
-      : text(`"${title.en}" did not complete.`, `“${title['zh-CN']}”未完成。`)
+      ? t`The write pause exceeded its budget of ${budget} at "${title}".`
+      : t`"${title}" did not complete.`
     const usual = isOverBudget
-      ? text(
-          'Check the members, and plan it again when there are fewer writes, or with a larger --max-pause.',
-          '请检查各成员，然后在写入较少时重新生成计划，或提高暂停上限（--max-pause）。',
-        )
-      : text('Check the member and its log.', '请检查该成员及其日志。')
+      ? t`Check the members, and plan it again when there are fewer writes, or with a larger --max-pause.`
+      : t`Check the member and its log.`
     return { message: joined(what, detail), advice: advice ?? usual }
   }
 

@@ -1,7 +1,6 @@
 /** The connections of one preflight or run, and the attempts that use them. */
-import type { Translations } from '#contract/engines'
+import { redactMessage, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
-import { redactMessage } from '#core/base'
 import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context } from './verb'
@@ -136,8 +135,7 @@ export class Session {
 
   /** Describes an error of an attempt. It may quote a member or a host, so it is redacted. */
   explain(error: unknown): Explanation {
-    if (error instanceof AttemptTimeout)
-      return { message: text('There was no response in time.', '未在限定时间内收到响应。') }
+    if (error instanceof AttemptTimeout) return { message: t`There was no response in time.` }
     if (error instanceof OperationError) return this.redact(error.explanation)
     const quoted = this.#redact(error instanceof Error ? error.message : String(error))
     const sentence = quoted.trim().slice(0, ERROR_CHARACTERS_MAX).replace(/\.?$/, '.')

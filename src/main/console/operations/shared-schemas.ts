@@ -2,11 +2,11 @@
 import * as v from 'valibot'
 import { codeSchema, planId, RECOVERIES, RUN_STATES, STEP_STATUSES, verbInputSchema } from '#contract/plans'
 import { POSITIONS } from './added-step'
+import { translationsSchema } from '#contract/texts'
 
 const DATE_MS_MAX = 8.64e15
 
-const translations = v.object({ en: v.string(), 'zh-CN': v.string() })
-const explanation = v.object({ message: translations, advice: v.exactOptional(translations) })
+const explanation = v.object({ message: translationsSchema, advice: v.exactOptional(translationsSchema) })
 const dateMs = v.pipe(v.number(), v.minValue(0), v.maxValue(DATE_MS_MAX))
 const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 const count = v.nullable(v.number())
@@ -17,23 +17,23 @@ const planSchema = v.object({
   clusterId: v.string(),
   clusterName: v.string(),
   verb: codeSchema,
-  title: translations,
+  title: translationsSchema,
   input: verbInputSchema,
   members: v.record(v.string(), v.string()),
   author: v.string(),
   createdAtMs: dateMs,
   expiresAtMs: dateMs,
-  summary: translations,
-  candidate: v.nullable(v.object({ memberId: v.string(), why: v.nullable(translations) })),
+  summary: translationsSchema,
+  candidate: v.nullable(v.object({ memberId: v.string(), why: v.nullable(translationsSchema) })),
   risk: v.picklist(['none', 'pauses-writes', 'can-lose-data']),
   tolerates: v.object({ now: count, during: count, after: count }),
   pause: v.nullable(v.object({ expectedMs: v.number(), budgetMs: v.number() })),
-  loss: v.nullable(translations),
-  undo: translations,
+  loss: v.nullable(translationsSchema),
+  undo: translationsSchema,
   conditions: v.array(
     v.object({
       code: v.string(),
-      text: translations,
+      text: translationsSchema,
       command: v.exactOptional(v.string()),
       status: v.picklist(['met', 'not-met', 'unknown']),
       reason: v.nullable(explanation),
@@ -41,12 +41,12 @@ const planSchema = v.object({
       isWaived: v.boolean(),
     }),
   ),
-  warnings: v.array(translations),
+  warnings: v.array(translationsSchema),
   steps: v.array(
     v.object({
       id: v.string(),
       memberId: v.nullable(v.string()),
-      title: translations,
+      title: translationsSchema,
       command: v.string(),
       host: v.exactOptional(v.string()),
       pausesWrites: flag,
@@ -77,7 +77,7 @@ const basisSchema = v.object({
         participant: v.string(),
         id: v.string(),
         at: v.picklist(POSITIONS),
-        title: translations,
+        title: translationsSchema,
         timeoutMs: v.number(),
       }),
     ),
@@ -103,7 +103,7 @@ export const sharedRecordsSchema = v.array(
     }),
     record('step', { index, status: v.picklist([...STEP_STATUSES, 'rejected']), isProvisional: flag, isKept: flag }),
     record('remembered', { key: v.string(), value: v.string() }),
-    record('reported', { result: translations }),
+    record('reported', { result: translationsSchema }),
     record('unfenced', {}),
   ]),
 )

@@ -8,7 +8,7 @@ import { controlledServices } from '#contract/operation-settings'
 import { HA_CONDITION } from '#contract/ha'
 import type { Refusal } from '#contract/operations'
 import { isRunning, PLAN_LIFETIME_MS, type Explanation } from '#contract/plans'
-import { toJson } from '#core/base'
+import { remedy, t, toJson } from '#core/base'
 import { waitUntil } from '../platform/time/wait'
 import { NO_FENCE, type Fence } from './fence'
 import type { JournalHeader, PlanBasis } from './journal'
@@ -16,7 +16,7 @@ import type { Coordinator, OperationsPorts } from './ports'
 import { Progress, type JournalRecord } from './progress'
 import { sharedPlanSchema, sharedRecordsSchema } from './shared-schemas'
 import type { OperationStore, StoredOperation } from './store'
-import { OperationError, text, type Condition } from './verb'
+import { OperationError, type Condition } from './verb'
 
 const PLANS = 'operations/plans/'
 const RUNS = 'operations/runs/'
@@ -25,32 +25,17 @@ const PUBLISHED_MAX = 100
 /** Longer than a lease lasts, and than a server takes to find itself isolated. */
 const ELECTION_WAIT = { timeoutMs: 12_000, intervalMs: 50 }
 
-const ELECTING: Explanation = {
-  message: text('No server is active at the moment.', '当前没有主用服务器。'),
-  advice: text('Try again in a few seconds.', '请几秒后重试。'),
-}
+const ELECTING: Explanation = { message: t`No server is active at the moment.`, advice: t`Try again in a few seconds.` }
 
 export const TERM_ENDED: Refusal = {
   code: 'standby',
-  message: text(
-    'This server stopped being the active one as the run began.',
-    '操作开始时，此服务器已不再是主用服务器。',
-  ),
-  advice: text(
-    'The next active server may take the run over. Check that with: quorate operations',
-    '下一台主用服务器可能会接管此操作。请运行 quorate operations 查看。',
-  ),
+  message: t`This server stopped being the active one as the run began.`,
+  advice: t`The next active server may take the run over. Check that with: quorate operations`,
 }
 
 const isolated = (reason: string | null): Explanation => ({
-  message: text(
-    `Another server may be changing this cluster: the election is out of reach. ${reason ?? ''}`,
-    `无法参与选举，其他服务器可能正在变更此集群。${reason ?? ''}`,
-  ),
-  advice: text(
-    `Make sure that none is, then waive this condition: --waive ${HA_CONDITION}`,
-    `请先确认没有其他服务器在变更，再豁免此条件：--waive ${HA_CONDITION}`,
-  ),
+  message: t`Another server may be changing this cluster: the election is out of reach. ${reason ?? ''}`,
+  advice: t`Make sure that none is, then waive this condition: ${remedy.waive(HA_CONDITION)}`,
 })
 
 /** Returns why this server may not run an operation without a waiver, or null. */
@@ -64,11 +49,8 @@ export function whyNotActive(ha: Coordinator): Refusal | null {
   const flag = `--server ${active.url ?? 'URL'}`
   return {
     code: 'standby',
-    message: text(`This server is a standby. The active one is ${server}.`, `此服务器为备用，主用服务器是 ${server}。`),
-    advice: text(
-      `Repeat the request there, where the plan has the same id: open its address, or add ${flag}`,
-      `请在主用服务器上重试，计划的 ID 不变：打开其地址，或添加 ${flag}`,
-    ),
+    message: t`This server is a standby. The active one is ${server}.`,
+    advice: t`Repeat the request there, where the plan has the same id: open its address, or add ${flag}`,
   }
 }
 
@@ -85,7 +67,7 @@ export function electionConditions(ports: OperationsPorts, clusterId: string): C
   return [
     {
       code: HA_CONDITION,
-      text: text('One server is elected to run operations', '已选出一台执行操作的服务器'),
+      text: t`One server is elected to run operations`,
       canWaive: true,
       timeoutMs: ELECTION_WAIT.timeoutMs + 1_000,
       async check() {

@@ -1,13 +1,12 @@
 /** The waiver for partitions and shards that need every replica, so that no wait would let a member stop. */
 import type { Explanation } from '#contract/plans'
-import { listFirstNames } from '#core/base'
-import { text } from './verb'
+import { listFirstNames, remedy, t } from '#core/base'
 
 const NAMES_MAX = 20
 
 export const SPARE_REPLICAS = {
   code: 'spare-replicas',
-  text: text('Every group has a spare replica', '每个复制组都有多余的副本'),
+  text: t`Every group has a spare replica`,
   canWaive: true,
 } as const
 
@@ -21,16 +20,9 @@ export function noSpareReason(groupIds: readonly string[]): Explanation | null {
     NAMES_MAX,
   )
   // The waiver also covers the groups that are not named.
-  const [total, totalZh] =
-    sorted.length > NAMES_MAX ? [` (${sorted.length} in all)`, `（共 ${sorted.length} 个）`] : ['', '']
+  const total = sorted.length > NAMES_MAX ? t` (${sorted.length} in all)` : ''
   return {
-    message: text(
-      `No spare replica: ${names}${total}. Writes there stop while one replica is down.`,
-      `没有多余副本：${names}${totalZh}。任一副本停止期间，其写入都会中断。`,
-    ),
-    advice: text(
-      'Add replicas, or accept that with --waive spare-replicas',
-      '请添加副本，或用 --waive spare-replicas 接受此影响',
-    ),
+    message: t`No spare replica: ${names}${total}. Writes there stop while one replica is down.`,
+    advice: t`Add replicas, or accept that with ${remedy.flag('--waive', 'spare-replicas')}`,
   }
 }

@@ -1,5 +1,5 @@
 /** Keeps a plan from making a leader of a member that is stalled or has diverged, whatever its engine says of it. */
-import type { Translations } from '#contract/engines'
+import { remedy, t, type Translations } from '#core/base'
 import { CHINESE } from '#contract/zh-CN'
 import type { ClusterMoment, Ineligibility } from '#core/observation'
 import { reasonKeyOf, renderMessage, storesNothing } from '#core/observe'
@@ -58,13 +58,10 @@ const reservedHostOf = ({ observations }: ClusterMoment, memberId: string | unde
 
 const successorStays = <Control>(name: string, host: string): Condition<Control> => ({
   code: SUCCESSOR_STAYS,
-  text: text("The successor's host is not in maintenance", '继任者所在主机未在维护'),
+  text: t`The successor's host is not in maintenance`,
   check: () => ({
-    message: text(
-      `${name} is on ${host}, which may go down at any moment.`,
-      `${name} 位于 ${host}，该主机随时可能停机。`,
-    ),
-    advice: text('Switch over to another member, or end the maintenance first.', '请切换到其他成员，或先结束维护。'),
+    message: t`${name} is on ${host}, which may go down at any moment.`,
+    advice: t`Switch over to another member, or end the maintenance first.`,
   }),
 })
 
@@ -101,20 +98,16 @@ export function successorConditions<Control>(
     const stall = stallIn(view.moment)
     if (stall === undefined) return null
     const message = describeStall(view, stall)
-    if (!stall.isStalled)
-      return { message, advice: text('Rebuild it first, or choose another member.', '请先重建它，或选择其他成员。') }
+    if (!stall.isStalled) return { message, advice: t`Rebuild it first, or choose another member.` }
     throw new OperationError({
       message,
-      advice: text(
-        `Remove the cause, or choose another member. As the leader it may accept no writes; to risk that: --waive ${CODE}`,
-        `请排除原因，或选择其他成员。它成为领导者后可能无法接受写入；如愿承担此风险：--waive ${CODE}`,
-      ),
+      advice: t`Remove the cause, or choose another member. As the leader it may accept no writes; to risk that: ${remedy.waive(CODE)}`,
     })
   }
   return [
     {
       code: CODE,
-      text: text('The successor makes progress, and has the same data', '继任者在正常推进，且数据一致'),
+      text: t`The successor makes progress, and has the same data`,
       canWaive: true,
       timeoutMs: CHECK_TIMEOUT_MS,
       check,

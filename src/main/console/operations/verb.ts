@@ -3,7 +3,7 @@
  * window and the command line are the same for all verbs. `Control` is the engine's connection for commands.
  */
 import type { ClusterInfo, ClusterView } from '#contract/clusters'
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
@@ -12,14 +12,6 @@ import type { Participation } from './added-step'
 import type { Effect } from './effects'
 
 export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
-
-/** Joins sentences, each once. */
-export function joined(...parts: readonly (Translations | undefined)[]): Translations {
-  const distinct = (language: keyof Translations): string[] => [
-    ...new Set(parts.flatMap((part) => part?.[language] ?? [])),
-  ]
-  return text(distinct('en').join(' '), distinct('zh-CN').join(''))
-}
 
 /** A cluster when its plan is made. It is stored with the plan, so that the next console derives the same steps. */
 export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivation'> {

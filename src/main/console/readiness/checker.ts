@@ -16,7 +16,6 @@ import type { Collection } from '../platform/resources'
 import { acceptanceId, fingerprintOf, type Acceptance } from './acceptance-resource'
 import { judge } from './judge'
 import { judgeLayout, sharedDomains } from './layout'
-import { translated } from './members'
 import { ParameterChanges } from './parameters/changes'
 import { parameterTable } from './parameters/table'
 import { predict, type Evidence } from './prediction'
@@ -57,7 +56,7 @@ const RETRY_DENIED_MS = 3_600_000
 const NO_SETTINGS: Unchecked = {
   code: 'settings',
   members: [],
-  title: translated(ALL_SETTINGS.title),
+  title: ALL_SETTINGS.title,
   reason: 'Quorate does not read the settings of this engine.',
   grant: null,
 }
@@ -182,7 +181,7 @@ export class Checker {
       unchecked: [...uncheckedOf(members), ...(rules || info.isManaged ? [] : [NO_SETTINGS])],
       passed: results.reduce((sum, { passed }) => sum + passed, 0),
       durations: new Map(leaders.map((each) => [each.id, rules?.duration?.(each) ?? null])),
-      loss: rules?.loss && translated(rules.loss),
+      loss: rules?.loss,
       gaps: new Map(members.map(({ id, sheet }) => [id, sheet.gaps])),
       triedAtMs: recent?.triedAtMs ?? performance.now(),
       changes: last?.changes ?? new ParameterChanges(),

@@ -1,37 +1,18 @@
 /** Decides whether a value may be copied or saved, and prints fixes. In doubt there is no command. Pure. */
-import type { Translations } from '#contract/engines'
+import { oneLine, t, type Language, type Translations } from '#core/base'
 import type { Finding } from '#contract/readiness'
-import { oneLine } from '#core/base'
-import { identityOf, isShared, linesOf, note, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
-import { referenceOf, translated } from './members'
+import { identityOf, isShared, linesOf, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
+import { referenceOf } from './members'
 
-const UNKNOWN_SIDE = note(
-  'Quorate cannot tell which value is right, or what it needs on another host.',
-  'Quorate 无法判断哪个值正确，也不知道它在其他主机上需要什么条件。',
-)
-const NO_MAJORITY = note(
-  'The members do not agree with their leader, or have no majority. Decide which value is right.',
-  '多数成员与领导者不一致，或没有形成多数。请确定哪个值正确。',
-)
-const UNSAVED_SOURCE = note(
-  'The other value is not saved, and may be temporary. Settle that first.',
-  '另一个值尚未保存，可能只是临时设置。请先处理该问题。',
-)
-const EXCLUDED = note(
-  'It takes no part in failovers, so its value may be deliberate.',
-  '它不参与故障转移，因此该值可能是有意设置的。',
-)
-const LOWERS = note(
-  'Lowering a limit can reject what works now. Consider raising it on the others.',
-  '降低上限可能使当前正常的请求被拒绝。可考虑在其他成员上调高。',
-)
-export const UNKNOWN_INTENT = note(
-  'Quorate cannot tell which value is meant. Save the running one, or check the saved one and apply it.',
-  'Quorate 无法判断哪个值是预期的。请保存运行值，或在核实保存值后使其生效。',
-)
+const UNKNOWN_SIDE = t`Quorate cannot tell which value is right, or what it needs on another host.`
+const NO_MAJORITY = t`The members do not agree with their leader, or have no majority. Decide which value is right.`
+const UNSAVED_SOURCE = t`The other value is not saved, and may be temporary. Settle that first.`
+const EXCLUDED = t`It takes no part in failovers, so its value may be deliberate.`
+const LOWERS = t`Lowering a limit can reject what works now. Consider raising it on the others.`
+export const UNKNOWN_INTENT = t`Quorate cannot tell which value is meant. Save the running one, or check the saved one and apply it.`
 
 const needsOf = (rules: ReadinessRules, name: string): Translations[] =>
-  rules.needs?.flatMap(([names, words]) => (names.test(name) ? translated(words) : [])) ?? []
+  rules.needs?.flatMap(([names, words]) => (names.test(name) ? words : [])) ?? []
 
 /** A leader's value stands unless more members have another. Without one, it takes a majority of the group. */
 function isAgreed({ group }: Member, name: string, identity: string): boolean {
@@ -73,7 +54,7 @@ export function printed(fix: Fix, comment: ReadinessRules['comment'] = '#'): Pic
   const lines = linesOf(fix)
   const commands = lines.filter((line) => typeof line === 'string')
   const mark = `${typeof comment === 'string' ? comment : comment(commands)} `
-  const textIn = (language: keyof Translations, prefix: string): string =>
+  const textIn = (language: Language, prefix: string): string =>
     lines.map((line) => (typeof line === 'string' ? line : prefix + oneLine(line[language]))).join('\n')
   const hasCommand = commands.length > 0
   const prefix = hasCommand ? mark : ''

@@ -1,30 +1,22 @@
 /** Finds faults in the members' settings: by the engine's checks, and in every difference that those leave. Pure. */
 import type { Finding, FindingValue } from '#contract/readiness'
-import {
-  lacking,
-  linesOf,
-  onEach,
-  type Check,
-  type Fix,
-  type Member,
-  type ReadinessRules,
-  type Words,
-} from '../engines/readiness'
+import { t, type Translations } from '#core/base'
+import { lacking, linesOf, onEach, type Check, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
 import { copyFix, printed, saveFix, UNKNOWN_INTENT } from './fixes'
-import { deviates, namesOf, referenceOf, settingNames, translated } from './members'
+import { deviates, namesOf, referenceOf, settingNames, withValues } from './members'
 
 const TITLE_VALUE_MAX = 60
 const WORDS = {
-  is: ['{name} is {value} on {members}', '{members} 上的 {name} 为 {value}'],
-  on: ['{name} is enabled on {members}', '{members} 上启用了 {name}'],
-  unset: ['{name} is not set on {members}', '{members} 上未设置 {name}'],
-  differs: ['{name} differs on {members}', '{members} 上的 {name} 不一致'],
-  instead: ['{name} is {value} on {members}, not {other}', '{members} 上的 {name} 为 {value}，而非 {other}'],
-  applies: ['Clients get another behaviour once that member serves them', '由该成员提供服务后，客户端得到的行为会不同'],
-  harmless: ['Clients are unlikely to notice', '客户端通常不会察觉'],
-  unsaved: ['The running {name} is not the saved one on {members}', '{members} 上 {name} 的运行值与保存值不同'],
-  restart: ['The next restart changes it', '下次重启会改变该值'],
-} as const satisfies Record<string, Words>
+  is: t`{name} is {value} on {members}`,
+  on: t`{name} is enabled on {members}`,
+  unset: t`{name} is not set on {members}`,
+  differs: t`{name} differs on {members}`,
+  instead: t`{name} is {value} on {members}, not {other}`,
+  applies: t`Clients get another behaviour once that member serves them`,
+  harmless: t`Clients are unlikely to notice`,
+  unsaved: t`The running {name} is not the saved one on {members}`,
+  restart: t`The next restart changes it`,
+} as const satisfies Record<string, Translations>
 
 const brief = (value: string): string =>
   value.length > TITLE_VALUE_MAX ? `${value.slice(0, TITLE_VALUE_MAX)}…` : value || "''"
@@ -44,7 +36,7 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     if (typeof fix === 'function') return fix(member, member.get(name) ?? '')
     return typeof fix === 'string' ? rules.assign(name, fix, member) : fix
   }
-  const lines = linesOf(needs ? translated(needs) : [], onEach(faulty, fixOf, { namesOnlyFix: false }))
+  const lines = linesOf(needs ?? [], onEach(faulty, fixOf, { namesOnlyFix: false }))
   const distinct = (read: (member: Member) => string | undefined): string =>
     [...new Set(faulty.map((each) => brief(read(each) ?? '')))].slice(0, 3).join(' / ')
   const value = distinct((each) => each.get(name))
@@ -62,8 +54,8 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     severity: severity === 'critical' && isRemote ? 'warning' : severity,
     area,
     members: faulty.map((each) => each.name),
-    title: translated(check.title ?? (value === "''" ? WORDS.unset : /^on$/i.test(value) ? WORDS.on : WORDS.is), words),
-    consequence: translated(check.harm),
+    title: withValues(check.title ?? (value === "''" ? WORDS.unset : /^on$/i.test(value) ? WORDS.on : WORDS.is), words),
+    consequence: check.harm,
     values: valuesOf([...new Set(faulty.flatMap(({ group }) => group))], of),
     ...printed(lines, rules.comment),
     source: new URL(check.source, rules.docs).href,

@@ -1,5 +1,6 @@
 /** The findings that need no settings, and so apply to every engine: versions, voters and failure domains. Pure. */
 import type { Finding } from '#contract/readiness'
+import { t } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import type { GroupProspect, Prospects } from '#core/observe'
 import { text } from '../operations/verb'
@@ -22,15 +23,10 @@ function mixedVersions({ observations }: ClusterMoment, { groups }: Prospects): 
       code: 'mixed-versions',
       area: 'versions',
       members: others.map(({ name }) => name),
-      title: text(`The version is not ${usual} on ${namesOf(others)}`, `${namesOf(others)} 的版本不是 ${usual}`),
-      consequence: text(
-        'A failover changes the version, and an older member may be unable to follow a newer one',
-        '故障转移会改变版本，且旧版本成员可能无法跟随新版本成员',
-      ),
+      title: t`The version is not ${String(usual)} on ${namesOf(others)}`,
+      consequence: t`A failover changes the version, and an older member may be unable to follow a newer one`,
       values: known.map(({ name, version }) => ({ member: name, name: 'version', value: version })),
-      ...printed(
-        text('Install one version on all members, the leader last.', '请在所有成员上安装同一版本，最后处理领导者。'),
-      ),
+      ...printed(t`Install one version on all members, the leader last.`),
       onPromotion: 'differs',
     },
   ]
@@ -46,24 +42,13 @@ function voterCounts({ groups }: Prospects): Finding[] {
       ...WARNING,
       code: `voters.${count}`,
       area: 'placement',
-      title:
-        count === 1
-          ? text('A quorum has a single voter', '某个仲裁组只有一个投票成员')
-          : text(`A quorum has an even number of voters: ${count}`, `某个仲裁组的投票成员数为偶数：${count}`),
+      title: count === 1 ? t`A quorum has a single voter` : t`A quorum has an even number of voters: ${count}`,
       consequence:
         count < 3
-          ? text('It is lost with any one voter', '任意一个投票成员故障都会失去仲裁')
-          : text(
-              `It tolerates no more failures than ${count - 1} voters, and no even split`,
-              `其容错能力不高于 ${count - 1} 个投票成员，且无法承受对半分区`,
-            ),
+          ? t`It is lost with any one voter`
+          : t`It tolerates no more failures than ${count - 1} voters, and no even split`,
       values: [{ member: '', name: 'voters', value: String(count) }],
-      ...printed(
-        text(
-          `Add voters on other hosts, to ${Math.max(3, count + 1)} in all.`,
-          `请在其他主机上增加投票成员，使总数达到 ${Math.max(3, count + 1)}。`,
-        ),
-      ),
+      ...printed(t`Add voters on other hosts, to ${Math.max(3, count + 1)} in all.`),
     }))
 }
 
@@ -78,16 +63,14 @@ function missingFailover({ groups }: Prospects): Finding[] {
       code: 'no-failover',
       area: 'failover',
       members: leaders.map(({ name }) => name),
-      title: text(`Writes would stop without ${namesOf(leaders)}`, `失去 ${namesOf(leaders)} 后写入将停止`),
+      title: t`Writes would stop without ${namesOf(leaders)}`,
       consequence: whyNoFailover(group),
       values: members.map(({ name, ineligible }) => ({
         member: name,
         name: 'excluded by',
         value: ineligible?.setting ?? null,
       })),
-      ...printed(
-        text('Add or restore a member, or remove what excludes one.', '请增加或恢复一个成员，或取消对某个成员的排除。'),
-      ),
+      ...printed(t`Add or restore a member, or remove what excludes one.`),
     }))
 }
 
@@ -100,13 +83,8 @@ export const sharedDomains = ({ domains }: Prospects, store?: string): Finding[]
     code: `${store ? 'store' : 'shared'}-${level}.${name.replace(/\s/g, '_')}`,
     area: 'placement',
     members: store ? [] : members,
-    title: text(
-      `${members.length} members${store ? ` of ${store}` : ''} share the ${level} ${name}`,
-      `${store ? `${store} 的 ` : ''}${members.length} 个成员同在 ${name}`,
-    ),
-    consequence: store
-      ? text(`Without ${name}, no member can take the leader key`, `失去 ${name} 后，没有成员能获取领导者键`)
-      : text(`Losing ${name} stops writes`, `失去 ${name} 会导致写入停止`),
+    title: t`${members.length} members${store ? t` of ${store}` : ''} share the ${level} ${name}`,
+    consequence: store ? t`Without ${name}, no member can take the leader key` : t`Losing ${name} stops writes`,
     values: members.map((member) => ({ member, name: level, value: name })),
     ...printed(text(`Move a member to another ${level}.`, `请将一个成员移出 ${name}。`)),
   }))

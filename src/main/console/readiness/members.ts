@@ -1,12 +1,11 @@
 /** Joins what was read from the members with their roles. Pure. */
-import type { Translations } from '#contract/engines'
+import { mapText, type Translations } from '#core/base'
 import type { GroupProspect } from '#core/observe'
-import { identityOf, type Member, type Setting, type Sheet, type Words } from '../engines/readiness'
+import { identityOf, type Member, type Setting, type Sheet } from '../engines/readiness'
 
-export function translated([en, chinese]: Words, values: Readonly<Record<string, string>> = {}): Translations {
-  const fill = (words: string): string => words.replace(/\{(\w+)\}/g, (whole, key: string) => values[key] ?? whole)
-  return { en: fill(en), 'zh-CN': fill(chinese) }
-}
+/** Fills in the named placeholders of a check's title. */
+export const withValues = (title: Translations, values: Readonly<Record<string, string>>): Translations =>
+  mapText(title, (wording) => wording.replace(/\{(\w+)\}/g, (whole, key: string) => values[key] ?? whole))
 
 const NAMES_MAX = 5
 export const namesOf = (members: readonly { readonly name: string }[]): string =>

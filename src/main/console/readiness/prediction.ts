@@ -1,9 +1,8 @@
 /** Predicts the next failover from the live state and the last check. Pure. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Candidate, Failover, Finding } from '#contract/readiness'
 import { knownOr } from '#core/observation'
 import { isWritableKind, type FollowerLag, type GroupProspect, type MemberProspect } from '#core/observe'
-import { text } from '../operations/verb'
 import { namesOf } from './members'
 
 export interface Evidence {
@@ -19,27 +18,25 @@ export interface Evidence {
 
 const WORST_FIRST: readonly Failover['outcome'][] = ['fails', 'unsafe', 'unknown', 'manual', 'works']
 const OBSTACLES: Readonly<Partial<Record<GroupProspect['effect'], Translations>>> = {
-  ineligible: text('No member is eligible for an automatic promotion', '没有成员可被自动提升'),
-  watchers: text('Too few watchers can agree on a failover', '能就故障转移达成一致的监视者不足'),
-  quorum: text('The others cannot elect a leader', '其余成员无法选出领导者'),
-  'min-isr': text('Too few in-sync replicas would be left', '剩余的同步副本将不足'),
-  'isr-frozen': text('No quorum would be left to elect new leaders', '将没有法定人数来选举新的领导者'),
-  'fixed-roles': text('The manager of the cluster promotes nobody', '集群的管理程序不会提升任何成员'),
-  standbys: text('The successor would lack synchronous standbys', '继任者将缺少同步备库'),
-  'elects-stalled': text('A stalled member would be elected', '已停滞的成员将会当选'),
-  'no-successor': text('No member could take over', '没有成员能够接管'),
-  primaries: text('Too few primaries would be left to vote', '剩余可投票的主节点不足'),
-  dependency: text('The store of the leader key is down', '保存领导者键的存储已不可用'),
-  'already-stopped': text('Writes have already stopped', '写入已经停止'),
+  ineligible: t`No member is eligible for an automatic promotion`,
+  watchers: t`Too few watchers can agree on a failover`,
+  quorum: t`The others cannot elect a leader`,
+  'min-isr': t`Too few in-sync replicas would be left`,
+  'isr-frozen': t`No quorum would be left to elect new leaders`,
+  'fixed-roles': t`The manager of the cluster promotes nobody`,
+  standbys: t`The successor would lack synchronous standbys`,
+  'elects-stalled': t`A stalled member would be elected`,
+  'no-successor': t`No member could take over`,
+  primaries: t`Too few primaries would be left to vote`,
+  dependency: t`The store of the leader key is down`,
+  'already-stopped': t`Writes have already stopped`,
 }
 
 const isPaused = ({ members }: GroupProspect): boolean => members.some(({ group }) => group?.failover === 'paused')
 
 export const whyNoFailover = (group: GroupProspect): Translations =>
   OBSTACLES[group.effect] ??
-  (isPaused(group)
-    ? text('Automatic failover is paused', '自动故障转移已暂停')
-    : text('Every other member is excluded from a promotion', '其他成员均被排除在提升之外'))
+  (isPaused(group) ? t`Automatic failover is paused` : t`Every other member is excluded from a promotion`)
 
 export function outcomeOf(group: GroupProspect): Failover['outcome'] {
   const { effect, members } = group
@@ -49,24 +46,20 @@ export function outcomeOf(group: GroupProspect): Failover['outcome'] {
 }
 
 function lossOf({ rule, members, leaderId }: GroupProspect, id: string, evidence: Evidence): Translations {
-  const nothing = text('No acknowledged write', '不丢失已确认的写入')
+  const nothing = t`No acknowledged write`
   if (rule !== 'primary') return evidence.loss ?? nothing
   const lag = evidence.lag.find(({ nodeId }) => nodeId === id)
   const { among = [], count = 0, refusesBy } = members.find((each) => each.id === leaderId)?.group?.waitsFor ?? {}
   if (refusesBy === undefined && among.includes(id) && lag?.sync !== 'potential')
-    return lag?.sync === 'sync' || among.length <= count
-      ? nothing
-      : text('No acknowledged write, if it is the furthest', '若其进度最新，则不丢失已确认的写入')
+    return lag?.sync === 'sync' || among.length <= count ? nothing : t`No acknowledged write, if it is the furthest`
   const bytes = lag && knownOr(lag.bytes, null) !== null ? knownOr(lag.behind?.flushed ?? lag.bytes, null) : null
   const entries = lag ? knownOr(lag.entries, null) : null
   if (bytes) {
     const size = bytes < 2 ** 20 ? `${Math.ceil(Number(bytes) / 1_024)} KiB` : `${bytes >> 20n} MiB`
-    return text(`About ${size} of log`, `约 ${size} 日志`)
+    return t`About ${size} of log`
   }
-  if (entries) return text(`Up to ${entries} transactions`, `至多 ${entries} 个事务`)
-  return (bytes ?? entries) === null
-    ? text('Unknown: its lag is not measured', '未知：未测得其延迟')
-    : text('Writes in flight; no lag now', '传输中的写入；当前无延迟')
+  if (entries) return t`Up to ${entries} transactions`
+  return (bytes ?? entries) === null ? t`Unknown: its lag is not measured` : t`Writes in flight; no lag now`
 }
 
 /** Returns the findings that bear on the promotion of a member. */
@@ -104,7 +97,7 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
     excludedBy: canSucceed ? null : (ineligible?.setting ?? null),
     mayBeChosen,
     loss: findings.some(({ onPromotion }) => onPromotion === 'destroys')
-      ? text('Part of the stored data', '部分已存储的数据')
+      ? t`Part of the stored data`
       : lossOf(group, id, evidence),
     differences: canSucceed ? findings.map(({ code }) => code) : [],
   }
@@ -120,19 +113,19 @@ function failoverOf(group: GroupProspect, leader: MemberProspect, evidence: Evid
   const outcome = outcomeOf(group)
   const headlines = {
     fails: whyNoFailover(group),
-    unknown: text('It is unknown whether a member would take over', '无法确定是否有成员会接管'),
+    unknown: t`It is unknown whether a member would take over`,
     manual:
       unsafe && chosen.every(({ verdict }) => verdict === 'unsafe')
-        ? text('An operator must promote a member, and none is safe', '需要人工提升成员，但没有安全的候选者')
+        ? t`An operator must promote a member, and none is safe`
         : unsafe
-          ? text(`An operator must promote a member, and not ${unsafe}`, `需要人工提升成员，且不应提升 ${unsafe}`)
-          : text('An operator must promote a member', '需要人工提升一个成员'),
-    unsafe: text(`Failover may make an unsafe choice: ${unsafe}`, `故障转移可能选中不安全的成员：${unsafe}`),
+          ? t`An operator must promote a member, and not ${unsafe}`
+          : t`An operator must promote a member`,
+    unsafe: t`Failover may make an unsafe choice: ${unsafe}`,
     works: chosen.some(({ verdict }) => verdict === 'unknown')
-      ? text('A member would take over, but its settings are unchecked', '会有成员接管，但其设置未经检查')
+      ? t`A member would take over, but its settings are unchecked`
       : chosen.some(({ differences }) => differences.length > 0)
-        ? text('Failover would work, with differences', '故障转移可以完成，但之后会有差异')
-        : text('Failover would work', '故障转移可以完成'),
+        ? t`Failover would work, with differences`
+        : t`Failover would work`,
   }
   const judged = outcome === 'works' && unsafe ? 'unsafe' : outcome
   return {

@@ -7,7 +7,7 @@ import type { GroupProspect } from '#core/observe'
 import type { Inspection } from '../engines/control'
 import type { EngineReadiness } from '../engines/engine'
 import { ALL_SETTINGS, reasonOf, Sheet, type Gap, type Member } from '../engines/readiness'
-import { membersOf, translated } from './members'
+import { membersOf } from './members'
 
 const MEMBER_TIMEOUT_MS = 15_000
 const HOST_TIMEOUT_MS = 4_000
@@ -94,7 +94,7 @@ export function uncheckedOf(members: readonly Member[]): Unchecked[] {
   for (const { name, sheet } of members)
     for (const gap of sheet.gaps) {
       const key = `${gap.code} ${gap.reason}`
-      merged.set(key, { ...gap, title: translated(gap.title), members: [...(merged.get(key)?.members ?? []), name] })
+      merged.set(key, { ...gap, members: [...(merged.get(key)?.members ?? []), name] })
     }
   return [...merged.values()]
 }

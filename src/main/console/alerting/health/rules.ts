@@ -39,7 +39,17 @@ export function engineLimits(
   rules: readonly AlertRule[] = [],
 ): Pick<Thresholds, 'engineRules'> {
   const limits = own.flatMap(
-    ({ code, limit, pendingForMs: _pending, source: _source, translations: _words, ...flags }) => {
+    ({
+      code,
+      limit,
+      pendingForMs: _pending,
+      source: _source,
+      title: _title,
+      message: _message,
+      cause: _cause,
+      advice: _advice,
+      ...flags
+    }) => {
       const set = rules.find((each) => each.code === code)
       // Disabling a rule resolves its alert, but must not make the summary claim that writes are accepted.
       if (set?.enabled === false && flags.stopsWrites !== true) return []

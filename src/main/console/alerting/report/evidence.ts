@@ -2,6 +2,7 @@
 import type { EngineMetric } from '#contract/engines'
 import type { SeriesPoints } from '#contract/history'
 import type { Incident } from '#contract/incidents'
+import type { Translations } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import {
   derive,
@@ -47,7 +48,7 @@ export interface Sample {
 }
 
 export interface Chart {
-  readonly title: keyof typeof COMMON_METRICS | EngineMetric['translations']
+  readonly title: keyof typeof COMMON_METRICS | Translations
   readonly unit: EngineMetric['unit']
   readonly series: readonly SeriesPoints[]
 }
@@ -109,10 +110,6 @@ export function chartsOf(cluster: RecordedCluster, samples: readonly Sample[], s
       ? { title, unit: isInBytes ? 'bytes' : 'count', series: subtractMinimum(of(title)) }
       : { title, unit: COMMON_METRICS[title], series: of(title) },
   )
-  const own = cluster.metrics.map(({ name, unit, translations }): Chart => ({
-    title: translations,
-    unit,
-    series: of(name),
-  }))
+  const own = cluster.metrics.map(({ name, unit, title }): Chart => ({ title, unit, series: of(name) }))
   return [...shared, ...own].filter(({ series }) => series.length > 0).slice(0, CHARTS_MAX)
 }

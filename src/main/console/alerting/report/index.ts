@@ -175,7 +175,7 @@ function renderTopologies({ samples, canvas }: Section, isOver: boolean): Markup
 
 function renderCharts({ cluster, samples, canvas }: Section, language: ReportLanguage): Markup {
   const figures = chartsOf(cluster, samples, canvas.span).map((each) => {
-    const title = typeof each.title === 'string' ? canvas.messages[each.title] : each.title[language].title
+    const title = typeof each.title === 'string' ? canvas.messages[each.title] : each.title[language]
     return html`<figure><figcaption>${title}</figcaption>${drawChart(each, canvas, title)}</figure>`
   })
   return html`${drawLegend(canvas)}<div class="figures charts">${figures}</div>`

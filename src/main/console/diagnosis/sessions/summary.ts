@@ -1,5 +1,6 @@
 /** Condenses a member's sessions to a result of bounded size. Pure. */
 import type { MemberSessions, SessionCounts } from '#contract/sessions'
+import { t } from '#core/base'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,
@@ -11,10 +12,7 @@ import { cleanName, isBusy, listed } from '../../engines/sessions/listed'
 import { blockingTree, withKnownBlockers } from './blocking-tree'
 
 const LISTED_MAX = { sessions: 500, clients: 100 } as const
-const TRUNCATED = {
-  en: `Only the first ${SESSIONS_MAX} sessions were read.`,
-  'zh-CN': `只读取了前 ${SESSIONS_MAX} 个会话。`,
-}
+const TRUNCATED = t`Only the first ${SESSIONS_MAX} sessions were read.`
 
 function countStates(sessions: readonly RawSession[]): SessionCounts {
   const counts = { active: 0, waiting: 0, 'idle-in-transaction': 0, idle: 0 }

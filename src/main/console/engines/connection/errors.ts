@@ -7,12 +7,22 @@ import {
   type ConnectionErrorCode,
   type Target,
 } from '#contract/engines'
-import { redactMessage, type Failure } from '#core/base'
+import {
+  localize,
+  mapText,
+  redactMessage,
+  t,
+  TextError,
+  textOf,
+  type Failure,
+  type Localized,
+  type Text,
+} from '#core/base'
 import type { Reachability } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import type { RouteFailure, TunnelFailure } from '../ports'
 
-export interface ConnectionError {
+export interface ConnectionError extends Localized<'message' | 'hint'> {
   readonly code: ConnectionErrorCode
   readonly reachability: Exclude<Reachability, 'ok'>
   readonly step: ConnectionTestStep['step']
@@ -41,16 +51,21 @@ export const connectionError = (
   code: ConnectionErrorCode,
   reachability: Exclude<Reachability, 'ok'>,
   step: ConnectionTestStep['step'],
-  message: string,
-  hint: string,
-): ConnectionError => ({ code, reachability, step, message: redactMessage(message), hint })
+  message: Text,
+  hint: Text,
+): ConnectionError => ({
+  code,
+  reachability,
+  step,
+  ...localize({ message: mapText(message, (each) => redactMessage(each)), hint }),
+})
 
 /** An exception that carries a `ConnectionError` out of a driver, through any library in between. */
-export class DriverError extends Error {
+export class DriverError extends TextError {
   readonly connectionError: ConnectionError
 
   constructor(details: ConnectionError) {
-    super(details.message)
+    super(textOf(details, 'message'))
     this.connectionError = details
   }
 }
@@ -190,8 +205,8 @@ const UNKNOWN_ISSUER = [
 const PEER_ALERT =
   /alert[ _](certificate.(required|unknown|expired)|bad.certificate|unknown.ca|access.denied|decrypt.error)/i
 
-function serverCertificateError(endpoint: string, what: string, hint: string): ConnectionError {
-  return connectionError('certificate-rejected', 'auth-failed', 'tls', `The certificate of ${endpoint} ${what}.`, hint)
+function serverCertificateError(endpoint: string, what: Text, hint: string): ConnectionError {
+  return connectionError('certificate-rejected', 'auth-failed', 'tls', t`The certificate of ${endpoint} ${what}.`, hint)
 }
 
 /** Converts a TLS handshake error. `given` has the CA and the client certificate that were used. */
@@ -291,13 +306,13 @@ export const tlsRequiredError = (endpoint: string, engine: Pick<EngineDescriptio
 export const wrongEngineError = (
   endpoint: string,
   { name, defaultPort }: Pick<EngineDescription, 'name' | 'defaultPort'>,
-  what: string,
+  what: Text,
 ): ConnectionError =>
   connectionError(
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} responds, but it is not ${name}: ${what}.`,
+    t`${endpoint} responds, but it is not ${name}: ${what}.`,
     isSocketFile(endpoint)
       ? 'Check the path of the socket file.'
       : `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
@@ -355,12 +370,12 @@ export const untrustedHostError = (endpoint: string): ConnectionError =>
   )
 
 /** `grant` is the command that grants the privilege. */
-export const missingPrivilegeError = (endpoint: string, privilege: string, grant: string): ConnectionError =>
+export const missingPrivilegeError = (endpoint: string, privilege: Text, grant: string): ConnectionError =>
   connectionError(
     'no-rights',
     'auth-failed',
     'auth',
-    `The user lacks ${privilege} at ${endpoint}.`,
+    t`The user lacks ${privilege} at ${endpoint}.`,
     `Grant it: ${grant}`,
   )
 
@@ -378,12 +393,12 @@ export const versionTooOldError = (
     `Quorate supports ${name} ${oldest} and later.`,
   )
 
-export const badResponseError = (endpoint: string, { name }: EngineDescription, reason: string): ConnectionError =>
+export const badResponseError = (endpoint: string, { name }: EngineDescription, reason: Text): ConnectionError =>
   connectionError(
     'bad-answer',
     'unknown',
     'status',
-    `The response of ${endpoint} cannot be read: ${reason}.`,
+    t`The response of ${endpoint} cannot be read: ${reason}.`,
     `Check that ${name} runs there, and read its log.`,
   )
 
@@ -396,12 +411,12 @@ export const responseTooLargeError = (endpoint: string, bytesMax: number): Conne
     'Check what runs at that port.',
   )
 
-export const missingSecretError = (what: string): ConnectionError => ({
+export const missingSecretError = (what: Text): ConnectionError => ({
   ...connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
-    `The ${what} was not saved on this machine.`,
+    t`The ${what} was not saved on this machine.`,
     'Enter it again to resume observing.',
   ),
   lacksSecret: true,

@@ -7,7 +7,9 @@ import { ENGINES } from '../driver-table'
 
 const RULES = ENGINES.flatMap(({ rules }) => rules)
 const ENGLISH_CATALOG = { ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, 'en') }
-const CHINESE_CATALOG = { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') }
+let chinese: Record<string, string> | undefined
+const chineseCatalog = (): Record<string, string> =>
+  (chinese ??= { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') })
 
 /** Formats a message in English, for the CLI, receivers, search and exports. */
 export const formatInEnglish = (message: LocalizedMessage): string => renderMessage(message, ENGLISH_CATALOG)
@@ -26,7 +28,7 @@ export function notificationText(
 ): string {
   const isChinese = /^zh\b/i.test(language === 'system' ? locale : language)
   return messages
-    .map((each) => (isChinese ? renderMessage(each, CHINESE_CATALOG, CHINESE.units) : formatInEnglish(each)))
+    .map((each) => (isChinese ? renderMessage(each, chineseCatalog(), CHINESE.units) : formatInEnglish(each)))
     .join(' ')
     .replaceAll('。 ', '。')
 }

@@ -1,5 +1,6 @@
 /** Helpers shared by the message broker drivers. Pure. */
 import type { EngineMetric } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { EngineMetricName } from '#core/observation'
 
 /** Returns the client with the most connections as `38 × billing 10.0.0.5`; undefined if there is none. */
@@ -10,25 +11,25 @@ export function mostFrequent(clients: readonly string[]): string | undefined {
   return most && `${most[1]} × ${most[0]}`
 }
 
-type MetricTexts = readonly [title: string, help: string]
 type MetricRow = readonly [
   EngineMetricName,
   EngineMetric['unit'],
   EngineMetric['whole'],
-  english: MetricTexts,
-  chinese: MetricTexts,
+  title: Translations,
+  help: Translations,
   rule?: EngineMetric['rule'],
   exhausted?: EngineMetric['exhausted'],
 ]
 
 export const defineBrokerMetrics = (rows: readonly MetricRow[]): EngineMetric[] =>
-  rows.map(([name, unit, whole, english, chinese, rule, exhausted]) => ({
+  rows.map(([name, unit, whole, title, help, rule, exhausted]) => ({
     name,
     unit,
     whole,
     ...(rule && { rule }),
     ...(exhausted && { exhausted }),
-    translations: { en: { title: english[0], help: english[1] }, 'zh-CN': { title: chinese[0], help: chinese[1] } },
+    title,
+    help,
   }))
 
 /**

@@ -4,6 +4,7 @@
  * lagging member does not count. Pure.
  */
 import type { EngineRule } from '#contract/engines'
+import { t } from '#core/base'
 import type { Reading } from '#core/observation'
 
 type Counts = Readonly<Record<string, bigint>>
@@ -85,21 +86,8 @@ export const positionRegressionRule = (engineId: string): EngineRule => ({
   limit: null,
   pendingForMs: 0,
   source: 'Quorate',
-  translations: {
-    en: {
-      title: 'Data regressed',
-      message:
-        'The cluster was wiped or restored, or another cluster responds at its addresses: {subject} regressed ({detail}), and no member that responded had the earlier data.',
-      cause: 'The members started without their data or from a backup, or the addresses now lead to other servers.',
-      advice:
-        'If you did not intend this, stop the writes, check where the addresses lead, and keep the data of members that are down. The alert ends after one hour.',
-    },
-    'zh-CN': {
-      title: '数据发生倒退',
-      message:
-        '集群已被清空或从备份恢复，或者这些地址上是另一个集群：{subject} 发生倒退（{detail}），且响应的成员都没有此前的数据。',
-      cause: '成员在没有数据的情况下启动或从备份启动，或者这些地址现在指向别的服务器。',
-      advice: '如果这不是有意为之，请停止写入，检查地址指向何处，并保留已停机成员的数据。此告警一小时后结束。',
-    },
-  },
+  title: t`Data regressed`,
+  message: t`The cluster was wiped or restored, or another cluster responds at its addresses: {subject} regressed ({detail}), and no member that responded had the earlier data.`,
+  cause: t`The members started without their data or from a backup, or the addresses now lead to other servers.`,
+  advice: t`If you did not intend this, stop the writes, check where the addresses lead, and keep the data of members that are down. The alert ends after one hour.`,
 })

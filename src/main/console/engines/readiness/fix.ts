@@ -1,5 +1,5 @@
 /** A fix is pasted as it is. So its commands have no placeholder for a value, and its notes are comments. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 
 /** A command, or a note. */
 export type Line = string | Translations
@@ -9,7 +9,7 @@ export const note = (en: string, chinese: string): Translations => ({ en, 'zh-CN
 
 export const linesOf = (...fixes: readonly Fix[]): Line[] => fixes.flat()
 
-export const RESTART = note('then restart it', '然后重启它')
+export const RESTART = t`then restart it`
 
 /** Joins the fixes of several members, each under the names of those that it is for. */
 export function onEach<Named extends { readonly name: string }>(
@@ -21,7 +21,7 @@ export function onEach<Named extends { readonly name: string }>(
   const groups = [...Map.groupBy(fixes, ({ lines }) => JSON.stringify(lines)).values()]
   return groups.flatMap((same) => {
     const names = same.map(({ name }) => name).join(', ')
-    const heading = namesOnlyFix || groups.length > 1 ? note(`on ${names}`, `在 ${names} 上`) : []
+    const heading = namesOnlyFix || groups.length > 1 ? t`on ${names}` : []
     return linesOf(heading, same[0]?.lines ?? [])
   })
 }

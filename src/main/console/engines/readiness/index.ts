@@ -1,13 +1,13 @@
 /** What a driver supplies for readiness: how to read a member, and its checks as data. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Failover, Finding, FindingArea } from '#contract/readiness'
 import type { NodeObservation } from '#core/observation'
 import type { Severity } from '#core/observe'
 import type { Fix } from './fix'
-import { identityOf, type Gap, type Sheet, type Words } from './sheet'
+import { identityOf, type Gap, type Sheet } from './sheet'
 
 export { linesOf, note, onEach, RESTART, type Fix, type Line } from './fix'
-export { identityOf, reasonOf, Sheet, type Gap, type Setting, type Words } from './sheet'
+export { identityOf, reasonOf, Sheet, type Gap, type Setting } from './sheet'
 
 /** A member as checks see it. */
 export interface Member {
@@ -38,10 +38,10 @@ export interface Check {
   /** The faulty value of the first, or a test. */
   readonly when: string | ((member: Member, value: string) => boolean)
   /** With `{members}`, `{value}`, and what is `{missing}` from a list. Default: "NAME is VALUE on MEMBERS". */
-  readonly title?: Words
-  readonly harm: Words
+  readonly title?: Translations
+  readonly harm: Translations
   /** What must hold before its commands are run. */
-  readonly needs?: Words
+  readonly needs?: Translations
   /** The right value of the first, a note in place of commands, or the fix of a member. */
   readonly fix: string | Translations | ((member: Member, value: string) => Fix)
   /** One member reads the fact for all, so the finding names none. */
@@ -78,7 +78,7 @@ export interface ReadinessRules {
   /** Limits that may be higher than the leader's. */
   readonly limits?: RegExp
   /** What a difference does, where more is known than that it applies after a promotion. */
-  readonly harms: readonly (readonly [RegExp, FindingArea, Words])[]
+  readonly harms: readonly (readonly [RegExp, FindingArea, Translations])[]
   /**
    * The only settings whose value is copied to a member that differs. Neither value is the safer one, and none keeps a
    * server from starting.
@@ -87,7 +87,7 @@ export interface ReadinessRules {
   /** Limits that are copied too, but only to raise them. */
   readonly raisable?: RegExp
   /** What a setting needs before it is changed. */
-  readonly needs?: readonly (readonly [RegExp, Words])[]
+  readonly needs?: readonly (readonly [RegExp, Translations])[]
   /** Returns the commands that set and save a value, in the place where the member has that setting. */
   assign(name: string, value: string, member: Member): Fix
   /** Whether an unsaved value was set at run time, and is of a kind that is meant to stay. */
@@ -96,40 +96,34 @@ export interface ReadinessRules {
   save?(name: string, member: Member): Fix
   duration?(leader: Member): Failover['duration']
   /** What an election loses, if that can be acknowledged writes. */
-  readonly loss?: Words
+  readonly loss?: Translations
 }
 
 export const SAVED_FILES: Omit<Gap, 'reason'> = {
   code: 'saved-settings',
-  title: ['Saved settings', '已保存的设置'],
+  title: t`Saved settings`,
   grant: 'quorate cluster service CLUSTER --detect',
 }
-export const ALL_SETTINGS = { code: 'settings', title: ['Settings', '设置'], isUnread: true } as const
+export const ALL_SETTINGS = { code: 'settings', title: t`Settings`, isUnread: true } as const
 
 export const HARMS = {
-  logins: ['Clients can be refused after a promotion', '提升后客户端可能被拒绝'],
-  capacity: ['Load that fits now can be rejected after a promotion', '当前可承受的负载在提升后可能被拒绝'],
-  results: ['The same request can give another result after a promotion', '提升后相同的请求可能得到不同的结果'],
-  timeouts: ['Requests or sessions time out differently after a promotion', '提升后请求或会话的超时行为会不同'],
-  durability: ['A promotion changes which writes survive a crash', '提升会改变哪些写入能在崩溃后保留'],
-  crash: ['A crash of the host loses acknowledged writes', '主机崩溃会丢失已确认的写入'],
-  corruption: ['A power loss or kernel crash can corrupt its data', '断电或内核崩溃可能损坏其数据'],
-  readOnly: ['It would reject writes after its promotion', '它被提升后会拒绝写入'],
-  asynchronous: ['A failover loses the writes that have not been replicated', '故障转移会丢失尚未复制的写入'],
-} as const satisfies Record<string, Words>
+  logins: t`Clients can be refused after a promotion`,
+  capacity: t`Load that fits now can be rejected after a promotion`,
+  results: t`The same request can give another result after a promotion`,
+  timeouts: t`Requests or sessions time out differently after a promotion`,
+  durability: t`A promotion changes which writes survive a crash`,
+  crash: t`A crash of the host loses acknowledged writes`,
+  corruption: t`A power loss or kernel crash can corrupt its data`,
+  readOnly: t`It would reject writes after its promotion`,
+  asynchronous: t`A failover loses the writes that have not been replicated`,
+} as const satisfies Record<string, Translations>
 
 export const NEEDS = {
-  memory: ['Its host must have the memory for this value.', '其主机必须有足够的内存来承受该值。'],
-  disk: ['Its volume must have room for this.', '其存储卷必须有足够的空间。'],
-  certificate: [
-    'TLS first needs a certificate and key of its own on that host, or the server does not start.',
-    '启用 TLS 前，该主机上必须有其自己的证书和私钥，否则服务器无法启动。',
-  ],
-  library: [
-    'Each library must first be installed on that host, or the server does not start.',
-    '必须先在该主机上安装每个库，否则服务器无法启动。',
-  ],
-} as const satisfies Record<string, Words>
+  memory: t`Its host must have the memory for this value.`,
+  disk: t`Its volume must have room for this.`,
+  certificate: t`TLS first needs a certificate and key of its own on that host, or the server does not start.`,
+  library: t`Each library must first be installed on that host, or the server does not start.`,
+} as const satisfies Record<string, Translations>
 
 /** Matches whole names. The patterns are separated by white space, and `*` is any text. */
 export const named = (patterns: string): RegExp =>

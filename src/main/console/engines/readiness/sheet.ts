@@ -1,9 +1,6 @@
 /** What was read from one member. Secrets are redacted as they are entered. */
 import { createHmac, randomBytes } from 'node:crypto'
-import { oneLine, redactMessage, redactSecrets, redactSetting } from '#core/base'
-
-/** English and Chinese. */
-export type Words = readonly [string, string]
+import { oneLine, redactMessage, redactSecrets, redactSetting, type Translations } from '#core/base'
 
 export interface Setting {
   /** Empty if it is not set. */
@@ -20,7 +17,7 @@ export interface Setting {
 /** Something that could not be read. */
 export interface Gap {
   readonly code: string
-  readonly title: Words
+  readonly title: Translations
   readonly grant: string | null
   readonly reason: string
   /** It is the bulk of the member's settings. */

@@ -1,5 +1,5 @@
 /** What a driver provides for its sessions to be listed and ended. */
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { Session, SessionVerb } from '#contract/sessions'
 import type { Context } from '../../operations/verb'

@@ -1,9 +1,7 @@
 /** A session as users see it: redacted, bounded, and with the verbs that it allows. */
 import { createHash } from 'node:crypto'
-import type { Translations } from '#contract/engines'
+import { redactMessage, t, type Translations } from '#core/base'
 import type { ListedSession, SessionVerb } from '#contract/sessions'
-import { redactMessage } from '#core/base'
-import { text } from '../../operations/verb'
 import { STATEMENT_CHARACTERS_MAX, type EngineSessions, type RawSession, type SessionIdentity } from './driver'
 
 const NAME_CHARACTERS_MAX = 200
@@ -16,23 +14,14 @@ export const isBusy = ({ state }: RawSession): boolean => state === 'active' || 
 export function whyRefused(verb: SessionVerb, session: RawSession): Translations | null {
   const { kind, refusal, awaitsReplica, isEnding } = session
   if (kind === 'replay' || kind === 'replication')
-    return text(
-      'It is a replication worker, and ending it would interrupt replication.',
-      '这是复制进程，结束它会中断复制。',
-    )
+    return t`It is a replication worker, and ending it would interrupt replication.`
   if (refusal) return refusal
-  if (kind !== 'client' && kind !== 'maintenance') return text('It belongs to the engine itself.', '它属于引擎自身。')
+  if (kind !== 'client' && kind !== 'maintenance') return t`It belongs to the engine itself.`
   if (awaitsReplica)
-    return text(
-      'Its commit may be waiting for a standby. Ending it would leave a write that no standby has confirmed.',
-      '它的提交可能正在等待备库。结束它会留下未经任何备库确认的写入。',
-    )
-  if (isEnding) return text('It was terminated already, and is rolling back.', '它已被终止，正在回滚。')
+    return t`Its commit may be waiting for a standby. Ending it would leave a write that no standby has confirmed.`
+  if (isEnding) return t`It was terminated already, and is rolling back.`
   return verb === 'cancel' && !isBusy(session)
-    ? text(
-        'No query is running, so cancelling has no effect. Terminate it instead.',
-        '没有正在运行的查询，取消不起作用。请改为终止。',
-      )
+    ? t`No query is running, so cancelling has no effect. Terminate it instead.`
     : null
 }
 

@@ -1,9 +1,9 @@
 /** The verbs `cancel` and `terminate`. Viewers can read plans, so no statement enters one. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation, VerbDescription } from '#contract/plans'
 import { SESSION_VERBS, type SessionVerb } from '#contract/sessions'
 import { formatDuration } from '#core/observe'
-import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Verb } from '../../operations/verb'
+import { memberName, OperationError, type ClusterSnapshot, type Context, type Verb } from '../../operations/verb'
 import { retry } from '../../platform/time/wait'
 import type { EngineSessions, RawSession, SessionIdentity, SessionServer } from './driver'
 import { cleanName, isBusy, refOf, whyRefused } from './listed'
@@ -12,33 +12,21 @@ const UNTIL_ENDED = { timeoutMs: 10_000, intervalMs: 200 }
 /** A pool hands its connections on, so a plan for a lasting transaction holds only for that one. */
 const LASTING_MS = 1_000
 
-const SET_OPERATOR = text(
-  'Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE',
-  '监控账号应保持只读。请在“设置”页中输入具有该权限的账号，或运行：quorate cluster operator CLUSTER --user USER --password-file FILE',
-)
+const SET_OPERATOR = t`Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`
 
 const DESCRIPTIONS: Readonly<Record<SessionVerb, Pick<VerbDescription, 'title' | 'description' | 'risk'>>> = {
   cancel: {
-    title: text('Cancel a query', '取消查询'),
-    description: text(
-      'Makes the running statement of a session fail, and keeps its connection.',
-      '使会话正在运行的语句失败，并保留其连接。',
-    ),
+    title: t`Cancel a query`,
+    description: t`Makes the running statement of a session fail, and keeps its connection.`,
     risk: 'none',
   },
   terminate: {
-    title: text('Terminate a session', '终止会话'),
-    description: text(
-      'Ends a session, which rolls back its transaction and releases its locks.',
-      '结束会话，回滚其事务并释放其锁。',
-    ),
+    title: t`Terminate a session`,
+    description: t`Ends a session, which rolls back its transaction and releases its locks.`,
     risk: 'can-lose-data',
   },
 }
-const LOOK_AGAIN = text(
-  'List the member’s sessions again, and make a new plan.',
-  '请重新查看该成员的会话，然后重新生成计划。',
-)
+const LOOK_AGAIN = t`List the member’s sessions again, and make a new plan.`
 
 interface Target extends SessionIdentity {
   readonly who: string
@@ -59,12 +47,9 @@ const serverOf = (context: Context<unknown>, { moment }: ClusterSnapshot, member
 })
 
 function lossOf({ transactionMs }: Target): Translations {
-  if (transactionMs === null) return text('Whatever the session has not committed.', '该会话尚未提交的内容。')
+  if (transactionMs === null) return t`Whatever the session has not committed.`
   const age = formatDuration(Math.max(0, transactionMs))
-  return text(
-    `The uncommitted work of its transaction, which began ${age} ago.`,
-    `其事务（开始于 ${age} 前）中尚未提交的内容。`,
-  )
+  return t`The uncommitted work of its transaction, which began ${age} ago.`
 }
 
 const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, Target | null> => ({
@@ -81,10 +66,7 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
     if (target === null)
       return {
         code: 'no-candidate',
-        message: text(
-          `${name} has no session ${session}. It may have ended.`,
-          `${name} 上没有会话 ${session}，它可能已经结束。`,
-        ),
+        message: t`${name} has no session ${session}. It may have ended.`,
         advice: LOOK_AGAIN,
       }
     const { id, who } = target
@@ -97,10 +79,7 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
             ? Math.abs((now.statementId ?? 0) - (target.statementId ?? 0)) <= (engine.statementIdSlack ?? 0)
             : target.transactionId === null || target.transactionId === now.transactionId),
       )
-    const gone: Explanation = {
-      message: text(`Session ${id} has ended, or gone on to other work.`, `会话 ${id} 已结束，或已转去执行其他工作。`),
-      advice: LOOK_AGAIN,
-    }
+    const gone: Explanation = { message: t`Session ${id} has ended, or gone on to other work.`, advice: LOOK_AGAIN }
     const refusalOf = (now: RawSession | undefined): Explanation | null => {
       const message = now && whyRefused(verb, now)
       return message ? { message } : null
@@ -109,29 +88,27 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
       now !== undefined && !now.isEnding && (verb === 'terminate' || isBusy(now))
     const label = who ? `${id} (${who})` : id
     const title =
-      verb === 'cancel'
-        ? text(`Cancel the query of session ${label} on ${name}`, `取消 ${name} 上会话 ${label} 的查询`)
-        : text(`Terminate session ${label} on ${name}`, `终止 ${name} 上的会话 ${label}`)
+      verb === 'cancel' ? t`Cancel the query of session ${label} on ${name}` : t`Terminate session ${label} on ${name}`
     const { canLose } = cluster.derivation.margin
     return {
-      summary: text(`${title.en}.`, `${title['zh-CN']}。`),
+      summary: t`${title}.`,
       tolerates: { during: canLose, after: canLose },
       ...(verb === 'terminate' && { loss: lossOf(target) }),
-      undo: text('None. The client gets an error, and may try again.', '无法撤销。客户端会收到错误，并可以重试。'),
+      undo: t`None. The client gets an error, and may try again.`,
       conditions: [
         {
           code: 'same-session',
-          text: text('It is still the same session, at the same work', '仍是同一个会话，且在执行同一项工作'),
+          text: t`It is still the same session, at the same work`,
           check: async (context) => ((await find(context)) ? null : gone),
         },
         {
           code: 'session-can-end',
-          text: text('It is a client’s work, and waits for no standby', '这是客户端的工作，且没有在等待备库'),
+          text: t`It is a client’s work, and waits for no standby`,
           check: async (context) => refusalOf(await find(context)),
         },
         {
           code: 'privileges',
-          text: text('The login may end it', '该账号有权结束它'),
+          text: t`The login may end it`,
           async check(context) {
             const now = await find(context)
             if (now === undefined || refusalOf(now)) return null
@@ -157,14 +134,10 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
             const after = await retry(() => find(context).catch(() => now), goesOn, UNTIL_ENDED)
             if (goesOn(after))
               throw new OperationError({
-                message: text(
-                  `Session ${id} was signalled, and was not seen to stop.`,
-                  `已向会话 ${id} 发出信号，但未观察到它停止。`,
-                ),
+                message: t`Session ${id} was signalled, and was not seen to stop.`,
                 advice: LOOK_AGAIN,
               })
-            if (after?.isEnding)
-              context.report(text('Its locks stay until its rollback has ended.', '它的锁会保留到回滚结束。'))
+            if (after?.isEnding) context.report(t`Its locks stay until its rollback has ended.`)
           },
         },
       ],

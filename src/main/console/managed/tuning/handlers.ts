@@ -3,7 +3,7 @@ import { needsApproval } from '#contract/approvals'
 import { CHANGE_CALL, isOperationInProgress } from '#contract/managed-change'
 import type { Mode } from '#contract/operation-settings'
 import type { Tuning, TuningAction, TuningAdvice, tuningContract } from '#contract/tuning'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { LoadedGroup } from '#core/foresight'
 import { derive, isMoveFinished, leaderOf, placementIn } from '#core/observe'
 import { optionNames, supported } from '#managed/core/protocols'
@@ -20,7 +20,7 @@ import { timingOf } from '../node-config'
 import { groupOfEntry, respondingNodes } from '../shards/groups'
 import type { Registry } from '../../clusters/registry'
 import { leaderAdvice } from './leader'
-import { Measurements, text } from './measurements'
+import { Measurements } from './measurements'
 import { Rebalancer, rebalancingSchema } from './rebalancer'
 import { attachedTimeoutAdvice, managedTimeoutAdvice, reportedTimeoutMs, TOO_EARLY } from './timeout'
 
@@ -50,13 +50,9 @@ const unknownTimeout = (reason: TuningAdvice['text']): TuningAdvice => ({
   verdict: 'unknown',
   text: reason,
 })
-const NO_GUIDANCE = unknownTimeout(
-  text('Quorate has no advice on the timeouts of this kind of cluster.', 'Quorate 对此类集群的超时设置没有建议。'),
-)
-const NOT_RUN = unknownTimeout(
-  text('Advice on a managed cluster needs the console that runs it.', '对托管集群的建议需要运行该集群的控制台。'),
-)
-const ALONE = unknownTimeout(text('A single voter has no elections to tune.', '只有一个投票成员，无需调整选举。'))
+const NO_GUIDANCE = unknownTimeout(t`Quorate has no advice on the timeouts of this kind of cluster.`)
+const NOT_RUN = unknownTimeout(t`Advice on a managed cluster needs the console that runs it.`)
+const ALONE = unknownTimeout(t`A single voter has no elections to tune.`)
 
 function settledGroups({ managed, live }: Sources, clusterId: string): readonly LoadedGroup[] | null {
   const [state, view] = [managed.cluster(clusterId)?.state(), live.lastPublishedView(clusterId)]
@@ -135,9 +131,9 @@ export function openTuner(sources: Sources): Tuner {
     perform: (clusterId, action) => perform(sources, clusterId, action),
     whyHeld: (clusterId) => {
       const info = registry.get(clusterId)
-      if (sources.modeOf(clusterId) !== 'operate') return text('the cluster is read-only.', '集群为只读模式。')
-      if (info && needsApproval(info)) return text('changes of this cluster need approval.', '此集群的变更需要审批。')
-      return sources.mayAct() ? null : text('it needs a running, active console.', '需要一个正在运行的活动控制台。')
+      if (sources.modeOf(clusterId) !== 'operate') return t`the cluster is read-only.`
+      if (info && needsApproval(info)) return t`changes of this cluster need approval.`
+      return sources.mayAct() ? null : t`it needs a running, active console.`
     },
   })
   const timer = setInterval(() => void rebalancer.tick(), SAMPLE_EVERY_MS).unref()

@@ -1,8 +1,9 @@
 /** Advice on which member should lead. */
 import type { TuningAdvice } from '#contract/tuning'
+import { asTranslations, t } from '#core/base'
 import { bestLeader, commitLatencyMs, delayOf, type Voter } from '#core/foresight'
 import type { TopologyNode } from '#core/observe'
-import { ms, text, type Measurements } from './measurements'
+import { ms, type Measurements } from './measurements'
 import { TOO_EARLY } from './timeout'
 
 const topic = 'leader'
@@ -26,41 +27,27 @@ export function leaderAdvice(
     return {
       topic,
       verdict: 'too-early',
-      text: text(
-        'Too early to tell: members are compared by their flush times, which are measured only during writes.',
-        '数据不足，尚无法判断：成员按刷盘时间比较，而刷盘时间只在有写入时才能测得。',
-      ),
+      text: t`Too early to tell: members are compared by their flush times, which are measured only during writes.`,
     }
   if (voters.some(({ roundTripsMs }) => [...roundTripsMs.values()].some(Number.isNaN)))
     return { topic, verdict: 'too-early', text: TOO_EARLY }
   const leader = voters.find(({ id }) => id === leaderId)
-  if (leader === undefined)
-    return {
-      topic,
-      verdict: 'unknown',
-      text: text('There is no leader to compare with.', '当前没有可供比较的领导者。'),
-    }
+  if (leader === undefined) return { topic, verdict: 'unknown', text: t`There is no leader to compare with.` }
   const candidates = voters.filter(({ role, reachability }) => reachability === 'ok' && role !== 'witness')
   const best = bestLeader(leader, candidates, voters)
   const latency = (voter: Voter): string => ms(commitLatencyMs(voter, voters))
   const name = voters.find(({ id }) => id === best.id)?.name ?? best.id
-  const basis = hasLinks ? text('', '') : text(' by flush times alone', '仅按刷盘时间估计，')
+  const basis = hasLinks ? asTranslations('') : t` by flush times alone`
   return best === leader
     ? {
         topic,
         verdict: 'fine',
-        text: text(
-          `${name} is fine as the leader: a commit takes about ${latency(leader)}${basis.en}, and no other member would be clearly faster.`,
-          `${name} 适合担任领导者：${basis['zh-CN']}一次提交约需 ${latency(leader)}，其他成员不会明显更快。`,
-        ),
+        text: t`${name} is fine as the leader: a commit takes about ${latency(leader)}${basis}, and no other member would be clearly faster.`,
       }
     : {
         topic,
         verdict: 'change',
-        text: text(
-          `Let ${name} lead: a commit would take about ${latency(best)}${basis.en}, instead of ${latency(leader)} under ${leader.name}.`,
-          `建议由 ${name} 领导：${basis['zh-CN']}一次提交约需 ${latency(best)}，而由 ${leader.name} 领导时为 ${latency(leader)}。`,
-        ),
+        text: t`Let ${name} lead: a commit would take about ${latency(best)}${basis}, instead of ${latency(leader)} under ${leader.name}.`,
         action: { kind: 'switchover', to: best.id },
       }
 }

@@ -1,7 +1,6 @@
 /** The recorded delays of a cluster's members. */
-import type { Translations } from '#contract/engines'
+import { UNIT_MS, type Translations } from '#core/base'
 import type { Metric, SeriesPoints, SeriesQuery } from '#contract/history'
-import { UNIT_MS } from '#core/base'
 import { delayOf, type Delay } from '#core/foresight'
 
 export const text = (en: string, zh: string): Translations => ({ en, 'zh-CN': zh })

@@ -1,11 +1,9 @@
 /** Follows the advice on the spread by itself, one step per interval, for the clusters that have opted in. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Result, type Translations } from '#core/base'
 import { clusterId as clusterIdSchema } from '#contract/fields'
 import { rebalanceEveryMs, type Rebalancing, type TuningAction, type TuningAdvice } from '#contract/tuning'
-import type { Result } from '#core/base'
 import { SKEW_MAX, skewOf, type LoadedGroup } from '#core/foresight'
-import { text } from './measurements'
 import { spreadAdvice } from './spread'
 
 export const rebalancingSchema = v.array(
@@ -59,16 +57,13 @@ export class Rebalancer {
 
   status(clusterId: string): Rebalancing {
     const everyMs = this.#entryOf(clusterId)?.everyMs ?? null
-    if (everyMs === null) return { everyMs, text: text('Automatic rebalancing is off.', '自动均衡已关闭。') }
+    if (everyMs === null) return { everyMs, text: t`Automatic rebalancing is off.` }
     const [held, seconds] = [this.#ports.whyHeld(clusterId), everyMs / 1_000]
     return {
       everyMs,
       text: held
-        ? text(`Automatic rebalancing is on, but waits: ${held.en}`, `自动均衡已开启，但处于等待状态：${held['zh-CN']}`)
-        : text(
-            `Automatic rebalancing is on: at most one step in ${seconds} s, each in the audit log.`,
-            `自动均衡已开启：每 ${seconds} 秒最多执行一步，每一步都记入审计日志。`,
-          ),
+        ? t`Automatic rebalancing is on, but waits: ${held}`
+        : t`Automatic rebalancing is on: at most one step in ${seconds} s, each in the audit log.`,
     }
   }
 

@@ -1,6 +1,6 @@
 /** Advice on the election timeout. */
 import { setImmediate } from 'node:timers/promises'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { TimeoutGuidance, Trial, TuningAdvice } from '#contract/tuning'
 import {
   delayOf,
@@ -20,10 +20,7 @@ const topic = 'election-timeout'
 /** The longest that a replay holds the console's thread. */
 const SLICE_MS = 5
 
-export const TOO_EARLY = text(
-  `Too early to tell: it takes ${TUNING_SAMPLES_MIN} samples of the members' delays from the last hour.`,
-  `数据不足，尚无法判断：需要最近一小时内成员延迟的 ${TUNING_SAMPLES_MIN} 个样本。`,
-)
+export const TOO_EARLY = t`Too early to tell: it takes ${TUNING_SAMPLES_MIN} samples of the members' delays from the last hour.`
 
 const joined = (...parts: readonly Translations[]): Translations =>
   text(parts.map(({ en }) => en).join(' '), parts.map((each) => each['zh-CN']).join(''))
@@ -31,41 +28,25 @@ const joined = (...parts: readonly Translations[]): Translations =>
 const known = (delays: readonly (Delay | null)[]): Delay[] => delays.filter((each) => each !== null)
 
 const roundTripText = ({ typicalMs, tailMs }: Delay): Translations =>
-  text(
-    `The slowest round trip between members takes ${ms(typicalMs)} (99th percentile: ${ms(tailMs)}).`,
-    `成员之间最慢的往返时间为 ${ms(typicalMs)}（第 99 百分位：${ms(tailMs)}）。`,
-  )
+  t`The slowest round trip between members takes ${ms(typicalMs)} (99th percentile: ${ms(tailMs)}).`
 
 const flushText = (flushes: readonly Delay[]): Translations => {
   const { typicalMs, tailMs } = slowest(flushes)
   return flushes.length === 0
-    ? text('Flush times were not measured.', '未测得刷盘时间。')
-    : text(
-        `The slowest flush takes ${ms(typicalMs)} (99th percentile: ${ms(tailMs)}).`,
-        `最慢的刷盘时间为 ${ms(typicalMs)}（第 99 百分位：${ms(tailMs)}）。`,
-      )
+    ? t`Flush times were not measured.`
+    : t`The slowest flush takes ${ms(typicalMs)} (99th percentile: ${ms(tailMs)}).`
 }
 
 const verdictText = (currentMs: number, advisedMs: number, isFine: boolean): Translations =>
   isFine
-    ? text(`The election timeout of ${ms(currentMs)} is fine.`, `${ms(currentMs)} 的选举超时是合适的。`)
-    : text(
-        `${advisedMs > currentMs ? 'Raise' : 'Lower'} the election timeout from ${ms(currentMs)} to ${ms(advisedMs)}.`,
-        `建议将选举超时从 ${ms(currentMs)} ${advisedMs > currentMs ? '提高' : '降低'}到 ${ms(advisedMs)}。`,
-      )
+    ? t`The election timeout of ${ms(currentMs)} is fine.`
+    : t`${advisedMs > currentMs ? t`Raise` : t`Lower`} the election timeout from ${ms(currentMs)} to ${ms(advisedMs)}.`
 
 function failoverText({ failoverMs: before }: Trial, { failoverMs: after }: Trial): Translations {
-  if (after === null) return text('no failover that completes', '故障转移无法完成')
-  if (before === null)
-    return text(
-      `failover in ${ms(after)} instead of no stable leader`,
-      `故障转移耗时 ${ms(after)}，而当前设置下没有稳定的领导者`,
-    )
+  if (after === null) return t`no failover that completes`
+  if (before === null) return t`failover in ${ms(after)} instead of no stable leader`
   const [difference, isSlower] = [ms(Math.abs(after - before)), after > before]
-  return text(
-    `failover ${difference} ${isSlower ? 'slower' : 'faster'}`,
-    `故障转移${isSlower ? '慢' : '快'} ${difference}`,
-  )
+  return t`failover ${difference} ${isSlower ? t`slower` : t`faster`}`
 }
 
 function replayText({ durationMs, current, advised }: NonNullable<TuningAdvice['replay']>): Translations {
@@ -78,10 +59,7 @@ function replayText({ durationMs, current, advised }: NonNullable<TuningAdvice['
   )
 }
 
-const MARGIN_ONLY = text(
-  'The change only adds a margin: the replay had no needless election with the present timeout.',
-  '此调整只是增加余量：回放中，当前的超时设置没有引发不必要的选举。',
-)
+const MARGIN_ONLY = t`The change only adds a margin: the replay had no needless election with the present timeout.`
 
 async function inSlices<Value>(steps: Generator<undefined, Value>): Promise<Value> {
   for (;;) {
@@ -175,20 +153,11 @@ export function attachedTimeoutAdvice(
   const [advised, usual] = [ms(advisedMs), ms(defaultMs)]
   const summary =
     verdict === 'unknown'
-      ? text(
-          `If the members are as far from each other as from the console, the election timeout should be ${advised}.`,
-          `如果成员之间的距离与它们到控制台的距离相当，选举超时应为 ${advised}。`,
-        )
+      ? t`If the members are as far from each other as from the console, the election timeout should be ${advised}.`
       : currentMs !== null
         ? verdictText(currentMs, advisedMs, verdict === 'fine')
-        : text(
-            `Quorate cannot read the election timeout in force. Check that it is at least ${advised}; the default is ${usual}.`,
-            `Quorate 无法读取当前生效的选举超时。请确认它不低于 ${advised}；默认值为 ${usual}。`,
-          )
-  const distance = text(
-    `Judging by the console's own round trips, those between members take ${ms(low.typicalMs)} to ${ms(high.typicalMs)}.`,
-    `根据控制台自身的往返时间推算，成员之间的往返时间在 ${ms(low.typicalMs)} 到 ${ms(high.typicalMs)} 之间。`,
-  )
+        : t`Quorate cannot read the election timeout in force. Check that it is at least ${advised}; the default is ${usual}.`
+  const distance = t`Judging by the console's own round trips, those between members take ${ms(low.typicalMs)} to ${ms(high.typicalMs)}.`
   return {
     ...cited,
     verdict: currentMs === null ? 'unknown' : verdict,

@@ -1,7 +1,6 @@
 /** Turns the failures of managed clusters, which are in English, into the explanations and errors of operations. */
-import type { Translations } from '#contract/engines'
+import type { Failure, Result, Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
-import type { Failure, Result } from '#core/base'
 import { OperationError, text } from '../../operations/verb'
 
 /** By code: what happened, and what to do. */

@@ -1,7 +1,8 @@
 /** Gives operations their handle on a managed cluster. */
 import type { ClusterInfo, ClusterView } from '#contract/clusters'
+import { t } from '#core/base'
 import type { OperableCluster } from '../../operations/ports'
-import { OperationError, text } from '../../operations/verb'
+import { OperationError } from '../../operations/verb'
 import type { ManagedClusters } from '../managed-clusters'
 import { explain } from './failures'
 import { memberVerbs } from './members'
@@ -12,7 +13,7 @@ import { restart, upgrade } from './restart'
 import { switchover } from './switchover'
 import { openLock, type Target } from './target'
 
-const DELETED = { message: text('The cluster was deleted.', '集群已被删除。') }
+const DELETED = { message: t`The cluster was deleted.` }
 
 /** Returns null if the files of the cluster cannot be read. */
 export function operableManagedCluster(

@@ -1,9 +1,9 @@
 /** The steps of a membership change. The group ignores a request that it has carried out, so each can be repeated. */
 import type { ManagedMemberChange, MemberChanged } from '#contract/managed'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { MemberKind } from '#managed/core/machine'
 import type { HostSpec } from '../../hosts'
-import { OperationError, text, type Context, type Step } from '../../operations/verb'
+import { OperationError, type Context, type Step } from '../../operations/verb'
 import { addMember, checkRoom, nextNodeId, removeMember, risksWrites, startJoiningNode } from '../add-remove-member'
 import type { Cluster } from '../cluster'
 import { withRetries } from '../control-requests'
@@ -56,7 +56,7 @@ export class MemberSteps {
   }
 
   add(nodeId: string, kind: MemberKind): Step<RunLock>[] {
-    const title = text(`Start ${nodeId} and add it`, `启动 ${nodeId} 并将其加入`)
+    const title = t`Start ${nodeId} and add it`
     const command = `start ${nodeId}\nchange-members add ${nodeId} ${kind}`
     // A sharded cluster chooses its voters itself.
     const add = this.#final(nodeId, { id: 'add', title, command }, (context) =>
@@ -76,7 +76,7 @@ export class MemberSteps {
   }
 
   promote(nodeId: string): Step<RunLock>[] {
-    const title = text(`Make ${nodeId} a voter`, `将 ${nodeId} 设为投票成员`)
+    const title = t`Make ${nodeId} a voter`
     const command = `change-members set ${nodeId} voter`
     return [
       this.#final(nodeId, { id: 'promote', title, command }, async (context) => {
@@ -87,7 +87,7 @@ export class MemberSteps {
   }
 
   remove(nodeId: string): Step<RunLock>[] {
-    const title = text(`Remove ${nodeId} and delete its directory`, `移除 ${nodeId} 并删除其目录`)
+    const title = t`Remove ${nodeId} and delete its directory`
     const command = `change-members remove ${nodeId}\nstop ${nodeId}`
     return [
       this.#final(nodeId, { id: 'remove', title, command }, async (context) => {
@@ -109,12 +109,12 @@ export class MemberSteps {
     const [target, swap] = [this.#target, { old, by, kind, acceptLoss: this.#acceptLoss }]
     const joinText = {
       id: 'join',
-      title: text(`Start ${by}, and let it catch up`, `启动 ${by} 并等待其追上进度`),
+      title: t`Start ${by}, and let it catch up`,
       command: `start ${by}\nchange-members add ${by} learner`,
     }
     const swapText = {
       id: 'swap',
-      title: text(`Swap ${old} for ${by}, and delete its directory`, `用 ${by} 换下 ${old} 并删除其目录`),
+      title: t`Swap ${old} for ${by}, and delete its directory`,
       command: `change-members promote ${by}, remove ${old}\nstop ${old}`,
     }
     const mayVote = (): boolean => this.#stored(old) === undefined || isSwapping(target.cluster().operations.older)
@@ -134,9 +134,7 @@ export class MemberSteps {
         isDone: async () => hasJoined && (kind === 'witness' || mayVote() || isCaughtUp()),
         undo: async (context) => {
           if (!mayVote()) return this.#leave(context, by)
-          throw new OperationError({
-            message: text(`${by} may have replaced ${old}.`, `${by} 可能已经替换了 ${old}。`),
-          })
+          throw new OperationError({ message: t`${by} may have replaced ${old}.` })
         },
       },
       this.#final(old, swapText, (context) => this.#swap(context, swap)),
@@ -145,7 +143,7 @@ export class MemberSteps {
 
   /** For a fixed membership: the member returns under its own name. */
   rebuild(nodeId: string): Step<RunLock>[] {
-    const title = text(`Delete the log of ${nodeId} and start it`, `删除 ${nodeId} 的日志并启动它`)
+    const title = t`Delete the log of ${nodeId} and start it`
     return [
       this.#final(nodeId, { id: 'rebuild', title, command: `start ${nodeId}` }, (context) =>
         this.#begin(context, async (cluster, isRepeated) => {
@@ -178,7 +176,7 @@ export class MemberSteps {
       ...catchUpText(nodeId),
       memberId: nodeId,
       timeoutMs: 2 * MANAGED_LIMITS.replaceCatchUpTimeoutMs,
-      advice: text('Check its status and its links, then continue.', '请检查其状态和链路，然后继续此操作。'),
+      advice: t`Check its status and its links, then continue.`,
       isDone: async () => {
         await this.#target.cluster().refresh()
         return isReady() && (status ??= statusOf(this.#target.cluster(), nodeId))().isCaughtUp()
@@ -250,6 +248,6 @@ export class MemberSteps {
 
 const catchUpText = (nodeId: string): StepText => ({
   id: 'catch-up',
-  title: text(`Wait until ${nodeId} has caught up`, `等待 ${nodeId} 追上进度`),
+  title: t.context('managed')`Wait until ${nodeId} has caught up`,
   command: '',
 })

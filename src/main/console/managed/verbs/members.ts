@@ -1,12 +1,12 @@
 /** The verbs that change the membership: add, promote, remove, replace and rebuild. */
-import type { Translations } from '#contract/engines'
+import { asTranslations, t, type Translations } from '#core/base'
 import type { ManagedMemberChange } from '#contract/managed'
 import type { Explanation } from '#contract/plans'
 import type { MemberKind } from '#managed/core/machine'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '#managed/core/protocols'
 import type { HostSpec } from '../../hosts'
 import type { DirectPlan } from '../../operations/planner'
-import { text, type ClusterSnapshot, type Condition, type Procedure } from '../../operations/verb'
+import type { ClusterSnapshot, Condition, Procedure } from '../../operations/verb'
 import { holdersAtRisk, nextNodeId } from '../add-remove-member'
 import type { Cluster } from '../cluster'
 import { remoteHostsOf } from '../manifests'
@@ -67,22 +67,19 @@ function conditionsOf({ cluster }: Target, change: ManagedMemberChange, newId: s
   return [
     {
       code: 'change-possible',
-      text: text('The cluster can make this change now', '集群当前可以执行此变更'),
+      text: t`The cluster can make this change now`,
       timeoutMs: CONDITION_TIMEOUT_MS,
       check: async () => whyFailed(await checkMemberPlan(cluster(), { change, newId })),
     },
     {
       code: 'keeps-quorum',
-      text: text('A quorum responds afterwards', '变更后有响应的成员仍满足法定人数'),
+      text: t`A quorum responds afterwards`,
       check: () =>
         (toleranceAfter(cluster(), membersOf(cluster()), change) ?? 0) >= 0
           ? null
           : {
-              message: text('Too few of the remaining members respond.', '剩余成员中有响应的太少。'),
-              advice: text(
-                'First bring back, replace or remove the members that are not responding.',
-                '请先恢复、替换或移除无响应的成员。',
-              ),
+              message: t`Too few of the remaining members respond.`,
+              advice: t`First bring back, replace or remove the members that are not responding.`,
             },
     },
   ]
@@ -104,15 +101,10 @@ function common(
     risk: holders.length > 0 ? 'can-lose-data' : pauseMs === null ? 'none' : 'pauses-writes',
     tolerates: { during: canLose === null ? null : Math.min(canLose, after ?? canLose), after },
     ...(pauseMs !== null && { pause: { expectedMs: pauseMs } }),
-    ...(holders.length > 0 && {
-      loss: text(
-        `Acknowledged writes that exist only on ${holderNames.en}.`,
-        `仅存在于 ${holderNames['zh-CN']} 上的已确认写入。`,
-      ),
-    }),
+    ...(holders.length > 0 && { loss: t`Acknowledged writes that exist only on ${holderNames}.` }),
     warnings: [
-      silent.length > 0 && text(`Not responding: ${silentNames.en}.`, `无响应：${silentNames['zh-CN']}。`),
-      after === 0 && text('Afterwards, one more failure stops writes.', '此后再有一个成员故障，写入就会停止。'),
+      silent.length > 0 && t`Not responding: ${silentNames}.`,
+      after === 0 && t`Afterwards, one more failure stops writes.`,
     ].filter((each) => each !== false),
     isPersistent: true,
     conditions: conditionsOf(target, change, newId),
@@ -125,8 +117,7 @@ function hostField(host: string | undefined): { readonly host?: { name: string; 
   const [name, address] = host?.split('=', 2) ?? []
   return name ? { host: { name, ...(address && { address }) } } : {}
 }
-const onHost = (host: string | undefined): Translations =>
-  host ? text(` on ${host}`, `（位于 ${host}）`) : text('', '')
+const onHost = (host: string | undefined): Translations => (host ? t` on ${host}` : asTranslations(''))
 const hostInput = (cluster: Cluster) => (remoteHostsOf(cluster.file).length > 0 ? { host: 'optional' as const } : {})
 
 /** Only a loss that the plan states, or that the call accepts, is accepted. */
@@ -149,33 +140,27 @@ function leaving(
 const ADDITIONS = {
   voter: {
     id: 'add',
-    title: text('Add a member', '添加成员'),
-    description: text(
-      'Starts a new member, which votes once it has caught up.',
-      '启动一个新成员，它追上进度后参与投票。',
-    ),
-    as: text('a voter', '投票成员'),
+    title: t`Add a member`,
+    description: t`Starts a new member, which votes once it has caught up.`,
+    as: t`a voter`,
   },
   learner: {
     id: 'add-learner',
-    title: text('Add a learner', '添加学习者'),
-    description: text('Starts a member that receives the log and does not vote.', '启动一个接收日志但不投票的成员。'),
-    as: text('a learner', '学习者'),
+    title: t`Add a learner`,
+    description: t`Starts a member that receives the log and does not vote.`,
+    as: t`a learner`,
   },
   witness: {
     id: 'add-witness',
-    title: text('Add a witness', '添加见证者'),
-    description: text(
-      'Starts a member that votes, holds no data and never leads.',
-      '启动一个只投票、不保存数据也从不领导的成员。',
-    ),
-    as: text('a witness', '见证者'),
+    title: t`Add a witness`,
+    description: t`Starts a member that votes, holds no data and never leads.`,
+    as: t`a witness`,
   },
 } as const
 
 function add(target: Target, kind: MemberKind): ManagedVerb<Facts> {
   const { as, ...about } = ADDITIONS[kind]
-  const role = target.cluster().file.shards === undefined ? as : text('a member without replicas', '暂无副本的成员')
+  const role = target.cluster().file.shards === undefined ? as : t`a member without replicas`
   return {
     ...about,
     risk: 'none',
@@ -187,79 +172,66 @@ function add(target: Target, kind: MemberKind): ManagedVerb<Facts> {
       const change = { kind: 'add', member: kind, ...hostField(host) } as const
       return {
         ...common(target, snapshot, facts, change, newId),
-        summary: text(
-          `Adds ${newId}${where.en} as ${role.en}.`,
-          `添加 ${newId}${where['zh-CN']}，身份为${role['zh-CN']}。`,
-        ),
-        undo: text(`Remove ${newId}.`, `移除 ${newId}。`),
+        summary: t`Adds ${newId}${where} as ${role}.`,
+        undo: t`Remove ${newId}.`,
         steps: new MemberSteps(target, { change, newId, direct: facts.direct }).add(newId, kind),
       }
     },
   }
 }
 
-const because = (en: string, chinese: string): Explanation => ({ message: text(en, chinese) })
+const because = (message: Translations): Explanation => ({ message })
 
 const promote = (target: Target): ManagedVerb<Facts> => ({
   id: 'promote',
-  title: text('Promote a learner', '提升学习者'),
-  description: text('Makes a learner a voter.', '将学习者提升为投票成员。'),
+  title: t`Promote a learner`,
+  description: t`Makes a learner a voter.`,
   risk: 'none',
   inputs: { member: 'required' },
   whyNot: () =>
     whyUnavailable(target.cluster(), 'change-members') ??
-    (membersOf(target.cluster()).some(({ kind }) => kind === 'learner')
-      ? null
-      : because('No member is a learner.', '没有成员是学习者。')),
+    (membersOf(target.cluster()).some(({ kind }) => kind === 'learner') ? null : because(t`No member is a learner.`)),
   inspect: () => Promise.resolve(inspect(target.cluster(), undefined)),
   plan: (snapshot, { member: nodeId = '' }, facts) => {
     if (!facts.direct && !facts.members.some(({ id, kind }) => id === nodeId && kind === 'learner'))
-      return { code: 'no-candidate', ...because(`${nodeId} is not a learner.`, `${nodeId} 不是学习者。`) }
+      return { code: 'no-candidate', ...because(t`${nodeId} is not a learner.`) }
     const change = { kind: 'promote', nodeId } as const
     const { conditions, ...procedure } = common(target, snapshot, facts, change, null)
     const caughtUp: Condition<RunLock> = {
       code: 'caught-up',
-      text: text(`${nodeId} has caught up`, `${nodeId} 已追上进度`),
+      text: t`${nodeId} has caught up`,
       timeoutMs: CONDITION_TIMEOUT_MS,
       check: async () => {
         const status = statusOf(target.cluster(), nodeId)
         if (await holdsSoon(target.cluster(), () => status().isCaughtUp())) return null
-        return {
-          ...because(`${nodeId} lags, or is not responding.`, `${nodeId} 存在复制延迟或无响应。`),
-          advice: text('Check its process and its links.', '请检查其进程和链路。'),
-        }
+        return { ...because(t`${nodeId} lags, or is not responding.`), advice: t`Check its process and its links.` }
       },
     }
     return {
       ...procedure,
-      summary: text(`Promotes ${nodeId} to a voter.`, `将 ${nodeId} 提升为投票成员。`),
-      undo: text(`Remove ${nodeId}, and add a learner.`, `移除 ${nodeId}，再添加一个学习者。`),
+      summary: t`Promotes ${nodeId} to a voter.`,
+      undo: t`Remove ${nodeId}, and add a learner.`,
       conditions: [...conditions, caughtUp],
       steps: new MemberSteps(target, { change, newId: null, direct: facts.direct }).promote(nodeId),
     }
   },
 })
 
-const DIRECTORY_DELETED = text(
-  'It cannot be undone: the directory of the member is deleted.',
-  '无法撤销：该成员的目录会被删除。',
-)
+const DIRECTORY_DELETED = t`It cannot be undone: the directory of the member is deleted.`
 
 const remove = (target: Target): ManagedVerb<Facts> => ({
   id: 'remove',
-  title: text('Remove a member', '移除成员'),
-  description: text('Removes a member, stops it and deletes its directory.', '移除一个成员，停止其进程并删除其目录。'),
+  title: t`Remove a member`,
+  description: t`Removes a member, stops it and deletes its directory.`,
   ...leaving(target),
   whyNot: () =>
     whyUnavailable(target.cluster(), 'change-members') ??
-    (target.cluster().file.nodes.length > 1
-      ? null
-      : because('The only member cannot be removed.', '无法移除唯一的成员。')),
+    (target.cluster().file.nodes.length > 1 ? null : because(t`The only member cannot be removed.`)),
   plan: (snapshot, { member: nodeId = '' }, facts) => {
     const change = { kind: 'remove', nodeId, ...lossField(facts) } as const
     return {
       ...common(target, snapshot, facts, change, null),
-      summary: text(`Removes ${nodeId}.`, `移除 ${nodeId}。`),
+      summary: t`Removes ${nodeId}.`,
       undo: DIRECTORY_DELETED,
       steps: new MemberSteps(target, { change, newId: null, direct: facts.direct }).remove(nodeId),
     }
@@ -277,22 +249,16 @@ function replacement(
   const where = onHost('host' in change ? change.host.name : undefined)
   return {
     ...common(target, snapshot, facts, change, newId),
-    summary: text(`Replaces ${nodeId} with ${newId}${where.en}.`, `用 ${newId}${where['zh-CN']} 替换 ${nodeId}。`),
-    undo: text(
-      `Cancel it while ${newId} catches up. After the swap, the directory of ${nodeId} is deleted.`,
-      `可在 ${newId} 追赶进度期间取消。替换完成后，${nodeId} 的目录会被删除。`,
-    ),
+    summary: t`Replaces ${nodeId} with ${newId}${where}.`,
+    undo: t`Cancel it while ${newId} catches up. After the swap, the directory of ${nodeId} is deleted.`,
     steps: new MemberSteps(target, { change, newId, direct: facts.direct }).replace(nodeId, newId, kind),
   }
 }
 
 const replace = (target: Target): ManagedVerb<Facts> => ({
   id: 'replace',
-  title: text('Replace a member', '替换成员'),
-  description: text(
-    'Swaps a member, which may be down, for a new one that has caught up.',
-    '用已追上进度的新成员换下一个成员；被替换的成员可以已停机。',
-  ),
+  title: t`Replace a member`,
+  description: t`Swaps a member, which may be down, for a new one that has caught up.`,
   ...leaving(target, hostInput(target.cluster())),
   whyNot: () => whyUnavailable(target.cluster(), 'change-members'),
   plan: (snapshot, { member: nodeId = '', host }, facts) =>
@@ -301,11 +267,8 @@ const replace = (target: Target): ManagedVerb<Facts> => ({
 
 const rebuild = (target: Target): ManagedVerb<Facts> => ({
   id: 'rebuild',
-  title: text('Rebuild a member', '重建成员'),
-  description: text(
-    "Discards a damaged member's data, and copies it from the others.",
-    '丢弃已损坏成员的数据，并从其他成员复制。',
-  ),
+  title: t`Rebuild a member`,
+  description: t`Discards a damaged member's data, and copies it from the others.`,
   ...leaving(target),
   whyNot: () =>
     whyUnavailable(target.cluster()) ??
@@ -314,7 +277,7 @@ const rebuild = (target: Target): ManagedVerb<Facts> => ({
       .state()
       .nodes.some(({ state }) => state === 'damaged')
       ? null
-      : because('No member is damaged.', '没有已损坏的成员。')),
+      : because(t`No member is damaged.`)),
   plan: (snapshot, { member: nodeId = '' }, facts) => {
     const change = { kind: 'refill', nodeId, ...lossField(facts) } as const
     const { protocol } = target.cluster()
@@ -324,7 +287,7 @@ const rebuild = (target: Target): ManagedVerb<Facts> => ({
     const pauseMs = PROTOCOLS[protocol].leaderless ? null : electionTimeoutMs(target.cluster())
     return {
       ...common(target, snapshot, { ...facts, pauseMs }, change, null),
-      summary: text(`Rebuilds ${nodeId} from the other members.`, `从其他成员重建 ${nodeId}。`),
+      summary: t`Rebuilds ${nodeId} from the other members.`,
       undo: DIRECTORY_DELETED,
       steps: new MemberSteps(target, { change, newId: null, direct: facts.direct }).rebuild(nodeId),
     }

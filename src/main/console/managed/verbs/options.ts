@@ -1,10 +1,10 @@
 /** Changes the protocol options. They are saved before any member gets them, and applied by a rolling restart. */
 import type { OptionsPlan } from '#contract/managed'
 import { parseAssignments } from '#contract/option-values'
-import { ok, toJson, type Failure } from '#core/base'
+import { asTranslations, ok, t, toJson, type Failure } from '#core/base'
 import { optionChanges, type ProtocolOptions } from '#managed/core/protocols'
 import type { DirectPlan } from '../../operations/planner'
-import { text, type Condition, type Step } from '../../operations/verb'
+import type { Condition, Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
 import { describeChanges, planOptions } from '../options-plan'
 import { explain, listOf, whyFailed } from './failures'
@@ -57,7 +57,7 @@ async function planAssignments(cluster: Cluster, assignments: string) {
 
 const isPossible = ({ cluster }: Target, assignments: string, { options, nodeIds }: Facts): Condition<RunLock> => ({
   code: 'change-possible',
-  text: text('The cluster can make this change now', '集群当前可以执行此变更'),
+  text: t`The cluster can make this change now`,
   timeoutMs: CONDITION_TIMEOUT_MS,
   async check() {
     const now = await planAssignments(cluster(), assignments)
@@ -73,7 +73,7 @@ const isPossible = ({ cluster }: Target, assignments: string, { options, nodeIds
 const save = (target: Target, { options, plan, phase }: Facts): Step<RunLock> => ({
   id: 'save',
   memberId: null,
-  title: text('Save the options', '保存选项'),
+  title: t`Save the options`,
   command: describeChanges(plan?.changes ?? []),
   changesTopology: true,
   isPointOfNoReturn: true,
@@ -91,8 +91,8 @@ const save = (target: Target, { options, plan, phase }: Facts): Step<RunLock> =>
 
 export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => ({
   id: 'options',
-  title: text('Change options', '更改选项'),
-  description: text('Saves protocol options, and restarts the members in turn.', '保存协议选项，并依次重启各成员。'),
+  title: t`Change options`,
+  description: t`Saves protocol options, and restarts the members in turn.`,
   risk: 'pauses-writes',
   inputs: { set: 'required' },
   async inspect(_context, _snapshot, { set = '' }) {
@@ -104,18 +104,13 @@ export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => (
   plan(snapshot, { set = '' }, facts) {
     if ('code' in facts) return { ...explain(facts), code: 'bad-argument' }
     const [changes, names] = [describeChanges(facts.plan?.changes ?? []), listOf(facts.nodeIds)]
-    const what =
-      changes === '' ? text('Keeps the saved options', '保留已保存的选项') : text(`Sets ${changes}`, `设置 ${changes}`)
-    const restarts =
-      facts.nodeIds.length === 0 ? text('', '') : text(`, and restarts ${names.en}`, `，并重启 ${names['zh-CN']}`)
-    const summary = text(`${what.en}${restarts.en}.`, `${what['zh-CN']}${restarts['zh-CN']}。`)
+    const what = changes === '' ? t`Keeps the saved options` : t`Sets ${changes}`
+    const restarts = facts.nodeIds.length === 0 ? asTranslations('') : t`, and restarts ${names}`
+    const summary = t`${what}${restarts}.`
     const procedure = restartProcedure(target, snapshot, facts.restart, summary)
     return {
       ...procedure,
-      undo: text(
-        'Set the former values. A cancelled run restarts no further member, and the new values stay saved.',
-        '重新设置为原来的值。取消后不再重启其他成员，但新值仍会保留。',
-      ),
+      undo: t`Set the former values. A cancelled run restarts no further member, and the new values stay saved.`,
       conditions: [isPossible(target, set, facts)],
       steps: [save(target, facts), ...procedure.steps],
     }

@@ -1,7 +1,6 @@
 /** Changes the groups and slots of a sharded cluster. The members carry it out, also without a console. */
-import type { Translations } from '#contract/engines'
+import { fail, ok, t, type Failure, type Result, type Translations } from '#core/base'
 import type { ShardChange } from '#contract/shards'
-import { fail, ok, type Failure, type Result } from '#core/base'
 import type { DirectPlan } from '../../operations/planner'
 import { CANCELLED } from '../../operations/execution'
 import { OperationError, text, type Condition, type Step } from '../../operations/verb'
@@ -21,7 +20,7 @@ interface Facts extends WatchedPlan {
 
 /** The journal's key: `sent`, or `refused`. */
 const PROPOSAL = 'proposal'
-const TOO_LATE = { message: text('The members had already finished.', '各成员已经完成了此变更。') }
+const TOO_LATE = { message: t`The members had already finished.` }
 
 function parseChange(typed: string): Result<ShardChange, 'usage'> {
   const kind = (['add', 'balance', 'continue', 'undo'] as const).find((each) => each === typed)
@@ -56,13 +55,13 @@ export const directReshard = (facts: Facts): DirectPlan<Facts> => ({
 })
 
 function summaryOf({ proposal }: Facts): Translations {
-  if (proposal === undefined) return text('Finishes a resharding.', '完成一次分片变更。')
+  if (proposal === undefined) return t`Finishes a resharding.`
   const { added, removed, slots, replicas, leaders } = proposal.plan
   const parts = [
-    ...added.map(({ group }) => text(`adds group ${group}`, `添加组 ${group}`)),
-    text(`moves ${slots} ${slots === 1 ? 'slot' : 'slots'}`, `迁移 ${slots} 个槽位`),
-    ...removed.map((group) => text(`removes group ${group}`, `移除组 ${group}`)),
-    ...(replicas.length + leaders.length > 0 ? [text('spreads replicas and leaders', '均衡副本和领导者')] : []),
+    ...added.map(({ group }) => t`adds group ${group}`),
+    t`moves ${slots} ${slots === 1 ? 'slot' : 'slots'}`,
+    ...removed.map((group) => t`removes group ${group}`),
+    ...(replicas.length + leaders.length > 0 ? [t`spreads replicas and leaders`] : []),
   ]
   return text(
     `Reshards: ${parts.map(({ en }) => en).join(', ')}.`,
@@ -72,7 +71,7 @@ function summaryOf({ proposal }: Facts): Translations {
 
 const isPossible = ({ cluster }: Target, wanted: ShardChange, planId: number): Condition<RunLock> => ({
   code: 'change-possible',
-  text: text('The cluster can make this change now', '集群当前可以执行此变更'),
+  text: t`The cluster can make this change now`,
   timeoutMs: CONDITION_TIMEOUT_MS,
   async check() {
     const now = await planAgainstCluster(cluster(), wanted)
@@ -102,7 +101,7 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
     {
       id: 'propose',
       memberId: null,
-      title: text('Commit the change to the slot table', '将变更提交到槽位表'),
+      title: t`Commit the change to the slot table`,
       command: proposal ? `change-table ${formatChange(proposal.wanted)}` : '',
       changesTopology: true,
       timeoutMs: CHANGE_TIMEOUT_MS,
@@ -126,7 +125,7 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
     {
       id: 'move',
       memberId: null,
-      title: text('Wait until the members have carried it out', '等待各成员完成变更'),
+      title: t`Wait until the members have carried it out`,
       command: '',
       timeoutMs: CHANGE_TIMEOUT_MS,
       isDone: observing(target, (run) => until(run, 'done')),
@@ -136,11 +135,8 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
 
 export const reshard = (target: Target): ManagedVerb<Facts | Failure> => ({
   id: 'reshard',
-  title: text('Reshard', '分片变更'),
-  description: text(
-    'Adds or removes a group, or moves slots, while clients write.',
-    '在客户端持续写入时添加或移除组，或迁移槽位。',
-  ),
+  title: t`Reshard`,
+  description: t`Adds or removes a group, or moves slots, while clients write.`,
   risk: 'none',
   inputs: { change: 'required' },
   whyNot: () => whyUnavailable(target.cluster()),
@@ -156,10 +152,7 @@ export const reshard = (target: Target): ManagedVerb<Facts | Failure> => ({
     return {
       summary: summaryOf(facts),
       tolerates: { during: canLose, after: canLose },
-      undo: text(
-        'Cancelling rolls back the unfinished moves. The change "undo" moves back the others.',
-        '取消会回滚未完成的迁移；其余的可用变更 undo 迁回。',
-      ),
+      undo: t`Cancelling rolls back the unfinished moves. The change "undo" moves back the others.`,
       isPersistent: true,
       conditions: facts.proposal ? [isPossible(target, facts.proposal.wanted, facts.planId)] : [],
       guard: locking(snapshot),

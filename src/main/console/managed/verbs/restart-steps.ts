@@ -1,9 +1,9 @@
 /** The steps that restart one member of a managed cluster. */
 import { AGENT_LIMITS } from '#contract/agent'
-import { fail, ok, present } from '#core/base'
+import { fail, ok, present, t } from '#core/base'
 import { derive, renderMessage } from '#core/observe'
 import { supported } from '#managed/core/protocols'
-import { text, type Step } from '../../operations/verb'
+import type { Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'
 import { statusOf } from './observed'
@@ -33,7 +33,7 @@ function summaryOf(cluster: Cluster): string {
 const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLock> => ({
   id: `await-${nodeId}`,
   memberId: nodeId,
-  title: text(`Wait until the cluster can spare ${nodeId}`, `等待集群可以暂时缺少 ${nodeId}`),
+  title: t`Wait until the cluster can spare ${nodeId}`,
   command: '',
   timeoutMs: CHANGE_TIMEOUT_MS,
   isDone: observing(target, (run) => async (forMs) => {
@@ -61,7 +61,7 @@ const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLo
 const catchUp = (target: Target, nodeId: string, rollout: Rollout | undefined): Step<RunLock> => ({
   id: `catch-up-${nodeId}`,
   memberId: nodeId,
-  title: text(`Wait until ${nodeId} has caught up`, `等待 ${nodeId} 追上进度`),
+  title: t.context('managed')`Wait until ${nodeId} has caught up`,
   command: '',
   isSafePoint: true,
   timeoutMs: CHANGE_TIMEOUT_MS,
@@ -104,7 +104,7 @@ export function restartSteps(
   const handOverStep: Step<RunLock> = {
     id: `hand-over-${nodeId}`,
     memberId: nodeId,
-    title: text(`Transfer leadership away from ${nodeId}`, `从 ${nodeId} 转出领导权`),
+    title: t`Transfer leadership away from ${nodeId}`,
     command: 'transfer-leadership',
     pausesWrites: true,
     resumesWrites: true,
@@ -121,7 +121,7 @@ export function restartSteps(
   const restartStep: Step<RunLock> = {
     id: `restart-${nodeId}`,
     memberId: nodeId,
-    title: text(`Restart ${nodeId}`, `重启 ${nodeId}`),
+    title: t`Restart ${nodeId}`,
     command: `stop ${nodeId}\nstart ${nodeId}`,
     stopsMember: true,
     isPointOfNoReturn: true,

@@ -1,13 +1,13 @@
 /**
  * Restarts members one at a time, the leader last. A restarted member runs this console's program, so it is upgraded.
  */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { hasConfigurationGroup, supported } from '#managed/core/protocols'
 import { AGENT_LIMITS } from '#contract/agent'
 import type { DirectPlan } from '../../operations/planner'
 import { inTurn, RESTART_VERB, type MemberRestart } from '../../operations/restart/rolling'
-import { text, type ClusterSnapshot, type Condition, type Procedure, type Step } from '../../operations/verb'
+import type { ClusterSnapshot, Condition, Procedure, Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'
 import { preferredLeadersOf, transferToPreferredLeader } from '../preferred-leader'
@@ -55,7 +55,7 @@ export function inspectRestart(cluster: Cluster, nodeIds: readonly string[]): Re
   }
 }
 
-const BRING_BACK = text('Bring back the members that are not responding.', '请先恢复无响应的成员。')
+const BRING_BACK = t`Bring back the members that are not responding.`
 
 /** Polls until the members can be restarted, each on its own, without a loss of quorum. */
 async function whyNotSpared(
@@ -72,13 +72,8 @@ async function whyNotSpared(
   const names = listOf(nodeIds.filter((each) => !isSpared(each)))
   const isComplete = cluster.file.nodes.every(({ nodeId }) => isResponding(cluster, nodeId))
   return {
-    message: text(`Writes would stop during a restart of ${names.en}.`, `重启 ${names['zh-CN']} 期间写入会停止。`),
-    advice: isComplete
-      ? text(
-          'Heal cut links or add a voter. Or stop the cluster and start it again.',
-          '请恢复被切断的链路或添加投票成员；也可以停止集群后再启动。',
-        )
-      : BRING_BACK,
+    message: t`Writes would stop during a restart of ${names}.`,
+    advice: isComplete ? t`Heal cut links or add a voter. Or stop the cluster and start it again.` : BRING_BACK,
   }
 }
 
@@ -87,16 +82,12 @@ function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[]
   return [
     {
       code: 'members-ready',
-      text: text('Each member to restart can start and catch up', '每个待重启的成员都能启动并追上进度'),
+      text: t`Each member to restart can start and catch up`,
       timeoutMs: CONDITION_TIMEOUT_MS,
       check: async () => {
         const cluster = target.cluster()
         const damaged = nodeIds.find((each) => cluster.node(each)?.state === 'damaged')
-        if (damaged !== undefined)
-          return {
-            message: text(`The log of ${damaged} is damaged.`, `${damaged} 的日志已损坏。`),
-            advice: text('Rebuild it.', '请重建该成员。'),
-          }
+        if (damaged !== undefined) return { message: t`The log of ${damaged} is damaged.`, advice: t`Rebuild it.` }
         const unknown = cluster.unknownStateError(nodeIds)
         if (unknown !== null) throw new Error(unknown.error.message)
         const statuses = nodeIds.flatMap((nodeId) =>
@@ -105,15 +96,12 @@ function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[]
         const behind = (): string[] => statuses.flatMap(({ nodeId, now }) => (now().isCaughtUp() ? [] : nodeId))
         if (await holdsSoon(cluster, () => behind().length === 0)) return whyFailed(checkNotNewer(cluster))
         const names = listOf(behind())
-        return {
-          message: text(`Not responding or not caught up: ${names.en}.`, `无响应或未追上进度：${names['zh-CN']}。`),
-          advice: text('Check its process and its links.', '请检查其进程和链路。'),
-        }
+        return { message: t`Not responding or not caught up: ${names}.`, advice: t`Check its process and its links.` }
       },
     },
     {
       code: 'keeps-quorum',
-      text: text('A quorum remains during each restart', '每次重启期间仍满足法定人数'),
+      text: t`A quorum remains during each restart`,
       timeoutMs: CONDITION_TIMEOUT_MS,
       check: () => whyNotSpared(target.cluster(), nodeIds, facts),
     },
@@ -142,7 +130,7 @@ export function restartProcedure(
   const preferredLeaderStep: Step<RunLock> = {
     id: 'preferred-leader',
     memberId: null,
-    title: text('Return leadership to the preferred member', '将领导权交还给首选成员'),
+    title: t`Return leadership to the preferred member`,
     command: 'transfer-leadership',
     timeoutMs: MANAGED_LIMITS.preferredLeadTimeoutMs + 2 * AGENT_LIMITS.controlTimeoutMs,
     send: () => transferToPreferredLeader(target.cluster()),
@@ -152,10 +140,7 @@ export function restartProcedure(
     risk: pauseMs === null ? 'none' : 'pauses-writes',
     tolerates: { during: canLose === null ? null : canLose - Number(costsVote), after: down === null ? canLose : null },
     ...(pauseMs !== null && { pause: { expectedMs: pauseMs } }),
-    undo: text(
-      'A restart cannot be undone. A cancelled run stops after the current member.',
-      '重启无法撤销。取消后，操作会在当前成员完成后停止。',
-    ),
+    undo: t`A restart cannot be undone. A cancelled run stops after the current member.`,
     ...(rollout && { isPersistent: true }),
     conditions: conditionsOf(target, facts),
     guard: async (context, step) => (await locking(snapshot)(context)) ?? guard(context, step),
@@ -165,10 +150,7 @@ export function restartProcedure(
 
 export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
   ...RESTART_VERB,
-  description: text(
-    'Restarts one member, or all in turn with the leader last.',
-    '重启一个成员，或依次重启全部成员（领导者最后）。',
-  ),
+  description: t`Restarts one member, or all in turn with the leader last.`,
   whyNot: () => whyUnavailable(target.cluster()),
   inspect: (_context, { moment }, { member }) =>
     Promise.resolve(
@@ -176,12 +158,9 @@ export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
     ),
   plan: (snapshot, _request, facts) => {
     const [names, outdated] = [listOf(facts.nodeIds), listOf(facts.outdated)]
-    const upgrades = text(
-      `This also upgrades ${outdated.en} to the binary of this console.`,
-      `这也会将 ${outdated['zh-CN']} 升级到此控制台的可执行文件。`,
-    )
+    const upgrades = t`This also upgrades ${outdated} to the binary of this console.`
     return {
-      ...restartProcedure(target, snapshot, facts, text(`Restarts ${names.en}.`, `重启 ${names['zh-CN']}。`)),
+      ...restartProcedure(target, snapshot, facts, t`Restarts ${names}.`),
       warnings: facts.outdated.length > 0 ? [upgrades] : [],
     }
   },
@@ -189,11 +168,8 @@ export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
 
 export const upgrade = (target: Target): ManagedVerb<RestartFacts> => ({
   id: 'upgrade',
-  title: text('Upgrade', '升级'),
-  description: text(
-    'Restarts, in turn, the members that run an older binary than this console.',
-    '依次重启可执行文件比此控制台旧的成员。',
-  ),
+  title: t`Upgrade`,
+  description: t`Restarts, in turn, the members that run an older binary than this console.`,
   risk: 'pauses-writes',
   inputs: { maxPauseMs: 'optional' },
   whyNot: () => {
@@ -201,23 +177,16 @@ export const upgrade = (target: Target): ManagedVerb<RestartFacts> => ({
     const whyNot = whyUnavailable(cluster) ?? whyFailed(checkNotNewer(cluster))
     if (whyNot !== null || cluster.upgradeCandidates.length > 0) return whyNot
     const unknown = cluster.unknownStateError()
-    return unknown === null
-      ? { message: text('No member runs an older binary.', '没有成员在运行旧的可执行文件。') }
-      : whyFailed(unknown)
+    return unknown === null ? { message: t`No member runs an older binary.` } : whyFailed(unknown)
   },
   inspect: () => Promise.resolve(inspectRestart(target.cluster(), target.cluster().upgradeCandidates)),
   plan: (snapshot, _request, facts) => {
     const names = listOf(facts.nodeIds)
-    const procedure = restartProcedure(
-      target,
-      snapshot,
-      facts,
-      text(`Upgrades ${names.en}.`, `升级 ${names['zh-CN']}。`),
-    )
+    const procedure = restartProcedure(target, snapshot, facts, t`Upgrades ${names}.`)
     const check: Step<RunLock> = {
       id: 'check',
       memberId: null,
-      title: text('Check that no member runs a newer binary', '确认没有成员在运行更新的可执行文件'),
+      title: t`Check that no member runs a newer binary`,
       command: '',
       send: async () => {
         begin(runOn(target), checkNotNewer(target.cluster()))

@@ -2,7 +2,7 @@
 import type { Explanation } from '#contract/plans'
 import type { ManagedMemberChange, MemberChanged, OptionsPlan } from '#contract/managed'
 import type { ShardChange, ShardsPlan } from '#contract/shards'
-import { assert, type Result } from '#core/base'
+import { assert, t, type Result } from '#core/base'
 import type { Operation } from '#managed/core/machine'
 import { PROTOCOLS, supported } from '#managed/core/protocols'
 import { text, type ClusterSnapshot, type Context, type Verb } from '../../operations/verb'
@@ -66,8 +66,5 @@ export function whyUnavailable(cluster: Cluster, needed?: Operation): Explanatio
   if (cluster.phase === 'running') return null
   return cluster.phase === 'starting'
     ? explain(cluster.notRunningError('Wait until it has started.').error)
-    : {
-        message: text('The cluster is not running.', '集群未在运行。'),
-        advice: text('Start it first.', '请先启动集群。'),
-      }
+    : { message: t`The cluster is not running.`, advice: t`Start it first.` }
 }

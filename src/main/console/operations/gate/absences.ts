@@ -1,17 +1,17 @@
 /** The rules for members that a step takes out: all that depends on them now must do without. Pure. */
-import { listFirstNames } from '#core/base'
+import { listFirstNames, t } from '#core/base'
 import { lossOf } from '#core/observe'
 import { membersIn, ofKind, type Effect, type EffectOf } from '../effects'
 import { costOfStopping, groupsLedBy, responds } from '../restart/readiness'
 import { noSpareReason, SPARE_REPLICAS } from '../spare-replicas'
-import { memberName, text, type ClusterSnapshot } from '../verb'
+import { memberName, type ClusterSnapshot } from '../verb'
 import { hasFailed, outsidersOf, replicasOf, sourcesOf } from './replication'
 import { failureOf, readingOf, type Finding, type Rule, type Situation } from './situation'
 import { groupsWithoutSpare, whyNotSpared } from './spare'
 
 type Absence = EffectOf<'stops' | 'replaces-data' | 'reboots'>
 
-const BRING_BACK = text('Bring the other members back first.', '请先恢复其他成员。')
+const BRING_BACK = t`Bring the other members back first.`
 
 const isAbsence = (effect: Effect): effect is Absence =>
   effect.kind === 'stops' || effect.kind === 'replaces-data' || effect.kind === 'reboots'
@@ -42,11 +42,8 @@ function whyUnseenNeeded({ cluster, subject }: Situation, id: string): Finding |
   if (!isNeeded && !isFollowed && succession?.incumbentId !== id) return null
   const name = memberName(cluster, id)
   return {
-    message: text(
-      `${name} does not respond to the console, but its cluster may still rely on it.`,
-      `${name} 未响应控制台，但其集群可能仍依赖它。`,
-    ),
-    advice: text('Restore the console’s access to it first.', '请先恢复控制台对它的访问。'),
+    message: t`${name} does not respond to the console, but its cluster may still rely on it.`,
+    advice: t`Restore the console’s access to it first.`,
     isUnknown: true,
   }
 }
@@ -62,26 +59,13 @@ function whyNeeded(absence: EffectOf<'stops' | 'replaces-data'>, situation: Situ
   if (cost === 'none') return whyUnseenNeeded(situation, memberId)
   if (cost === 'pause' && restart === 'pausing') return null
   if (cost === 'unknown')
-    return {
-      message: text(`It is not known whether writes go on without ${name}.`, `无法确定停止 ${name} 后写入能否继续。`),
-      advice: BRING_BACK,
-      isUnknown: true,
-    }
+    return { message: t`It is not known whether writes go on without ${name}.`, advice: BRING_BACK, isUnknown: true }
   return cost === 'pause' && restart === undefined
     ? {
-        message: text(
-          `Writes would stop without ${name}: no member can be spared.`,
-          `停止 ${name} 将导致写入中断：没有多余的成员。`,
-        ),
-        advice: text('Add a member first, or restart it instead.', '请先添加成员，或改为重启。'),
+        message: t`Writes would stop without ${name}: no member can be spared.`,
+        advice: t`Add a member first, or restart it instead.`,
       }
-    : {
-        message: text(
-          `Writes would stop without ${name}, since other members have failed.`,
-          `其他成员已故障，停止 ${name} 将导致写入中断。`,
-        ),
-        advice: BRING_BACK,
-      }
+    : { message: t`Writes would stop without ${name}, since other members have failed.`, advice: BRING_BACK }
 }
 
 /** True if it is to follow a leader, and so far takes no part in that leader's writes. */
@@ -94,7 +78,7 @@ function isAstray(memberId: string, effects: readonly Effect[], { moment }: Clus
 
 export const MEMBER_SPARED: Rule = {
   code: 'member-can-be-spared',
-  text: text('Quorums and commits can do without the member', '法定人数和提交均可缺少该成员'),
+  text: t`Quorums and commits can do without the member`,
   canWaive: true,
   concerns: ({ kind }) => kind === 'stops' || kind === 'replaces-data',
   whyNot: (effects, situation) =>
@@ -107,7 +91,7 @@ const takesOutPart = (effect: Effect): effect is EffectOf<'reboots'> => effect.k
 
 export const HOST_SPARED: Rule = {
   code: 'host-can-be-spared',
-  text: text('It can spare the host', '可以缺少该主机'),
+  text: t`It can spare the host`,
   canWaive: true,
   concerns: takesOutPart,
   whyNot: (effects, situation) =>
@@ -129,7 +113,7 @@ export const GROUPS_SPARE: Rule = {
     effects
       .filter(takesOutPart)
       .flatMap(({ memberIds }) => noSpareReason(groupsWithoutSpare(subject.moment, memberIds)) ?? [])
-      .map(({ message }) => ({ message, advice: text('Add replicas.', '请添加副本。'), isUnknown: true })),
+      .map(({ message }) => ({ message, advice: t`Add replicas.`, isUnknown: true })),
 }
 
 function whyReplicasCut(absence: Absence, { cluster }: Situation, memberId: string): Finding[] {
@@ -150,17 +134,11 @@ function whyReplicasCut(absence: Absence, { cluster }: Situation, memberId: stri
   const names = listFirstNames([...members.map((id) => memberName(cluster, id)), ...outsiders])
   return [
     {
-      message: text(
-        `${names} replicates from ${name}, and would receive nothing while that is out.`,
-        `${names} 正从 ${name} 复制，在其停止期间将收不到任何数据。`,
-      ),
+      message: t`${names} replicates from ${name}, and would receive nothing while that is out.`,
       advice:
         outsiders.length > 0
-          ? text(
-              'Attach what is a member of this cluster, and point the rest at another source first.',
-              '请接入其中属于此集群的成员，并先将其余的指向其他复制源。',
-            )
-          : text('Point that at another source first.', '请先将其指向其他复制源。'),
+          ? t`Attach what is a member of this cluster, and point the rest at another source first.`
+          : t`Point that at another source first.`,
       isUnknown: true,
     },
   ]
@@ -168,7 +146,7 @@ function whyReplicasCut(absence: Absence, { cluster }: Situation, memberId: stri
 
 export const REPLICAS_FED: Rule = {
   code: 'replicas-keep-source',
-  text: text('No replica loses its source', '没有副本失去其复制源'),
+  text: t`No replica loses its source`,
   canWaive: true,
   concerns: isLasting,
   whyNot: (effects, situation) =>
@@ -179,7 +157,7 @@ export const REPLICAS_FED: Rule = {
 
 export const ROUTES_SERVED: Rule = {
   code: 'routes-keep-member',
-  text: text('Every route keeps a member to lead to', '每条路由仍有可指向的成员'),
+  text: t`Every route keeps a member to lead to`,
   canWaive: true,
   concerns: (effect) => isLasting(effect) && !(effect.kind === 'reboots' && effect.isWhole),
   whyNot: (effects, { cluster, routes, out }) =>
@@ -193,11 +171,8 @@ export const ROUTES_SERVED: Rule = {
       const names = emptied.map(({ name }) => name).join(', ')
       const gone = namesOf(cluster, membersIn(absence))
       return {
-        message: text(`Without ${gone}, ${names} would lead nowhere.`, `缺少 ${gone} 时，${names} 将无处可指。`),
-        advice: text(
-          'Bring another replica back, or let the route fall back to the primary.',
-          '请恢复另一个副本，或让该路由回退到主节点。',
-        ),
+        message: t`Without ${gone}, ${names} would lead nowhere.`,
+        advice: t`Bring another replica back, or let the route fall back to the primary.`,
         isUnknown: true,
         mayPass: emptied.every(({ memberIds }) => memberIds.some((id) => !places.includes(id))),
       }
@@ -206,7 +181,7 @@ export const ROUTES_SERVED: Rule = {
 
 export const DEPENDENTS_SPARED: Rule = {
   code: 'dependents-keep-store',
-  text: text('No other cluster loses its store', '没有其他集群失去其存储'),
+  text: t`No other cluster loses its store`,
   canWaive: true,
   concerns: isAbsence,
   whyNot(effects, { cluster, dependents }) {
@@ -217,14 +192,8 @@ export const DEPENDENTS_SPARED: Rule = {
     const store = cluster.info.name
     return [
       {
-        message: text(
-          `${names} depends on ${store}, and its writes would stop too.`,
-          `${names} 依赖 ${store}，其写入也会中断。`,
-        ),
-        advice: text(
-          'Pause its failover first, or add members to the store.',
-          '请先暂停其故障转移，或为存储添加成员。',
-        ),
+        message: t`${names} depends on ${store}, and its writes would stop too.`,
+        advice: t`Pause its failover first, or add members to the store.`,
         isUnknown: true,
       },
     ]
@@ -236,26 +205,20 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
   const unattached = readingOf(host)?.unattached
   if (unattached?.length) {
     const names = listFirstNames([...new Set(unattached)])
-    const message = text(
-      `The host also runs ${names}, which no attached cluster has. What depends on that is unknown.`,
-      `该主机还运行着 ${names}，它不属于任何已接入的集群，无法确定有什么依赖它。`,
-    )
-    return [{ message, advice: text('Attach its cluster first.', '请先接入其集群。'), isUnknown: true }]
+    const message = t`The host also runs ${names}, which no attached cluster has. What depends on that is unknown.`
+    return [{ message, advice: t`Attach its cluster first.`, isUnknown: true }]
   }
   if (unattached === null) {
-    const message = text('The SSH user cannot see the processes on the host.', 'SSH 用户无法查看该主机上的进程。')
-    const advice = text('Add it to the group that hidepid exempts.', '请将其加入 hidepid 豁免的用户组。')
+    const message = t`The SSH user cannot see the processes on the host.`
+    const advice = t`Add it to the group that hidepid exempts.`
     return [{ message, advice, isUnknown: true }]
   }
   if (host?.reading !== undefined || !lacksStore) return failureOf(host)
   const { name } = cluster.info
   return [
     {
-      message: text(
-        `The store of ${name} is not attached, and may have a member on the host.`,
-        `${name} 的存储尚未接入，它可能有成员位于该主机上。`,
-      ),
-      advice: text('Attach it, or set up host access.', '请接入它，或设置主机访问。'),
+      message: t`The store of ${name} is not attached, and may have a member on the host.`,
+      advice: t`Attach it, or set up host access.`,
       isUnknown: true,
     },
   ]
@@ -263,7 +226,7 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
 
 export const SERVERS_ATTACHED: Rule = {
   code: 'servers-attached',
-  text: text('No server of an unattached cluster is known on the host', '该主机上未发现属于未接入集群的服务器'),
+  text: t`No server of an unattached cluster is known on the host`,
   canWaive: true,
   concerns: ({ kind }) => kind === 'reboots',
   whyNot: (effects, situation) => ofKind(effects, 'reboots').flatMap((each) => whyHostUnknown(each, situation)),

@@ -5,7 +5,7 @@ import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import { groupsLedBy, observationOf, responds } from '../restart/readiness'
-import { joined, text } from '../verb'
+import { joined, t } from '#core/base'
 import { isSameServer } from './commands'
 import { labelOf, type Server } from './situation'
 
@@ -71,15 +71,10 @@ export class Bystanders {
     const name = this.#stopped?.name
     return {
       message: joined(
-        text(
-          `${names.en} went down with the stop command of ${name}.`,
-          `${names['zh-CN']} 随 ${name} 的停止命令一同停止。`,
-        ),
-        areBack.every(Boolean)
-          ? text('It was started again.', '已将其重新启动。')
-          : text('It could not be started again: check it now.', '未能将其重新启动，请立即检查。'),
+        t`${names} went down with the stop command of ${String(name)}.`,
+        areBack.every(Boolean) ? t`It was started again.` : t`It could not be started again: check it now.`,
       ),
-      advice: text('Correct them with: quorate cluster service', '请用 quorate cluster service 更正。'),
+      advice: t`Correct them with: quorate cluster service`,
     }
   }
 

@@ -1,5 +1,6 @@
 /** Finds host commands that would stop or start another member, of any cluster. Pure. */
 import { dataDirectoryOf, type ControlledService } from '#contract/operation-settings'
+import { t } from '#core/base'
 import { sshHostOf } from '#core/observe'
 import { ofKind } from '../effects'
 import { addressOf, splitEndpoint } from '../repair/address'
@@ -97,18 +98,15 @@ function whyNotOwn(memberId: string, { cluster, hosts }: Situation): Finding[] {
   const name = memberName(cluster, memberId)
   return [
     {
-      message: text(
-        `The host or the commands of ${name} are those of ${other.en}.`,
-        `${name} 的主机或命令属于 ${other['zh-CN']}。`,
-      ),
-      advice: text('Correct them with: quorate cluster service', '请用 quorate cluster service 更正。'),
+      message: t`The host or the commands of ${name} are those of ${other}.`,
+      advice: t`Correct them with: quorate cluster service`,
     },
   ]
 }
 
 export const OWN_COMMANDS: Rule = {
   code: 'own-commands',
-  text: text('The host commands point at no other member', '主机命令未指向其他成员'),
+  text: t`The host commands point at no other member`,
   concerns: ({ kind }) => kind === 'runs-commands',
   whyNot: (effects, situation) =>
     [...new Set(ofKind(effects, 'runs-commands').map(({ memberId }) => memberId))].flatMap((id) =>

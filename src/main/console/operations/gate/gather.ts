@@ -1,5 +1,6 @@
 /** Gathers the situation in which effects are judged. It only reads. */
 import type { Service } from '#contract/operation-settings'
+import { t } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { membersIn, ofKind, type Effect } from '../effects'
 import type { OperationsPorts } from '../ports'
@@ -7,7 +8,7 @@ import { addressOf } from '../repair/address'
 import { socketsScript } from '../restart/transition'
 import type { Session } from '../session'
 import { snapshotOf } from '../snapshot'
-import { text, type Reason } from '../verb'
+import type { Reason } from '../verb'
 import { directoryOf } from './commands'
 import { parseProbe, probeScript, type Question } from './probe'
 import type { Claim, Host, Server, Situation } from './situation'
@@ -39,7 +40,7 @@ async function ask(
     if (answer !== null) return answer
   }
   const { host } = service
-  return { message: text(`${host} did not respond in time.`, `${host} 未在限定时间内响应。`), mayPass: true }
+  return { message: t`${host} did not respond in time.`, mayPass: true }
 }
 
 export async function gather(

@@ -4,7 +4,8 @@ import { retry, sleep } from '../../platform/time/wait'
 import { ofKind, type Effect } from '../effects'
 import { SETTLING } from '../restart/hand-over'
 import type { Session } from '../session'
-import { joined, OperationError, text, type Condition, type Procedure, type Reason, type Step } from '../verb'
+import { joined, remedy, t } from '#core/base'
+import { OperationError, type Condition, type Procedure, type Reason, type Step } from '../verb'
 import { Bystanders, type BystanderPorts } from './bystanders'
 import { gather, type GatherPorts, type Gathering } from './gather'
 import { judge, rulesFor, type Objection } from './judge'
@@ -139,7 +140,7 @@ export class Gate {
     const effects = ofKind(this.#effectsOf([step]), 'copies-from', 'takes-space')
     const gathering: Gathering = { occasion: 'watch', timeoutsMs: WATCH.hostTriesMs }
     // Otherwise it only waits for the engine's own copy.
-    const ended = step.send && text(`"${step.title.en}" was ended.`, `“${step.title['zh-CN']}”已被终止。`)
+    const ended = step.send && t`"${step.title}" was ended.`
     const beganAtMs = this.#session.cluster.view().moment.atMs
     let first: Situation | null = null
     let objectedAtMs = Infinity
@@ -154,7 +155,7 @@ export class Gate {
   }
 
   #explain({ code, isUnknown, mayPass, message, advice }: Objection): Reason {
-    const waiver = text(`To go on: --waive ${code}`, `如要继续：--waive ${code}`)
+    const waiver = t`To go on: ${remedy.waive(code)}`
     const all = isUnknown && this.#canWaive(code) ? joined(advice, waiver) : advice
     return { message, ...(all && { advice: all }), ...(mayPass && { mayPass }) }
   }

@@ -3,7 +3,8 @@ import type { Explanation } from '#contract/plans'
 import { isUnknown, type GroupObservation } from '#core/observation'
 import { ofKind } from '../effects'
 import { groupsLedBy, responds } from '../restart/readiness'
-import { joined, memberName, text, type ClusterSnapshot } from '../verb'
+import { joined, t } from '#core/base'
+import { memberName, type ClusterSnapshot } from '../verb'
 import { replicasOf } from './replication'
 import type { Rule } from './situation'
 
@@ -40,21 +41,15 @@ export function whyNotFollow(cluster: ClusterSnapshot, memberId: string, leaderI
   const mayLead = names !== '' || ledLast(cluster, memberId) !== undefined
   return {
     message: joined(
-      names ? text(`${names} still replicates from ${name}.`, `${names} 仍在从 ${name} 复制。`) : undefined,
+      names ? t`${names} still replicates from ${name}.` : undefined,
       mayLead
-        ? text(
-            `Nothing proves that ${leader} has replaced ${name}, and not the reverse.`,
-            `无法证明是 ${leader} 取代了 ${name}，而不是相反。`,
-          )
-        : text(`${leader} is not confirmed as the primary.`, `${leader} 尚未被确认为主节点。`),
+        ? t`Nothing proves that ${leader} has replaced ${name}, and not the reverse.`
+        : t`${leader} is not confirmed as the primary.`,
     ),
     advice:
       isAccepted && names
-        ? text(`Rejoin ${names} first.`, `请先让 ${names} 重新加入。`)
-        : text(
-            `Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary: ${confirm}`,
-            `请决定保留哪一方的写入。若保留 ${leader} 的写入，请将其确认为主节点：${confirm}`,
-          ),
+        ? t`Rejoin ${names} first.`
+        : t`Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary: ${confirm}`,
   }
 }
 
@@ -63,17 +58,14 @@ export function whyLeaderGone(view: Pick<ClusterSnapshot, 'moment'>, leaderId: s
   if (groupsLedBy(view.moment, leaderId).length > 0) return null
   const leader = memberName(view, leaderId)
   return {
-    message: text(`${leader} is no longer the only leader.`, `${leader} 已不再是唯一的领导者。`),
-    advice: text(
-      'Once the cluster has one leader, plan the repair again. What was saved stays.',
-      '待集群只有一个领导者后，请重新生成修复计划。已保存的内容会保留。',
-    ),
+    message: t`${leader} is no longer the only leader.`,
+    advice: t`Once the cluster has one leader, plan the repair again. What was saved stays.`,
   }
 }
 
 export const ANOTHER_LEADS: Rule = {
   code: 'another-leads',
-  text: text('Another member is the accepted leader', '另一个成员是已确认的领导者'),
+  text: t`Another member is the accepted leader`,
   concerns: ({ kind }) => kind === 'follows' || kind === 'replaces-data',
   whyNot: (effects, { cluster }) =>
     ofKind(effects, 'follows', 'replaces-data').flatMap(

@@ -1,5 +1,5 @@
 /** What the gate knows of a cluster and its surroundings at one time, and the form of its rules. Pure. */
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { Service } from '#contract/operation-settings'
 import type { NodeObservation } from '#core/observation'
 import type { ImpactSubject } from '#core/observe'

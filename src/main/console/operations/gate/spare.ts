@@ -2,7 +2,8 @@
 import type { ClusterMoment, GroupObservation } from '#core/observation'
 import { lossOf, type ImpactSubject } from '#core/observe'
 import { responds } from '../restart/readiness'
-import { joined, memberName, text, type Reason } from '../verb'
+import { joined, t } from '#core/base'
+import { memberName, type Reason } from '../verb'
 
 /** A hidden group wants 0 replicas. */
 const hasNoSpare = ({ isr }: GroupObservation): boolean =>
@@ -45,18 +46,18 @@ export function whyNotSpared(
   const [names, missing] = [own, others].map((ids) => ids.map((id) => memberName(subject, id)).join(', '))
   const hosts = [...new Set(others.flatMap((id) => out.get(id) ?? []))].join(', ')
   const effect = stops
-    ? text(`Writes would stop without ${names}.`, `缺少 ${names} 将导致写入中断。`)
+    ? t`Writes would stop without ${String(names)}.`
     : losesControl
-      ? text(`A quorum would be lost without ${names}.`, `缺少 ${names} 将失去法定人数。`)
-      : text(`It is not known whether writes go on without ${names}.`, `无法确定缺少 ${names} 时写入能否继续。`)
+      ? t`A quorum would be lost without ${String(names)}.`
+      : t.context('spare')`It is not known whether writes go on without ${String(names)}.`
   const mayPass = others.length > 0 || outcome === 'unknown' || subject.derivation.state !== 'quorate'
   return {
-    message: joined(effect, missing ? text(`Already out: ${missing}.`, `已不可用：${missing}。`) : undefined),
+    message: joined(effect, missing ? t`Already out: ${missing}.` : undefined),
     advice: hosts
-      ? text(`Wait until the maintenance of ${hosts} has ended.`, `请等待 ${hosts} 的维护结束。`)
+      ? t`Wait until the maintenance of ${hosts} has ended.`
       : mayPass
-        ? text('Bring the other members back first.', '请先恢复其他成员。')
-        : text('Add a member on another host first.', '请先在其他主机上添加成员。'),
+        ? t`Bring the other members back first.`
+        : t`Add a member on another host first.`,
     mayPass,
   }
 }

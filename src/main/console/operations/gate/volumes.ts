@@ -1,8 +1,7 @@
 /** What steps write must fit, and leave a reserve to the other servers on its volume. Pure. */
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import { formatBytes } from '#core/observe'
 import { ofKind, reserveOf, type Effect, type EffectOf } from '../effects'
-import { joined, text } from '../verb'
 import { directoryOf } from './commands'
 import {
   failureOf,
@@ -16,7 +15,7 @@ import {
   type Volume,
 } from './situation'
 
-export const MAKE_ROOM = text('Enlarge the volume, or free space on it.', '请扩容该卷或释放其空间。')
+export const MAKE_ROOM = t`Enlarge the volume, or free space on it.`
 
 interface Use {
   readonly path: string
@@ -40,9 +39,7 @@ function sharersOf(host: Host, volume: Volume, isOwn: (server: Server) => boolea
   if (unplaced.length > 0) return { names: labelOf(unplaced), isCertain: false }
   if (unattached?.length === 0) return null
   const programs = [...new Set(unattached)].join(', ')
-  const names = programs
-    ? text(`${programs}, which is not attached`, `未接入的 ${programs}`)
-    : text('servers that the SSH user cannot see', 'SSH 用户无法看到的服务器')
+  const names = programs ? t`${programs}, which is not attached` : t`servers that the SSH user cannot see`
   return { names, isCertain: false }
 }
 
@@ -76,31 +73,17 @@ function whyTooTight({ path, volume, peakBytes, isUpperBound, claimedBytes, shar
   const claimed = formatBytes(claimedBytes)
   const reserve = formatBytes(reserveBytes)
   const shared = sharers && {
-    certain: text(
-      `The volume is shared with ${sharers.names.en}, for which ${reserve} must stay free.`,
-      `该卷与 ${sharers.names['zh-CN']} 共用，须为其保留 ${reserve}。`,
-    ),
-    possible: text(
-      `${reserve} must stay free, since the volume may be shared with ${sharers.names.en}.`,
-      `该卷可能与 ${sharers.names['zh-CN']} 共用，须保留 ${reserve}。`,
-    ),
+    certain: t`The volume is shared with ${sharers.names}, for which ${reserve} must stay free.`,
+    possible: t`${reserve} must stay free, since the volume may be shared with ${sharers.names}.`,
   }
   return [
     {
       message: joined(
-        text(
-          `No space: ${path} takes about ${size}, and ${free} are free.`,
-          `空间不足：${path} 约需 ${size}，可用空间为 ${free}。`,
-        ),
-        claimedBytes > 0
-          ? text(`Another operation is about to take ${claimed}.`, `另一个操作即将占用 ${claimed}。`)
-          : undefined,
+        t`No space: ${path} takes about ${size}, and ${free} are free.`,
+        claimedBytes > 0 ? t`Another operation is about to take ${claimed}.` : undefined,
         shared?.[sharers?.isCertain ? 'certain' : 'possible'],
       ),
-      advice: joined(
-        MAKE_ROOM,
-        text('Lost writes can be saved on another volume with --save-to.', '可用 --save-to 将丢失的写入保存到其他卷。'),
-      ),
+      advice: joined(MAKE_ROOM, t`Lost writes can be saved on another volume with --save-to.`),
       isUnknown: isUpperBound || (leftBytes >= 0 && sharers?.isCertain === false),
     },
   ]
@@ -109,12 +92,12 @@ function whyTooTight({ path, volume, peakBytes, isUpperBound, claimedBytes, shar
 function whyUnmeasured({ memberId, path }: EffectOf<'takes-space'>, { hosts }: Situation): Finding[] {
   const host = hosts.get(memberId)
   if (readingOf(host)?.volumes.has(path) !== false) return failureOf(host)
-  return [{ message: text(`The free space of ${path} is unknown.`, `${path} 的可用空间未知。`), isUnknown: true }]
+  return [{ message: t`The free space of ${path} is unknown.`, isUnknown: true }]
 }
 
 export const SPACE_FITS: Rule = {
   code: 'copy-fits',
-  text: text('What is written fits on its volume, with a reserve', '要写入的数据可容纳于其卷，且留有余量'),
+  text: t`What is written fits on its volume, with a reserve`,
   canWaive: true,
   concerns: ({ kind }) => kind === 'takes-space',
   whyNot: (effects, situation) => [
@@ -131,11 +114,5 @@ export function whyVolumeLow(effects: readonly Effect[], situation: Situation): 
   if (!low?.sharers) return null
   const { names } = low.sharers
   const free = formatBytes(low.volume.freeBytes)
-  return {
-    message: text(
-      `No space: only ${free} were left on a volume that is shared with ${names.en}.`,
-      `空间不足：与 ${names['zh-CN']} 共用的卷仅剩 ${free}。`,
-    ),
-    advice: MAKE_ROOM,
-  }
+  return { message: t`No space: only ${free} were left on a volume that is shared with ${names}.`, advice: MAKE_ROOM }
 }

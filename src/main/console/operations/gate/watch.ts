@@ -1,9 +1,10 @@
 /** Why a copy, a rewind or a save must end before it is done. Pure. */
+import { t } from '#core/base'
 import type { FindingKind } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import { ofKind, reserveOf, type Effect, type EffectOf } from '../effects'
 import { observationOf } from '../restart/readiness'
-import { memberName, text } from '../verb'
+import { memberName } from '../verb'
 import { directoryOf } from './commands'
 import { hasFailed, isReached } from './replication'
 import { readingOf, type Finding, type Situation, type Volume } from './situation'
@@ -36,11 +37,8 @@ function whySourceHarmed(
     !others.some(({ groups }) => groups.some(({ leaderId }) => leaderId === memberId))
   if (own?.reachability !== 'ok' && (isReplaced || isMissed || hasFailed(cluster.moment, memberId)))
     return {
-      message: text(`${name}, the source of the copy, is gone.`, `复制的来源 ${name} 已不可用。`),
-      advice: text(
-        'Bring it back or fail over, and plan the repair again.',
-        '请恢复它或执行故障转移，然后重新生成修复计划。',
-      ),
+      message: t`${name}, the source of the copy, is gone.`,
+      advice: t`Bring it back or fail over, and plan the repair again.`,
     }
   // Commits that wait for a standby need the copy to finish.
   const lacksStandby = own?.groups.some(({ waitsFor }) => waitsFor && waitsFor.among.length < waitsFor.count)
@@ -50,11 +48,8 @@ function whySourceHarmed(
   )
   if (!isStalled || lacksStandby) return null
   return {
-    message: text(`Writes on ${name} stalled during the copy.`, `复制期间 ${name} 上的写入出现停滞。`),
-    advice: text(
-      'Plan the repair again at a quieter time, or with a lower --max-rate.',
-      '请在负载较低时重新生成修复计划，或降低 --max-rate。',
-    ),
+    message: t`Writes on ${name} stalled during the copy.`,
+    advice: t`Plan the repair again at a quieter time, or with a lower --max-rate.`,
   }
 }
 
@@ -71,10 +66,7 @@ function whySourceFills({ memberId }: EffectOf<'copies-from'>, now: Situation, b
   const name = memberName(now.cluster, memberId)
   const free = formatBytes(volume.freeBytes)
   return {
-    message: text(
-      `No space: only ${free} were left on the volume of ${name}, the source of the copy.`,
-      `空间不足：复制的来源 ${name} 所在的卷仅剩 ${free}。`,
-    ),
+    message: t`No space: only ${free} were left on the volume of ${name}, the source of the copy.`,
     advice: MAKE_ROOM,
   }
 }

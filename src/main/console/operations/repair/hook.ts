@@ -1,5 +1,5 @@
 /** What an engine gives to `start` and `rejoin`. It builds its steps from the other files of this folder. */
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { FoundWrites } from '#contract/lost-writes'
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'

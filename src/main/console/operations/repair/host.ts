@@ -4,21 +4,19 @@ import { dataDirectoryOf } from '#contract/operation-settings'
 import { missingPermission } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
 import { observationOf } from '../restart/readiness'
-import { joined, OperationError, text, type Context } from '../verb'
+import { joined, t } from '#core/base'
+import { OperationError, text, type Context } from '../verb'
 import type { Repair, Target } from './hook'
 import { asOwner, locked, login, makeHome, proven } from './shell'
 
 type Shell = Pick<Context<unknown>, 'shell'>
 
-export const PLAN_AGAIN = text(
-  'Remove the cause, check the member’s host and directory with quorate cluster service, and make a new plan.',
-  '请排除原因，用 quorate cluster service 检查该成员的主机和目录，然后重新生成计划。',
-)
+export const PLAN_AGAIN = t`Remove the cause, check the member’s host and directory with quorate cluster service, and make a new plan.`
 
-const TRY_AGAIN = text('Then continue the operation, or make a new plan.', '然后继续此操作，或重新生成计划。')
+const TRY_AGAIN = t`Then continue the operation, or make a new plan.`
 
 export const isDiskFull = (output: string): boolean => /No space|quota exceeded|disk (is )?full/i.test(output)
-export const MAKE_ROOM = text('Enlarge the volume, or free space on it.', '请扩容该卷或释放其空间。')
+export const MAKE_ROOM = t`Enlarge the volume, or free space on it.`
 
 export function hostFailure(
   { member: { name }, service }: Repair,
@@ -29,17 +27,14 @@ export function hostFailure(
   const [{ host }, remedy] = [service, missingPermission(output)]
   if (remedy !== null)
     return new OperationError({
-      message: text(
-        `On ${host}, the SSH user may not use the files of ${name}.`,
-        `在 ${host} 上，SSH 用户无权使用 ${name} 的文件。`,
-      ),
+      message: t`On ${host}, the SSH user may not use the files of ${name}.`,
       advice: text(remedy, remedy),
     })
   const reason = /^quorate: (.{1,600})/m.exec(output)?.[1]
   const message =
     reason === undefined
       ? commandFailure({ name, service }, { exitCode, output }).message
-      : text(`${name} on ${host}: ${reason}`, `${host} 上的 ${name}：${reason}`)
+      : t`${name} on ${host}: ${reason}`
   return new OperationError({
     message,
     advice: isDiskFull(output) ? joined(MAKE_ROOM, advice === PLAN_AGAIN ? TRY_AGAIN : advice) : advice,
@@ -71,19 +66,13 @@ export const isContained = ({ service, cluster, member }: Repair): boolean =>
   /(^|[\s/])(docker|docker-compose|podman|nerdctl|kubectl)\s/.test(service.start) ||
   observationOf(cluster.moment, member.id)?.source.path === 'port-forward'
 
-export const MANUAL_STEPS = text(
-  'By hand: stop it, copy its volume to keep the lost writes, replace its data by a new copy of the leader’s, and start it as a replica. Under an operator, use that operator’s command.',
-  '手动步骤：停止它，复制其数据卷以保留丢失的写入，用领导者数据的新副本替换其数据，再以副本身份启动。若由 Operator 管理，请使用该 Operator 的命令。',
-)
+export const MANUAL_STEPS = t`By hand: stop it, copy its volume to keep the lost writes, replace its data by a new copy of the leader’s, and start it as a replica. Under an operator, use that operator’s command.`
 
 function assertNotContained(repair: Repair): void {
   const { name } = repair.member
   if (isContained(repair))
     throw new OperationError({
-      message: text(
-        `${name} runs in a container, whose files Quorate does not touch.`,
-        `${name} 在容器中运行，Quorate 不会改动其文件。`,
-      ),
+      message: t`${name} runs in a container, whose files Quorate does not touch.`,
       advice: MANUAL_STEPS,
     })
 }
@@ -94,11 +83,8 @@ export function directoryOf(repair: Repair, reported?: string | null): string {
   const [directory, { name }] = [dataDirectoryOf(repair.service) ?? reported, repair.member]
   if (directory && /^\/\P{Cc}+$/u.test(directory)) return directory
   throw new OperationError({
-    message: text(`The data directory of ${name} is not known.`, `${name} 的数据目录未知。`),
-    advice: text(
-      'Give its absolute path: quorate cluster service … --data-dir PATH',
-      '请给出其绝对路径：quorate cluster service … --data-dir PATH',
-    ),
+    message: t`The data directory of ${name} is not known.`,
+    advice: t`Give its absolute path: quorate cluster service … --data-dir PATH`,
   })
 }
 

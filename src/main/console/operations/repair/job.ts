@@ -1,9 +1,10 @@
 /** A long script that runs detached on a host, so that it outlives the connection and the console. */
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { sleep } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { COPIED_KEY } from '../progress'
-import { OperationError, text, type Context, type Step } from '../verb'
+import { OperationError, type Context, type Step } from '../verb'
 import type { Target } from './hook'
 import { changeHost, fieldsOf, hostFailure, readHost } from './host'
 import { header, piped, RENEW_MARK } from './shell'
@@ -64,11 +65,8 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
   const silent = (): OperationError =>
     new OperationError(
       {
-        message: text(
-          `${host} does not answer. "${step.title.en}" may still be running there.`,
-          `${host} 没有响应。“${step.title['zh-CN']}”可能仍在其上运行。`,
-        ),
-        advice: text('Once the host is back, continue the operation.', '主机恢复后，请继续此操作。'),
+        message: t`${host} does not answer. "${step.title}" may still be running there.`,
+        advice: t`Once the host is back, continue the operation.`,
         mayPass: true,
       },
       { hadNoEffect: true },

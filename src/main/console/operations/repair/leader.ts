@@ -1,8 +1,9 @@
 /** Which other member a repair is planned against. The gate judges whether a member may give way to it. Pure. */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import type { GroupObservation } from '#core/observation'
 import { groupsLedBy } from '../restart/readiness'
-import { memberName, text, type ClusterSnapshot } from '../verb'
+import { memberName, type ClusterSnapshot } from '../verb'
 import type { Named } from './hook'
 
 type View = Pick<ClusterSnapshot, 'moment' | 'derivation' | 'lastResponses' | 'succession'>
@@ -30,15 +31,9 @@ export function leaderFor(view: View, memberId: string): Named | null {
 export function whyNoLeader(view: View, memberId: string): Explanation {
   const name = memberName(view, memberId)
   return groupsLedBy(view.moment, memberId).some(holdsData)
-    ? {
-        message: text(`${name} is the leader.`, `${name} 是领导者。`),
-        advice: text('Choose another member, or switch over first.', '请选择其他成员，或先执行切换。'),
-      }
+    ? { message: t`${name} is the leader.`, advice: t`Choose another member, or switch over first.` }
     : {
-        message: text(`There is no single leader that ${name} could follow.`, `没有唯一的领导者可供 ${name} 跟随。`),
-        advice: text(
-          'Start the leader or fail over first. Of two, confirm one as the primary.',
-          '请先启动领导者或执行故障转移；若有两个领导者，请将其中一个确认为主节点。',
-        ),
+        message: t`There is no single leader that ${name} could follow.`,
+        advice: t`Start the leader or fail over first. Of two, confirm one as the primary.`,
       }
 }

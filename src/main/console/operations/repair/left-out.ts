@@ -2,10 +2,10 @@
  * The members that a bootstrap has left out. Their group gives the numbers of their lost transactions to new ones, so
  * no comparison of positions shows that they have diverged: only the journal knows.
  */
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import type { Run } from '#contract/plans'
 import type { Participant } from '../participants'
-import { joined, memberName, OperationError, text } from '../verb'
+import { memberName, OperationError } from '../verb'
 
 const CODE = 'data-replaced'
 const JOINING = ['start', 'restart', 'rejoin']
@@ -39,17 +39,11 @@ export const leftOutParticipant = (journal: Journal): Participant => ({
     const name = memberName(cluster, member.id)
     const check = (): never => {
       throw new OperationError({
-        message: text(
-          `A bootstrap has left ${name} out. It may hold lost writes, and would join with other data than its group.`,
-          `引导时 ${name} 被留在组外。它可能含有丢失的写入，加入后其数据会与组内不一致。`,
-        ),
-        advice: joined(
-          JSON.parse(advice) as Translations,
-          text(`If that is done: --waive ${CODE}`, `若已完成：--waive ${CODE}`),
-        ),
+        message: t`A bootstrap has left ${name} out. It may hold lost writes, and would join with other data than its group.`,
+        advice: joined(JSON.parse(advice) as Translations, t`If that is done: ${remedy.waive(CODE)}`),
       })
     }
-    const title = text(`${name} has no data from before the bootstrap`, `${name} 没有引导之前的数据`)
+    const title = t`${name} has no data from before the bootstrap`
     return [{ code: CODE, text: title, canWaive: true, check }]
   },
 })

@@ -5,8 +5,8 @@ import { whyLeaderGone, whyNotFollow } from '../gate/leader'
 import { firstReason, mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'
 import { groupsLedBy, observationOf, responds } from '../restart/readiness'
+import { joined, t } from '#core/base'
 import {
-  joined,
   OperationError,
   text,
   type ClusterSnapshot,
@@ -41,8 +41,8 @@ async function startAgain<Control>(context: Context<Control>, start: Verb<Contro
   const { cluster: planned, member } = repair
   const { moment, derivation } = await context.observe()
   if (responds(moment, member.id)) return
-  const stays = text(`${member.name} stays stopped.`, `${member.name} 保持停止。`)
-  const again = text('Plan its rejoin again.', '请重新为其生成重新加入的计划。')
+  const stays = t`${member.name} stays stopped.`
+  const again = t`Plan its rejoin again.`
   if (groupsLedBy(planned.moment, member.id).length > 0) throw new OperationError({ message: stays, advice: again })
   const lastResponses = lastReports(planned).filter(({ nodeId }) => !responds(moment, nodeId))
   const cluster = { ...planned, moment, derivation, lastResponses }
@@ -56,10 +56,7 @@ async function startAgain<Control>(context: Context<Control>, start: Verb<Contro
 function lastStep<Control>(repair: Rejoin, { whyStuck, hasCaughtUp }: RejoinPart<Control>): Step<Control> {
   const { cluster, member } = repair
   const step = catchUp<Control>(cluster, member.id, '')
-  const advice = text(
-    `Read the log of ${member.name}. If it cannot follow, rejoin it with --rebuild.`,
-    `请查看 ${member.name} 的日志。若它无法跟随，请使用 --rebuild 重新加入。`,
-  )
+  const advice = t`Read the log of ${member.name}. If it cannot follow, rejoin it with --rebuild.`
   let failingSinceMs = Infinity
   return {
     ...step,
@@ -93,11 +90,8 @@ export const rejoinVerb = <Control>(
   start: Verb<Control>,
 ): Verb<Control> => ({
   id: 'rejoin',
-  title: text('Rejoin', '重新加入'),
-  description: text(
-    'Saves the writes that only a member has, and makes it follow the leader: as it is, rewound, or rebuilt.',
-    '保存仅该成员拥有的写入，再让它跟随领导者：直接跟随、回退，或重新复制。',
-  ),
+  title: t`Rejoin`,
+  description: t`Saves the writes that only a member has, and makes it follow the leader: as it is, rewound, or rebuilt.`,
   risk: 'can-lose-data',
   inputs: { member: 'required', rebuild: 'optional', maxRate: 'optional', saveTo: 'optional', acceptLoss: 'optional' },
   needsResolver: true,
@@ -134,10 +128,7 @@ export const rejoinVerb = <Control>(
       risk: part.loss ? 'can-lose-data' : 'none',
       ...(part.loss && { loss: part.loss }),
       tolerates: { during: canLose && canLose - Number(isStopping), after: follows ? canLose : null },
-      undo: text(
-        `None after the point of no return. A rollback before it leaves ${member.name} with its data, and starts it again if it ran as a replica.`,
-        `越过不可回退点后无法撤销。在此之前回滚，${member.name} 的数据不变；若它原先作为副本运行，则会被重新启动。`,
-      ),
+      undo: t`None after the point of no return. A rollback before it leaves ${member.name} with its data, and starts it again if it ran as a replica.`,
       warnings: part.warnings ?? [],
       isPersistent: true,
       conditions: mergeConditions([part, ...part.steps].flatMap(({ conditions = [] }) => conditions)),

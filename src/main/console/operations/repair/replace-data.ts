@@ -1,10 +1,10 @@
 /** Replaces a member's data. The directory itself stays, and the new files get its group, ACLs and label. */
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import type { VerbInput } from '#contract/plans'
 import { formatBytes } from '#core/observe'
 import { shellQuote } from '#main/ssh/shell'
 import { reserveOf } from '../effects'
-import { joined, text, type Condition } from '../verb'
+import type { Condition } from '../verb'
 import type { RepairStep, Target } from './hook'
 import { changeHost, readHost, type Survey } from './host'
 import { jobStep } from './job'
@@ -45,7 +45,7 @@ other=$(entries "$dir" \\( -name .ssh -o -name .profile -o -name .bashrc -o -typ
 
 const exclusiveCondition = <Control>(target: Target): Condition<Control> => ({
   code: 'directory-exclusive',
-  text: text(`${target.directory} holds only its data`, `${target.directory} 中只有它的数据`),
+  text: t`${target.directory} holds only its data`,
   command: exclusive(target),
   timeoutMs: HOST_TIMEOUT_MS,
   check: (context) => readHost(context, target, exclusive(target)).then(() => null),
@@ -72,17 +72,14 @@ export function setAsideStep<Control>(target: Target, own: Partial<Script<Contro
   const [{ name }, { host }, { script = setAside(target) }] = [target.member, target.service, own]
   const step = hostStep<Control>(target, {
     id: 'set-aside',
-    title: text(`Set the old data of ${name} aside`, `将 ${name} 的旧数据移到一旁`),
+    title: t`Set the old data of ${name} aside`,
     script,
     isPointOfNoReturn: true,
     effects: replacesData(target),
     async send(context) {
       for (const [, old = ''] of (await changeHost(context, target, script)).matchAll(/^old=(.*)$/gm))
         context.report(
-          text(
-            `The old data of ${name} is kept on ${host}. Once you no longer need it: rm -r ${shellQuote(old)}`,
-            `${name} 的旧数据保留在 ${host} 上。不再需要时请运行：rm -r ${shellQuote(old)}`,
-          ),
+          t`The old data of ${name} is kept on ${host}. Once you no longer need it: rm -r ${shellQuote(old)}`,
         )
     },
     ...own,
@@ -161,14 +158,8 @@ export const rehearsalStep = <Control>(
   jobStep(target, {
     ...work,
     id: 'rehearse',
-    title: text(
-      `Try the copy for ${target.member.name}, and discard it`,
-      `为 ${target.member.name} 试做一次复制并丢弃`,
-    ),
-    advice: text(
-      'Nothing was deleted. Remove the cause, and make a new plan.',
-      '未删除任何数据。请排除原因，然后重新生成计划。',
-    ),
+    title: t`Try the copy for ${target.member.name}, and discard it`,
+    advice: t`Nothing was deleted. Remove the cause, and make a new plan.`,
     effects: [...copiesFromLeader(target, locksTables), ...(bytes ? [takesSpace(target, bytes)] : [])],
     script: `${MAKE_NEW}\n(\n${work.script}\n)\n${DROP_NEW}`,
     cleanUp: DROP_NEW,
@@ -188,7 +179,7 @@ export function mustDelete(found: Survey, { bytes, laterBytes = 0, saved }: Copy
 export const deleteStep = <Control>(target: Target, found: Survey, bytes: number): RepairStep<Control> =>
   jobStep(target, {
     id: 'delete-data',
-    title: text(`Delete the data of ${target.member.name}`, `删除 ${target.member.name} 的数据`),
+    title: t`Delete the data of ${target.member.name}`,
     script: `unused; unchanged; ${exclusive(target)}\n${makesRoom(bytes)}\n${KEEP_ACLS}
 mark; entries "$dir" -exec rm -rf --one-file-system {} +`,
     effects: [...replacesData(target), takesSpace(target, -found.bytes)],
@@ -198,23 +189,17 @@ mark; entries "$dir" -exec rm -rf --one-file-system {} +`,
   })
 
 export const deletionLoss = ({ member: { name } }: Target): Translations =>
-  text(
-    `The old data of ${name} is deleted before the copy, once its lost writes are saved. Its volume cannot keep both.`,
-    `保存丢失的写入后，${name} 的旧数据会在复制前被删除。其所在卷无法同时保留两份数据。`,
-  )
+  t`The old data of ${name} is deleted before the copy, once its lost writes are saved. Its volume cannot keep both.`
 
 export function describeSpace(found: Survey, bytes: number): Translations {
   const [size, free] = [formatBytes(bytes), formatBytes(found.freeBytes)]
-  return text(`The copy takes about ${size}, and ${free} are free.`, `副本约需 ${size}，可用空间为 ${free}。`)
+  return t`The copy takes about ${size}, and ${free} are free.`
 }
 
 function describeLinks(links: readonly string[]): Translations | undefined {
   const names = links.join(', ')
   if (names === '') return undefined
-  return text(
-    `These links are not carried over, and what they lead to is no longer used: ${names}.`,
-    `以下链接不会保留，其指向的内容将不再使用：${names}。`,
-  )
+  return t`These links are not carried over, and what they lead to is no longer used: ${names}.`
 }
 
 /** The old data stays in place until the copy is complete, if both fit. */
@@ -226,7 +211,7 @@ export function planCopy<Control>(target: Target, found: Survey, copy: Copy<Cont
   const neededBytes = bytes + (deletes || found.isEmpty ? 0 : laterBytes)
   const fetch = jobStep<Control>(target, {
     id: 'copy',
-    title: text(`Copy about ${size} to ${name}`, `向 ${name} 复制约 ${size}`),
+    title: t`Copy about ${size} to ${name}`,
     ...(secrets && { secrets }),
     effects: [
       ...copiesFromLeader(target, locksTables),
@@ -238,7 +223,7 @@ export function planCopy<Control>(target: Target, found: Survey, copy: Copy<Cont
   })
   const swap = setAsideStep<Control>(target, {
     id: 'replace-data',
-    title: text(`Put the copy in place of the data of ${name}`, `用副本替换 ${name} 的数据`),
+    title: t`Put the copy in place of the data of ${name}`,
     script: `${NEW}\n[ -d "$new" ] || [ -e "$work/set-aside" ] || fail "$new is gone."\n${setAside(target)}
 if [ -d "$new" ]; then unused; entries "$new" -exec mv -t "$dir" {} +; rm -rf "$new" "$home/acls"; sync -f "$dir"; fi`,
   })

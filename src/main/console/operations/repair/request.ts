@@ -1,8 +1,9 @@
 /** What the verbs of a repair derive from their request. Pure. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { lacksCommands } from '../restart'
-import { memberName, text, type ClusterSnapshot, type VerbRequest } from '../verb'
+import { memberName, type ClusterSnapshot, type VerbRequest } from '../verb'
 import { rateOf } from './replace-data'
 import type { Repair } from './hook'
 import { leaderFor } from './leader'
@@ -14,18 +15,9 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
   const { member: id = '', maxRate, saveTo } = request
   const [name, service] = [memberName(cluster, id), cluster.services[id]]
   if (maxRate !== undefined && rateOf(request) === null)
-    return {
-      code: 'bad-argument',
-      message: text(
-        '--max-rate takes bytes a second, from 32K to 1G, such as 50M.',
-        '--max-rate 的单位是每秒字节数，范围为 32K 到 1G，例如 50M。',
-      ),
-    }
+    return { code: 'bad-argument', message: t`--max-rate takes bytes a second, from 32K to 1G, such as 50M.` }
   if (saveTo !== undefined && !/^\/\P{Cc}*$/u.test(saveTo))
-    return {
-      code: 'bad-argument',
-      message: text('--save-to takes an absolute path on the member’s host.', '--save-to 须为成员主机上的绝对路径。'),
-    }
+    return { code: 'bad-argument', message: t`--save-to takes an absolute path on the member’s host.` }
   if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
   const stamp = new Date(cluster.moment.atMs).toISOString().replace(/[-:]/g, '')
   return { cluster, member: { id, name }, service, leader: leaderFor(cluster, id), request, stamp }
@@ -33,8 +25,5 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
 
 export function useRejoin({ cluster: { info }, member }: Repair): Explanation['message'] {
   const command = `quorate plan ${/^[\w.-]+$/.test(info.name) ? info.name : info.id} rejoin ${member.name}`
-  return text(
-    `Rejoin it instead, which saves its lost writes first: ${command}`,
-    `请改用“重新加入”，它会先保存丢失的写入：${command}`,
-  )
+  return t`Rejoin it instead, which saves its lost writes first: ${command}`
 }

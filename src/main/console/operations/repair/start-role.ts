@@ -3,16 +3,8 @@ import type { Refusal } from '#contract/operations'
 import type { NodeObservation } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
 import { responds } from '../restart/readiness'
-import {
-  joined,
-  memberName,
-  OperationError,
-  text,
-  type ClusterSnapshot,
-  type Condition,
-  type Context,
-  type Step,
-} from '../verb'
+import { joined, t } from '#core/base'
+import { memberName, OperationError, type ClusterSnapshot, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
 import { directoryOf, readHost, runOnHost } from './host'
 import { repairOf, useRejoin } from './request'
@@ -48,14 +40,8 @@ export function laterLeader(repair: Repair): string | undefined {
 
 export const replacedRefusal = (repair: Repair, leader: string): Refusal => ({
   code: 'conditions-not-met',
-  message: text(
-    `${repair.member.name} would not follow ${leader}, and could become a second primary.`,
-    `${repair.member.name} 不会跟随 ${leader}，并可能成为第二个主节点。`,
-  ),
-  advice:
-    repair.leader === null
-      ? text(`Start ${leader} first, and then rejoin it.`, `请先启动 ${leader}，再让它重新加入。`)
-      : useRejoin(repair),
+  message: t`${repair.member.name} would not follow ${leader}, and could become a second primary.`,
+  advice: repair.leader === null ? t`Start ${leader} first, and then rejoin it.` : useRejoin(repair),
 })
 
 /**
@@ -77,18 +63,15 @@ export function wholeConditions<Control>(
   }
   const condition: Condition<Control> = {
     code: 'data-complete',
-    text: text(`No repair has left the data of ${name} incomplete`, `没有修复使 ${name} 的数据不完整`),
+    text: t`No repair has left the data of ${name} incomplete`,
     command,
     timeoutMs: HOST_TIMEOUT_MS,
     async check(context) {
       const mark = await findMark(context, repair).catch(() => '')
       if (mark === '') return null
       return {
-        message: text(`A repair has left the data of ${name} incomplete.`, `之前的修复使 ${name} 的数据不完整。`),
-        advice: joined(
-          text(`If you have restored it yourself, remove ${mark}.`, `若已自行恢复，请删除 ${mark}。`),
-          useRejoin(repair),
-        ),
+        message: t`A repair has left the data of ${name} incomplete.`,
+        advice: joined(t`If you have restored it yourself, remove ${mark}.`, useRejoin(repair)),
       }
     },
   }
@@ -97,14 +80,8 @@ export function wholeConditions<Control>(
 
 export const unknownConfiguration = ({ member: { name }, service: { host } }: Repair): OperationError =>
   new OperationError({
-    message: text(
-      `The configuration of ${name} is not known on ${host}, or cannot be read there.`,
-      `${name} 在 ${host} 上的配置未知或无法读取。`,
-    ),
-    advice: text(
-      'Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH',
-      '请指定其配置文件，SSH 用户须能读取（可通过 sudo -n）：quorate cluster service … --config-file PATH',
-    ),
+    message: t`The configuration of ${name} is not known on ${host}, or cannot be read there.`,
+    advice: t`Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH`,
   })
 
 export const foreignConfiguration = (
@@ -112,14 +89,8 @@ export const foreignConfiguration = (
   setting: string,
 ): OperationError =>
   new OperationError({
-    message: text(
-      `The server on ${host} has ${setting}, so it is not ${name}.`,
-      `${host} 上的服务器配置为 ${setting}，因此它不是 ${name}。`,
-    ),
-    advice: text(
-      'Correct its host and files with: quorate cluster service',
-      '请用 quorate cluster service 更正其主机和文件。',
-    ),
+    message: t`The server on ${host} has ${setting}, so it is not ${name}.`,
+    advice: t`Correct its host and files with: quorate cluster service`,
   })
 
 export interface Preparation<Control> {
@@ -142,14 +113,14 @@ export function appendSetting<Control>(
   const command = `${asItsOwner} test -w ${path}`
   const condition: Condition<Control> = {
     code: `${id}-writable`,
-    text: text(`${file} on ${host} can be changed`, `可以修改 ${host} 上的 ${file}`),
+    text: t`${file} on ${host} can be changed`,
     command,
     timeoutMs: HOST_TIMEOUT_MS,
     check: (context) => runOnHost(context, target, command).then(() => null),
   }
   const step = hostStep<Control>(target, {
     id,
-    title: text(`Add ${lines.at(-1)} to ${file} on ${host}`, `在 ${host} 上的 ${file} 中添加 ${lines.at(-1)}`),
+    title: t`Add ${String(lines.at(-1))} to ${file} on ${host}`,
     script,
     async send(context) {
       await readHost(context, target, proven(target))

@@ -4,7 +4,8 @@ import type { RestartHook } from '../restart/hook'
 import { firstReason, mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'
 import { responds } from '../restart/readiness'
-import { joined, text, type Condition, type Verb } from '../verb'
+import { joined, t } from '#core/base'
+import type { Condition, Verb } from '../verb'
 import type { RepairHook, StartPart } from './hook'
 import { repairOf, useRejoin, whyNoCommands } from './request'
 import { HOST_TIMEOUT_MS, startStep } from './steps'
@@ -23,11 +24,8 @@ export const startVerb = <Control>(
   hook?: RepairHook<Control>,
 ): Verb<Control, Facts> => ({
   id: 'start',
-  title: text('Start', '启动'),
-  description: text(
-    'Starts a member that is down, but never as a second primary.',
-    '启动已停止的成员，但绝不会使其成为第二个主节点。',
-  ),
+  title: t`Start`,
+  description: t`Starts a member that is down, but never as a second primary.`,
   risk: 'none',
   inputs: { member: 'required', ...(hook?.start && { saveTo: 'optional' }) },
   worksWhenDown: true,
@@ -66,11 +64,9 @@ export const startVerb = <Control>(
     // Without a leader, it may have to wait for the next member to be started.
     const canCatchUp = repair.leader !== null || state === 'quorate' || state === 'at-risk'
     return {
-      summary: isUp
-        ? text(`${name} runs already.`, `${name} 已在运行。`)
-        : text(`${name} is started.`, `将启动 ${name}。`),
+      summary: isUp ? t`${name} runs already.` : t`${name} is started.`,
       tolerates: { during: margin.canLose, after: isUp ? margin.canLose : null },
-      undo: text(`Stop ${name}.`, `停止 ${name}。`),
+      undo: t`Stop ${name}.`,
       warnings: parts.flatMap(({ warnings = [] }) => warnings),
       conditions,
       // A rollback would not stop it again.

@@ -1,5 +1,5 @@
 /** The steps and conditions from which engines build their repairs. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { LISTED_WRITES_MAX, type FoundWrites } from '#contract/lost-writes'
 import { formatBytes } from '#core/observe'
 import { shellQuote } from '#main/ssh/shell'
@@ -9,7 +9,7 @@ import { SAVED_WRITES_KEY } from '../progress'
 import { stopAndStart } from '../restart/member-steps'
 import { responds } from '../restart/readiness'
 import { runStop, unitOf } from '../restart/transition'
-import { OperationError, text, type Condition, type Context, type Step } from '../verb'
+import { OperationError, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
 import { changeHost, fieldsOf, isDiskFull, PLAN_AGAIN, readHost, runOnHost } from './host'
 import { asOwner, proven } from './shell'
@@ -27,10 +27,7 @@ writable "$home" || echo "$home"`
 /** It also finds out whether the repair can have its folder. */
 export const provenCondition = <Control>(target: Target): Condition<Control> => ({
   code: 'directory-proven',
-  text: text(
-    `${target.directory} on ${target.service.host} belongs to ${target.member.name}`,
-    `${target.service.host} 上的 ${target.directory} 属于 ${target.member.name}`,
-  ),
+  text: t`${target.directory} on ${target.service.host} belongs to ${target.member.name}`,
   command: target.proof,
   timeoutMs: HOST_TIMEOUT_MS,
   async check(context) {
@@ -55,7 +52,7 @@ export function stopStep<Control>(target: Target): Step<Control> {
     id: 'stop',
     memberId: member.id,
     host: service.host,
-    title: text(`Stop ${member.name}, if it runs`, `停止 ${member.name}（若在运行）`),
+    title: t`Stop ${member.name}, if it runs`,
     command: service.stop,
     timeoutMs: STOP_TIMEOUT_MS,
     advice: CHECK_COMMANDS,
@@ -121,18 +118,14 @@ export const takesSpace = ({ member, directory }: Target, bytes: number, path = 
 
 /** The warning of a plan whose checks and scripts log in at the leader. */
 export const sendsPassword = ({ service: { host } }: Repair, user: string): Translations =>
-  text(
-    `The password of ${user} is sent to ${host} over SSH, to log in at the leader from there. Checking this plan has sent it too.`,
-    `${user} 的密码会通过 SSH 发送到 ${host}，用于从那里登录领导者。检查此计划时也已发送过。`,
-  )
+  t`The password of ${user} is sent to ${host} over SSH, to log in at the leader from there. Checking this plan has sent it too.`
 
 /** "3 transactions". */
 export function amountOf({ count, unit, isLowerBound }: FoundWrites): Translations {
-  if (count === null) return text('an unknown number of writes', '数量未知的写入')
-  if (unit === 'bytes' && isLowerBound)
-    return text(`at least ${formatBytes(count)} of writes`, `至少 ${formatBytes(count)} 的写入`)
-  if (unit === 'bytes') return text(`${formatBytes(count)} of writes`, `${formatBytes(count)} 的写入`)
-  return text(`${count} transaction${count === 1 ? '' : 's'}`, `${count} 个事务`)
+  if (count === null) return t`an unknown number of writes`
+  if (unit === 'bytes' && isLowerBound) return t`at least ${formatBytes(count)} of writes`
+  if (unit === 'bytes') return t`${formatBytes(count)} of writes`
+  return t`${count} transaction${count === 1 ? '' : 's'}`
 }
 
 /** A log that cannot be read stops no repair; its copy then holds the reason. */
@@ -206,7 +199,7 @@ export function saveStep<Control>(target: Target, { found, size, ...saving }: Sa
   return hostStep(target, {
     ...saving,
     id: 'save-lost-writes',
-    title: text(`Save the lost writes and logs of ${name}`, `保存 ${name} 的丢失写入和日志`),
+    title: t`Save the lost writes and logs of ${name}`,
     effects: size ? [takesSpace(target, size.bytes, size.path)] : [],
     async send(context) {
       const script = `${(await saving.secrets?.(context)) ?? ''}
@@ -215,10 +208,7 @@ ${guardedSave(saving.script)}
 printf '\\nsaved=%s\\nspare=%s\\n' "$saved" "$(spare "$saved")"`
       const output = await changeHost(context, target, script).catch((error: unknown) => {
         if (!(error instanceof OperationError) || !isDiskFull(error.message)) throw error
-        const advice = text(
-          'Its data is untouched. Free some space, or plan again with --save-to DIRECTORY on another volume.',
-          '其数据未被改动。请释放空间，或用 --save-to 指定其他卷上的目录后重新生成计划。',
-        )
+        const advice = t`Its data is untouched. Free some space, or plan again with --save-to DIRECTORY on another volume.`
         throw new OperationError({ ...error.explanation, advice })
       })
       const { saved: path = '', spare } = fieldsOf(output)
@@ -231,12 +221,7 @@ printf '\\nsaved=%s\\nspare=%s\\n' "$saved" "$(spare "$saved")"`
         JSON.stringify({ ...saved, listed: saved.listed?.slice(0, LISTED_WRITES_MAX) }),
       )
       const amount = amountOf(writes)
-      context.report(
-        text(
-          `Saved ${amount.en} that only ${name} had, in ${saved.path} on ${host}.`,
-          `仅 ${name} 拥有的 ${amount['zh-CN']}已保存到 ${host} 上的 ${saved.path}。`,
-        ),
-      )
+      context.report(t`Saved ${amount} that only ${name} had, in ${String(saved.path)} on ${host}.`)
     },
   })
 }

@@ -1,10 +1,11 @@
 /** The verb `stop` for any engine: the first half of a restart, for a member that writes do not need. */
+import { t } from '#core/base'
 import { planHandOver } from '../restart'
 import { handOverRequest, mergeConditions, stopAfter, whyStillLeading, type Switchover } from '../restart/hand-over'
 import type { RestartHook } from '../restart/hook'
 import { catchUp, stopAndStart } from '../restart/member-steps'
 import { groupsLedBy, responds } from '../restart/readiness'
-import { text, type Verb } from '../verb'
+import type { Verb } from '../verb'
 import { repairOf, whyNoCommands } from './request'
 
 interface Facts {
@@ -17,11 +18,8 @@ export const stopVerb = <Control>(
   hook?: RestartHook<Control>,
 ): Verb<Control, Facts> => ({
   id: 'stop',
-  title: text('Stop', '停止'),
-  description: text(
-    `Stops a member if the quorum holds without it.${switchover ? ' A leader hands over first.' : ''}`,
-    `在不影响法定人数的前提下停止成员。${switchover ? '领导者会先交接。' : ''}`,
-  ),
+  title: t`Stop`,
+  description: t`Stops a member if the quorum holds without it.${switchover ? t` A leader hands over first.` : ''}`,
   risk: 'pauses-writes',
   inputs: { member: 'required', maxPauseMs: 'optional' },
   whyNot: whyNoCommands,
@@ -53,19 +51,14 @@ export const stopVerb = <Control>(
     const stop = stopAfter(handOver, bare)
     const { canLose } = cluster.derivation.margin
     const left = canLose && canLose - Number(isUp)
-    const election = text(
-      `Writes to what ${name} leads wait for an election.`,
-      `${name} 所领导部分的写入将等待选举完成。`,
-    )
+    const election = t`Writes to what ${name} leads wait for an election.`
     return {
-      summary: handOver
-        ? text(`${name} hands over, and is stopped.`, `${name} 将先交接，然后停止。`)
-        : text(`${name} is stopped.`, `将停止 ${name}。`),
+      summary: handOver ? t`${name} hands over, and is stopped.` : t`${name} is stopped.`,
       risk: handOver?.pause || leads ? 'pauses-writes' : 'none',
       ...(handOver?.candidate && { candidate: handOver.candidate }),
       ...(handOver?.pause && { pause: handOver.pause }),
       tolerates: { during: left, after: left },
-      undo: text(`Start ${name}.`, `启动 ${name}。`),
+      undo: t`Start ${name}.`,
       warnings: [...(handOver?.warnings ?? []), ...(leads ? [election] : []), ...warnings],
       conditions: mergeConditions([...(handOver?.conditions ?? []), ...conditions]),
       steps: [...(handOver ? [...handOver.steps, catchUp<Control>(cluster, id, '')] : []), ...beforeStop, stop],

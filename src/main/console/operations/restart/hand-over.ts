@@ -1,13 +1,12 @@
 /** Embeds the engine's switchover in a restart, so that a leader is stopped only after it has handed over. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Explanation } from '#contract/plans'
-import { fromJson, present, toJson } from '#core/base'
+import { fromJson, present, t, toJson } from '#core/base'
 import { knownOr } from '#core/observation'
 import { retry } from '../../platform/time/wait'
 import {
   memberName,
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Context,
@@ -118,7 +117,7 @@ export function embed<Control>(
   const ready: Step<Control> = {
     id: `${prefix}ready`,
     memberId,
-    title: text(`Wait until ${name} can hand over`, `等待 ${name} 可以交接`),
+    title: t`Wait until ${name} can hand over`,
     command: '',
     timeoutMs: READY_TIMEOUT_MS,
     async isDone(context) {
@@ -145,11 +144,8 @@ export function embed<Control>(
 }
 
 export const leaderChanged = (name: string): Explanation => ({
-  message: text(`The role of ${name} has changed since the plan was made.`, `生成计划之后，${name} 的角色已发生变化。`),
-  advice: text(
-    'Check the cluster, and restart the remaining members one by one.',
-    '请检查集群，然后逐个重启其余成员。',
-  ),
+  message: t`The role of ${name} has changed since the plan was made.`,
+  advice: t`Check the cluster, and restart the remaining members one by one.`,
 })
 
 /** Declares the stop of a member that first hands over, if `handOver` is given. */

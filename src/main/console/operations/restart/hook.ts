@@ -1,5 +1,5 @@
 /** What an engine gives to the verbs that stop a member, and to a reboot of its host. */
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
 

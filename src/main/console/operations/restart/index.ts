@@ -1,7 +1,8 @@
 /** The verb `restart` for any engine, through the members' host commands. It judges by observations alone. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { memberName, text, type ClusterSnapshot, type Condition, type Verb, type VerbRequest } from '../verb'
+import { t } from '#core/base'
+import { memberName, type ClusterSnapshot, type Condition, type Verb, type VerbRequest } from '../verb'
 import {
   embed,
   handOverRequest,
@@ -39,33 +40,27 @@ const rankByLeadership = ({ moment }: ClusterSnapshot, id: string): number =>
   handOverRequest({ moment }, id, { waive: [] }) === null ? groupsLedBy(moment, id).length : Number.MAX_SAFE_INTEGER
 
 export const lacksCommands = (names: string): Explanation => ({
-  message: text(`There are no stop and start commands for ${names}.`, `${names} 没有停止和启动命令。`),
-  advice: text(
-    'Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
-    '请在“设置”页中设置，或运行：quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
-  ),
+  message: t`There are no stop and start commands for ${names}.`,
+  advice: t`Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND`,
 })
 
 function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly string[]): Condition<Control>[] {
   const nameOf = (id: string): string => memberName(cluster, id)
   const allRespond: Condition<Control> = {
     code: 'members-respond',
-    text: text('All members respond', '所有成员均有响应'),
+    text: t`All members respond`,
     async check(context) {
       const { moment } = await context.observe()
       const silent = order.flatMap((id) => (responds(moment, id) ? [] : nameOf(id))).join(', ')
       if (silent === '') return null
-      return {
-        message: text(`No response from ${silent}.`, `${silent} 没有响应。`),
-        advice: text('Bring them back, or restart single members.', '请先恢复这些成员，或单独重启某个成员。'),
-      }
+      return { message: t`No response from ${silent}.`, advice: t`Bring them back, or restart single members.` }
     },
   }
   return [
     ...(order.length > 1 ? [allRespond] : []),
     {
       code: 'hosts-reachable',
-      text: text('The hosts accept commands over SSH', '主机可通过 SSH 执行命令'),
+      text: t`The hosts accept commands over SSH`,
       command: 'true',
       timeoutMs: 20_000,
       check: async (context) => (await Promise.all(order.map((id) => context.shell(id, 'true'))), null),
@@ -94,13 +89,7 @@ export function planHandOver<Control>(
   if (!('code' in procedure))
     return embed(switchover, procedure, { cluster, memberId: id, prefix: `${prefix}hand-over.`, request: own })
   const [name, { message }] = [memberName(cluster, id), procedure]
-  return {
-    ...procedure,
-    message: text(
-      `${name} leads, and cannot hand over. ${message.en}`,
-      `${name} 是领导者，但无法交接。${message['zh-CN']}`,
-    ),
-  }
+  return { ...procedure, message: t`${name} leads, and cannot hand over. ${message}` }
 }
 
 export function restartVerb<Control>(
@@ -149,11 +138,8 @@ export function restartVerb<Control>(
     const [stop, ...afterStop] = stopAndStart(cluster, { memberId, service, prefix, pausesWrites, afterStart })
     const own = isRestarted ? [] : [stopAfter(handOver, stop), ...afterStop]
     const warning = pausesWrites
-      ? text(
-          `Writes that need ${name} stop until it is back, and what it holds only in memory is lost.`,
-          `在 ${name} 恢复之前，依赖它的写入将停止；仅保存在其内存中的数据会丢失。`,
-        )
-      : text(`Writes to what ${name} leads wait for an election.`, `${name} 所领导部分的写入将等待选举完成。`)
+      ? t`Writes that need ${name} stop until it is back, and what it holds only in memory is lost.`
+      : t`Writes to what ${name} leads wait for an election.`
     return {
       handOver,
       pausesWrites: (pausesWrites && !isRestarted) || leads,
@@ -175,10 +161,7 @@ export function restartVerb<Control>(
 
   return {
     ...RESTART_VERB,
-    description: text(
-      'Restarts one member, or all in turn: followers first, each caught up before the next.',
-      '重启一个成员，或依次重启全部成员：先跟随者，每个追上后再重启下一个。',
-    ),
+    description: t`Restarts one member, or all in turn: followers first, each caught up before the next.`,
     whyNot: ({ services, moment }) =>
       Object.keys(services).length > 0 ? null : lacksCommands(moment.expected.map(({ name }) => name).join(', ')),
     async inspect(context, cluster, request) {
@@ -216,10 +199,7 @@ export function restartVerb<Control>(
       const [{ canLose }, names] = [cluster.derivation.margin, namesOf(order)]
       const isStopping = order.some((id) => responds(cluster.moment, id))
       return {
-        summary:
-          order.length === 1
-            ? text(`${names} is restarted.`, `将重启 ${names}。`)
-            : text(`${names} are restarted in this order.`, `将依次重启 ${names}。`),
+        summary: order.length === 1 ? t`${names} is restarted.` : t`${names} are restarted in this order.`,
         risk: pauses.length > 0 ? 'pauses-writes' : 'none',
         tolerates: { during: canLose && canLose - Number(isStopping), after: canLose },
         ...(pauses.length > 0 && {
@@ -228,10 +208,7 @@ export function restartVerb<Control>(
             ...(capMs < Infinity && { capMs }),
           },
         }),
-        undo: text(
-          'A rollback starts the member that is stopped, and leaves the rest as they are.',
-          '回滚会启动已停止的成员，其余成员保持不变。',
-        ),
+        undo: t`A rollback starts the member that is stopped, and leaves the rest as they are.`,
         ...inTurn([{ steps: [], conditions: sharedConditions<Control>(cluster, order) }, ...parts]),
       }
     },

@@ -1,10 +1,11 @@
 /** The steps that stop one member, start it, and wait until it has caught up. */
 import type { ControlledService } from '#contract/operation-settings'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
-import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Step } from '../verb'
+import { memberName, OperationError, type ClusterSnapshot, type Context, type Step } from '../verb'
 import { CatchUp } from '#core/observe'
 import { observationOf, responds } from './readiness'
 import { runStart, runStop, untilUnitStops } from './transition'
@@ -67,7 +68,7 @@ export function stopAndStart<Control>(
       id: `${prefix}stop`,
       memberId,
       host,
-      title: text(`Stop ${name}`, `停止 ${name}`),
+      title: t`Stop ${name}`,
       command: service.stop,
       timeoutMs: STOP_TIMEOUT_MS,
       advice: CHECK_COMMANDS,
@@ -101,7 +102,7 @@ export function stopAndStart<Control>(
       id: `${prefix}start`,
       memberId,
       host,
-      title: text(`Start ${name}`, `启动 ${name}`),
+      title: t`Start ${name}`,
       command: service.start,
       timeoutMs: START_TIMEOUT_MS,
       advice: CHECK_COMMANDS,
@@ -123,13 +124,10 @@ export function catchUp<Control>(
   return {
     id: `${prefix}catch-up`,
     memberId,
-    title: text(`Wait until ${name} has caught up`, `等待 ${name} 追上`),
+    title: t`Wait until ${name} has caught up`,
     command: '',
     timeoutMs: CATCH_UP_TIMEOUT_MS,
-    advice: text(
-      'Check that it came back in its role and replicates. No further member was stopped.',
-      '请确认它以原有角色恢复并正在复制。未再停止其他成员。',
-    ),
+    advice: t`Check that it came back in its role and replicates. No further member was stopped.`,
     isSafePoint: true,
     async isDone(context) {
       const reason = await whyStuck?.(context)

@@ -1,10 +1,11 @@
 /** A rolling restart, whatever restarts one member: host commands, the engine's manager, or this console. */
-import { text, type Procedure, type Verb } from '../verb'
+import { listed, remedy, t } from '#core/base'
+import type { Procedure, Verb } from '../verb'
 import { mergeConditions } from './hand-over'
 
 export const RESTART_VERB = {
   id: 'restart',
-  title: text('Restart', '重启'),
+  title: t`Restart`,
   risk: 'pauses-writes',
   inputs: { member: 'optional', all: 'optional', maxPauseMs: 'optional' },
 } as const satisfies Partial<Verb<unknown>>
@@ -25,7 +26,4 @@ export const inTurn = <Control>(turns: readonly MemberRestart<Control>[]): Share
 
 /** Why a leader does not hand over. `settings` are those that a standby cannot have lower than its primary. */
 export const inPlaceWarning = (name: string, settings: readonly string[]) =>
-  text(
-    `${name} restarts before its standbys and without a hand-over, because they can lower these settings only after it: ${settings.join(', ')}. Writes stop until it is back, whatever --max-pause says.`,
-    `${name} 会先于备库原地重启且不做切换，因为备库只能在它之后调低这些设置：${settings.join('、')}。在它恢复之前写入会停止，不受 --max-pause 限制。`,
-  )
+  t`${name} restarts before its standbys and without a hand-over, because they can lower these settings only after it: ${listed(settings)}. Writes stop until it is back, whatever ${remedy.flag('--max-pause')} says.`

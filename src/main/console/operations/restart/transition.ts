@@ -4,11 +4,12 @@
  */
 import type { ControlledService, Service } from '#contract/operation-settings'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { SOCKET_UNITS_FUNCTION, socketUnitsIn, type SocketUnit } from '#main/ssh/socket-units'
 import { sleep } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
-import { OperationError, text, type Context, type ShellResult } from '../verb'
+import { OperationError, type Context, type ShellResult } from '../verb'
 
 /** For a command outside a unit's transition. Debian gives PostgreSQL as long to stop. */
 const COMMAND_TIMEOUT_MS = 3_600_000
@@ -67,14 +68,8 @@ export function reactivationBy(sockets: readonly SocketUnit[], service: Controll
   const socket = sockets.find(({ name }) => !service.stop.includes(name))?.name
   if (socket === undefined) return null
   return {
-    message: text(
-      `On ${service.host}, ${socket} would start ${unit} again at the next connection.`,
-      `在 ${service.host} 上，${socket} 会在下一次连接时再次启动 ${unit}。`,
-    ),
-    advice: text(
-      `Name both in its stop and start commands, as in: systemctl stop ${socket} ${unit}`,
-      `请在其停止和启动命令中同时指定两者，例如：systemctl stop ${socket} ${unit}`,
-    ),
+    message: t`On ${service.host}, ${socket} would start ${String(unit)} again at the next connection.`,
+    advice: t`Name both in its stop and start commands, as in: systemctl stop ${socket} ${String(unit)}`,
   }
 }
 

@@ -2,6 +2,7 @@
 import { BACKUP_REPORTS, type BackupEvent, type Backups, type BackupSource } from '#contract/backups'
 import type { Finding } from '#contract/readiness'
 import { commandLine } from '#contract/receivers'
+import { t } from '#core/base'
 import { formatDuration, type HealthIssue } from '#core/observe'
 import { backupFinding, type BackupsReading } from '../../engines/backups'
 import { text } from '../../operations/verb'
@@ -48,31 +49,27 @@ export function statusOf({ clusterName, source, records, reading, nowMs }: Evide
     const fix = `# ${FIRST_STEPS[code] ?? 'once a backup has succeeded'}\n${command}`
     findings.push(backupFinding({ code, severity, title, consequence, fix }, values))
   }
-  const unprotected = text('Replication also copies a deletion or a corruption', '复制同样会传播误删和数据损坏')
+  const unprotected = t`Replication also copies a deletion or a corruption`
   const [maxAge, { failed }] = [formatDuration(source?.maxAgeMs ?? 0), records]
   const reportOk = hasTool ? '' : '--report ok'
   if (hasTool && reading?.error !== undefined)
     add(
       'backups-unreadable',
       'warning',
-      text(`The backups on ${source.host} cannot be read`, `无法读取 ${source.host} 上的备份`),
+      t`The backups on ${String(source.host)} cannot be read`,
       text(reading.error, reading.error),
       '',
     )
   if (isOverdue)
-    add(
-      'backup-overdue',
-      'warning',
-      text(`No backup of the last ${maxAge} is known`, `最近 ${maxAge} 内没有已知的备份`),
-      unprotected,
-      reportOk,
-      { maxAge, newest: newest ? new Date(newest.atMs).toISOString() : '-' },
-    )
+    add('backup-overdue', 'warning', t`No backup of the last ${maxAge} is known`, unprotected, reportOk, {
+      maxAge,
+      newest: newest ? new Date(newest.atMs).toISOString() : '-',
+    })
   else if (newest === null)
     add(
       'no-backup',
       hasTool && isRead ? 'warning' : 'info',
-      text('No backup is known', '没有已知的备份'),
+      t`No backup is known`,
       unprotected,
       reportOk,
       source ? { tool: source.tool } : {},
@@ -81,7 +78,7 @@ export function statusOf({ clusterName, source, records, reading, nowMs }: Evide
     add(
       'backup-failed',
       'warning',
-      text('The last backup job has failed', '最近一次备份任务失败'),
+      t`The last backup job has failed`,
       failed.detail ? text(failed.detail, failed.detail) : unprotected,
       reportOk,
       { reported: new Date(failed.atMs).toISOString() },
@@ -90,8 +87,8 @@ export function statusOf({ clusterName, source, records, reading, nowMs }: Evide
     add(
       'no-restore-test',
       'info',
-      text('No restore test is known', '没有已知的恢复测试'),
-      text('A broken backup would go unnoticed', '备份损坏时将无人察觉'),
+      t`No restore test is known`,
+      t`A broken backup would go unnoticed`,
       '--report restored',
     )
   return {

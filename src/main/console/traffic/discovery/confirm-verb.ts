@@ -1,5 +1,6 @@
 /** The verb by which the user decides on the primary. It changes the answer, and sends nothing to a member. */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import type { Resolution } from '#core/observe'
 import { memberName, OperationError, text, type Verb } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
@@ -17,12 +18,7 @@ interface Facts {
   readonly isAbandoned: boolean
 }
 
-const ELECTED: Explanation = {
-  message: text(
-    'This cluster elects its primary, and the answer follows that.',
-    '此集群自行选举主节点，解析结果以选举为准。',
-  ),
-}
+const ELECTED: Explanation = { message: t`This cluster elects its primary, and the answer follows that.` }
 
 function objectionIn(confirmed: Resolution | null, memberId: string, name: string): Explanation | null {
   const member = confirmed?.members.find(({ id }) => id === memberId)
@@ -30,30 +26,18 @@ function objectionIn(confirmed: Resolution | null, memberId: string, name: strin
     return null
   return member?.reason.key === 'resolve.member.claims'
     ? {
-        message: text(
-          `The engine names another primary than ${name}, and would discard the writes to it.`,
-          `引擎指定的主节点不是 ${name}，写入它的数据将被丢弃。`,
-        ),
-        advice: text('Move the primary with a switchover.', '请通过切换来转移主节点。'),
+        message: t`The engine names another primary than ${name}, and would discard the writes to it.`,
+        advice: t`Move the primary with a switchover.`,
       }
     : {
-        message: text(`${name} does not respond as a primary.`, `${name} 未以主节点身份响应。`),
-        advice: text(
-          'Confirming promotes nobody. For that, plan a switchover or a failover.',
-          '确认不会提升任何成员。如需提升，请计划切换或故障转移。',
-        ),
+        message: t`${name} does not respond as a primary.`,
+        advice: t`Confirming promotes nobody. For that, plan a switchover or a failover.`,
       }
 }
 
 function consequences(name: string, { incumbent, isIncumbent, isAbandoned }: Facts) {
-  const unfenced = text(
-    'No other primary is stopped. Clients that bypass routes and names can still write to it.',
-    '不会停止其他主节点。绕过路由和名称的客户端仍可向其写入。',
-  )
-  const abandoned = text(
-    `${name} holds a history that was abandoned. It lacks every write since then.`,
-    `${name} 持有已被放弃的历史，缺少此后的所有写入。`,
-  )
+  const unfenced = t`No other primary is stopped. Clients that bypass routes and names can still write to it.`
+  const abandoned = t`${name} holds a history that was abandoned. It lacks every write since then.`
   const other = isIncumbent ? null : incumbent
   return {
     warnings: [...(isAbandoned ? [abandoned] : []), unfenced],
@@ -61,20 +45,14 @@ function consequences(name: string, { incumbent, isIncumbent, isAbandoned }: Fac
       `The writes that ${other ?? 'another primary'} has and ${name} lacks.`,
       `${other ?? '其他主节点'} 上有而 ${name} 上没有的写入。`,
     ),
-    undo: text(
-      `Confirm another member. The writes to ${name} until then stay only there.`,
-      `确认另一个成员。此前写入 ${name} 的数据只保留在该成员上。`,
-    ),
+    undo: t`Confirm another member. The writes to ${name} until then stay only there.`,
   }
 }
 
 export const confirmVerb = (resolutions: Resolutions): Verb<unknown, Facts> => ({
   id: 'confirm-primary',
-  title: text('Confirm as primary', '确认为主节点'),
-  description: text(
-    'Points routes and names to a member that already claims to be the primary.',
-    '将路由和名称指向已自称主节点的成员。',
-  ),
+  title: t`Confirm as primary`,
+  description: t`Points routes and names to a member that already claims to be the primary.`,
   risk: 'can-lose-data',
   inputs: { member: 'required' },
   whyNot: ({ moment }) =>
@@ -108,24 +86,15 @@ export const confirmVerb = (resolutions: Resolutions): Verb<unknown, Facts> => (
         throw new OperationError({ message: text(saved.error.message, saved.error.message) }, { hadNoEffect: true })
     }
     return {
-      summary: text(`Point routes and names to ${name} as the primary.`, `将路由和名称指向主节点 ${name}。`),
+      summary: t`Point routes and names to ${name} as the primary.`,
       tolerates: { during: canLose, after: canLose },
       ...consequences(name, facts),
-      conditions: [
-        {
-          code: 'claims-primary',
-          text: text(
-            `${name} claims the role, and the engine names no other`,
-            `${name} 自称主节点，且引擎未指定其他成员`,
-          ),
-          check,
-        },
-      ],
+      conditions: [{ code: 'claims-primary', text: t`${name} claims the role, and the engine names no other`, check }],
       steps: [
         {
           id: 'confirm',
           memberId: null,
-          title: text(`Record ${name} as the primary`, `将 ${name} 记录为主节点`),
+          title: t`Record ${name} as the primary`,
           command: '',
           isPointOfNoReturn: true,
           send,

@@ -1,8 +1,8 @@
 /** Whether the routes to a primary can follow an operation that moves it, and whether they did. */
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import type { Route } from '#contract/routes'
 import type { PlannedOperation } from '../../operations'
-import { joined, memberName, OperationError, text, type Condition } from '../../operations/verb'
+import { memberName, OperationError, text, type Condition } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { failureOf, type Resolution } from './ports'
@@ -11,7 +11,7 @@ import type { Reconciler } from './reconciler'
 export const MOVABLE = 'routes-movable'
 const REACH_MS = 6_000
 const FOLLOW_MS = 15_000
-const SILENT = text('Its proxy does not respond.', '其代理没有响应。')
+const SILENT = t`Its proxy does not respond.`
 
 export const movesPrimary = ({ pausesWrites, candidateId }: PlannedOperation): boolean =>
   pausesWrites || candidateId !== null
@@ -37,7 +37,7 @@ export const movableCondition = (
   resolve: (route: Route) => Resolution,
 ): Condition<unknown> => ({
   code: MOVABLE,
-  text: text('Every route to the primary can be moved', '通向主节点的每条路由都可以切换'),
+  text: t`Every route to the primary can be moved`,
   canWaive: true,
   timeoutMs: 2 * REACH_MS,
   async check() {
@@ -47,11 +47,8 @@ export const movableCondition = (
       // Only a condition that throws can be waived.
       if (why !== null)
         throw new OperationError({
-          message: joined(text(`The route ${name} may be left behind.`, `路由 ${name} 可能无法随之切换。`), why),
-          advice: text(
-            `Repair or remove it. To go on although its clients may be unable to write, use --waive ${MOVABLE}.`,
-            `请修复或删除该路由。如要在其客户端可能无法写入的情况下继续，请使用 --waive ${MOVABLE}。`,
-          ),
+          message: joined(t`The route ${name} may be left behind.`, why),
+          advice: t`Repair or remove it. To go on although its clients may be unable to write, use ${remedy.flag('--waive', MOVABLE)}.`,
         })
     }
     await Promise.all(reconcilers.map(requireMovable))
@@ -66,12 +63,7 @@ export function unroutedWarnings({ cluster, candidateId }: PlannedOperation): Tr
   )
   if (candidateId === null || isAutomatic || cluster.info.isManaged || cluster.derivation.rule !== 'primary') return []
   const name = memberName(cluster, candidateId)
-  return [
-    text(
-      `Without a route, Quorate does not redirect clients: they, or their proxy, must find ${name}.`,
-      `没有路由时，Quorate 不会重定向客户端：客户端或其代理需要自行找到 ${name}。`,
-    ),
-  ]
+  return [t`Without a route, Quorate does not redirect clients: they, or their proxy, must find ${name}.`]
 }
 
 /** A proxy that does not run has no clients, and starts at the primary. */
@@ -95,15 +87,9 @@ export async function requireFollowed(
   const { name, problem } = reconciler.status()
   throw new OperationError({
     message: joined(
-      text(
-        `The cluster was changed, but the route ${name} was not seen to follow. Its clients may be unable to write.`,
-        `集群已变更，但未能确认路由 ${name} 已随之切换，其客户端可能无法写入。`,
-      ),
+      t`The cluster was changed, but the route ${name} was not seen to follow. Its clients may be unable to write.`,
       problem ? text(problem.message, problem.message) : undefined,
     ),
-    advice: text(
-      'It follows once the console reaches its proxy, and that reaches the primary. See: quorate route list',
-      '控制台能连接其代理、且代理能连接主节点后，它会自行切换。参见：quorate route list',
-    ),
+    advice: t`It follows once the console reaches its proxy, and that reaches the primary. See: quorate route list`,
   })
 }

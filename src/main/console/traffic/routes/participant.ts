@@ -1,8 +1,9 @@
 /** What routes add to operations: new connections wait while writes pause, and a member is drained before a restart. */
 import type { Route } from '#contract/routes'
+import { t } from '#core/base'
 import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../../operations'
 import { ROUTE_IN_DOUBT_KEY } from '../../operations/progress'
-import { memberName, OperationError, text } from '../../operations/verb'
+import { memberName, OperationError } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { ClientPauses } from './client-pause'
@@ -46,27 +47,22 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
       id: 'hold',
       at: 'before-pause',
       isRequired: operation.verb !== 'failover',
-      title: text(`Hold new connections to ${held}`, `暂缓 ${held} 的新连接`),
+      title: t`Hold new connections to ${held}`,
     },
-    {
-      ...step,
-      id: 'release',
-      at: 'after-pause',
-      title: text(`Release the connections to ${held}`, `放行 ${held} 的连接`),
-    },
+    { ...step, id: 'release', at: 'after-pause', title: t`Release the connections to ${held}` },
   ]
   const verify: AddedStep = {
     ...step,
     id: 'verify',
     at: 'after',
-    title: text(`Verify that the primary is reached through ${held}`, `确认可通过 ${held} 连接主节点`),
+    title: t`Verify that the primary is reached through ${held}`,
     timeoutMs: 2 * STEP_TIMEOUT_MS,
     isRequired: true,
   }
   const draining = (memberId: string): AddedStep[] => {
     const name = memberName(cluster, memberId)
-    const drain = text(`Drain ${name} in ${names}`, `在 ${names} 中排空 ${name}`)
-    const restore = text(`Return ${name} to ${names}`, `将 ${name} 放回 ${names}`)
+    const drain = t`Drain ${name} in ${names}`
+    const restore = t`Return ${name} to ${names}`
     return [
       { ...step, id: 'drain', at: 'before-restart', memberId, title: drain },
       { ...step, id: 'restore', at: 'after-restart', memberId, title: restore },
@@ -122,9 +118,8 @@ async function holdAll(
   )
   const names = reconcilers.flatMap(({ route }, i) => (held[i] ? [] : route.name)).join(', ')
   if (names === '') return
-  const message = text(`The connections to ${names} could not be held.`, `无法暂缓 ${names} 的连接。`)
-  if (mayStop)
-    throw new OperationError({ message, advice: text('See: quorate route list', '参见：quorate route list') })
+  const message = t`The connections to ${names} could not be held.`
+  if (mayStop) throw new OperationError({ message, advice: t`See: quorate route list` })
   context.report(message)
 }
 
@@ -190,10 +185,7 @@ async function run(
     }),
   ).finally(() => id === 'release' && pauses.watch(context, () => reconcilers.every(hasFollowed)))
   for (const { name, problem } of reconcilers.map((each) => each.status()))
-    if (problem !== null)
-      throw new OperationError({
-        message: text(`Route ${name}: ${problem.message}`, `路由 ${name}：${problem.message}`),
-      })
+    if (problem !== null) throw new OperationError({ message: t`Route ${name}: ${problem.message}` })
 }
 
 export function routesParticipant(ports: ParticipantPorts): Participant {

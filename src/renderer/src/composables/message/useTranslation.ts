@@ -1,12 +1,10 @@
 import { useI18n } from 'vue-i18n'
-import type { Translations } from '#contract/engines'
+import { forWindow, inLanguage, type Text } from '#core/base'
 import { windowText } from './window-text'
 
-/** Returns a function that picks the user's language from a text that the console sends in every language. */
-export function useTranslation(): <Text>(translations: Translations<Text>) => Text {
+/** Returns a function that words a text of the console for the window, in the user's language. */
+export function useTranslation(): (text: Text | null | undefined) => string {
   const { locale } = useI18n({ useScope: 'global' })
-  return <Text>(translations: Translations<Text>): Text => {
-    const text = translations[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
-    return typeof text === 'string' ? (windowText(text, locale.value) as Text) : text
-  }
+  return (text) =>
+    windowText(inLanguage(forWindow(text ?? ''), locale.value === 'zh-CN' ? 'zh-CN' : 'en'), locale.value)
 }

@@ -18,6 +18,7 @@ import type { TimeRange } from '../charts/range'
 import { provideCrosshair } from '../charts/useCrosshair'
 import { useSeries } from '../charts/useSeries'
 import { useFormat } from '../format/format'
+import { useTranslation } from '../message/useTranslation'
 import { useClusterMoment, useDerivation } from '../moments/moments'
 import { useStable, useStableList } from '../moments/useStable'
 import { TIME_LIMITS, useTime } from '../time/time'
@@ -250,13 +251,13 @@ export function useMemberMetrics(
 
 export function useMetricFormatter(clusterId: string) {
   const derivation = useDerivation(clusterId)
-  const { t, locale } = useI18n()
-  const labelsOf = ({ own }: MetricRow) => own?.translations[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
+  const { t } = useI18n()
+  const translate = useTranslation()
   const format = useFormat()
   return {
     titleOf: (row: MetricRow): string =>
-      labelsOf(row)?.title ?? `${t(`health.rows.${row.id}`)} ${row.percentile ?? ''}`.trim(),
-    hintOf: (row: MetricRow): string => labelsOf(row)?.help ?? t(`health.hints.${row.id}`),
+      row.own ? translate(row.own.title) : `${t(`health.rows.${row.id}`)} ${row.percentile ?? ''}`.trim(),
+    hintOf: (row: MetricRow): string => (row.own ? translate(row.own.help) : t(`health.hints.${row.id}`)),
     reasonOf: ({ id, percentile }: MetricRow, reason: UnknownReason): string =>
       t(
         derivation.value?.state === 'stopped'

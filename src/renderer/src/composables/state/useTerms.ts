@@ -1,7 +1,8 @@
 /** The words of a cluster's engine, in the user's language. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { inTermsOf, type EngineTerms, type Translations } from '#contract/engines'
+import { inTermsOf, type EngineTerms } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { Epoch, Role } from '#core/observation'
 import type { LocalizedMessage } from '#core/observe'
 import { PROTOCOL_NAMES, PROTOCOLS } from '#managed'

@@ -7,8 +7,8 @@ export function useRuleLabels(): Record<'title' | 'hint', (code: string) => stri
   const label =
     (field: 'title' | 'description', enginePrefix: string) =>
     (code: string): string => {
-      const texts = sharedRule(code)?.translations
-      if (texts) return translate({ en: texts.en[field], 'zh-CN': texts['zh-CN'][field] })
+      const rule = sharedRule(code)
+      if (rule) return translate(rule[field])
       return isEngineRule(code) ? formatMessage({ key: `${enginePrefix}.${code}`, parameters: {} }) : code
     }
   return { title: label('title', 'rule'), hint: label('description', 'cause') }

@@ -57,10 +57,8 @@ export function useCards(
     if (node.isProvenByzantine) return terms.role('byzantine')
     const issue = issueOf(node, now)
     if (node.fault || !issue) return faultTextOf(node, t)
-    const texts = sharedRule(issue.code)?.translations
-    return texts
-      ? translate<{ title: string }>(texts).title
-      : formatMessage({ key: `rule.${issue.code}`, parameters: {} })
+    const rule = sharedRule(issue.code)
+    return rule ? translate(rule.title) : formatMessage({ key: `rule.${issue.code}`, parameters: {} })
   }
 
   function rowsOf(node: TopologyNode, report: NodeObservation | undefined, groups: string): Card['rows'] {

@@ -1,7 +1,7 @@
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { knownOr } from '#core/observation'
 import { restartVerb } from '#console/operations/restart'
-import { text } from '#console/operations/verb'
 import type { EngineOperations } from '../../engine'
 import { parseBody } from '../hashicorp/api'
 import { Control, switchoverVerb } from '../hashicorp/switchover'
@@ -14,12 +14,12 @@ const decisionsSchema = v.tuple([v.object({ Allow: v.optional(v.boolean(), false
 const SWITCHOVER = switchoverVerb({
   namesSuccessor: true,
   expectedPauseMs: 500,
-  privilege: text('a token with operator = "write"', '具有 operator = "write" 权限的令牌'),
+  privilege: t`a token with operator = "write"`,
   method: 'POST',
   path: (successorId) => `operator/raft/transfer-leader?id=${encodeURIComponent(successorId)}`,
   whyNot: ({ moment }) =>
     moment.observations.some(({ version }) => WITHOUT_TRANSFER.test(knownOr(version, '')))
-      ? { message: text('It needs Consul 1.15 or later.', '需要 Consul 1.15 或更高版本。') }
+      ? { message: t`It needs Consul 1.15 or later.` }
       : null,
   async isPermitted({ operator }) {
     const response = await operator.send('POST', 'internal/acl/authorize', [{ Resource: 'operator', Access: 'write' }])

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 import { RULES } from './rules'
@@ -27,44 +28,26 @@ export const DOCKER: EngineSpec = {
     'clock-offset',
     'cannot-take-over',
   ],
-  terms: { roles: { follower: { en: 'Manager | Other managers', 'zh-CN': '管理节点' } } },
+  terms: { roles: { follower: t`Manager | Other managers` } },
   metrics: [
     ...defineBrokerMetrics([
       [
         'docker.reachable-managers',
         'count',
         'lowest',
-        ['Managers up', 'The managers that the leader reaches, itself included: Reachability of /nodes.'],
-        ['可达的管理节点', '领导者能联系到的管理节点数（含自身）：/nodes 的 Reachability。'],
+        t`Managers up`,
+        t`The managers that the leader reaches, itself included: Reachability of /nodes.`,
       ],
-      [
-        'docker.nodes',
-        'count',
-        'highest',
-        ['Nodes', 'Managers and workers: Swarm.Nodes of /info.'],
-        ['节点数', '管理节点与工作节点的总数：/info 的 Swarm.Nodes。'],
-      ],
+      ['docker.nodes', 'count', 'highest', t`Nodes`, t`Managers and workers: Swarm.Nodes of /info.`],
       [
         'docker.containers',
         'count',
         'sum',
-        ['Containers', 'The containers that run on a manager: ContainersRunning of /info.'],
-        ['运行中的容器', '管理节点上正在运行的容器数：/info 的 ContainersRunning。'],
+        t`Containers`,
+        t`The containers that run on a manager: ContainersRunning of /info.`,
       ],
-      [
-        'docker.goroutines',
-        'count',
-        'highest',
-        ['Goroutines', 'The goroutines of the daemon: NGoroutines of /info.'],
-        ['Goroutine 数', '守护进程的 goroutine 数：/info 的 NGoroutines。'],
-      ],
-      [
-        'docker.open-files',
-        'count',
-        'highest',
-        ['Open files', 'The file descriptors of the daemon: NFd of /info.'],
-        ['打开的文件', '守护进程的文件描述符数：/info 的 NFd。'],
-      ],
+      ['docker.goroutines', 'count', 'highest', t`Goroutines`, t`The goroutines of the daemon: NGoroutines of /info.`],
+      ['docker.open-files', 'count', 'highest', t`Open files`, t`The file descriptors of the daemon: NFd of /info.`],
     ]),
     'clock-offset-ms',
   ],

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { CHARTS } from './charts'
 import { HTTP_PORT } from './constants'
@@ -17,13 +18,7 @@ export const ETCD: EngineSpec = {
   needsPassword: true,
   rules: RULES,
   exported: PROMETHEUS_SERIES,
-  options: [
-    {
-      name: HTTP_PORT,
-      label: { en: 'Port of /metrics, if not the client port', 'zh-CN': '/metrics 的端口（如不是客户端端口）' },
-      usual: '',
-    },
-  ],
+  options: [{ name: HTTP_PORT, label: t`Port of /metrics, if not the client port`, usual: '' }],
   sharedRules: [
     'quorum-lost',
     'no-leader',
@@ -52,10 +47,7 @@ export const ETCD: EngineSpec = {
       `# environment: ETCD_HEARTBEAT_INTERVAL=${timeoutMs / 10} ETCD_ELECTION_TIMEOUT=${timeoutMs}`,
       `# file: heartbeat-interval: ${timeoutMs / 10}, election-timeout: ${timeoutMs}`,
     ],
-    text: {
-      en: 'etcd advises a heartbeat interval of about one round trip, an election timeout of at least ten, and the same values on all members.',
-      'zh-CN': 'etcd 建议心跳间隔约为一次往返时间，选举超时至少为其十倍，并且所有成员使用相同的值。',
-    },
+    text: t`etcd advises a heartbeat interval of about one round trip, an election timeout of at least ten, and the same values on all members.`,
     source: 'https://etcd.io/docs/v3.5/tuning/',
   },
   loadLogs: () => import('./logs'),

@@ -1,6 +1,7 @@
 /** The readiness checks of etcd. It serves its command line; its environment and file are read on its host. */
 import * as v from 'valibot'
 import { commandLine } from '#contract/receivers'
+import { t } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineReadiness } from '../../engine'
 import { parseBoundedJson } from '../../polling/bounded-json'
@@ -50,7 +51,7 @@ function flagsIn(args: readonly string[]): [string, string][] {
   })
 }
 
-const ONE_BY_ONE = note('then restart it, one member at a time', '然后重启它，每次只重启一个成员')
+const ONE_BY_ONE = t`then restart it, one member at a time`
 
 /** etcd does not start with an election timeout below five heartbeats. */
 function breaksTimers(name: string, value: string, it: Member): boolean {
@@ -61,37 +62,23 @@ function breaksTimers(name: string, value: string, it: Member): boolean {
 /** etcd exits if a setting is both a flag and a variable, and ignores both beside a file. An empty value removes it. */
 function assign(name: string, value: string, it: Member): Fix {
   if (breaksTimers(name, value, it))
-    return note(
-      'Change heartbeat-interval and election-timeout together: etcd does not start unless the timeout is five heartbeats or more.',
-      '请同时修改 heartbeat-interval 和 election-timeout：超时不足五个心跳间隔时 etcd 无法启动。',
-    )
+    return t`Change heartbeat-interval and election-timeout together: etcd does not start unless the timeout is five heartbeats or more.`
   const variable = `ETCD_${name.toUpperCase().replaceAll('-', '_')}`
   const file = it.get('config-file') ?? ''
   const { origin = 'default' } = it.sheet.setting(name) ?? {}
   // The retention is a string, even if it looks like a number.
   const yaml = /^(\d+|true|false)$/.test(value) && name !== RETENTION ? value : JSON.stringify(value)
   const forms = {
-    flag: { place: note('its command line', '其命令行'), key: `--${name}`, line: commandLine([`--${name}=${value}`]) },
-    environment: {
-      place: note('its environment', '其环境变量'),
-      key: variable,
-      line: `${variable}=${commandLine([value])}`,
-    },
+    flag: { place: t`its command line`, key: `--${name}`, line: commandLine([`--${name}=${value}`]) },
+    environment: { place: t`its environment`, key: variable, line: `${variable}=${commandLine([value])}` },
     file: { place: note(file, file), key: name, line: `${name}: ${yaml}` },
   }
   const form = Object.entries(forms).find(([each]) => each === (origin === 'default' ? it.get('form') : origin))?.[1]
   if (form === undefined)
-    return note(
-      `Set ${name} to ${value} where it has that setting. Its command line or environment was not read, and etcd exits if a flag repeats ${variable}.`,
-      `请在它设置 ${name} 的位置将其改为 ${value}。未能读取其命令行或环境变量；若命令行参数与 ${variable} 重复，etcd 会退出。`,
-    )
+    return t`Set ${name} to ${value} where it has that setting. Its command line or environment was not read, and etcd exits if a flag repeats ${variable}.`
   const { place, key, line } = form
-  if (value === '') return [note(`remove ${key} from ${place.en}`, `从${place['zh-CN']}中删除 ${key}`), ONE_BY_ONE]
-  return [
-    note(`in ${place.en}, replacing any other ${key}`, `在${place['zh-CN']}中，替换已有的 ${key}`),
-    line,
-    ONE_BY_ONE,
-  ]
+  if (value === '') return [t`remove ${key} from ${place}`, ONE_BY_ONE]
+  return [t`in ${place}, replacing any other ${key}`, line, ONE_BY_ONE]
 }
 
 const largestQuota = ({ group }: Member): number => Math.max(...group.map((each) => each.number(QUOTA) || 0))
@@ -114,7 +101,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['force-new-cluster'],
     when: 'true',
-    harm: ['At its next start it drops all other members', '它下次启动时会移除所有其他成员'],
+    harm: t`At its next start it drops all other members`,
     fix: '',
     source: '',
   },
@@ -123,11 +110,8 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [QUOTA],
     when: (it) => it.number(QUOTA) < largestQuota(it),
-    harm: ['The smallest quota stops the writes of the whole cluster', '最小的配额会使整个集群停止写入'],
-    needs: [
-      'Its host must have the disk and memory for a database of this size.',
-      '其主机必须有足够的磁盘和内存来容纳这么大的数据库。',
-    ],
+    harm: t`The smallest quota stops the writes of the whole cluster`,
+    needs: t`Its host must have the disk and memory for a database of this size.`,
     fix: (it) => assign(QUOTA, String(largestQuota(it)), it),
     source: MAINTENANCE,
   },
@@ -137,17 +121,11 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [RETENTION],
     when: '0',
-    harm: [
-      'The history grows up to the quota, unless a client compacts it',
-      '除非有客户端执行压缩，否则历史会一直增长到配额上限',
-    ],
-    needs: [
-      'No client may need older revisions: compaction deletes them.',
-      '必须确认没有客户端需要更早的修订版本：压缩会删除它们。',
-    ],
+    harm: t`The history grows up to the quota, unless a client compacts it`,
+    needs: t`No client may need older revisions: compaction deletes them.`,
     fix: (it) =>
       it.get('auto-compaction-mode') === 'revision'
-        ? note(`Set ${RETENTION} to the number of revisions to keep.`, `请将 ${RETENTION} 设为要保留的修订版本数。`)
+        ? t`Set ${RETENTION} to the number of revisions to keep.`
         : assign(RETENTION, '1h', it),
     source: MAINTENANCE,
   },
@@ -156,7 +134,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['election-timeout'],
     when: (_, value) => Number(value) > 30_000,
-    harm: ['It waits up to twice that long before it starts an election', '它最多要等待该时长的两倍才会发起选举'],
+    harm: t`It waits up to twice that long before it starts an election`,
     fix: (it) =>
       assign('election-timeout', String(Math.min(30_000, Math.max(5_000, 10 * it.number('heartbeat-interval')))), it),
     source: TUNING,
@@ -166,7 +144,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['pre-vote'],
     when: 'false',
-    harm: ['When it returns from a partition, it deposes the leader', '它从网络分区恢复时会废黜领导者'],
+    harm: t`When it returns from a partition, it deposes the leader`,
     fix: 'true',
     source: '',
   },
@@ -175,7 +153,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['strict-reconfig-check'],
     when: 'false',
-    harm: ['It accepts a change of the members that loses the quorum', '它会接受导致失去仲裁的成员变更'],
+    harm: t`It accepts a change of the members that loses the quorum`,
     fix: 'true',
     source: '../runtime-configuration/',
   },
@@ -190,19 +168,16 @@ export const READINESS: EngineReadiness = {
     'log* debug enable-(pprof|log-rotation) metrics max-(snapshots|wals) snapshot-count *warning-* *tracing*',
   ),
   harms: [
-    [TIMERS, 'failover', ['Unequal timers make the leadership unstable', '计时器不一致会使领导权不稳定']],
+    [TIMERS, 'failover', t`Unequal timers make the leadership unstable`],
     [
       named('max-(request-bytes|txn-ops|concurrent-streams)'),
       'capacity',
-      ['A request that one member accepts is rejected by another', '某个成员接受的请求会被另一个成员拒绝'],
+      t`A request that one member accepts is rejected by another`,
     ],
     [
       named('auto-compaction-*'),
       'capacity',
-      [
-        'Only the leader compacts, so an election changes how much history is kept',
-        '只有领导者执行压缩，因此选举会改变保留的历史量',
-      ],
+      t`Only the leader compacts, so an election changes how much history is kept`,
     ],
     [named('auth-token* client-cert-auth cipher-suites tls-*'), 'logins', HARMS.logins],
   ],
@@ -233,10 +208,7 @@ export const READINESS: EngineReadiness = {
     const quota = Number(/^etcd_server_quota_backend_bytes (\S+)/m.exec(metrics?.text ?? '')?.[1])
     const about =
       quota || flags.size > 0
-        ? ({
-            code: 'environment',
-            title: ['Settings in its environment or file', '环境变量或配置文件中的设置'],
-          } as const)
+        ? ({ code: 'environment', title: t`Settings in its environment or file` } as const)
         : ALL_SETTINGS
     const output = await sheet.attempt({ ...SAVED_FILES, ...about }, () => onHost(ON_HOST))
     const found = [...(output ?? '').matchAll(/^(?:ETCD_)?([\w-]+)[=:] *['"]?(.*?)['"]?(?: +#.*)?$/gm)].map(

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { CONSUMER_LAG, CONSUMER_RULES } from './consumer-rules'
 import { IDENTITY, MECHANISM_OPTION } from './identity'
@@ -10,7 +11,7 @@ const API_VERSIONS = '\0\0\0\x11\0\x12\0\0QUOR\0\x07quorate'
 export const KAFKA: EngineSpec = {
   ...IDENTITY,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
-  options: [{ name: MECHANISM_OPTION, label: { en: 'SASL mechanism', 'zh-CN': 'SASL 机制' }, usual: '' }],
+  options: [{ name: MECHANISM_OPTION, label: t`SASL mechanism`, usual: '' }],
   synonyms: { 'sasl.mechanism': MECHANISM_OPTION, 'sasl.mechanisms': MECHANISM_OPTION },
   needsPassword: true,
   testedUpTo: { Kafka: '4.4' },
@@ -33,8 +34,8 @@ export const KAFKA: EngineSpec = {
   ],
   metrics: [...METRICS, CONSUMER_LAG],
   terms: {
-    position: { en: 'Offset', 'zh-CN': '偏移量' },
-    traffic: { metric: 'kafka.records-in', unit: { en: 'records/s', 'zh-CN': '记录/秒' }, excludesPolls: true },
+    position: t`Offset`,
+    traffic: { metric: 'kafka.records-in', unit: t`records/s`, excludesPolls: true },
     keyMetrics: ['kafka.records-in', 'kafka.under-replicated', 'kafka.leaders', 'kafka.disk'],
   },
 }

@@ -1,5 +1,5 @@
 /** The readiness checks of Kafka. Each broker gives its own settings, and one of them those of the topics. */
-import { listFirstNames } from '#core/base'
+import { listFirstNames, t } from '#core/base'
 import { commandLine } from '#contract/receivers'
 import type { EngineReadiness } from '../../engine'
 import {
@@ -8,7 +8,6 @@ import {
   isSet,
   named,
   NEEDS,
-  note,
   RESTART,
   type Check,
   type Fix,
@@ -29,13 +28,7 @@ const MAY_HOLD_SECRET = /jaas|password|secret$|keystore\.key$|user\.info$/
 
 const CONFIGS = 'kafka-configs.sh --bootstrap-server BROKER --alter'
 const REASSIGN = 'kafka-reassign-partitions.sh --bootstrap-server BROKER --execute --reassignment-json-file FILE'
-const ADD_REPLICAS = [
-  note(
-    'List more replicas for each partition in FILE, on brokers that have room for them.',
-    '请在 FILE 中为每个分区列出更多副本，并放在空间足够的 broker 上。',
-  ),
-  REASSIGN,
-]
+const ADD_REPLICAS = [t`List more replicas for each partition in FILE, on brokers that have room for them.`, REASSIGN]
 const acl = (rest: string): string =>
   `kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:USER ${rest}`
 
@@ -69,8 +62,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'durability',
     fact: 'internal topics with one replica',
     finds: ({ isInternal, replicas }) => isInternal && replicas === 1,
-    title: ['Internal topics have one replica: {value}', '内部主题只有一个副本：{value}'],
-    harm: ['Consumer groups or transactions stop with one broker', '一个 broker 停止就会使消费者组或事务中断'],
+    title: t`Internal topics have one replica: {value}`,
+    harm: t`Consumer groups or transactions stop with one broker`,
     fix: ADD_REPLICAS,
   },
   {
@@ -78,11 +71,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'durability',
     fact: 'topics with one replica',
     finds: ({ isInternal, replicas }) => !isInternal && replicas === 1,
-    title: ['Topics have one replica: {value}', '主题只有一个副本：{value}'],
-    harm: [
-      'They are offline without their broker, and lost with its disk',
-      '其 broker 停止时它们会离线，磁盘损坏时会丢失',
-    ],
+    title: t`Topics have one replica: {value}`,
+    harm: t`They are offline without their broker, and lost with its disk`,
     fix: ADD_REPLICAS,
   },
   {
@@ -90,8 +80,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'restart',
     fact: 'topics without a spare replica',
     finds: ({ replicas, minimum }) => replicas > 1 && minimum >= replicas,
-    title: [`${MINIMUM} needs every replica of {value}`, `{value} 的 ${MINIMUM} 要求全部副本同步`],
-    harm: ['Writes with acks=all stop whenever one of their brokers does', '任一 broker 停止，acks=all 的写入就会中断'],
+    title: t`${MINIMUM} needs every replica of {value}`,
+    harm: t`Writes with acks=all stop whenever one of their brokers does`,
     fix: ADD_REPLICAS,
   },
   {
@@ -99,17 +89,11 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'durability',
     fact: `topics with ${MINIMUM}=1`,
     finds: ({ replicas, minimum }) => replicas > 1 && minimum === 1,
-    title: [`${MINIMUM} is 1 for {value}`, `{value} 的 ${MINIMUM} 为 1`],
-    harm: [
-      'A write with acks=all can be acknowledged with a single copy',
-      'acks=all 的写入可能在只有一份副本时就被确认',
-    ],
+    title: t`${MINIMUM} is 1 for {value}`,
+    harm: t`A write with acks=all can be acknowledged with a single copy`,
     isFixable: ({ inSync }) => inSync > 2,
     fix: [
-      note(
-        'A topic first needs three replicas in sync, or its writes stop with one broker. Others get no command.',
-        '主题需要先有三个同步副本，否则一个 broker 停止就会中断其写入。其余主题不提供命令。',
-      ),
+      t`A topic first needs three replicas in sync, or its writes stop with one broker. Others get no command.`,
       `${CONFIGS} --topic TOPIC --add-config ${MINIMUM}=2`,
     ],
   },
@@ -118,11 +102,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'durability',
     fact: 'topics with unclean elections',
     finds: ({ replicas, isUnclean }) => replicas > 1 && isUnclean,
-    title: ['Unclean leader election is enabled for {value}', '{value} 启用了不完全领导者选举'],
-    harm: [
-      'A replica that is out of sync can lead, which loses acknowledged writes',
-      '未同步的副本可能当选，从而丢失已确认的写入',
-    ],
+    title: t`Unclean leader election is enabled for {value}`,
+    harm: t`A replica that is out of sync can lead, which loses acknowledged writes`,
     fix: [`${CONFIGS} --topic TOPIC --add-config ${UNCLEAN}=false`],
   },
   {
@@ -130,17 +111,17 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'placement',
     fact: 'topics that need one rack',
     finds: ({ replicas, withoutRack, minimum }) => replicas > minimum && withoutRack < minimum,
-    title: ['Too many replicas of {value} share a rack', '{value} 有过多副本位于同一机架'],
-    harm: [`The loss of that rack takes them below ${MINIMUM}`, `失去该机架会使其低于 ${MINIMUM}`],
-    fix: [note('Spread the replicas over three racks in FILE.', '请在 FILE 中将副本分散到三个机架。'), REASSIGN],
+    title: t`Too many replicas of {value} share a rack`,
+    harm: t`The loss of that rack takes them below ${MINIMUM}`,
+    fix: [t`Spread the replicas over three racks in FILE.`, REASSIGN],
   },
   {
     code: 'leftover-throttle',
     area: 'restart',
     fact: 'throttled topics',
     finds: ({ isThrottled }) => isThrottled,
-    title: ['Replication is throttled without a reassignment: {value}', '没有重分配，复制却仍被限流：{value}'],
-    harm: ['A restarted broker catches up slowly, or never', '重启后的 broker 追赶缓慢，甚至永远追不上'],
+    title: t`Replication is throttled without a reassignment: {value}`,
+    harm: t`A restarted broker catches up slowly, or never`,
     fix: [`${CONFIGS} --topic TOPIC --delete-config ${THROTTLED.join()}`],
   },
 ]
@@ -166,7 +147,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['controlled.shutdown.enable'],
     when: 'false',
-    harm: ['At each stop, writes hang until the broker is fenced', '每次停止时，写入都会挂起，直到该 broker 被隔离'],
+    harm: t`At each stop, writes hang until the broker is fenced`,
     fix: 'true',
     source: '#brokerconfigs',
   },
@@ -175,11 +156,8 @@ const CHECKS: readonly Check[] = [
     area: 'placement',
     of: ['broker.rack'],
     when: ({ cluster }, rack) => rack === '' && cluster.some((each) => each.get('broker.rack')),
-    harm: ['Replicas may be placed in the same rack', '副本可能被放在同一机架'],
-    fix: note(
-      'Set broker.rack to the rack of its host, and restart it.',
-      '请将 broker.rack 设为其主机所在的机架，然后重启。',
-    ),
+    harm: t`Replicas may be placed in the same rack`,
+    fix: t`Set broker.rack to the rack of its host, and restart it.`,
     source: '#basic_ops_racks',
   },
   {
@@ -187,12 +165,9 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [DISK_USED],
     when: (_, used) => Number(used) >= DISK_USED_MAX,
-    title: ['A log directory is {value} % full on {members}', '{members} 上有日志目录已使用 {value} %'],
-    harm: ['A full one stays offline until the broker restarts', '写满的目录会一直离线，直到 broker 重启'],
-    fix: note(
-      'Enlarge the volume, lower retention.ms or retention.bytes, or move partitions away.',
-      '请扩容存储卷、调低 retention.ms 或 retention.bytes，或迁走部分分区。',
-    ),
+    title: t`A log directory is {value} % full on {members}`,
+    harm: t`A full one stays offline until the broker restarts`,
+    fix: t`Enlarge the volume, lower retention.ms or retention.bytes, or move partitions away.`,
     source: '#topicconfigs',
   },
 ]
@@ -202,15 +177,8 @@ function assign(name: string, value: string, { id, sheet }: Member): Fix {
   const origin = sheet.setting(name)?.origin
   if (origin === 'dynamic') return `${CONFIGS} ${commandLine(['--broker', id, '--add-config', `${name}=${value}`])}`
   if (origin === 'cluster default')
-    return note(
-      'It has the default of the cluster, which the others override. Change that default, or their own values.',
-      '它使用集群的默认值，而其他 broker 覆盖了该值。请修改该默认值，或它们各自的值。',
-    )
-  return [
-    note('in server.properties, or in what generates that file', '在 server.properties 或生成该文件的配置中'),
-    `${name}=${value}`,
-    RESTART,
-  ]
+    return t`It has the default of the cluster, which the others override. Change that default, or their own values.`
+  return [t`in server.properties, or in what generates that file`, `${name}=${value}`, RESTART]
 }
 
 /** `stored` are the topics in this broker's log directories, which ACLs do not hide. */
@@ -264,7 +232,7 @@ export const READINESS: EngineReadiness<Control> = {
     [
       named('log.retention.* log.cleanup.policy offsets.retention.minutes'),
       'durability',
-      ['The records that consumers can read depend on the leader', '消费者能读到哪些记录取决于由谁领导'],
+      t`The records that consumers can read depend on the leader`,
     ],
     [named('message.max.bytes socket.request.max.bytes max.connection*'), 'capacity', HARMS.capacity],
     [named('sasl.* ssl.* listener.* authorizer.*'), 'logins', HARMS.logins],
@@ -276,10 +244,7 @@ export const READINESS: EngineReadiness<Control> = {
     [named('*.class *.class.name *.classes metric.reporters'), NEEDS.library],
     [
       named('log.retention.* log.cleanup.policy offsets.retention.minutes'),
-      [
-        'Keeping less deletes records for good, and keeping more needs room.',
-        '缩短保留会永久删除记录，延长保留则需要更多空间。',
-      ],
+      t`Keeping less deletes records for good, and keeping more needs room.`,
     ],
   ],
   assign,
@@ -295,7 +260,7 @@ export const READINESS: EngineReadiness<Control> = {
       }
     })
     const directories = await sheet.attempt(
-      { code: 'log-directories', title: ['Log directories', '日志目录'], grant: acl('--operation Describe --cluster') },
+      { code: 'log-directories', title: t`Log directories`, grant: acl('--operation Describe --cluster') },
       async () => (await control.send('DESCRIBE_LOG_DIRS', { topics: null })).results,
     )
     const used = (directories ?? []).flatMap(({ totalBytes, usableBytes }) =>
@@ -305,6 +270,6 @@ export const READINESS: EngineReadiness<Control> = {
     if (brokers.some((each) => each.nodeId < Number(nodeId))) return
     const stored = (directories ?? []).flatMap(({ topics }) => topics.map(({ name }) => name))
     const grant = acl("--operation Describe --operation DescribeConfigs --topic '*'")
-    await sheet.attempt({ code: 'topics', title: ['Topics', '主题'], grant }, () => readTopics(control, sheet, stored))
+    await sheet.attempt({ code: 'topics', title: t`Topics`, grant }, () => readTopics(control, sheet, stored))
   },
 }

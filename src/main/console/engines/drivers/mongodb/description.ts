@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { isSeedName, SRV_SCHEME, translateParameters } from './address'
 import { METRICS } from './metrics'
@@ -19,11 +20,11 @@ export const MONGODB: EngineSpec = {
   tls: { parameter: 'tls', values: { false: null, insecure: 'none', 'verify-ca': 'ca', true: 'full' } },
   synonyms: { ssl: 'tls' },
   options: [
-    { name: 'database', label: { en: 'Database', 'zh-CN': '数据库' }, usual: 'admin', isPath: true },
-    { name: 'auth-source', label: { en: 'Authentication database', 'zh-CN': '认证数据库' }, usual: '' },
-    { name: 'auth-mechanism', label: { en: 'Authentication mechanism', 'zh-CN': '认证机制' }, usual: 'SCRAM-SHA-256' },
-    { name: 'replica-set', label: { en: 'Replica set name', 'zh-CN': '副本集名称' }, usual: '' },
-    { name: 'srv', label: { en: 'DNS name with SRV records', 'zh-CN': '带 SRV 记录的 DNS 名称' }, usual: '' },
+    { name: 'database', label: t`Database`, usual: 'admin', isPath: true },
+    { name: 'auth-source', label: t`Authentication database`, usual: '' },
+    { name: 'auth-mechanism', label: t`Authentication mechanism`, usual: 'SCRAM-SHA-256' },
+    { name: 'replica-set', label: t`Replica set name`, usual: '' },
+    { name: 'srv', label: t`DNS name with SRV records`, usual: '' },
   ],
   translateParameters,
   isSeedName,
@@ -31,13 +32,9 @@ export const MONGODB: EngineSpec = {
   greeting: { send: IS_MASTER, pattern: /^.{12}\xdd\cG\0\0.*maxWireVersion\0/s },
   rules: RULES,
   terms: {
-    roles: {
-      leader: { en: 'Primary', 'zh-CN': '主节点' },
-      follower: { en: 'Secondary | Secondaries', 'zh-CN': '从节点' },
-      witness: { en: 'Arbiter', 'zh-CN': '仲裁节点' },
-    },
-    position: { en: 'Optime', 'zh-CN': 'Optime' },
-    traffic: { metric: 'mongodb.writes', unit: { en: 'writes/s', 'zh-CN': '写入/秒' } },
+    roles: { leader: t.context('mongodb')`Primary`, follower: t`Secondary | Secondaries`, witness: t`Arbiter` },
+    position: t`Optime`,
+    traffic: { metric: 'mongodb.writes', unit: t`writes/s` },
     keyMetrics: ['mongodb.writes', 'mongodb.commit-lag', 'mongodb.connections', 'mongodb.oplog-window'],
   },
   metrics: METRICS,
@@ -60,10 +57,7 @@ export const MONGODB: EngineSpec = {
     stepMs: 1_000,
     reportedAs: 'electionTimeoutMillis',
     settings: (timeoutMs) => [`c = rs.conf(); c.settings.electionTimeoutMillis = ${timeoutMs}; rs.reconfig(c)`],
-    text: {
-      en: 'MongoDB calls an election after 10 s without the primary by default, and notes that network latency prolongs it.',
-      'zh-CN': 'MongoDB 默认在与主节点失联 10 秒后发起选举，并指出网络延迟会延长选举时间。',
-    },
+    text: t`MongoDB calls an election after 10 s without the primary by default, and notes that network latency prolongs it.`,
     source: 'https://www.mongodb.com/docs/manual/core/replica-set-elections/',
   },
   loadLogs: () => import('./logs'),

@@ -1,4 +1,5 @@
 import type { EngineDescription } from '#contract/engines'
+import { t } from '#core/base'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [
@@ -7,47 +8,38 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'mongodb.writes',
       'rate',
       'sum',
-      ['Writes', 'Inserts, updates and deletes per second: opcounters of serverStatus.'],
-      ['写入', '每秒的插入、更新和删除数：serverStatus 的 opcounters。'],
+      t`Writes`,
+      t`Inserts, updates and deletes per second: opcounters of serverStatus.`,
     ],
-    [
-      'mongodb.reads',
-      'rate',
-      'sum',
-      ['Queries', 'Queries per second: opcounters.query of serverStatus.'],
-      ['查询', '每秒的查询数：serverStatus 的 opcounters.query。'],
-    ],
+    ['mongodb.reads', 'rate', 'sum', t`Queries`, t`Queries per second: opcounters.query of serverStatus.`],
     [
       'mongodb.commit-lag',
       'ms',
       'highest',
-      [
-        'Majority commit lag',
-        "How far the majority commit point trails the primary's last write: optimes of replSetGetStatus.",
-      ],
-      ['多数提交延迟', '多数提交点落后于主节点最新写入的时间：replSetGetStatus 的 optimes。'],
+      t`Majority commit lag`,
+      t`How far the majority commit point trails the primary's last write: optimes of replSetGetStatus.`,
     ],
     [
       'mongodb.oplog-window',
       'ms',
       'lowest',
-      ['Oplog window', 'The time between the first and the last oplog entry: oplog of serverStatus.'],
-      ['oplog 窗口', 'oplog 第一条与最后一条记录之间的时间：serverStatus 的 oplog。'],
+      t`Oplog window`,
+      t`The time between the first and the last oplog entry: oplog of serverStatus.`,
       'mongodb.oplog-window',
     ],
     [
       'mongodb.connections',
       'count',
       'sum',
-      ['Connections', 'Open incoming connections: connections.current of serverStatus.'],
-      ['连接数', '当前的传入连接：serverStatus 的 connections.current。'],
+      t`Connections`,
+      t`Open incoming connections: connections.current of serverStatus.`,
     ],
     [
       'mongodb.queued',
       'count',
       'sum',
-      ['Queued operations', 'Operations that wait for a lock: globalLock.currentQueue of serverStatus.'],
-      ['排队的操作', '等待锁的操作数：serverStatus 的 globalLock.currentQueue。'],
+      t`Queued operations`,
+      t`Operations that wait for a lock: globalLock.currentQueue of serverStatus.`,
     ],
   ]),
   'memory-bytes',

@@ -1,6 +1,7 @@
 /** The readiness checks of a MongoDB replica set. */
 import * as v from 'valibot'
 import { commandLine } from '#contract/receivers'
+import { t } from '#core/base'
 import type { EngineReadiness } from '../../engine'
 import {
   ALL_SETTINGS,
@@ -9,7 +10,6 @@ import {
   listOf,
   named,
   NEEDS,
-  note,
   type Check,
   type Fix,
   type Gap,
@@ -36,10 +36,7 @@ const OPLOG_MB_MIN = 990
 
 function waitForMajority(it: Member): Fix {
   if (it.number('prompt voters') <= it.number('majority'))
-    return note(
-      'First add a voting member with data. Until then, writes that wait for a majority stop when one member fails.',
-      '请先增加一个承载数据的投票成员。在此之前，只要有一个成员故障，等待多数确认的写入就会停止。',
-    )
+    return t`First add a voting member with data. Until then, writes that wait for a majority stop when one member fails.`
   const timeoutMs = it.number('defaultWriteConcern.wtimeout')
   const concern = `{ w: "majority"${timeoutMs > 0 ? `, wtimeout: ${timeoutMs}` : ''} }`
   return `db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: ${concern} }) // on the primary`
@@ -54,9 +51,7 @@ function assign(name: string, value: string, it: Member): Fix {
   const line = `setParameter.${name}: ${literal(value)}`
   return [
     `db.adminCommand({ setParameter: 1, ${JSON.stringify(name)}: ${literal(value)} })`,
-    file
-      ? note(`in ${file}: ${line}`, `在 ${file} 中：${line}`)
-      : note(`on its command line, in place of any other value: ${flag}`, `在其命令行中替换已有的值：${flag}`),
+    file ? t`in ${file}: ${line}` : t`on its command line, in place of any other value: ${flag}`,
   ]
 }
 
@@ -66,8 +61,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['defaultWriteConcern.w'],
     when: (it, value) => it.group.length > 1 && Number(value) < it.number('majority'),
-    title: ['The default write concern is w: {value}', '默认写关注为 w: {value}'],
-    harm: ['A failover can roll back acknowledged writes', '故障转移可能回滚已确认的写入'],
+    title: t`The default write concern is w: {value}`,
+    harm: t`A failover can roll back acknowledged writes`,
     fix: waitForMajority,
     source: CONCERN,
     onPromotion: 'differs',
@@ -77,8 +72,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['defaultWriteConcern.w'],
     when: (it, value) => Number(value) > 1 && Number(value) >= it.number('data members'),
-    title: ['The default write concern is w: {value}', '默认写关注为 w: {value}'],
-    harm: ['Once a member has failed, no write is acknowledged', '只要有一个成员故障，写入就无法得到确认'],
+    title: t`The default write concern is w: {value}`,
+    harm: t`Once a member has failed, no write is acknowledged`,
     fix: waitForMajority,
     source: CONCERN,
     onPromotion: 'fails',
@@ -88,15 +83,9 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['prompt voters', 'majority'],
     when: (it, value) => it.number('voters') > 2 && Number(value) <= it.number('majority'),
-    title: [
-      'An arbiter or a delayed member votes, and only {value} voters acknowledge writes',
-      '仲裁节点或延迟成员参与投票，只有 {value} 个投票成员能确认写入',
-    ],
-    harm: ['After a failover, writes with w: "majority" wait', '故障转移后，w: "majority" 的写入会一直等待'],
-    fix: note(
-      'Add a member with data, then take the vote from the arbiter or the delayed member.',
-      '请增加一个承载数据的成员，再取消仲裁节点或延迟成员的投票权。',
-    ),
+    title: t`An arbiter or a delayed member votes, and only {value} voters acknowledge writes`,
+    harm: t`After a failover, writes with w: "majority" wait`,
+    fix: t`Add a member with data, then take the vote from the arbiter or the delayed member.`,
     source: '../../tutorial/mitigate-psa-performance-issues/',
     onPromotion: 'any',
   },
@@ -105,13 +94,13 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['rs.writeConcernMajorityJournalDefault'],
     when: 'false',
-    harm: ['A crash of most members loses writes that a majority acknowledged', '多数成员崩溃会丢失已获多数确认的写入'],
+    harm: t`A crash of most members loses writes that a majority acknowledged`,
     fix: (it) =>
       it.group.some(
         (each) =>
           each.get('options.storage.engine') === 'inMemory' || each.get('options.storage.journal.enabled') === 'false',
       )
-        ? note('Every voting member first needs a journal.', '每个投票成员都需要先启用日志（journal）。')
+        ? t`Every voting member first needs a journal.`
         : assign('rs.writeConcernMajorityJournalDefault', 'true', it),
     source: CONFIG,
   },
@@ -120,10 +109,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['rs.settings.catchUpTimeoutMillis'],
     when: '0',
-    harm: [
-      'A new primary discards writes that it could fetch from the others',
-      '新主节点会丢弃本可从其他成员获取的写入',
-    ],
+    harm: t`A new primary discards writes that it could fetch from the others`,
     fix: '-1',
     source: CONFIG,
   },
@@ -132,7 +118,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['rs.settings.electionTimeoutMillis'],
     when: (_, value) => Number(value) > 30_000,
-    harm: ['Writes stop for that long before an election starts', '选举开始前，写入会停止这么久'],
+    harm: t`Writes stop for that long before an election starts`,
     fix: '10000',
     source: CONFIG,
   },
@@ -141,7 +127,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['rs.settings.electionTimeoutMillis', 'rs.settings.heartbeatIntervalMillis'],
     when: (it, value) => Number(value) < it.number('rs.settings.heartbeatIntervalMillis'),
-    harm: ['A short delay can depose a healthy primary', '短暂的延迟就可能废黜健康的主节点'],
+    harm: t`A short delay can depose a healthy primary`,
     fix: (it) =>
       assign(
         'rs.settings.electionTimeoutMillis',
@@ -155,7 +141,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['createRollbackDataFiles'],
     when: 'false',
-    harm: ['Writes that it rolls back are not saved', '它回滚的写入不会被保存'],
+    harm: t`Writes that it rolls back are not saved`,
     fix: 'true',
     source: '../../core/replica-set-rollbacks/',
   },
@@ -164,10 +150,7 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: ['oplogSizeMB'],
     when: (it, value) => Number(value) < 0.75 * (it.leader?.number('oplogSizeMB') ?? 0),
-    harm: [
-      'After its promotion, members and change streams fall off the oplog sooner',
-      '它被提升后，成员和变更流会更早地脱离 oplog',
-    ],
+    harm: t`After its promotion, members and change streams fall off the oplog sooner`,
     needs: NEEDS.disk,
     fix: (it) =>
       `db.adminCommand({ replSetResizeOplog: 1, size: ${Math.max(OPLOG_MB_MIN, it.leader?.number('oplogSizeMB') ?? 0)} })`,
@@ -193,18 +176,10 @@ export const READINESS: EngineReadiness<MongoControl> = {
     ],
     [named('options.net.maxIncomingConnections maxSessions *MaxBlockingSort*'), 'capacity', HARMS.capacity],
     [named('transactionLifetimeLimitSeconds cursorTimeoutMillis maxTransactionLock*'), 'drift', HARMS.timeouts],
-    [
-      named('notablescan'),
-      'drift',
-      ['A promotion changes whether queries without an index fail', '提升会改变无索引的查询是否失败'],
-    ],
-    [
-      named('ttlMonitorEnabled'),
-      'drift',
-      ['A promotion changes whether expired documents are deleted', '提升会改变过期文档是否被删除'],
-    ],
+    [named('notablescan'), 'drift', t`A promotion changes whether queries without an index fail`],
+    [named('ttlMonitorEnabled'), 'drift', t`A promotion changes whether expired documents are deleted`],
   ],
-  loss: ['Only writes without w: "majority"', '仅限未使用 w: "majority" 的写入'],
+  loss: t`Only writes without w: "majority"`,
   copyable: COPYABLE,
   raisable: RAISABLE,
   needs: [
@@ -212,17 +187,11 @@ export const READINESS: EngineReadiness<MongoControl> = {
     [named('options.*.cacheSizeGB internalQueryMax*Bytes maxSessions'), NEEDS.memory],
     [
       named('options.security.*'),
-      [
-        'Access control first needs users, and the same key file or authority on all members.',
-        '启用访问控制前，需要先有用户，且所有成员使用相同的密钥文件或证书颁发机构。',
-      ],
+      t`Access control first needs users, and the same key file or authority on all members.`,
     ],
     [
       named('options.storage.(engine|directory*|*.directoryForIndexes)'),
-      [
-        'The data directory depends on it, so a change needs a new initial sync.',
-        '数据目录依赖于该值，修改它需要重新进行初始同步。',
-      ],
+      t`The data directory depends on it, so a change needs a new initial sync.`,
     ],
   ],
   assign,
@@ -265,7 +234,7 @@ export const READINESS: EngineReadiness<MongoControl> = {
     sheet.setAll('defaultWriteConcern', concern['defaultWriteConcern'] ?? { w: hasImplicitOne ? 1 : 'majority' })
     const parameters = await ask(ALL_SETTINGS, { getParameter: '*' })
     for (const [name, value] of Object.entries(parameters ?? {})) if (!ENVELOPE.test(name)) sheet.setAll(name, value)
-    const options = await ask({ code: 'options', title: ['Startup options', '启动选项'] }, { getCmdLineOpts: 1 })
+    const options = await ask({ code: 'options', title: t`Startup options` }, { getCmdLineOpts: 1 })
     if (options) {
       const parsed = v.parse(v.looseObject({ setParameter: v.optional(record, {}) }), options['parsed'])
       sheet.setAll('options', parsed)
@@ -277,10 +246,7 @@ export const READINESS: EngineReadiness<MongoControl> = {
       for (const [name, value] of Object.entries(parsed.setParameter))
         if (Math.abs(numeric(value) - numeric(sheet.setting(name)?.value)) > 0) sheet.setSaved(name, String(value))
     }
-    const oplog = await ask(
-      { code: 'oplog', title: ['The size of the oplog', 'oplog 的大小'] },
-      { collStats: 'oplog.rs', $db: 'local' },
-    )
+    const oplog = await ask({ code: 'oplog', title: t`The size of the oplog` }, { collStats: 'oplog.rs', $db: 'local' })
     if (oplog?.['maxSize']) sheet.set('oplogSizeMB', String(Math.round(Number(oplog['maxSize']) / 2 ** 20)))
   },
 }

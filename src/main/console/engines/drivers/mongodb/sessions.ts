@@ -2,8 +2,7 @@
 import { Binary, UUID } from 'bson'
 import * as v from 'valibot'
 import type { Session, SessionVerb } from '#contract/sessions'
-import { redactDocument } from '#core/base'
-import { text } from '#console/operations/verb'
+import { redactDocument, t } from '#core/base'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,
@@ -81,10 +80,8 @@ function kindOf({ desc = '', client, user, driver = '', transaction }: Operation
 }
 
 function refusalOf({ desc, client, opid, transaction }: Operation): RawSession['refusal'] {
-  if (desc === FSYNC_LOCK) return text('Release this lock with db.fsyncUnlock().', '请用 db.fsyncUnlock() 释放此锁。')
-  return client && opid === undefined && !transaction
-    ? text('MongoDB cannot close an idle connection.', 'MongoDB 无法关闭空闲连接。')
-    : undefined
+  if (desc === FSYNC_LOCK) return t`Release this lock with db.fsyncUnlock().`
+  return client && opid === undefined && !transaction ? t`MongoDB cannot close an idle connection.` : undefined
 }
 
 function sessionOf(operation: Operation): RawSession {
@@ -201,8 +198,8 @@ export const SESSIONS: EngineSessions<MongoControl> = {
     if (await control.mayPerform(action)) return null
     const grant = `db.grantPrivilegesToRole("ROLE", [{ resource: { cluster: true }, actions: ["${action}"] }])`
     return {
-      message: text(`The login for changes lacks the action ${action}.`, `用于变更的账号缺少 ${action} 操作权限。`),
-      advice: text(`Run on the primary, for its role: ${grant}`, `请在主节点上为其角色执行：${grant}`),
+      message: t`The login for changes lacks the action ${action}.`,
+      advice: t`Run on the primary, for its role: ${grant}`,
     }
   },
   end: ({ control }, verb, session) =>

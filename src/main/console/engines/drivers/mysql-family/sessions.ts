@@ -1,8 +1,7 @@
 /** The sessions of a MariaDB or MySQL server. Each grant beyond PROCESS makes their blockers more certain. */
 import * as v from 'valibot'
 import type { Session } from '#contract/sessions'
-import { redactStatement } from '#core/base'
-import { text } from '#console/operations/verb'
+import { redactStatement, t } from '#core/base'
 import {
   SESSIONS_MAX,
   STATEMENT_CHARACTERS_MAX,
@@ -95,10 +94,7 @@ const detachedOf = ({ id, started = null, seconds }: Row): RawSession => ({
   state: 'idle-in-transaction',
   transactionId: started,
   transactionMs: msOf(seconds),
-  refusal: text(
-    'This transaction has no session. If XA RECOVER lists it, end it with XA COMMIT or XA ROLLBACK.',
-    '此事务没有会话。如果 XA RECOVER 列出了它，请用 XA COMMIT 或 XA ROLLBACK 结束它。',
-  ),
+  refusal: t`This transaction has no session. If XA RECOVER lists it, end it with XA COMMIT or XA ROLLBACK.`,
 })
 
 async function read(dialect: SessionDialect, control: SqlControl, only?: string): Promise<RawSessions> {
@@ -144,10 +140,7 @@ async function read(dialect: SessionDialect, control: SqlControl, only?: string)
       state === 'waiting' && !awaitsReplica && (isInferred ?? !blockedBy),
   )
   const grant = `GRANT SELECT ON performance_schema.* TO ${account}`
-  const note = text(
-    `The server does not name every blocker. That needs performance_schema with the instrument wait/lock/metadata/sql/mdl, and ${grant}.`,
-    `服务器没有指明所有阻塞者。这需要启用 performance_schema 及其 wait/lock/metadata/sql/mdl，并执行 ${grant}。`,
-  )
+  const note = t`The server does not name every blocker. That needs performance_schema with the instrument wait/lock/metadata/sql/mdl, and ${grant}.`
   return {
     sessions,
     connectionsMax: Number(server['allowed']) || null,

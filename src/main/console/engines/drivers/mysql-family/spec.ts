@@ -1,4 +1,5 @@
 /** What describes the engine without loading code. The connection needs it for its messages. */
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
@@ -46,9 +47,9 @@ export const SPEC: EngineSpec = {
   forgetsMembers: true,
   rules: RULES,
   terms: {
-    roles: { primary: { en: 'Primary', 'zh-CN': '主库' }, replica: { en: 'Replica | Replicas', 'zh-CN': '从库' } },
-    position: { en: 'GTID', 'zh-CN': 'GTID' },
-    traffic: { metric: 'mariadb.queries', unit: { en: 'queries/s', 'zh-CN': '查询/秒' } },
+    roles: { primary: t`Primary`, replica: t`Replica | Replicas` },
+    position: t`GTID`,
+    traffic: { metric: 'mariadb.queries', unit: t`queries/s` },
     keyMetrics: ['mariadb.queries', 'mariadb.replica-lag', 'mariadb.connections'],
   },
   metrics: METRICS,

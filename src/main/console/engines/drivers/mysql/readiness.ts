@@ -1,6 +1,7 @@
 /** The readiness checks of MySQL and Group Replication, on top of those that it shares with MariaDB. */
+import { t } from '#core/base'
 import type { EngineReadiness } from '../../engine'
-import { between, isSet, linesOf, note, onEach, type Check, type Fix, type Member } from '../../readiness'
+import { between, isSet, linesOf, onEach, type Check, type Fix, type Member } from '../../readiness'
 import type { SqlControl } from '../mysql-family/operations/control'
 import { READINESS as SHARED } from '../mysql-family/readiness'
 import { assign, saveAll } from '../mysql-family/readiness/assign'
@@ -27,10 +28,7 @@ const GTID_STEPS = [
     name: 'enforce_gtid_consistency',
     value: 'ON',
     waits: [
-      note(
-        'Wait under the normal load, until no error log has new warnings about GTID consistency. Such statements fail after the next step.',
-        '请在正常负载下等待，直到所有错误日志中都不再出现 GTID 一致性警告。下一步之后，这类语句会失败。',
-      ),
+      t`Wait under the normal load, until no error log has new warnings about GTID consistency. Such statements fail after the next step.`,
     ],
   },
   { name: 'gtid_mode', value: 'OFF_PERMISSIVE', waits: [] },
@@ -39,18 +37,9 @@ const GTID_STEPS = [
     name: 'gtid_mode',
     value: 'ON',
     waits: [
-      note(
-        'Wait until Ongoing_anonymous_transaction_count has been 0 on every member.',
-        '请等待每个成员上的 Ongoing_anonymous_transaction_count 都出现过 0。',
-      ),
-      note(
-        'Then wait until every replica, also a delayed one, has applied all transactions without a GTID. One that lags stops at the next step.',
-        '然后等待每个副本（包括延迟副本）应用完所有不带 GTID 的事务。落后的副本会在下一步停止复制。',
-      ),
-      note(
-        'Take a new backup: binary logs without GTIDs cannot be applied afterwards.',
-        '请重新备份：此后无法再应用不带 GTID 的二进制日志。',
-      ),
+      t`Wait until Ongoing_anonymous_transaction_count has been 0 on every member.`,
+      t`Then wait until every replica, also a delayed one, has applied all transactions without a GTID. One that lags stops at the next step.`,
+      t`Take a new backup: binary logs without GTIDs cannot be applied afterwards.`,
     ],
   },
 ]
@@ -67,21 +56,14 @@ function gtidStepOf(it: Member): number {
 function enableGtids({ group }: Member): Fix {
   const at = Math.min(...group.map(gtidStepOf))
   const next = GTID_STEPS[at]
-  if (next === undefined)
-    return note(
-      'Enabling GTIDs takes all members, and the settings of one are unknown.',
-      '启用 GTID 需要所有成员参与，而有成员的设置未知。',
-    )
+  if (next === undefined) return t`Enabling GTIDs takes all members, and the settings of one are unknown.`
   const later = GTID_STEPS.slice(at + 1).flatMap(({ name, value, waits }) => [
     ...waits,
-    note(`then on all members: ${name} = ${value}`, `然后在所有成员上：${name} = ${value}`),
+    t`then on all members: ${name} = ${value}`,
   ])
   const due = group.filter((each) => gtidStepOf(each) === at)
   return linesOf(
-    note(
-      'Finish each step on all members before the next. Check again for its commands.',
-      '每一步都要在所有成员上完成后再进行下一步。重新检查即可得到下一步的命令。',
-    ),
+    t`Finish each step on all members before the next. Check again for its commands.`,
     next.waits,
     onEach(due, (each) => assign(next.name, next.value, each)),
     later,
@@ -94,7 +76,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['gtid_mode'],
     when: (it, value) => value !== 'ON' && it.group.length > 1,
-    harm: ['Replicas cannot find their place in the log of a new primary', '副本无法在新主库的日志中找到自己的位置'],
+    harm: t`Replicas cannot find their place in the log of a new primary`,
     fix: enableGtids,
     source: 'replication-mode-change-online-enable-gtids.html',
     onPromotion: 'differs',
@@ -104,8 +86,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['not persisted'],
     when: isSet,
-    title: ['Set at run time and not persisted on {members}: {value}', '{members} 上在运行时设置且未持久化：{value}'],
-    harm: ['A restart returns to the value of the option file, or the default', '重启后会恢复为配置文件中的值或默认值'],
+    title: t`Set at run time and not persisted on {members}: {value}`,
+    harm: t`A restart returns to the value of the option file, or the default`,
     fix: saveAll,
     source: 'persisted-system-variables.html',
   },
@@ -117,10 +99,7 @@ const CHECKS: readonly Check[] = [
       !it.isLeader &&
       it.get('rpl_semi_sync_source_enabled') === 'ON' &&
       Number(value) > Math.max(1, it.group.length - 2),
-    harm: [
-      'After a failover, commits wait until they fall back to asynchronous replication',
-      '故障转移后，提交会一直等待，直至退化为异步复制',
-    ],
+    harm: t`After a failover, commits wait until they fall back to asynchronous replication`,
     fix: (it) => assign('rpl_semi_sync_source_wait_for_replica_count', String(Math.max(1, it.group.length - 2)), it),
     source: 'replication-semisync.html',
     onPromotion: 'differs',
@@ -131,7 +110,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['group_replication_bootstrap_group'],
     when: inGroup('ON'),
-    harm: ['When it next joins, it founds a second group', '它下次加入时会另建一个组'],
+    harm: t`When it next joins, it founds a second group`,
     fix: 'OFF',
     source: GROUP,
   },
@@ -140,11 +119,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['group_replication_start_on_boot'],
     when: inGroup('OFF'),
-    harm: ['It does not rejoin the group after a restart', '重启后它不会重新加入组'],
-    needs: [
-      'Its channel group_replication_recovery needs a stored login. Keep it off if a manager starts the group.',
-      '其 group_replication_recovery 通道需要已保存的账号。如果由管理器启动组复制，请保持关闭。',
-    ],
+    harm: t`It does not rejoin the group after a restart`,
+    needs: t`Its channel group_replication_recovery needs a stored login. Keep it off if a manager starts the group.`,
     fix: 'ON',
     source: GROUP,
   },
@@ -153,7 +129,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['group_replication_autorejoin_tries'],
     when: inGroup('0'),
-    harm: ['Once expelled, it stays out', '它被驱逐后不会自行返回'],
+    harm: t`Once expelled, it stays out`,
     fix: '3',
     source: GROUP,
   },
@@ -163,7 +139,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['group_replication_consistency'],
     when: inGroup('EVENTUAL'),
-    harm: ['A new primary serves stale reads until it has applied its backlog', '新主库在应用完积压之前会返回过期数据'],
+    harm: t`A new primary serves stale reads until it has applied its backlog`,
     fix: 'BEFORE_ON_PRIMARY_FAILOVER',
     source: GROUP,
   },

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { IDENTITY } from './identity'
 import { METRICS } from './metrics'
@@ -27,7 +28,7 @@ export const NATS: EngineSpec = {
     'delivery-stalled',
   ],
   terms: {
-    traffic: { metric: 'nats.messages-in', unit: { en: 'msg/s', 'zh-CN': '消息/秒' } },
+    traffic: { metric: 'nats.messages-in', unit: t`msg/s` },
     keyMetrics: ['nats.messages-in', 'nats.messages-out', 'nats.connections', 'nats.file-store'],
   },
   metrics: METRICS,

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { agentMetrics, agentRules, describeServers } from '../hashicorp/describe'
 import { PRODUCT } from './product'
@@ -15,10 +16,7 @@ export const NOMAD: EngineSpec = {
     maxMs: 10_000,
     stepMs: 1_000,
     settings: (timeoutMs) => [`# in its server block, at least: raft_multiplier = ${timeoutMs / 1_000}`],
-    text: {
-      en: "Nomad's multiplier scales Raft's timing. It is 1 by default and at most 10; a higher one detects a failed leader later.",
-      'zh-CN': 'Nomad 的乘数用于缩放 Raft 的时间参数：默认为 1，最大为 10；值越大，发现领导者故障越晚。',
-    },
+    text: t`Nomad's multiplier scales Raft's timing. It is 1 by default and at most 10; a higher one detects a failed leader later.`,
     source: 'https://developer.hashicorp.com/nomad/docs/configuration/server',
   },
   loadLogs: () => import('../hashicorp/logs'),

@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { text } from '#console/operations/verb'
+import { t } from '#core/base'
 import type { EngineOperations } from '../../engine'
 import { parseBody, tryParseBody } from '../hashicorp/api'
 import { Control, switchoverVerb } from '../hashicorp/switchover'
@@ -12,7 +12,7 @@ const readSelf = async ({ monitor }: Control) =>
 const SWITCHOVER = switchoverVerb({
   namesSuccessor: true,
   expectedPauseMs: 500,
-  privilege: text('a management token', '管理令牌（management token）'),
+  privilege: t`a management token`,
   path: (successorId) => `operator/raft/transfer-leadership?id=${encodeURIComponent(successorId)}`,
   isPermitted: async (control) =>
     !(await readSelf(control)).hasAcl ||

@@ -1,6 +1,6 @@
 /** Snapshots count as backups, whether manual or created by a policy. */
 import * as v from 'valibot'
-import { text } from '#console/operations/verb'
+import { t } from '#core/base'
 import { backupFinding, type BackupsReading, type EngineBackups } from '../../backups'
 import { reasonOf } from '../../readiness'
 import type { Api } from './api'
@@ -26,10 +26,7 @@ const snapshotsIn = (repository: string) =>
 function unread(error: unknown): Pick<BackupsReading, 'error' | 'unchecked'> {
   const reason = reasonOf(error)
   const grant = reason.includes(' lacks ') ? GRANT : null
-  return {
-    error: reason,
-    unchecked: [{ code: 'snapshots', members: [], title: text('Snapshots', '快照'), reason, grant }],
-  }
+  return { error: reason, unchecked: [{ code: 'snapshots', members: [], title: t`Snapshots`, reason, grant }] }
 }
 
 async function readSnapshots(api: Api): Promise<BackupsReading> {
@@ -62,8 +59,8 @@ async function readSnapshots(api: Api): Promise<BackupsReading> {
             backupFinding({
               code: 'snapshot-failed',
               severity: 'warning',
-              title: text(`The last snapshot is ${last.state}`, `最近一次快照的状态为 ${last.state}`),
-              consequence: text('Some shards cannot be restored from it', '部分分片无法从该快照恢复'),
+              title: t`The last snapshot is ${last.state}`,
+              consequence: t`Some shards cannot be restored from it`,
               fix: `GET /_snapshot/${last.detail}`,
             }),
           ],

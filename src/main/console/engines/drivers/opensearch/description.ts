@@ -1,4 +1,5 @@
 import { TOKEN_USER } from '#contract/engines'
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
@@ -36,12 +37,12 @@ export const OPENSEARCH: EngineSpec = {
   metrics: METRICS,
   terms: {
     roles: {
-      leader: { en: 'Cluster manager', 'zh-CN': '集群管理节点' },
-      primary: { en: 'Primary | Primaries', 'zh-CN': '主分片' },
-      replica: { en: 'Replica | Replicas', 'zh-CN': '副本' },
+      leader: t`Cluster manager`,
+      primary: t`Primary | Primaries`,
+      replica: t.context('opensearch')`Replica | Replicas`,
     },
-    position: { en: 'Sequence number', 'zh-CN': '序列号' },
-    traffic: { metric: 'opensearch.indexing', unit: { en: 'docs/s', 'zh-CN': '文档/秒' }, excludesPolls: true },
+    position: t`Sequence number`,
+    traffic: { metric: 'opensearch.indexing', unit: t`docs/s`, excludesPolls: true },
   },
   loadDiscovery: () => import('./discovery'),
   loadLogs: () => import('./logs'),

@@ -1,7 +1,7 @@
 /** The readiness checks of a node's settings, and of the cluster's indices. */
-import { listFirstNames } from '#core/base'
+import { listFirstNames, t } from '#core/base'
 import type { EngineReadiness } from '../../engine'
-import { HARMS, isSet, listOf, named, note, type Check } from '../../readiness'
+import { HARMS, isSet, listOf, named, type Check } from '../../readiness'
 import type { Api } from './api'
 import { indicesOf, type Shard } from './cluster-state'
 import { ALLOCATION, AWARENESS, HEAD, settingsRequest } from './responses'
@@ -29,9 +29,9 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'durability',
     of: ['indices without replicas'],
     when: isSet,
-    title: ['No replica is configured for {value}', '{value} 未配置副本'],
-    harm: ['A restart stops their writes, and a lost disk loses their data', '重启会中断其写入，磁盘损坏会丢失其数据'],
-    needs: ['Another data node must have room for the copies.', '必须有另一个数据节点能容纳这些副本。'],
+    title: t`No replica is configured for {value}`,
+    harm: t`A restart stops their writes, and a lost disk loses their data`,
+    needs: t`Another data node must have room for the copies.`,
     fix: putOnIndices({ 'index.number_of_replicas': 1 }),
     source: INDEX,
   },
@@ -40,8 +40,8 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'failover',
     of: ['indices that wait for all copies'],
     when: isSet,
-    title: ['Writes to {value} need every copy', '对 {value} 的写入需要全部副本'],
-    harm: ['The loss of one node stops their writes', '失去一个节点就会中断其写入'],
+    title: t`Writes to {value} need every copy`,
+    harm: t`The loss of one node stops their writes`,
     fix: putOnIndices({ 'index.write.wait_for_active_shards': 1 }),
     source: INDEX,
   },
@@ -50,7 +50,7 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'durability',
     of: ['indices with an async translog'],
     when: isSet,
-    title: ['The translog of {value} is synced only at intervals', '{value} 的事务日志仅定期同步'],
+    title: t`The translog of {value} is synced only at intervals`,
     harm: HARMS.crash,
     fix: putOnIndices({ 'index.translog.durability': 'request' }),
     source: INDEX,
@@ -60,9 +60,9 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'failover',
     of: [ALLOCATION],
     when: (_, value) => value.toLowerCase() !== 'all',
-    title: ['{name} is {value}', '{name} 为 {value}'],
-    harm: ['Replicas stay unassigned after a failure or restart', '故障或重启后副本将保持未分配状态'],
-    needs: ['Wait until no restart or upgrade is in progress.', '请等到没有正在进行的重启或升级。'],
+    title: t`{name} is {value}`,
+    harm: t`Replicas stay unassigned after a failure or restart`,
+    needs: t`Wait until no restart or upgrade is in progress.`,
     fix: ({ sheet }) => put(ALLOCATION, sheet.setting(ALLOCATION)?.origin ? null : 'all'),
     source: CLUSTER,
   },
@@ -71,12 +71,9 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'failover',
     of: ['voting_config_exclusions'],
     when: isSet,
-    title: ['Excluded from voting: {value}', '已被排除在投票之外：{value}'],
-    harm: ['The quorum tolerates fewer failures than it could', '法定人数可容忍的故障数低于应有水平'],
-    needs: [
-      'First stop the excluded nodes that are to leave: all others can vote again.',
-      '请先停止将要移除的被排除节点：其余节点都会恢复投票资格。',
-    ],
+    title: t`Excluded from voting: {value}`,
+    harm: t`The quorum tolerates fewer failures than it could`,
+    needs: t`First stop the excluded nodes that are to leave: all others can vote again.`,
     fix: () => 'DELETE /_cluster/voting_config_exclusions?wait_for_removal=false',
     source: 'discovery-gateway-settings/',
   },
@@ -85,12 +82,9 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'capacity',
     of: [DISK_THRESHOLDS],
     when: 'false',
-    title: ['The disk watermarks are off', '磁盘水位线已关闭'],
-    harm: ['Disks fill up until shards fail', '磁盘会被写满，直至分片失败'],
-    needs: [
-      'First free space on any node above the flood stage, or its indices become read-only.',
-      '请先为超过洪水水位线的节点释放空间，否则其索引会变为只读。',
-    ],
+    title: t`The disk watermarks are off`,
+    harm: t`Disks fill up until shards fail`,
+    needs: t`First free space on any node above the flood stage, or its indices become read-only.`,
     fix: () => put(DISK_THRESHOLDS, 'true'),
     source: CLUSTER,
   },
@@ -102,12 +96,9 @@ const OF_CLUSTER: readonly Check[] = [
       const zones = cluster.flatMap((each) => each.get('zone') ?? [])
       return value === '' && new Set(zones).size > 1 && new Set(zones).size < zones.length
     },
-    title: ['Shard allocation ignores the zones', '分片分配未考虑可用区'],
-    harm: ['All copies of a shard can end up in one zone', '一个分片的全部副本可能落在同一可用区'],
-    needs: [
-      'Every data node first needs node.attr.zone, or it gets no shards.',
-      '每个数据节点都需要先设置 node.attr.zone，否则不会分配到分片。',
-    ],
+    title: t`Shard allocation ignores the zones`,
+    harm: t`All copies of a shard can end up in one zone`,
+    needs: t`Every data node first needs node.attr.zone, or it gets no shards.`,
     fix: () => put(AWARENESS, 'zone'),
     source: CLUSTER,
   },
@@ -116,12 +107,9 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'capacity',
     of: ['shards per data node', SHARD_LIMIT],
     when: (it, value) => Number(value) >= SHARD_LIMIT_SHARE * it.number(SHARD_LIMIT),
-    title: ['With {value} shards per data node, the limit is near', '每个数据节点有 {value} 个分片，已接近上限'],
-    harm: ['At the limit no index can be created or rolled over', '达到上限后无法创建或滚动索引'],
-    fix: note(
-      `Delete old indices, or add nodes. Raise ${SHARD_LIMIT} only if the heaps have room for more shards.`,
-      `请删除旧索引或增加节点。只有堆内存足以容纳更多分片时，才可调高 ${SHARD_LIMIT}。`,
-    ),
+    title: t`With {value} shards per data node, the limit is near`,
+    harm: t`At the limit no index can be created or rolled over`,
+    fix: t`Delete old indices, or add nodes. Raise ${SHARD_LIMIT} only if the heaps have room for more shards.`,
     source: CLUSTER,
   },
 ]
@@ -132,7 +120,7 @@ const bootstrapsAgain = (name: string): Check => ({
   area: 'restart',
   of: [name],
   when: isSet,
-  harm: ['Nodes that start without their data can form a second cluster', '丢失数据后启动的节点可能组成第二个集群'],
+  harm: t`Nodes that start without their data can form a second cluster`,
   fix: '',
   source: 'discovery-gateway-settings/',
 })
@@ -152,20 +140,15 @@ export const READINESS: EngineReadiness<Api> = {
     [
       named('cluster.routing.* cluster.fault_detection.* cluster.max_shards_per_node'),
       'failover',
-      ["The cluster manager's value applies, so an election changes it", '以集群管理节点的值为准，因此选举会改变它'],
+      t`The cluster manager's value applies, so an election changes it`,
     ],
-    [named('path.repo'), 'backups', ['Snapshots fail for the shards on that node', '该节点上分片的快照会失败']],
+    [named('path.repo'), 'backups', t`Snapshots fail for the shards on that node`],
   ],
-  needs: [
-    [
-      named('path.repo'),
-      ['The repository must first be mounted at that path on its host.', '必须先在其主机的该路径上挂载仓库。'],
-    ],
-  ],
+  needs: [[named('path.repo'), t`The repository must first be mounted at that path on its host.`]],
   assign: (name, value) =>
     value === ''
-      ? note(`Remove ${name} from its configuration file.`, `请从其配置文件中删除 ${name}。`)
-      : [note('in its configuration file', '在其配置文件中'), `${name}: ${JSON.stringify(value)}`],
+      ? t`Remove ${name} from its configuration file.`
+      : [t`in its configuration file`, `${name}: ${JSON.stringify(value)}`],
   async read({ control, observation }, sheet) {
     const [settings, head] = await Promise.all([control.get(SETTINGS), control.get(HEAD)])
     for (const [name, value] of Object.entries(settings.defaults)) sheet.set(name, value)

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { CANARY_TABLE, POSTGRES } from '../postgres/description'
 import { PROMETHEUS_SERIES } from './prometheus-series'
@@ -27,16 +28,8 @@ export const PATRONI: EngineSpec = {
   takesDbAuth: true,
   options: [
     ...(POSTGRES.options ?? []).map(({ name, label, usual }) => ({ name, label, usual })),
-    {
-      name: 'sslmode',
-      label: { en: 'TLS to the database (sslmode)', 'zh-CN': '数据库的 TLS（sslmode）' },
-      usual: 'disable',
-    },
-    {
-      name: 'sslrootcert',
-      label: { en: 'Database CA certificate (full path)', 'zh-CN': '数据库的证书颁发机构（完整路径）' },
-      usual: '',
-    },
+    { name: 'sslmode', label: t`TLS to the database (sslmode)`, usual: 'disable' },
+    { name: 'sslrootcert', label: t`Database CA certificate (full path)`, usual: '' },
   ],
   testedUpTo: { Patroni: '4.1' },
   greeting: { path: '/patroni', pattern: /"patroni"\s*:\s*\{/ },

@@ -1,6 +1,7 @@
 /** The readiness checks of Patroni, on top of those of PostgreSQL. */
 import * as v from 'valibot'
 import { commandLine } from '#contract/receivers'
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { EngineReadiness } from '../../engine'
 import { parseBoundedJson } from '../../polling/bounded-json'
@@ -11,7 +12,6 @@ import {
   isShared,
   named,
   NEEDS,
-  note,
   type Check,
   type Fix,
   type Line,
@@ -44,36 +44,23 @@ const edit = (...pairs: readonly string[]): string =>
 const patronictl = (verb: string, it: Member, flag: string): string =>
   commandLine(['patronictl', verb, it.get('scope') ?? '', it.name, flag])
 const restart = (it: Member): Line[] => [
-  ...(it.isLeader
-    ? [
-        note(
-          'Restart the standbys first. This restart stops writes, unless you switch over before.',
-          '请先重启备库。除非事先切换主库，否则此次重启会中断写入。',
-        ),
-      ]
-    : []),
+  ...(it.isLeader ? [t`Restart the standbys first. This restart stops writes, unless you switch over before.`] : []),
   patronictl('restart', it, '--pending'),
 ]
 const locally = (it: Member, key: string, value: string): Line[] => [
-  note(`in its patroni.yml: ${key}: ${value}`, `在其 patroni.yml 中：${key}: ${value}`),
+  t`in its patroni.yml: ${key}: ${value}`,
   patronictl('reload', it, '--force'),
 ]
 const isOn = (value = ''): boolean => /^(true|on|yes|1|quorum)$/i.test(value)
 const isOff = (_: Member, value: string): boolean => !isOn(value)
 const leastTtl = (it: Member): number => it.number('patroni.loop_wait') + 2 * it.number('patroni.retry_timeout')
 
-const REMOVES_DATA = [
-  'If a former primary cannot be rewound, Patroni deletes its data directory, with its lost writes',
-  '若原主库无法回退，Patroni 会删除其数据目录，其中丢失的写入也随之消失',
-] as const
+const REMOVES_DATA = t`If a former primary cannot be rewound, Patroni deletes its data directory, with its lost writes`
 
 function assign(name: string, value: string, it: Member): Fix {
   if (name.startsWith('patroni.')) return edit(`${name.slice('patroni.'.length)}=${value}`)
   if (name === 'listen_addresses')
-    return note(
-      'Patroni takes it from postgresql.listen in patroni.yml. Change that, and restart it.',
-      'Patroni 从 patroni.yml 的 postgresql.listen 读取该值。请修改该项并重启。',
-    )
+    return t`Patroni takes it from postgresql.listen in patroni.yml. Change that, and restart it.`
   const key = `postgresql.parameters.${name}`
   const inStore = it.get(`patroni.${key}`)
   const { isStatic, saved, value: running } = it.sheet.setting(name) ?? {}
@@ -82,10 +69,7 @@ function assign(name: string, value: string, it: Member): Fix {
     if (isAltered(it, name)) return [`ALTER SYSTEM RESET ${name};`, RELOAD]
     if (inStore === value && running !== value) return then
     if (name === 'wal_log_hints') return [edit(`${key}=${JSON.stringify(value)}`), ...then]
-    return note(
-      `Patroni takes ${name} from the dynamic configuration. After raising it there, restart the standbys first; after lowering it, the primary.`,
-      `Patroni 从动态配置中读取 ${name}。在其中调高后先重启备库，调低后先重启主库。`,
-    )
+    return t`Patroni takes ${name} from the dynamic configuration. After raising it there, restart the standbys first; after lowering it, the primary.`
   }
   const file = fileOf(it, name)
   // Patroni rewrites postgresql.conf, and no other file.
@@ -102,11 +86,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['patroni.ttl', 'patroni.loop_wait', 'patroni.retry_timeout'],
     when: (it, value) => Number(value) < leastTtl(it),
-    title: ['ttl is below loop_wait + 2 × retry_timeout', 'ttl 小于 loop_wait + 2 × retry_timeout'],
-    harm: [
-      'The leader key can expire under a running primary, unless Patroni shortens the other two',
-      '除非 Patroni 自行缩短另外两项，否则领导者键可能在主库仍运行时过期',
-    ],
+    title: t`ttl is below loop_wait + 2 × retry_timeout`,
+    harm: t`The leader key can expire under a running primary, unless Patroni shortens the other two`,
     fix: (it) => edit(`ttl=${leastTtl(it)}`),
     source: DYNAMIC,
   },
@@ -116,12 +97,9 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['patroni.failsafe_mode'],
     when: isOff,
-    title: ['failsafe_mode is off', 'failsafe_mode 未启用'],
-    harm: ['An outage of the store demotes the primary', '存储中断会使主库降级'],
-    needs: [
-      'Each member must be able to reach the REST API of all others.',
-      '每个成员都必须能访问其他所有成员的 REST API。',
-    ],
+    title: t`failsafe_mode is off`,
+    harm: t`An outage of the store demotes the primary`,
+    needs: t`Each member must be able to reach the REST API of all others.`,
     fix: 'true',
     source: page('dcs_failsafe_mode'),
   },
@@ -130,15 +108,9 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['patroni.postgresql.use_pg_rewind'],
     when: isOff,
-    title: ['use_pg_rewind is off in the dynamic configuration', '动态配置中未启用 use_pg_rewind'],
-    harm: [
-      'A former primary that has diverged stays out after a failover, or is deleted and copied',
-      '故障转移后，已分叉的原主库无法重新加入，或被删除后重新复制',
-    ],
-    needs: [
-      'This needs wal_log_hints or data checksums. A rewind discards the writes that only the former primary has.',
-      '这需要启用 wal_log_hints 或数据校验和。回退会丢弃仅存在于原主库上的写入。',
-    ],
+    title: t`use_pg_rewind is off in the dynamic configuration`,
+    harm: t`A former primary that has diverged stays out after a failover, or is deleted and copied`,
+    needs: t`This needs wal_log_hints or data checksums. A rewind discards the writes that only the former primary has.`,
     fix: 'true',
     source: DYNAMIC,
   },
@@ -147,7 +119,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['patroni.postgresql.remove_data_directory_on_rewind_failure'],
     when: (_, value) => isOn(value),
-    title: ['remove_data_directory_on_rewind_failure is on', '已启用 remove_data_directory_on_rewind_failure'],
+    title: t`remove_data_directory_on_rewind_failure is on`,
     harm: REMOVES_DATA,
     fix: 'false',
     source: page('yaml_configuration'),
@@ -157,7 +129,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['patroni.postgresql.remove_data_directory_on_diverged_timelines'],
     when: (_, value) => isOn(value),
-    title: ['remove_data_directory_on_diverged_timelines is on', '已启用 remove_data_directory_on_diverged_timelines'],
+    title: t`remove_data_directory_on_diverged_timelines is on`,
     harm: REMOVES_DATA,
     fix: 'false',
     source: page('yaml_configuration'),
@@ -167,8 +139,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['patroni.postgresql.use_slots'],
     when: (it, value) => !isOn(value) && !it.group.some((each) => each.get('restore_command')),
-    title: ['use_slots is off', 'use_slots 未启用'],
-    harm: ['A standby that falls behind wal_keep_size needs a full copy', '落后超过 wal_keep_size 的备库需要完整复制'],
+    title: t`use_slots is off`,
+    harm: t`A standby that falls behind wal_keep_size needs a full copy`,
     needs: NEEDS.disk,
     fix: 'true',
     source: DYNAMIC,
@@ -179,8 +151,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['patroni.primary_start_timeout'],
     when: (_, value) => Number(value) > 60,
-    title: ['primary_start_timeout is {value} s', 'primary_start_timeout 为 {value} 秒'],
-    harm: ['If only PostgreSQL crashes, a failover can wait that long', '若仅 PostgreSQL 崩溃，故障转移可能等待这么久'],
+    title: t`primary_start_timeout is {value} s`,
+    harm: t`If only PostgreSQL crashes, a failover can wait that long`,
     fix: '60',
     source: DYNAMIC,
   },
@@ -190,12 +162,9 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['patroni.synchronous_mode'],
     when: isOff,
-    title: ['Replication is asynchronous', '复制是异步的'],
+    title: t`Replication is asynchronous`,
     harm: HARMS.asynchronous,
-    needs: [
-      'Each commit then waits for a standby, and only that standby can be promoted.',
-      '此后每次提交都要等待一个备库，且只有该备库可以被提升。',
-    ],
+    needs: t`Each commit then waits for a standby, and only that standby can be promoted.`,
     fix: 'true',
     source: page('replication_modes'),
   },
@@ -204,11 +173,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['synchronous_standby_names', 'patroni.synchronous_mode'],
     when: (it, value) => value !== '' && !isOn(it.get('patroni.synchronous_mode') ?? 'on'),
-    title: [
-      'synchronous_standby_names is set on {members} without synchronous_mode',
-      '{members} 设置了 synchronous_standby_names，但未启用 synchronous_mode',
-    ],
-    harm: ['Patroni may promote a standby that lacks acknowledged commits', 'Patroni 可能提升缺少已确认提交的备库'],
+    title: t`synchronous_standby_names is set on {members} without synchronous_mode`,
+    harm: t`Patroni may promote a standby that lacks acknowledged commits`,
     fix: () => edit('synchronous_mode=true'),
     source: page('replication_modes'),
     onPromotion: 'differs',
@@ -219,11 +185,8 @@ const CHECKS: readonly Check[] = [
     of: ['patroni.maximum_lag_on_failover'],
     when: (it, value) =>
       !isOn(it.get('patroni.synchronous_mode')) && (Number(value) < 8_192 || Number(value) > 2 ** 30),
-    title: ['maximum_lag_on_failover is {value} bytes', 'maximum_lag_on_failover 为 {value} 字节'],
-    harm: [
-      'A failover may lose that much, and promotes nobody who lags more',
-      '故障转移可能丢失这么多数据，且不会提升延迟更大的成员',
-    ],
+    title: t`maximum_lag_on_failover is {value} bytes`,
+    harm: t`A failover may lose that much, and promotes nobody who lags more`,
     fix: '1048576',
     source: DYNAMIC,
   },
@@ -233,10 +196,7 @@ const CHECKS: readonly Check[] = [
     of: ['recovery_min_apply_delay', 'tags.nofailover'],
     when: (it, value) =>
       value !== '0' && !it.isLeader && !isOn(it.get('tags.nofailover')) && it.number('tags.failover_priority') > 0,
-    harm: [
-      'Patroni may promote it, and writes then wait for its replay',
-      'Patroni 可能提升它，届时写入需等待其回放完成',
-    ],
+    harm: t`Patroni may promote it, and writes then wait for its replay`,
     fix: (it) => locally(it, 'tags.nofailover', 'true'),
     source: page('yaml_configuration'),
     onPromotion: 'differs',
@@ -246,20 +206,14 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['pending_restart'],
     when: (it, value) => value === 'true' && ![...it.sheet.settings.values()].some(({ saved }) => saved !== undefined),
-    harm: ['The next restart changes its settings', '下次重启会改变其设置'],
-    needs: [
-      'First check that the pending values are meant; patronictl list shows them.',
-      '请先确认待生效的值符合预期；patronictl list 会列出它们。',
-    ],
+    harm: t`The next restart changes its settings`,
+    needs: t`First check that the pending values are meant; patronictl list shows them.`,
     fix: restart,
     source: page('patroni_configuration'),
   },
   {
     ...MISSING_SLOT,
-    fix: note(
-      'Add it to slots with patronictl edit-config, with type: logical and the database and plugin that pg_replication_slots shows on the primary.',
-      '请用 patronictl edit-config 将其加入 slots，设置 type: logical，database 和 plugin 取主库 pg_replication_slots 中的值。',
-    ),
+    fix: t`Add it to slots with patronictl edit-config, with type: logical and the database and plugin that pg_replication_slots shows on the primary.`,
     source: DYNAMIC,
   },
 ]
@@ -282,7 +236,7 @@ export const READINESS: EngineReadiness<PatroniControl> = {
     sheet.prefixes.push('tags.')
     sheet.note('scope', patroni.scope)
     sheet.note('pending_restart', isPending)
-    await sheet.attempt({ code: 'dcs', title: ['The dynamic configuration', '动态配置'], grant: null }, async () => {
+    await sheet.attempt({ code: 'dcs', title: t`The dynamic configuration`, grant: null }, async () => {
       const config = v.parse(v.record(v.string(), v.unknown()), parseBoundedJson(await control.config()))
       sheet.setAll('patroni', { ...DEFAULTS, primary_start_timeout: config['master_start_timeout'] ?? 300 })
       sheet.setAll('patroni', config)

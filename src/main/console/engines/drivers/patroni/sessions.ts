@@ -1,16 +1,13 @@
 /** The sessions of a member's PostgreSQL. */
 import type { Explanation } from '#contract/plans'
 import type { SessionVerb } from '#contract/sessions'
-import { text } from '#console/operations/verb'
+import { t } from '#core/base'
 import type { EngineSessions, RawSession, SessionServer } from '../../sessions/driver'
 import type { PostgresControl } from '../postgres/operations/control'
 import { SESSIONS as POSTGRES } from '../postgres/sessions'
 import type { DatabaseLogin, PatroniControl } from './operations/control'
 
-const CREATE_ROLE = text(
-  'Create a role with that privilege, and with the name and password of the login for changes.',
-  '请创建具有该权限的角色，其名称和密码须与变更账号相同。',
-)
+const CREATE_ROLE = t`Create a role with that privilege, and with the name and password of the login for changes.`
 
 const inDatabase = <Value>(
   { control, clientAddress }: SessionServer<PatroniControl>,

@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { DEFAULTS, ENGINE, SSL_REQUEST } from './constants'
 import { METRICS } from './metrics'
@@ -12,22 +13,17 @@ export const POSTGRES: EngineSpec = {
   defaultUser: DEFAULTS.user,
   synonyms: { dbname: 'database', sslrootcert: 'ca', sslcert: 'certificate', sslkey: 'key' },
   options: [
-    { name: 'database', label: { en: 'Database', 'zh-CN': '数据库' }, usual: DEFAULTS.database, isPath: true },
-    {
-      name: 'cleartext',
-      label: { en: 'Allow clear-text authentication', 'zh-CN': '允许明文认证' },
-      checked: 'allow',
-      usual: 'refuse',
-    },
+    { name: 'database', label: t`Database`, usual: DEFAULTS.database, isPath: true },
+    { name: 'cleartext', label: t`Allow clear-text authentication`, checked: 'allow', usual: 'refuse' },
   ],
   testedUpTo: { PostgreSQL: '18' },
   greeting: { send: SSL_REQUEST, pattern: /^[SN]$/ },
   startsPlain: true,
   forgetsMembers: true,
   terms: {
-    roles: { primary: { en: 'Primary', 'zh-CN': '主库' }, standby: { en: 'Standby | Standbys', 'zh-CN': '备库' } },
-    position: { en: 'LSN', 'zh-CN': 'LSN' },
-    traffic: { metric: 'postgres.transactions', unit: { en: 'tx/s', 'zh-CN': '事务/秒' } },
+    roles: { primary: t`Primary`, standby: t`Standby | Standbys` },
+    position: t`LSN`,
+    traffic: { metric: 'postgres.transactions', unit: t`tx/s` },
     keyMetrics: ['postgres.transactions', 'postgres.replay-backlog', 'postgres.connections', 'storage-bytes'],
   },
   metrics: METRICS,

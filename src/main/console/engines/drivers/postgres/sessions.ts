@@ -1,8 +1,7 @@
 /** The backends and prepared transactions of a server, with their blockers. */
 import * as v from 'valibot'
 import type { Session } from '#contract/sessions'
-import { redactStatement } from '#core/base'
-import { text } from '#console/operations/verb'
+import { redactStatement, t } from '#core/base'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,
@@ -128,10 +127,7 @@ const preparedOf = ({ xid, user, database, ageMs: stateMs }: Reply['prepared'][n
   database,
   stateMs,
   transactionMs: stateMs,
-  refusal: text(
-    `A prepared transaction has no session. Find transaction ${xid} in pg_prepared_xacts, and end it with COMMIT PREPARED or ROLLBACK PREPARED.`,
-    `预备事务没有会话。请在 pg_prepared_xacts 中找到事务 ${xid}，并用 COMMIT PREPARED 或 ROLLBACK PREPARED 结束它。`,
-  ),
+  refusal: t`A prepared transaction has no session. Find transaction ${String(xid)} in pg_prepared_xacts, and end it with COMMIT PREPARED or ROLLBACK PREPARED.`,
 })
 
 function sessionsOf({ backends, queues, held, prepared, delay }: Reply): RawSession[] {
@@ -231,16 +227,10 @@ export const SESSIONS: EngineSessions<PostgresControl> = {
     const grant = `GRANT pg_signal_backend TO ${role};`
     return rights.needsSuperuser
       ? {
-          message: text(
-            `Only a superuser may end this session, and ${role} is none.`,
-            `只有超级用户才能结束此会话，而 ${role} 不是。`,
-          ),
-          advice: text('Run the plan’s command as a superuser.', '请以超级用户身份运行计划中的命令。'),
+          message: t`Only a superuser may end this session, and ${role} is none.`,
+          advice: t`Run the plan’s command as a superuser.`,
         }
-      : {
-          message: text(`The role ${role} lacks pg_signal_backend.`, `角色 ${role} 缺少 pg_signal_backend。`),
-          advice: text(`Run on the primary: ${grant}`, `请在主库上执行：${grant}`),
-        }
+      : { message: t`The role ${role} lacks pg_signal_backend.`, advice: t`Run on the primary: ${grant}` }
   },
   end: ({ control }, verb, session) => control.execute([SESSIONS.command(verb, session)]),
 }

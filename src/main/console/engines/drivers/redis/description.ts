@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { CANARY, DEFAULT_USER } from './constants'
 import { METRICS } from './metrics'
@@ -13,14 +14,8 @@ export const REDIS: EngineSpec = {
   defaultUser: DEFAULT_USER,
   hasLonePassword: true,
   otherSchemes: ['valkey'],
-  options: [
-    {
-      name: 'master',
-      label: { en: 'Name of the primary at the sentinels', 'zh-CN': '主节点在哨兵中的名称' },
-      usual: '',
-    },
-  ],
-  secondPassword: { en: 'Password of the sentinels, if it differs', 'zh-CN': '哨兵的密码（如有不同）' },
+  options: [{ name: 'master', label: t`Name of the primary at the sentinels`, usual: '' }],
+  secondPassword: t`Password of the sentinels, if it differs`,
   testedUpTo: { Redis: '8.8', Valkey: '9.1' },
   greeting: {
     send: 'PING\r\n',
@@ -30,12 +25,9 @@ export const REDIS: EngineSpec = {
   hasUntrustedMembers: true,
   rules: RULES,
   terms: {
-    roles: {
-      replica: { en: 'Replica | Replicas', 'zh-CN': '从节点' },
-      watcher: { en: 'Sentinel | Sentinels', 'zh-CN': '哨兵' },
-    },
-    position: { en: 'Offset', 'zh-CN': '偏移量' },
-    traffic: { unit: { en: 'ops/s', 'zh-CN': '操作/秒' } },
+    roles: { replica: t.context('redis')`Replica | Replicas`, watcher: t`Sentinel | Sentinels` },
+    position: t`Offset`,
+    traffic: { unit: t`ops/s` },
     keyMetrics: ['requests-per-second', 'redis.replication-rate', 'redis.maxclients-used', 'redis.used-memory'],
   },
   metrics: METRICS,
@@ -63,10 +55,7 @@ export const REDIS: EngineSpec = {
     stepMs: 1_000,
     reportedAs: 'down-after-milliseconds',
     settings: (timeoutMs) => [`SENTINEL SET <name> down-after-milliseconds ${timeoutMs}`],
-    text: {
-      en: 'A sentinel considers a server down after down-after-milliseconds without a valid reply. Set it on every sentinel.',
-      'zh-CN': '服务器超过 down-after-milliseconds 没有有效回复时，哨兵即认为它已下线。需要在每个哨兵上设置。',
-    },
+    text: t`A sentinel considers a server down after down-after-milliseconds without a valid reply. Set it on every sentinel.`,
     source: 'https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/',
   },
   loadLogs: () => import('./logs'),

@@ -1,6 +1,7 @@
 import * as v from 'valibot'
+import { remedy, t } from '#core/base'
 import type { RestartHook } from '#console/operations/restart/hook'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import type { EngineOperations } from '../../engine'
 import { parseBody, tryParseBody } from '../hashicorp/api'
 import { Control, switchoverVerb } from '../hashicorp/switchover'
@@ -13,10 +14,7 @@ const capabilitiesSchema = v.object({ capabilities: v.array(v.string()) })
 const SWITCHOVER = switchoverVerb({
   namesSuccessor: false,
   expectedPauseMs: 2_000,
-  privilege: text(
-    `a token with update and sudo on ${STEP_DOWN}, and the policy default`,
-    `对 ${STEP_DOWN} 具有 update 和 sudo 权限且带有 default 策略的令牌`,
-  ),
+  privilege: t`a token with update and sudo on ${STEP_DOWN}, and the policy default`,
   path: () => STEP_DOWN,
   async isPermitted({ operator }) {
     const response = await operator.send('PUT', 'sys/capabilities-self', { paths: [STEP_DOWN] })
@@ -33,17 +31,14 @@ const restartHook: RestartHook<Control> = (_cluster, memberId) => ({
   conditions: [
     {
       code: 'auto-unseal',
-      text: text('The member unseals itself', '成员可以自动解封'),
+      text: t`The member unseals itself`,
       canWaive: true,
       async check(context) {
         const response = await context.control(memberId).monitor.getWithoutToken('sys/seal-status')
         if (parseBody(v.object({ recovery_seal: v.optional(v.boolean()) }), response).recovery_seal) return null
         throw new OperationError({
-          message: text(
-            'Without auto-unseal, a restarted member stays sealed.',
-            '未启用自动解封时，重启后的成员将保持封印状态。',
-          ),
-          advice: text('If you will unseal it by hand: --waive auto-unseal', '若你将手动解封它：--waive auto-unseal'),
+          message: t`Without auto-unseal, a restarted member stays sealed.`,
+          advice: t`If you will unseal it by hand: ${remedy.waive('auto-unseal')}`,
         })
       },
     },

@@ -1,5 +1,6 @@
 /** The charts of the Health page. */
 import type { EngineDescription, EngineMetric } from '#contract/engines'
+import { t } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { MetricsSample } from './mntr-samples'
 
@@ -17,10 +18,8 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     rule: 'zookeeper.latency',
     of: metricValue('Latency'),
-    translations: {
-      en: { title: 'Average latency', help: 'The time of a request since the server began to serve, from srvr.' },
-      'zh-CN': { title: '平均延迟', help: '服务器开始服务以来每个请求的平均耗时，来自 srvr。' },
-    },
+    title: t`Average latency`,
+    help: t`The time of a request since the server began to serve, from srvr.`,
   },
   {
     name: 'zookeeper.outstanding',
@@ -29,10 +28,8 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'sum',
     rule: 'zookeeper.backlog',
     of: metricValue('Outstanding'),
-    translations: {
-      en: { title: 'Outstanding requests', help: 'Requests that are received and not yet processed, from srvr.' },
-      'zh-CN': { title: '未完成的请求', help: '已收到但尚未响应的请求数，来自 srvr。' },
-    },
+    title: t`Outstanding requests`,
+    help: t`Requests that are received and not yet processed, from srvr.`,
   },
   {
     name: 'zookeeper.fsync',
@@ -40,26 +37,16 @@ const ENGINE_CHARTS: readonly Chart[] = [
     unit: 'ms',
     whole: 'highest',
     of: ({ rates }) => (rates.get('sum_fsynctime') ?? NaN) / (rates.get('cnt_fsynctime') ?? NaN),
-    translations: {
-      en: {
-        title: 'Fsync time',
-        help: 'The average flush of the transaction log since the last reading, from zk_sum_fsynctime of mntr.',
-      },
-      'zh-CN': { title: 'fsync 耗时', help: '上次读取以来事务日志刷盘的平均耗时，来自 mntr 的 zk_sum_fsynctime。' },
-    },
+    title: t`Fsync time`,
+    help: t`The average flush of the transaction log since the last reading, from zk_sum_fsynctime of mntr.`,
   },
   {
     name: 'zookeeper.synced-followers',
     unit: 'count',
     whole: 'highest',
     of: metricValue('synced_followers'),
-    translations: {
-      en: {
-        title: 'Synced followers',
-        help: 'Followers that are in sync with the leader, from zk_synced_followers of mntr.',
-      },
-      'zh-CN': { title: '已同步的跟随者', help: '与领导者保持同步的跟随者数，来自 mntr 的 zk_synced_followers。' },
-    },
+    title: t`Synced followers`,
+    help: t`Followers that are in sync with the leader, from zk_synced_followers of mntr.`,
   },
   {
     name: 'zookeeper.connections',
@@ -67,20 +54,16 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'sum',
     rule: 'zookeeper.connections',
     of: metricValue('Connections'),
-    translations: {
-      en: { title: 'Connections', help: 'Open client connections, those of Quorate included, from srvr.' },
-      'zh-CN': { title: '连接数', help: '打开的客户端连接数（含 Quorate 的连接），来自 srvr。' },
-    },
+    title: t`Connections`,
+    help: t`Open client connections, those of Quorate included, from srvr.`,
   },
   {
     name: 'zookeeper.sessions',
     unit: 'count',
     whole: 'highest',
     of: metricValue('global_sessions'),
-    translations: {
-      en: { title: 'Sessions', help: 'Sessions of the whole ensemble, from zk_global_sessions of mntr.' },
-      'zh-CN': { title: '会话数', help: '整个集群的会话数，来自 mntr 的 zk_global_sessions。' },
-    },
+    title: t`Sessions`,
+    help: t`Sessions of the whole ensemble, from zk_global_sessions of mntr.`,
   },
   {
     name: 'zookeeper.znodes',
@@ -88,10 +71,8 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     rule: 'zookeeper.znodes',
     of: metricValue('Node count'),
-    translations: {
-      en: { title: 'Znodes', help: 'Znodes in the data tree, from srvr.' },
-      'zh-CN': { title: 'znode 数', help: '数据树中的 znode 数，来自 srvr。' },
-    },
+    title: t`Znodes`,
+    help: t`Znodes in the data tree, from srvr.`,
   },
   {
     name: 'zookeeper.watches',
@@ -99,10 +80,8 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'sum',
     rule: 'zookeeper.watches',
     of: metricValue('watch_count'),
-    translations: {
-      en: { title: 'Watches', help: 'Watches that clients have set, from zk_watch_count of mntr.' },
-      'zh-CN': { title: '监听数', help: '客户端设置的监听数，来自 mntr 的 zk_watch_count。' },
-    },
+    title: t`Watches`,
+    help: t`Watches that clients have set, from zk_watch_count of mntr.`,
   },
 ]
 

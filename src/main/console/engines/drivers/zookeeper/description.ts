@@ -1,3 +1,4 @@
+import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { CHARTS } from './charts'
 import { RULES } from './rules'
@@ -23,7 +24,7 @@ export const ZOOKEEPER: EngineSpec = {
     'leader-changes',
   ],
   terms: {
-    position: { en: 'zxid', 'zh-CN': 'zxid' },
+    position: t`zxid`,
     keyMetrics: ['requests-per-second', 'zookeeper.latency', 'zookeeper.connections', 'zookeeper.znodes'],
   },
   metrics: CHARTS,
@@ -36,10 +37,7 @@ export const ZOOKEEPER: EngineSpec = {
       `# with tickTime=2000, at least: syncLimit=${timeoutMs / 2_000}`,
       '# Keep its tickTime, which also bounds the session timeouts of clients.',
     ],
-    text: {
-      en: 'ZooKeeper drops a follower that has not synced with the leader for syncLimit ticks. Its sample configuration has 5 ticks of 2 s.',
-      'zh-CN': '跟随者超过 syncLimit 个 tick 未与领导者同步时，ZooKeeper 会将其断开。示例配置为 5 个 2 秒的 tick。',
-    },
+    text: t`ZooKeeper drops a follower that has not synced with the leader for syncLimit ticks. Its sample configuration has 5 ticks of 2 s.`,
     source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
   },
   loadLogs: () => import('./logs'),

@@ -2,11 +2,11 @@
  * The verbs `add` and `promote`. A member joins as a learner, so that it counts toward the quorum only once it runs and
  * has caught up.
  */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { isUnknown, type ClusterMoment } from '#core/observation'
-import { OperationError, text, type Procedure, type Verb } from '#console/operations/verb'
+import { OperationError, type Procedure, type Verb } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { isUnstarted } from '../availability'
 import { decimalId, type EtcdMember } from '../protocol'
@@ -83,15 +83,15 @@ async function findMember(
   const found = (await listMembers(context, voters)).find(matches)
   if (found !== undefined) return found
   throw new OperationError({
-    message: text('The learner has been removed.', '该学习者已被移除。'),
-    advice: text('Add it again, with an empty data directory.', '请清空其数据目录后重新添加。'),
+    message: t`The learner has been removed.`,
+    advice: t`Add it again, with an empty data directory.`,
   })
 }
 
 const votersReady = (voters: readonly Member[]) =>
   ({
     code: 'voters-ready',
-    text: text('All voters respond, and are caught up', '所有投票成员均有响应且已追上'),
+    text: t`All voters respond, and are caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyTooFew(context, voters, voters.length),
   }) satisfies EtcdCondition
@@ -103,10 +103,7 @@ export function promotion(
   matches: (member: EtcdMember) => boolean,
 ): Required<Pick<Procedure<EtcdControl>, 'steps' | 'guard' | 'tolerates' | 'warnings'>> {
   const [memberId, count] = [learner?.id ?? null, voters.length + 1]
-  const even = text(
-    `${count} voters tolerate no more failures than ${voters.length}. Add or remove one more afterwards.`,
-    `${count} 个投票成员能容忍的故障并不比 ${voters.length} 个多。之后请再添加或移除一个。`,
-  )
+  const even = t`${count} voters tolerate no more failures than ${voters.length}. Add or remove one more afterwards.`
   return {
     tolerates: { during: toleratedBy(voters.length), after: toleratedBy(count) },
     warnings: count % 2 === 0 ? [even] : [],
@@ -114,19 +111,16 @@ export function promotion(
       {
         id: 'catch-up',
         memberId,
-        title: text('Wait until the learner has caught up', '等待学习者追上'),
+        title: t`Wait until the learner has caught up`,
         command: '',
         timeoutMs: CATCH_UP_TIMEOUT_MS,
-        advice: text(
-          'Check its log, its disk, and that Quorate can reach its client URL.',
-          '请检查它的日志和磁盘，并确认 Quorate 能访问它的客户端 URL。',
-        ),
+        advice: t`Check its log, its disk, and that Quorate can reach its client URL.`,
         isDone: async (context) => hasCaughtUp(context, voters, (await findMember(context, voters, matches)).ID),
       },
       {
         id: 'promote',
         memberId,
-        title: text('Promote the learner to a voter', '将学习者提升为投票成员'),
+        title: t`Promote the learner to a voter`,
         command: `etcdctl member promote ${memberId ?? 'ID'}`,
         isPointOfNoReturn: true,
         async send(context) {
@@ -151,8 +145,8 @@ async function whyLearnerBehind(
 ): Promise<Explanation | null> {
   if (await hasCaughtUp(context, voters, id)) return null
   return {
-    message: text('The learner does not run, or has not caught up.', '学习者未在运行，或尚未追上。'),
-    advice: text('Check its log, and try again once it has caught up.', '请检查其日志，待它追上后重试。'),
+    message: t`The learner does not run, or has not caught up.`,
+    advice: t`Check its log, and try again once it has caught up.`,
   }
 }
 
@@ -167,7 +161,7 @@ function joiningSteps(
     {
       id: 'add-learner',
       memberId: null,
-      title: text(`Add ${peerUrl} as a learner`, `将 ${peerUrl} 添加为学习者`),
+      title: t`Add ${peerUrl} as a learner`,
       command: `etcdctl member add NAME --learner --peer-urls ${shellWord(peerUrl)}`,
       changesTopology: true,
       send: (context) => changeMembership(context, voters, 'memberAdd', { peerURLs: [peerUrl], isLearner: true }),
@@ -177,8 +171,8 @@ function joiningSteps(
         if (added === undefined) return
         if (!added.isLearner)
           throw new OperationError({
-            message: text(`${labelOf(added)} already votes.`, `${labelOf(added)} 已是投票成员。`),
-            advice: text('Keep it, or plan its removal.', '请保留它，或生成移除计划。'),
+            message: t`${labelOf(added)} already votes.`,
+            advice: t`Keep it, or plan its removal.`,
           })
         await changeMembership(context, voters, 'memberRemove', { ID: decimalId(added.ID) })
       },
@@ -186,13 +180,10 @@ function joiningSteps(
     {
       id: 'start',
       memberId: null,
-      title: text('Wait until you have started the new member', '等待你启动新成员'),
+      title: t`Wait until you have started the new member`,
       command,
       timeoutMs: START_TIMEOUT_MINUTES * 60_000,
-      advice: text(
-        'Check its log and its peer URL, empty its data directory, and add it again.',
-        '请检查它的日志和 peer URL，清空其数据目录，然后重新添加。',
-      ),
+      advice: t`Check its log and its peer URL, empty its data directory, and add it again.`,
       send: async (context) => context.report(howToStart),
       isDone: async (context) => !isUnstarted(await findMember(context, voters, matches)),
     },
@@ -204,27 +195,21 @@ export function whyNoRoom(members: readonly EtcdMember[], peerUrl: string): Expl
   const own = members.find(hasPeerUrl(peerUrl))
   if (own?.isLearner === false)
     return {
-      message: text(`${peerUrl} belongs to the voter ${labelOf(own)}.`, `${peerUrl} 属于投票成员 ${labelOf(own)}。`),
-      advice: text('To replace that member, remove it first.', '如需替换该成员，请先移除它。'),
+      message: t`${peerUrl} belongs to the voter ${labelOf(own)}.`,
+      advice: t`To replace that member, remove it first.`,
     }
   const learner = members.find(({ isLearner }) => isLearner)
   if (own !== undefined || learner === undefined) return null
   return {
-    message: text(
-      `${labelOf(learner)} is a learner, and etcd allows only one by default.`,
-      `${labelOf(learner)} 是学习者，而 etcd 默认只允许一个。`,
-    ),
-    advice: text('Promote or remove it first.', '请先提升或移除它。'),
+    message: t`${labelOf(learner)} is a learner, and etcd allows only one by default.`,
+    advice: t`Promote or remove it first.`,
   }
 }
 
 export const ADD: Verb<EtcdControl, readonly EtcdMember[]> = {
   id: 'add',
-  title: text('Add member', '添加成员'),
-  description: text(
-    'Adds a learner, waits until you have started it, and promotes it once it has caught up.',
-    '添加一个学习者，等待你启动它，并在它追上后将其提升。',
-  ),
+  title: t`Add member`,
+  description: t`Adds a learner, waits until you have started it, and promotes it once it has caught up.`,
   risk: 'none',
   inputs: { peerUrl: 'required' },
   inspect: async (context, cluster) => (leaderOf(cluster) === undefined ? [] : listMembers(context, votersOf(cluster))),
@@ -233,41 +218,26 @@ export const ADD: Verb<EtcdControl, readonly EtcdMember[]> = {
     if (!PEER_URL.test(peerUrl) || !URL.canParse(peerUrl))
       return {
         code: 'bad-argument',
-        message: text(
-          'A peer URL is http:// or https://, a host and a port.',
-          'peer URL 由 http:// 或 https://、主机和端口组成。',
-        ),
-        advice: text('For example: --peer-url https://10.0.0.4:2380', '例如：--peer-url https://10.0.0.4:2380'),
+        message: t`A peer URL is http:// or https://, a host and a port.`,
+        advice: t`For example: --peer-url https://10.0.0.4:2380`,
       }
     if (leader === undefined) return LEADERLESS
     const command = startCommand(members, peerUrl)
-    const howToStart = text(
-      `Start the new member within ${START_TIMEOUT_MINUTES} minutes, with the TLS and quota settings of the others: ${command}`,
-      `请在 ${START_TIMEOUT_MINUTES} 分钟内启动新成员，TLS 和配额设置与其他成员保持一致：${command}`,
-    )
+    const howToStart = t`Start the new member within ${START_TIMEOUT_MINUTES} minutes, with the TLS and quota settings of the others: ${command}`
     const scheme = peerUrl.slice(0, peerUrl.indexOf('/')).toLowerCase()
-    const otherScheme = text(`No other peer URL begins with ${scheme}.`, `其他成员的 peer URL 都不以 ${scheme} 开头。`)
+    const otherScheme = t`No other peer URL begins with ${scheme}.`
     const isUsual = members.some(({ peerURLs }) => peerURLs.some((url) => url.startsWith(scheme)))
     const { steps, warnings, ...procedure } = promotion(voters, null, hasPeerUrl(peerUrl))
     return {
       ...procedure,
-      summary: text(
-        `${peerUrl} joins as a learner, and votes once you have started it and it has caught up.`,
-        `${peerUrl} 将以学习者身份加入，在你启动它且它追上之后成为投票成员。`,
-      ),
-      undo: text(
-        'Until the promotion, cancelling removes the learner. Afterwards, remove the member.',
-        '提升之前，取消操作会移除该学习者；之后请移除该成员。',
-      ),
+      summary: t`${peerUrl} joins as a learner, and votes once you have started it and it has caught up.`,
+      undo: t`Until the promotion, cancelling removes the learner. Afterwards, remove the member.`,
       warnings: [...warnings, ...(isUsual ? [] : [otherScheme])],
       conditions: [
         votersReady(voters),
         {
           code: 'room-for-learner',
-          text: text(
-            'No voter has this peer URL, and there is no other learner',
-            '没有投票成员使用此 peer URL，且没有其他学习者',
-          ),
+          text: t`No voter has this peer URL, and there is no other learner`,
           check: async (context) => whyNoRoom(await listMembers(context, voters), peerUrl),
         },
         permitted(leader),
@@ -279,29 +249,24 @@ export const ADD: Verb<EtcdControl, readonly EtcdMember[]> = {
 
 export const PROMOTE: Verb<EtcdControl> = {
   id: 'promote',
-  title: text('Promote learner', '提升学习者'),
-  description: text('Makes a learner that has caught up a voter.', '将已追上的学习者提升为投票成员。'),
+  title: t`Promote learner`,
+  description: t`Makes a learner that has caught up a voter.`,
   risk: 'none',
   inputs: { member: 'required' },
-  whyNot: ({ moment }) =>
-    moment.expected.some(({ voter }) => !voter) ? null : { message: text('There is no learner.', '没有学习者。') },
+  whyNot: ({ moment }) => (moment.expected.some(({ voter }) => !voter) ? null : { message: t`There is no learner.` }),
   plan(cluster, request): Procedure<EtcdControl> | Refusal {
     const [learner, leader, voters] = [memberOf(cluster, request.member), leaderOf(cluster), votersOf(cluster)]
     const { name } = learner
-    if (learner.voter)
-      return noCandidate(
-        text(`${name} already votes.`, `${name} 已是投票成员。`),
-        text('Name a learner.', '请指定一个学习者。'),
-      )
+    if (learner.voter) return noCandidate(t`${name} already votes.`, t`Name a learner.`)
     if (leader === undefined) return LEADERLESS
     return {
       ...promotion(voters, learner, ({ ID }) => ID === learner.id),
-      summary: text(`${name} becomes a voter.`, `${name} 将成为投票成员。`),
-      undo: text('A voter cannot become a learner again. It can be removed.', '投票成员无法再变回学习者，只能被移除。'),
+      summary: t`${name} becomes a voter.`,
+      undo: t`A voter cannot become a learner again. It can be removed.`,
       conditions: [
         {
           code: 'learner-ready',
-          text: text(`${name} runs, and has caught up`, `${name} 正在运行且已追上`),
+          text: t`${name} runs, and has caught up`,
           timeoutMs: CHECK_TIMEOUT_MS,
           check: (context) => whyLearnerBehind(context, voters, learner.id),
         },

@@ -2,7 +2,8 @@
 import { status as Code, type ServiceError } from '@grpc/grpc-js'
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { OperationError, text, type Context } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError, type Context } from '#console/operations/verb'
 import type { ConnectionConfig } from '#console/engines/engine'
 import { EtcdEndpoint, isAuthDisabled, isStaleToken, type CallOutcome } from '../endpoint'
 import { AUTHENTICATE_TIMEOUT_MS } from '../limits'
@@ -128,15 +129,15 @@ export class EtcdControl {
     const [{ endpoint }, user] = [this.#channel, this.#auth?.user]
     if (details.includes('authentication failed'))
       return new Rejection(details, {
-        message: text(`${endpoint} rejects the login of ${user}.`, `${endpoint} 拒绝了 ${user} 的登录。`),
-        advice: text('Correct it with: quorate cluster operator', '请用 quorate cluster operator 更正账号。'),
+        message: t`${endpoint} rejects the login of ${String(user)}.`,
+        advice: t`Correct it with: quorate cluster operator`,
       })
     if (DENIED.test(details)) return new Rejection(details, lacksRoot(user))
     if (!DECLINED.includes(code) && !DECLINED_CHANGE.test(details) && !details.includes('corrupt cluster'))
       return new Error(`${endpoint}: ${details}`)
     return new Rejection(details, {
-      message: text(`${endpoint} rejects the request: ${details}.`, `${endpoint} 拒绝了该请求：${details}。`),
-      advice: text('Check the members and its log, and make a new plan.', '请检查各成员及其日志，然后重新生成计划。'),
+      message: t`${endpoint} rejects the request: ${details}.`,
+      advice: t`Check the members and its log, and make a new plan.`,
     })
   }
 }
@@ -145,13 +146,7 @@ export class EtcdControl {
 function lacksRoot(user: string | undefined): Explanation {
   const grant = `etcdctl user grant-role ${user !== undefined && /^[\w.@-]+$/.test(user) ? user : 'USER'} root`
   return {
-    message:
-      user === undefined
-        ? text('Changes need a user with the role root.', '变更需要具有 root 角色的用户。')
-        : text(`The user ${user} lacks the role root.`, `用户 ${user} 没有 root 角色。`),
-    advice: text(
-      `Run: ${grant}. Or set another login for changes with: quorate cluster operator`,
-      `请运行：${grant}。或用 quorate cluster operator 设置另一个用于变更的账号。`,
-    ),
+    message: user === undefined ? t`Changes need a user with the role root.` : t`The user ${user} lacks the role root.`,
+    advice: t`Run: ${grant}. Or set another login for changes with: quorate cluster operator`,
   }
 }

@@ -1,7 +1,8 @@
 /** The verb `defragment`. A member serves no request while it rewrites its database, so they take turns. */
 import type { Refusal } from '#contract/operations'
+import { t } from '#core/base'
 import { formatBytes } from '#core/observe'
-import { text, type ClusterSnapshot, type Procedure, type Verb, type VerbRequest } from '#console/operations/verb'
+import type { ClusterSnapshot, Procedure, Verb, VerbRequest } from '#console/operations/verb'
 import type { EtcdContext, EtcdControl } from './control'
 import {
   bestOf,
@@ -40,23 +41,18 @@ export const size = (bytes: bigint): string => formatBytes(Number(bytes))
 const defragment = ({ id, name }: Member, pausesWrites: boolean): EtcdStep => ({
   id: `defragment-${id}`,
   memberId: id,
-  title: text(`Defragment ${name}`, `整理 ${name} 的碎片`),
+  title: t`Defragment ${name}`,
   command: 'etcdctl defrag',
   ...(pausesWrites && { pausesWrites, resumesWrites: true }),
   isPointOfNoReturn: true,
   timeoutMs: REWRITE_TIMEOUT_MS,
-  advice: text(
-    `${name} may still be defragmenting. Do not stop it: read its log, and continue once it responds.`,
-    `${name} 可能仍在整理碎片。请不要停止它：查看其日志，待它响应后再继续。`,
-  ),
+  advice: t`${name} may still be defragmenting. Do not stop it: read its log, and continue once it responds.`,
   async send(context) {
     const control = context.control(id)
     const before = size((await control.status()).dbSize)
     await control.send('defragment', {}, REWRITE_TIMEOUT_MS)
     const after = size((await control.status()).dbSize)
-    context.report(
-      text(`The database of ${name} went from ${before} to ${after}.`, `${name} 的数据库从 ${before} 变为 ${after}。`),
-    )
+    context.report(t`The database of ${name} went from ${before} to ${after}.`)
   },
 })
 
@@ -100,44 +96,28 @@ export function defragmentation(
     ...(relief && { candidate: relief.candidate, pause: relief.pause }),
     ...(pausesWrites && { pause: { expectedMs: EXPECTED_PAUSE_MS } }),
     summary: successor
-      ? text(
-          `Defragments ${names}. ${leader.name} hands over to ${successor.name} before its turn.`,
-          `将整理 ${names} 的碎片。轮到 ${leader.name} 之前，它会先移交给 ${successor.name}。`,
-        )
-      : text(`Defragments ${names}.`, `将整理 ${names} 的碎片。`),
+      ? t`Defragments ${names}. ${leader.name} hands over to ${successor.name} before its turn.`
+      : t`Defragments ${names}.`,
     risk: relief || pausesWrites ? 'pauses-writes' : 'none',
     tolerates: { during: after - 1, after },
     warnings: [
       pausesWrites
-        ? text(
-            'With fewer than three voters, writes wait for each defragmentation. That pause cannot be ended early.',
-            '投票成员少于三个时，写入需要等待每次碎片整理完成，且该暂停无法提前结束。',
-          )
-        : text('A member serves no client while it is defragmented.', '成员在整理碎片期间不为任何客户端提供服务。'),
-      text(
-        'It needs free disk space for a copy of its data, and must not be stopped meanwhile.',
-        '它需要足以容纳一份数据副本的磁盘空间，且在此期间不可被停止。',
-      ),
+        ? t`With fewer than three voters, writes wait for each defragmentation. That pause cannot be ended early.`
+        : t`A member serves no client while it is defragmented.`,
+      t`It needs free disk space for a copy of its data, and must not be stopped meanwhile.`,
       ...(relief?.warnings ?? []),
-      ...(leftOut === ''
-        ? []
-        : [
-            text(
-              `Left out, as a learner or for not being caught up: ${leftOut}.`,
-              `以下成员是学习者或尚未追上，不在此次范围内：${leftOut}。`,
-            ),
-          ]),
+      ...(leftOut === '' ? [] : [t`Left out, as a learner or for not being caught up: ${leftOut}.`]),
     ],
     conditions: [
       {
         code: 'member-ready',
-        text: text('Each member to be defragmented is caught up', '要整理碎片的成员均已追上'),
+        text: t`Each member to be defragmented is caught up`,
         timeoutMs: CHECK_TIMEOUT_MS,
         check: forAll(whyBehind),
       },
       {
         code: 'member-can-be-spared',
-        text: text('No other failure makes the member indispensable', '没有其他故障使该成员不可或缺'),
+        text: t`No other failure makes the member indispensable`,
         timeoutMs: CHECK_TIMEOUT_MS,
         check: forAll(whyNeeded),
       },
@@ -160,11 +140,8 @@ export function defragmentation(
 
 export const DEFRAGMENT: Verb<EtcdControl, Ranking> = {
   id: 'defragment',
-  title: text('Defragment', '整理碎片'),
-  description: text(
-    'Returns the free pages of the database to the disk, on one member or on all in turn.',
-    '将数据库中的空闲页归还给磁盘，可针对一个成员，或依次针对全部成员。',
-  ),
+  title: t`Defragment`,
+  description: t`Returns the free pages of the database to the disk, on one member or on all in turn.`,
   risk: 'pauses-writes',
   inputs: { member: 'optional', all: 'optional' },
   inspect: rankVoters,
@@ -177,7 +154,7 @@ export const DEFRAGMENT: Verb<EtcdControl, Ranking> = {
     if (leader === undefined) return LEADERLESS
     return {
       ...defragmentation(cluster, request, { leader, ranking, ...(member && { member }) }),
-      undo: text('None is needed: the data stays the same.', '无需撤销：数据保持不变。'),
+      undo: t`None is needed: the data stays the same.`,
     }
   },
 }

@@ -1,13 +1,12 @@
 /** The members as a plan sees them, the questions that all verbs ask them, and the conditions that they share. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { present } from '#core/base'
+import { present, t } from '#core/base'
 import { isUnknown, type ExpectedMember } from '#core/observation'
 import { bystandersCondition, mayBystandersHang, noResponse } from '#console/operations/members'
 import { stalledLast } from '#console/operations/stalled-members'
 import {
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Step,
@@ -44,15 +43,12 @@ export const noCandidate = (message: Explanation['message'], advice: Explanation
 })
 
 export const LEADERLESS = noCandidate(
-  text('No leader responds.', '没有领导者响应。'),
-  text('Wait for the election, or bring a majority of the members back.', '请等待选举完成，或恢复多数成员。'),
+  t`No leader responds.`,
+  t`Wait for the election, or bring a majority of the members back.`,
 )
 
 export const learnerRefusal = ({ name }: Member): Refusal =>
-  noCandidate(
-    text(`${name} is a learner, and etcd rejects this request there.`, `${name} 是学习者，etcd 不接受对它的此类请求。`),
-    text('Name a voter, or promote it first.', '请指定一个投票成员，或先提升它。'),
-  )
+  noCandidate(t`${name} is a learner, and etcd rejects this request there.`, t`Name a voter, or promote it first.`)
 
 /** Of the members that claim to lead, returns the one with the latest term. */
 export function leaderOf({ moment }: ClusterSnapshot): Member | undefined {
@@ -86,17 +82,11 @@ export async function whyBehind(context: EtcdContext, { id, name }: Member): Pro
   })
   if (status.header.member_id !== id)
     return {
-      message: text(`Another member responds at the address of ${name}.`, `${name} 的地址上响应的是另一个成员。`),
-      advice: text(
-        'Attach the cluster with the addresses of its members, not of a load balancer.',
-        '请用各成员自己的地址接入集群，而不是负载均衡器的地址。',
-      ),
+      message: t`Another member responds at the address of ${name}.`,
+      advice: t`Attach the cluster with the addresses of its members, not of a load balancer.`,
     }
   if (alarmsOf(status).some(({ code, memberId }) => code === 'CORRUPT' && memberId === id))
-    return {
-      message: text(`${name} has the alarm CORRUPT.`, `${name} 有 CORRUPT 告警。`),
-      advice: text('Remove it, and add a new member.', '请移除它，再添加新成员。'),
-    }
+    return { message: t`${name} has the alarm CORRUPT.`, advice: t`Remove it, and add a new member.` }
   const catchUp = () =>
     context
       .control(id)
@@ -107,11 +97,8 @@ export async function whyBehind(context: EtcdContext, { id, name }: Member): Pro
       )
   if (status.leader !== NO_LEADER && (await catchUp())) return null
   return {
-    message: text(
-      `${name} does not catch up: it lags, or is cut off from the majority.`,
-      `${name} 未能追上：它已落后，或与多数派隔离。`,
-    ),
-    advice: text('Check its disk and its links to the other members.', '请检查它的磁盘，以及它与其他成员之间的链路。'),
+    message: t`${name} does not catch up: it lags, or is cut off from the majority.`,
+    advice: t`Check its disk and its links to the other members.`,
   }
 }
 
@@ -150,11 +137,8 @@ export async function whyTooFew(
   if (ready.length >= needed) return null
   const missing = namesOf(without(voters, ...ready))
   return {
-    message: text(
-      `It needs ${needed} of ${namesOf(voters)}. Not responding, or behind: ${missing}.`,
-      `${namesOf(voters)} 中需要有 ${needed} 个可用。以下成员没有响应或已落后：${missing}。`,
-    ),
-    advice: text('Bring them back, or remove them first.', '请先恢复或移除这些成员。'),
+    message: t`It needs ${needed} of ${namesOf(voters)}. Not responding, or behind: ${missing}.`,
+    advice: t`Bring them back, or remove them first.`,
   }
 }
 
@@ -191,16 +175,16 @@ export const listMembers = async (context: EtcdContext, voters: readonly Member[
 export const catchUp = (member: Member, id = 'catch-up'): EtcdStep => ({
   id,
   memberId: member.id,
-  title: text(`Wait until ${member.name} has caught up`, `等待 ${member.name} 追上`),
+  title: t`Wait until ${member.name} has caught up`,
   command: '',
-  advice: text(`Check the disk and the links of ${member.name}.`, `请检查 ${member.name} 的磁盘和链路。`),
+  advice: t`Check the disk and the links of ${member.name}.`,
   isDone: (context) => isCaughtUp(context, member),
 })
 
 /** Listing the roles needs root in every version, and changes nothing. */
 export const permitted = (leader: Member): EtcdCondition => ({
   code: 'privileges',
-  text: text('The login for changes has the role root, if one is needed', '如有需要，用于变更的账号具有 root 角色'),
+  text: t`The login for changes has the role root, if one is needed`,
   check: (context) =>
     context
       .control(leader.id)
@@ -216,16 +200,13 @@ export const permitted = (leader: Member): EtcdCondition => ({
 
 export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition =>
   bystandersCondition(async (context) => without(bystanders, ...(await caughtUp(context, bystanders))), {
-    text: text('The other voters respond, and are caught up', '其他投票成员均有响应且已追上'),
+    text: t`The other voters respond, and are caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
-    describe: (names) => text(`Not responding, or behind: ${names}.`, `以下成员没有响应或已落后：${names}。`),
+    describe: (names) => t`Not responding, or behind: ${names}.`,
   })
 
 /** For a step that must not hit the leader. */
 export async function whyLeading(context: EtcdContext, { id, name }: Member): Promise<Explanation | null> {
   if ((await context.control(id).status()).leader !== id) return null
-  return {
-    message: text(`${name} has become the leader meanwhile.`, `${name} 已在此期间成为领导者。`),
-    advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
-  }
+  return { message: t`${name} has become the leader meanwhile.`, advice: t`Check the cluster, and make a new plan.` }
 }

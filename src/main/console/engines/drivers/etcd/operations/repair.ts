@@ -8,7 +8,8 @@ import { useRejoin } from '#console/operations/repair/request'
 import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
 import { HOST_TIMEOUT_MS, provenCondition, replacesData, startStep, stopStep } from '#console/operations/repair/steps'
 import { responds } from '#console/operations/restart/readiness'
-import { joined, OperationError, text } from '#console/operations/verb'
+import { joined, t } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import { decimalId, type EtcdMember } from '../protocol'
 import { hasCaughtUp, hasPeerUrl, promotion, whyNoRoom } from './add'
 import type { EtcdContext, EtcdControl } from './control'
@@ -41,10 +42,7 @@ function targetOf(repair: Repair, flags: Flags, proof: string): Target {
 const hasData = async (context: EtcdContext, target: Target): Promise<boolean> =>
   fieldsOf(await readHost(context, target, `! is_marked && ${HAS_DATA}`))['hasData'] === 'yes'
 
-const BY_HAND = text(
-  'Remove the member, empty its directories, and add it again.',
-  '请移除该成员，清空其目录，然后重新添加。',
-)
+const BY_HAND = t`Remove the member, empty its directories, and add it again.`
 
 async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
   const { cluster, member, leader, request } = repair
@@ -53,11 +51,7 @@ async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
     await context.control(leader.id).status(),
   ]
   const own = members.find(({ ID }) => ID === member.id)
-  if (!own?.name)
-    throw new OperationError({
-      message: text(`${member.name} has never started.`, `${member.name} 从未启动过。`),
-      advice: BY_HAND,
-    })
+  if (!own?.name) throw new OperationError({ message: t`${member.name} has never started.`, advice: BY_HAND })
   const known = { own, members, version, bytes: Number(dbSize) + WAL_BYTES }
   if (responds(cluster.moment, member.id) && !request.rebuild) return { ...known, files: null }
   const flags = await readFlags(context, repair)
@@ -66,11 +60,7 @@ async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
   const unsupported = flags['wal-dir']?.includes('/')
     ? '--wal-dir'
     : flags['force-new-cluster'] === 'true' && '--force-new-cluster'
-  if (unsupported)
-    throw new OperationError({
-      message: text(`${member.name} runs with ${unsupported}.`, `${member.name} 使用 ${unsupported} 运行。`),
-      advice: BY_HAND,
-    })
+  if (unsupported) throw new OperationError({ message: t`${member.name} runs with ${unsupported}.`, advice: BY_HAND })
   const target = targetOf(repair, flags, proofOf(own, flags))
   return { ...known, files: { flags, survey: await survey(context, target), hasData: await hasData(context, target) } }
 }
@@ -88,7 +78,7 @@ function membership(own: EtcdMember, rest: readonly Member[]) {
     {
       id: 'remove',
       memberId: null,
-      title: text(`Remove ${own.name}`, `移除 ${own.name}`),
+      title: t`Remove ${own.name}`,
       command: `etcdctl member remove ${own.ID}`,
       isPointOfNoReturn: true,
       send: (context) => remove(context, own.ID),
@@ -97,7 +87,7 @@ function membership(own: EtcdMember, rest: readonly Member[]) {
     {
       id: 'add-learner',
       memberId: null,
-      title: text(`Add ${own.name} as a learner`, `将 ${own.name} 添加为学习者`),
+      title: t`Add ${own.name} as a learner`,
       command: `etcdctl member add ${own.name} --learner --peer-urls ${own.peerURLs.join()}`,
       isSafePoint: true,
       send: add,
@@ -108,10 +98,7 @@ function membership(own: EtcdMember, rest: readonly Member[]) {
   async function renew(context: EtcdContext): Promise<string> {
     const learner = await find(context)
     if (learner?.isLearner === false)
-      throw new OperationError({
-        message: text(`${own.name} already votes.`, `${own.name} 已是投票成员。`),
-        advice: BY_HAND,
-      })
+      throw new OperationError({ message: t`${own.name} already votes.`, advice: BY_HAND })
     if (learner !== undefined && context.recall(LAUNCHED) === learner.ID) await remove(context, learner.ID)
     if ((await find(context)) === undefined) await add(context)
     context.remember(LAUNCHED, (await find(context))?.ID ?? '')
@@ -122,15 +109,14 @@ function membership(own: EtcdMember, rest: readonly Member[]) {
 
 function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): RejoinPart<EtcdControl> | Refusal {
   const [{ cluster, member, leader, request }, { name }] = [repair, repair.member]
-  if (request.maxRate !== undefined)
-    return { code: 'bad-argument', message: text('etcd cannot limit the rate of a copy.', 'etcd 无法限制复制速率。') }
+  if (request.maxRate !== undefined) return { code: 'bad-argument', message: t`etcd cannot limit the rate of a copy.` }
   const rest = votersOf(cluster).filter(({ id }) => id !== member.id)
   const place = membership(own, rest)
   const promoting = promotion(rest, null, place.matches)
   const promote = promoting.steps.map((step) => (step.id === 'catch-up' ? { ...step, id: 'learn' } : step))
   if (files === null || (files.hasData && !request.rebuild))
     return {
-      summary: text(`${name} has its data, and follows ${leader.name}.`, `${name} 的数据完好，将跟随 ${leader.name}。`),
+      summary: t`${name} has its data, and follows ${leader.name}.`,
       steps: files === null ? [] : [startStep(repair)],
     }
   const { flags } = files
@@ -148,10 +134,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
   })
   const othersReady = {
     code: 'voters-ready',
-    text: text(
-      'The other voters are caught up, and there is no other learner',
-      '其他投票成员均已追上，且没有其他学习者',
-    ),
+    text: t`The other voters are caught up, and there is no other learner`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: async (context) =>
       (await whyTooFew(context, rest, rest.length)) ??
@@ -167,10 +150,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
   )
   const canJoin: EtcdCondition = {
     code: 'can-join',
-    text: text(
-      `The host of ${name} has etcd and its certificates, and reaches ${leader.name}`,
-      `${name} 的主机上有 etcd 及其证书，且能连接 ${leader.name}`,
-    ),
+    text: t`The host of ${name} has etcd and its certificates, and reaches ${leader.name}`,
     command,
     timeoutMs: HOST_TIMEOUT_MS,
     check: (context) => readHost(context, target, command).then(() => null),
@@ -180,13 +160,8 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
     (await readHost(context, target, 'users')).trim() !== ''
   return {
     summary: joined(
-      text(
-        `${name} is removed, is added again as a learner, and is promoted.`,
-        `${name} 将被移除，以学习者身份重新复制数据，然后被提升。`,
-      ),
-      files.hasData
-        ? text('A rebuild was requested.', '已要求重建。')
-        : text('Its data is missing or incomplete.', '其数据缺失或不完整。'),
+      t`${name} is removed, is added again as a learner, and is promoted.`,
+      files.hasData ? t`A rebuild was requested.` : t`Its data is missing or incomplete.`,
       copy.space,
     ),
     ...(copy.loss && { loss: copy.loss }),
@@ -225,10 +200,7 @@ export const repairHook: RepairHook<EtcdControl, Facts, { readonly isEmptied: bo
       isEmptied
         ? {
             code: 'conditions-not-met',
-            message: text(
-              `${repair.member.name} has lost its data, and must not vote under its old ID.`,
-              `${repair.member.name} 的数据已丢失，不能再以旧 ID 投票。`,
-            ),
+            message: t`${repair.member.name} has lost its data, and must not vote under its old ID.`,
             advice: useRejoin(repair),
           }
         : {},

@@ -3,8 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import path from 'node:path'
 import type { Refusal } from '#contract/operations'
+import { t } from '#core/base'
 import { formatBytes } from '#core/observe'
-import { text, type Procedure, type Verb } from '#console/operations/verb'
+import type { Procedure, Verb } from '#console/operations/verb'
 import type { EtcdControl } from './control'
 import {
   bestOf,
@@ -38,7 +39,7 @@ const backupSteps = (source: Member, partial: string, file: string): EtcdStep[] 
   {
     id: 'save',
     memberId: source.id,
-    title: text(`Save a snapshot of ${source.name}`, `保存 ${source.name} 的快照`),
+    title: t`Save a snapshot of ${source.name}`,
     command: `etcdctl snapshot save ${partial}`,
     timeoutMs: FILE_TIMEOUT_MS,
     send: (context) => download(context.control(source.id).snapshot(), partial, context.signal),
@@ -47,21 +48,19 @@ const backupSteps = (source: Member, partial: string, file: string): EtcdStep[] 
   {
     id: 'verify',
     memberId: null,
-    title: text('Read it back, and verify its checksum', '回读快照并验证其校验和'),
+    title: t`Read it back, and verify its checksum`,
     command: '',
     timeoutMs: FILE_TIMEOUT_MS,
     async send(context) {
       const { bytes, sha256 } = await verify(partial)
       const size = formatBytes(bytes)
-      context.report(
-        text(`The snapshot has ${size}, and the SHA-256 ${sha256}.`, `快照大小为 ${size}，SHA-256 为 ${sha256}。`),
-      )
+      context.report(t`The snapshot has ${size}, and the SHA-256 ${sha256}.`)
     },
   },
   {
     id: 'publish',
     memberId: null,
-    title: text(`Name it ${file}`, `将其命名为 ${file}`),
+    title: t`Name it ${file}`,
     command: '',
     isPointOfNoReturn: true,
     timeoutMs: FILE_TIMEOUT_MS,
@@ -72,8 +71,8 @@ const backupSteps = (source: Member, partial: string, file: string): EtcdStep[] 
 
 export const BACKUP: Verb<EtcdControl, Facts> = {
   id: 'backup',
-  title: text('Back up', '备份'),
-  description: text('Saves a verified snapshot in a new file.', '将经过验证的快照保存到一个新文件。'),
+  title: t`Back up`,
+  description: t`Saves a verified snapshot in a new file.`,
   risk: 'none',
   inputs: { member: 'optional', file: 'required' },
   inspect: async (context, cluster) => ({
@@ -82,13 +81,7 @@ export const BACKUP: Verb<EtcdControl, Facts> = {
   }),
   plan(cluster, { member, file = '' }, { ranking, nonce }): Procedure<EtcdControl> | Refusal {
     if (!path.isAbsolute(file) || file.endsWith(path.sep) || file.includes('\0'))
-      return {
-        code: 'bad-argument',
-        message: text(
-          "--file needs the absolute path of a file on the console's machine.",
-          '--file 需要控制台所在机器上某个文件的绝对路径。',
-        ),
-      }
+      return { code: 'bad-argument', message: t`--file needs the absolute path of a file on the console's machine.` }
     const leader = leaderOf(cluster)
     if (leader === undefined) return LEADERLESS
     // A follower spares the leader's disk and network.
@@ -97,22 +90,20 @@ export const BACKUP: Verb<EtcdControl, Facts> = {
     if (!source.voter) return learnerRefusal(source)
     const { canLose } = cluster.derivation.margin
     return {
-      summary: text(`A snapshot of ${source.name} is saved as ${file}.`, `${source.name} 的快照将保存为 ${file}。`),
+      summary: t`A snapshot of ${source.name} is saved as ${file}.`,
       tolerates: { during: canLose, after: canLose },
-      undo: text('Delete the file.', '删除该文件即可。'),
-      warnings: [
-        text('The file holds all keys and password hashes, unencrypted.', '该文件包含所有键和密码哈希，且未加密。'),
-      ],
+      undo: t`Delete the file.`,
+      warnings: [t`The file holds all keys and password hashes, unencrypted.`],
       conditions: [
         {
           code: 'member-ready',
-          text: text(`${source.name} has applied all that is committed`, `${source.name} 已应用所有已提交的条目`),
+          text: t`${source.name} has applied all that is committed`,
           timeoutMs: CHECK_TIMEOUT_MS,
           check: (context) => whyBehind(context, source),
         },
         {
           code: 'file-is-new',
-          text: text('The file does not exist, and its directory has room for it', '该文件不存在，且其目录有足够空间'),
+          text: t`The file does not exist, and its directory has room for it`,
           check: async (context) => whyUnwritable(file, (await context.control(source.id).status()).dbSize),
         },
         permitted(leader),

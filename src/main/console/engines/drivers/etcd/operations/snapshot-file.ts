@@ -5,8 +5,9 @@ import { access, copyFile, link, lstat, rm, stat, statfs } from 'node:fs/promise
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { formatBytes } from '#core/observe'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 
 const HASH_BYTES = 32
 /** A snapshot holds every secret of the cluster. */
@@ -16,18 +17,12 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 const isFileError = (error: unknown): boolean => error instanceof Error && 'syscall' in error
 
 const taken = (file: string): Explanation => ({
-  message: text(`${file} exists, and a backup replaces no file.`, `${file} 已存在，备份不会覆盖任何文件。`),
-  advice: text('Choose another name with --file.', '请用 --file 指定其他文件名。'),
+  message: t`${file} exists, and a backup replaces no file.`,
+  advice: t`Choose another name with --file.`,
 })
 const unwritable = (file: string, error: unknown): Explanation => ({
-  message: text(
-    `The console cannot write to ${path.dirname(file)} (${codeOf(error)}).`,
-    `控制台无法写入 ${path.dirname(file)}（${codeOf(error)}）。`,
-  ),
-  advice: text(
-    "Choose a directory on the console's machine that exists, is writable and has room.",
-    '请选择控制台所在机器上已存在、可写且空间充足的目录。',
-  ),
+  message: t`The console cannot write to ${path.dirname(file)} (${codeOf(error)}).`,
+  advice: t`Choose a directory on the console's machine that exists, is writable and has room.`,
 })
 
 /** A dangling symbolic link exists too. */
@@ -50,11 +45,8 @@ export async function whyUnwritable(file: string, bytes: bigint): Promise<Explan
     if (bavail * bsize > bytes) return null
     const [free, needed] = [formatBytes(bavail * bsize), formatBytes(Number(bytes))]
     return {
-      message: text(
-        `${directory} has ${free} free, and the backup needs ${needed}.`,
-        `${directory} 的可用空间为 ${free}，而备份需要 ${needed}。`,
-      ),
-      advice: text('Free some space, or choose another disk.', '请释放空间，或选择其他磁盘。'),
+      message: t`${directory} has ${free} free, and the backup needs ${needed}.`,
+      advice: t`Free some space, or choose another disk.`,
     }
   } catch (error) {
     return unwritable(file, error)
@@ -87,8 +79,8 @@ export async function verify(file: string): Promise<{ readonly bytes: number; re
   }
   if (bytes > HASH_BYTES && hash.copy().digest().equals(tail)) return { bytes, sha256: hash.update(tail).digest('hex') }
   throw new OperationError({
-    message: text('The snapshot does not match its checksum.', '快照与其校验和不符。'),
-    advice: text('Check the disk that it was written to, and try again.', '请检查写入它的磁盘，然后重试。'),
+    message: t`The snapshot does not match its checksum.`,
+    advice: t`Check the disk that it was written to, and try again.`,
   })
 }
 

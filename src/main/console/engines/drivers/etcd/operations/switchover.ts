@@ -1,10 +1,9 @@
 /** The verb `switchover`, and the hand-over with which other verbs relieve the leader. Raft itself loses no write. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { present } from '#core/base'
+import { present, remedy, t } from '#core/base'
 import {
   OperationError,
-  text,
   type ClusterSnapshot,
   type Procedure,
   type Verb,
@@ -42,14 +41,14 @@ export interface HandOver extends Required<Pick<Procedure<EtcdControl>, 'candida
 }
 
 const changedLeader = (name: string): Explanation => ({
-  message: text(`Another member has replaced ${name} as the leader.`, `另一个成员已取代 ${name} 成为领导者。`),
-  advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+  message: t`Another member has replaced ${name} as the leader.`,
+  advice: t`Check the cluster, and make a new plan.`,
 })
 
 const transfer = (leader: Member, candidate: Member): EtcdStep => ({
   id: 'transfer',
   memberId: leader.id,
-  title: text(`Transfer the leadership to ${candidate.name}`, `将领导权移交给 ${candidate.name}`),
+  title: t`Transfer the leadership to ${candidate.name}`,
   command: `etcdctl move-leader ${candidate.id}`,
   pausesWrites: true,
   resumesWrites: true,
@@ -63,11 +62,8 @@ const transfer = (leader: Member, candidate: Member): EtcdStep => ({
       if (error instanceof OperationError) throw error
       await control.catchUp()
       if ((await control.status()).leader !== leader.id) throw error
-      const message = text(
-        `${candidate.name} did not take over, and ${leader.name} still leads.`,
-        `${candidate.name} 未能接任，${leader.name} 仍是领导者。`,
-      )
-      const advice = text('Check its log, or choose another member.', '请检查其日志，或选择其他成员。')
+      const message = t`${candidate.name} did not take over, and ${leader.name} still leads.`
+      const advice = t`Check its log, or choose another member.`
       throw new OperationError({ message, advice }, { hadNoEffect: true })
     }
   },
@@ -80,38 +76,21 @@ const transfer = (leader: Member, candidate: Member): EtcdStep => ({
 
 export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader: Member, candidate: Member): HandOver {
   const followers = [leader, ...awaited(without(votersOf(cluster), leader, candidate), request)]
-  const why = text(
-    `Of the voters that follow, ${candidate.name} was the first to confirm that it is caught up.`,
-    `在跟随的投票成员中，${candidate.name} 最先确认自己已追上。`,
-  )
+  const why = t`Of the voters that follow, ${candidate.name} was the first to confirm that it is caught up.`
   return {
     candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
     pause: { expectedMs: EXPECTED_PAUSE_MS },
-    warnings: [
-      text(
-        'A write that arrives during the transfer fails or times out, and its client must retry it.',
-        '移交期间到达的写入会失败或超时，客户端需要重试。',
-      ),
-    ],
+    warnings: [t`A write that arrives during the transfer fails or times out, and its client must retry it.`],
     condition: {
       code: 'candidate-ready',
-      text: text(
-        `${candidate.name} votes, and has applied all that is committed`,
-        `${candidate.name} 是投票成员，且已应用所有已提交的条目`,
-      ),
+      text: t`${candidate.name} votes, and has applied all that is committed`,
       timeoutMs: CHECK_TIMEOUT_MS,
       check: (context) =>
         candidate.voter
           ? whyBehind(context, candidate)
           : {
-              message: text(
-                `${candidate.name} is a learner, and cannot lead.`,
-                `${candidate.name} 是学习者，不能担任领导者。`,
-              ),
-              advice: text(
-                'Promote it first, or choose a voter with --to.',
-                '请先提升它，或用 --to 选择一个投票成员。',
-              ),
+              message: t`${candidate.name} is a learner, and cannot lead.`,
+              advice: t`Promote it first, or choose a voter with ${remedy.flag('--to')}.`,
             },
     },
     steps: [
@@ -120,7 +99,7 @@ export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader:
       {
         id: 'settle',
         memberId: null,
-        title: text(`Wait until the others follow ${candidate.name}`, `等待其他成员跟随 ${candidate.name}`),
+        title: t`Wait until the others follow ${candidate.name}`,
         command: '',
         isSafePoint: true,
         async isDone(context) {
@@ -138,35 +117,26 @@ export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader:
   }
 }
 
-const FIXED_BUDGET = text(
-  'etcd cannot end the pause early: if the transfer fails, writes pause for one election timeout, whatever --max-pause says.',
-  'etcd 无法提前结束暂停：如果移交失败，无论 --max-pause 如何设置，写入都会暂停一个选举超时。',
-)
+const FIXED_BUDGET = t`etcd cannot end the pause early: if the transfer fails, writes pause for one election timeout, whatever ${remedy.flag('--max-pause')} says.`
 
 export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
   id: 'switchover',
-  title: text('Switch over', '主备切换'),
-  description: text(
-    'Makes another voter the leader, without losing a write.',
-    '让另一个投票成员成为领导者，且不丢失任何写入。',
-  ),
+  title: t`Switch over`,
+  description: t`Makes another voter the leader, without losing a write.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: (cluster) =>
     votersOf(cluster).length > 1
       ? null
-      : {
-          message: text('There is only one voter.', '只有一个投票成员。'),
-          advice: text('Add one first.', '请先添加成员。'),
-        },
+      : { message: t`There is only one voter.`, advice: t.context('etcd')`Add one first.` },
   inspect: async (context, cluster, { to }) => (to === undefined ? rankVoters(context, cluster) : []),
   plan(cluster, request, ranking): Procedure<EtcdControl> | Refusal {
     const leader = leaderOf(cluster)
     if (leader === undefined) return LEADERLESS
     if (request.to === leader.id)
       return noCandidate(
-        text(`${leader.name} is already the leader.`, `${leader.name} 已经是领导者。`),
-        text('Choose a follower with --to, or leave it out.', '请用 --to 选择一个跟随者，或省略该选项。'),
+        t`${leader.name} is already the leader.`,
+        t`Choose a follower with ${remedy.flag('--to')}, or leave it out.`,
       )
     const followers = without(votersOf(cluster), leader)
     const chosen = cluster.moment.expected.find(({ id }) => id === request.to) ?? bestOf(followers, ranking)
@@ -175,12 +145,9 @@ export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
     const { canLose } = cluster.derivation.margin
     return {
       ...procedure,
-      summary: text(
-        `${candidate.name} becomes the leader, and ${leader.name} follows it.`,
-        `${candidate.name} 将成为领导者，${leader.name} 将跟随它。`,
-      ),
+      summary: t`${candidate.name} becomes the leader, and ${leader.name} follows it.`,
       tolerates: { during: canLose, after: canLose },
-      undo: text(`Switch over to ${leader.name} again.`, `再切换回 ${leader.name} 即可。`),
+      undo: t`Switch over to ${leader.name} again.`,
       warnings: request.maxPauseMs === undefined ? warnings : [...warnings, FIXED_BUDGET],
       conditions: [condition, permitted(leader), bystandersRespond(without(followers, candidate))],
     }

@@ -1,19 +1,21 @@
 /** What must hold before a node stops. They are asked for the plan, and again before each stop. */
 import type { Explanation } from '#contract/plans'
-import { listFirstNames } from '#core/base'
+import { joined, listFirstNames, remedy, t } from '#core/base'
 import { mergeConditions } from '#console/operations/restart/hand-over'
 import { noSpareReason, SPARE_REPLICAS } from '#console/operations/spare-replicas'
-import { joined, memberName, OperationError, text } from '#console/operations/verb'
-import type { ClusterSnapshot, Condition, Context } from '#console/operations/verb'
+import {
+  memberName,
+  OperationError,
+  type ClusterSnapshot,
+  type Condition,
+  type Context,
+} from '#console/operations/verb'
 import { GRANT_ADVICE, type Control } from './control'
 import { explained, idOf, Reader } from './state'
 import { isReady, mayBeRecovering, partitionsNeeding, quorumNeeds, withoutSpare, type State } from './verdict'
 
 export const READ_TIMEOUT_MS = 30_000
-const BRING_BACK = text(
-  'Start the nodes that are down, and wait until they are in sync.',
-  '请启动已停止的节点，并等待其完成同步。',
-)
+const BRING_BACK = t`Start the nodes that are down, and wait until they are in sync.`
 
 interface Rule extends Pick<Condition<Control>, 'code' | 'text' | 'canWaive'> {
   whyNot(this: void, state: State, reader: Reader): Promise<Explanation | null> | Explanation | null
@@ -25,35 +27,31 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
     listFirstNames([...new Set(some)].map((id) => memberName(cluster, id)))
   /** The restart of a node that is not ready may be what lets the others stop. */
   const judged = (state: State): readonly string[] => (isReady(state, ids[0] ?? '') ? ids : ids.slice(0, 1))
-  const missing = (some: readonly string[]) =>
-    text(`Down or behind: ${namesOf(some)}.`, `已停止或落后：${namesOf(some)}。`)
+  const missing = (some: readonly string[]) => t`Down or behind: ${namesOf(some)}.`
   const allRun: Rule = {
     code: 'members-respond',
-    text: text('All members respond', '所有成员均有响应'),
+    text: t`All members respond`,
     whyNot({ running }) {
       const names = namesOf(ids.filter((id) => !running.has(id)))
-      return names ? { message: text(`No response from ${names}.`, `${names} 没有响应。`), advice: BRING_BACK } : null
+      return names ? { message: t`No response from ${names}.`, advice: BRING_BACK } : null
     },
   }
   return [
     ...(ids.length > 1 ? [allRun] : []),
     {
       code: 'quorum-holds',
-      text: text('No other failure puts the controller quorum at risk', '没有其他故障危及控制器法定人数'),
+      text: t`No other failure puts the controller quorum at risk`,
       whyNot(state) {
         const name = namesOf(judged(state).filter((id) => quorumNeeds(state, id)))
         if (name === '') return null
-        const effect = text(`The controller quorum needs ${name}.`, `控制器法定人数离不开 ${name}。`)
+        const effect = t`The controller quorum needs ${name}.`
         const others = state.voters.filter((id) => !state.current.has(id))
         return { message: joined(effect, missing(others)), advice: BRING_BACK }
       },
     },
     {
       code: 'member-can-be-spared',
-      text: text(
-        'No other failure takes a partition below min.insync.replicas',
-        '没有其他故障使分区低于 min.insync.replicas',
-      ),
+      text: t`No other failure takes a partition below min.insync.replicas`,
       async whyNot(state, reader) {
         const stopping = judged(state)
         for (const id of stopping) {
@@ -63,10 +61,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
           const others = needing.flatMap(({ replicas, inSync }) =>
             replicas.filter((each) => !inSync.includes(each) || !state.serving.has(each)),
           )
-          const effect = text(
-            `Without ${name}, too few replicas of ${list} would be in sync.`,
-            `缺少 ${name} 时，${list} 的同步副本将不足。`,
-          )
+          const effect = t`Without ${name}, too few replicas of ${list} would be in sync.`
           return { message: joined(effect, missing(others)), advice: BRING_BACK }
         }
         const added = listFirstNames(
@@ -74,11 +69,8 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         )
         if (added !== '')
           return {
-            message: text(
-              `The plan did not know that ${added} has no spare replica.`,
-              `计划未包含 ${added} 没有多余副本的情况。`,
-            ),
-            advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+            message: t`The plan did not know that ${added} has no spare replica.`,
+            advice: t`Check the cluster, and make a new plan.`,
           }
         const held = state.partitions.filter(
           ({ leader, inSync }) => state.serving.has(leader ?? '') && inSync.some((id) => stopping.includes(id)),
@@ -86,47 +78,32 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         const stuck = listFirstNames((await reader.uncommitted(held)).map(idOf))
         if (stuck === '') return null
         return {
-          message: text(
-            `Writes to ${stuck} wait for a replica that is listed as in sync.`,
-            `${stuck} 的写入正在等待某个被列为同步的副本。`,
-          ),
-          advice: text(
-            'Check the disks of the brokers, and the network between them.',
-            '请检查各 broker 的磁盘及其之间的网络。',
-          ),
+          message: t`Writes to ${stuck} wait for a replica that is listed as in sync.`,
+          advice: t`Check the disks of the brokers, and the network between them.`,
         }
       },
     },
     { ...SPARE_REPLICAS, whyNot: (state) => noSpareReason(withoutSpare(state, ids).map(idOf)) },
     {
       code: 'topics-visible',
-      text: text('All topics and their settings can be read', '可以读取所有主题及其设置'),
+      text: t`All topics and their settings can be read`,
       canWaive: true,
       async whyNot(state, reader) {
         const count = (await reader.hiddenTopics(state, ids)).length
-        const message = text(
-          `ACLs hide ${count} of the topics, or their settings. Their writes may stop.`,
-          `ACL 隐藏了 ${count} 个主题或其设置，它们的写入可能会停止。`,
-        )
+        const message = t`ACLs hide ${count} of the topics, or their settings. Their writes may stop.`
         return count === 0 ? null : { message, advice: GRANT_ADVICE }
       },
     },
     {
       code: 'not-recovering',
-      text: text('No log recovery is interrupted', '不会中断日志恢复'),
+      text: t`No log recovery is interrupted`,
       canWaive: true,
       whyNot(state) {
         const name = namesOf(ids.filter((id) => mayBeRecovering(state, id)))
         if (name === '') return null
         return {
-          message: text(
-            `${name} runs but is fenced, as during log recovery.`,
-            `${name} 正在运行但已被隔离，可能正在恢复日志。`,
-          ),
-          advice: text(
-            'A stop makes the recovery start over. If its log shows none: --waive not-recovering',
-            '停止会使恢复从头开始。若其日志显示并未在恢复：--waive not-recovering',
-          ),
+          message: t`${name} runs but is fenced, as during log recovery.`,
+          advice: t`A stop makes the recovery start over. If its log shows none: ${remedy.waive('not-recovering')}`,
         }
       },
     },

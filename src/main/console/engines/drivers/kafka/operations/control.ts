@@ -1,5 +1,6 @@
 /** A broker's connection for operations and readiness. Each request has a deadline. */
-import { OperationError, text } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
 import { KafkaClient } from '../client'
@@ -9,10 +10,7 @@ const TIMEOUT_MS: Partial<Record<ApiName, number>> = { API_VERSIONS: 3_000, DESC
 export const REQUEST_TIMEOUT_MS = 10_000
 export const RESOURCE = { topic: 2, broker: 4 }
 
-export const GRANT_ADVICE = text(
-  'The login for changes needs Describe and DescribeConfigs on all topics, and Alter on the cluster. Set it with: quorate cluster operator',
-  '用于变更的登录名需要所有主题的 Describe 和 DescribeConfigs 权限，以及集群的 Alter 权限。设置方法：quorate cluster operator',
-)
+export const GRANT_ADVICE = t`The login for changes needs Describe and DescribeConfigs on all topics, and Alter on the cluster. Set it with: quorate cluster operator`
 
 export type Config = ResponseOf<'DESCRIBE_CONFIGS'>['results'][number]['configs'][number]
 
@@ -22,7 +20,7 @@ function explain(error: unknown): unknown {
     (error instanceof DriverError && error.connectionError.reachability === 'auth-failed')
   if (!isDenied) return error
   const reason = error.message.replace(/\.$/, '')
-  const message = text(`Kafka denied the request: ${reason}.`, `Kafka 拒绝了请求：${reason}。`)
+  const message = t`Kafka denied the request: ${reason}.`
   return new OperationError({ message, advice: GRANT_ADVICE }, { hadNoEffect: true })
 }
 

@@ -1,7 +1,7 @@
 /** The verb `rebalance`: preferred leader elections, for one broker at a time. */
-import { listFirstNames } from '#core/base'
+import { listFirstNames, t } from '#core/base'
 import { observationOf } from '#console/operations/restart/readiness'
-import { memberName, OperationError, text } from '#console/operations/verb'
+import { memberName, OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Context, Step, Verb } from '#console/operations/verb'
 import { API_ERROR, errorName } from '../codec'
 import { READ_TIMEOUT_MS } from './conditions'
@@ -32,7 +32,7 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
   return {
     id: `${prefix}elect`,
     memberId: id,
-    title: text(`Elect ${name} where it is the preferred leader`, `在以 ${name} 为首选领导者的分区中选举它`),
+    title: t`Elect ${name} where it is the preferred leader`,
     command: `ElectLeaders PREFERRED (partitions whose first replica is ${id})`,
     timeoutMs: 2 * READ_TIMEOUT_MS,
     changesTopology: true,
@@ -48,10 +48,10 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
           .flatMap(({ partitionResult }) => partitionResult)
           .find(({ errorCode }) => !HARMLESS.includes(errorCode))
         const code = failed && errorName(failed.errorCode)
-        if (code) throw new OperationError({ message: text(`An election failed: ${code}.`, `选举失败：${code}。`) })
+        if (code) throw new OperationError({ message: t`An election failed: ${code}.` })
       }
       const list = listFirstNames(partitions.map(idOf))
-      if (list) context.report(text(`${name} leads ${list} again.`, `${name} 重新领导 ${list}。`))
+      if (list) context.report(t`${name} leads ${list} again.`)
     },
   }
 }
@@ -65,11 +65,8 @@ interface Facts {
 
 export const REBALANCE: Verb<Control, Facts> = {
   id: 'rebalance',
-  title: text('Rebalance leaders', '均衡领导者'),
-  description: text(
-    'Returns each partition to its preferred leader, if that is in sync. No data moves.',
-    '将各分区交还给处于同步状态的首选领导者。不迁移数据。',
-  ),
+  title: t`Rebalance leaders`,
+  description: t`Returns each partition to its preferred leader, if that is in sync. No data moves.`,
   risk: 'pauses-writes',
   inputs: {},
   inspectTimeoutMs: READ_TIMEOUT_MS,
@@ -87,29 +84,23 @@ export const REBALANCE: Verb<Control, Facts> = {
   plan(cluster, _request, { source, moves, staying }) {
     const { canLose } = cluster.derivation.margin
     const shares = moves.map(({ id, count }) => `${memberName(cluster, id)} (${count})`).join(', ')
-    const left = text(
-      `The preferred leader of ${staying} is down, out of sync or in maintenance, and is not elected.`,
-      `${staying} 的首选领导者已停止、未同步或处于维护中，不会被选举。`,
-    )
-    const denied = {
-      message: text('It lacks Alter on the cluster.', '它没有集群的 Alter 权限。'),
-      advice: GRANT_ADVICE,
-    }
+    const left = t`The preferred leader of ${staying} is down, out of sync or in maintenance, and is not elected.`
+    const denied = { message: t`It lacks Alter on the cluster.`, advice: GRANT_ADVICE }
     return {
       summary: shares
-        ? text(`Partitions return to their preferred leaders: ${shares}.`, `分区将交还给首选领导者：${shares}。`)
+        ? t`Partitions return to their preferred leaders: ${shares}.`
         : staying
-          ? text('No leader can move now.', '目前没有可迁移的领导者。')
-          : text('Every partition has its preferred leader already.', '所有分区均已由首选领导者领导。'),
+          ? t`No leader can move now.`
+          : t`Every partition has its preferred leader already.`,
       ...(shares ? { pause: LEADER_MOVE } : { risk: 'none' }),
       tolerates: { during: canLose, after: canLose },
-      undo: text('None: leaders stay where they have moved.', '无：已迁移的领导者保持不变。'),
+      undo: t`None: leaders stay where they have moved.`,
       isPersistent: true,
       warnings: staying ? [left] : [],
       conditions: [
         {
           code: 'may-elect',
-          text: text('The login may elect leaders', '该登录名可以选举领导者'),
+          text: t`The login may elect leaders`,
           check: async (context) => ((await mayElect(context.control(source))) ? null : denied),
         },
       ],

@@ -2,6 +2,7 @@
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { startVerb } from '#console/operations/repair/start'
 import { stopVerb } from '#console/operations/repair/stop'
 import { lacksCommands, restartVerb } from '#console/operations/restart'
@@ -65,18 +66,18 @@ function hostSteps(
 
 function inSyncStep(cluster: ClusterSnapshot, id: string, prefix: string): Step<Control> {
   const name = memberName(cluster, id)
-  const advice = text('Check its log. No further node was stopped.', '请查看其日志。未再停止其他节点。')
+  const advice = t`Check its log. No further node was stopped.`
   let seenAtMs: number | undefined
   return {
     ...catchUp(cluster, id, prefix),
-    title: text(`Wait until ${name} is in sync`, `等待 ${name} 完成同步`),
+    title: t`Wait until ${name} is in sync`,
     timeoutMs: CATCH_UP_TIMEOUT_MS,
     advice,
     async isDone(context) {
       const state = await new Reader(context, cluster).state().catch(unlessDenied)
       if (seenAtMs === undefined || state?.running.has(id)) seenAtMs = performance.now()
       if (performance.now() - seenAtMs > GONE_MS) {
-        const message = text(`${name} has ended, or reaches no controller.`, `${name} 已退出，或无法连接控制器。`)
+        const message = t`${name} has ended, or reaches no controller.`
         throw new OperationError({ message, advice })
       }
       return state !== null && isReady(state, id)
@@ -115,10 +116,7 @@ function planStops(
 
 export const RESTART: Verb<Control, Facts> = {
   ...restartVerb(),
-  description: text(
-    'Restarts one node, or all in turn: standby controllers, the active one, then brokers, each in sync before the next.',
-    '重启一个节点，或依次重启全部节点：备用控制器、活动控制器，然后是 broker，每个完成同步后再重启下一个。',
-  ),
+  description: t`Restarts one node, or all in turn: standby controllers, the active one, then brokers, each in sync before the next.`,
   inputs: { member: 'optional', all: 'optional' },
   inspectTimeoutMs: READ_TIMEOUT_MS,
   inspect,
@@ -131,20 +129,11 @@ export const RESTART: Verb<Control, Facts> = {
     ])
     if ('code' in stops) return stops
     const names = order.map((id) => memberName(cluster, id)).join(', ')
-    const unbalanced = text(
-      'The login lacks Alter on the cluster, so leaders return only by auto.leader.rebalance.enable.',
-      '该登录名没有集群的 Alter 权限，领导者只能靠 auto.leader.rebalance.enable 迁回。',
-    )
+    const unbalanced = t`The login lacks Alter on the cluster, so leaders return only by auto.leader.rebalance.enable.`
     return {
       ...stops,
-      summary:
-        order.length === 1
-          ? text(`${names} is restarted.`, `将重启 ${names}。`)
-          : text(`${names} are restarted in this order.`, `将依次重启 ${names}。`),
-      undo: text(
-        'A rollback starts the member that is stopped, and leaves the rest as they are.',
-        '回滚会启动已停止的成员，其余成员保持不变。',
-      ),
+      summary: order.length === 1 ? t`${names} is restarted.` : t`${names} are restarted in this order.`,
+      undo: t`A rollback starts the member that is stopped, and leaves the rest as they are.`,
       warnings: preferred === null ? [unbalanced] : [],
     }
   },
@@ -152,10 +141,7 @@ export const RESTART: Verb<Control, Facts> = {
 
 export const STOP: Verb<Control, Facts> = {
   ...stopVerb(),
-  description: text(
-    'Stops a node if the controller quorum and every partition can do without it.',
-    '在控制器法定人数和所有分区均不受影响的前提下停止节点。',
-  ),
+  description: t`Stops a node if the controller quorum and every partition can do without it.`,
   inputs: { member: 'required' },
   inspectTimeoutMs: READ_TIMEOUT_MS,
   inspect,
@@ -167,19 +153,16 @@ export const STOP: Verb<Control, Facts> = {
     const { pause: _pause, tolerates, ...rest } = stops
     return {
       ...rest,
-      summary: text(`${name} is stopped.`, `将停止 ${name}。`),
+      summary: t`${name} is stopped.`,
       tolerates: { ...tolerates, after: tolerates.during },
-      undo: text(`Start ${name}.`, `启动 ${name}。`),
+      undo: t`Start ${name}.`,
     }
   },
 }
 
 export const START: Verb<Control, { readonly isRunning: boolean; readonly hasController: boolean }> = {
   ...startVerb(),
-  description: text(
-    'Starts a node that is down, and waits until it is in sync.',
-    '启动已停止的节点，并等待其完成同步。',
-  ),
+  description: t`Starts a node that is down, and waits until it is in sync.`,
   async inspect(context, cluster, { member = '' }) {
     const state = await new Reader(context, cluster).state().catch(() => null)
     return { hasController: state !== null, isRunning: state?.running.has(member) ?? responds(cluster.moment, member) }
@@ -187,10 +170,7 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
   plan(cluster, { member: id = '' }, { isRunning, hasController }) {
     const [name, service, { canLose }] = [memberName(cluster, id), cluster.services[id], cluster.derivation.margin]
     if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
-    const unverified = text(
-      `No active controller can be reached, so Quorate does not wait for ${name}. Start the other nodes at once: without a quorum, a broker exits after a minute.`,
-      `无法连接活动控制器，因此 Quorate 不会等待 ${name}。请立即启动其他节点：没有法定人数时，broker 会在一分钟后退出。`,
-    )
+    const unverified = t`No active controller can be reached, so Quorate does not wait for ${name}. Start the other nodes at once: without a quorum, a broker exits after a minute.`
     const [, start] = hostSteps(cluster, id, service, '')
     const blindStart: Step<Control> = {
       ...start,
@@ -204,11 +184,9 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
       },
     }
     return {
-      summary: isRunning
-        ? text(`${name} runs already.`, `${name} 已在运行。`)
-        : text(`${name} is started.`, `将启动 ${name}。`),
+      summary: isRunning ? t`${name} runs already.` : t`${name} is started.`,
       tolerates: { during: canLose, after: isRunning ? canLose : null },
-      undo: text(`Stop ${name}.`, `停止 ${name}。`),
+      undo: t`Stop ${name}.`,
       warnings: hasController ? [] : [unverified],
       conditions: [],
       isPersistent: true,

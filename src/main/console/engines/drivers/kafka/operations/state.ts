@@ -2,7 +2,8 @@
  * Reads the cluster for an operation. Polls do not suffice: metadata names dead and isolated nodes as in sync for
  * seconds, so each node has to show progress after the reading began.
  */
-import { joined, OperationError, text, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { joined, t } from '#core/base'
+import { OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
 import { retry, waitUntil } from '#console/platform/time/wait'
 import { API, KafkaError } from '../codec'
 import { featuresOf, type Features } from '../features'
@@ -21,11 +22,11 @@ const SET_ON_TOPIC = 1
 /** It may pass by itself, so steps retry it. */
 export class Unreadable extends Error {
   readonly explanation = {
-    message: text('No active controller answers through the brokers.', '活动控制器未通过 broker 作出响应。'),
+    message: t`No active controller answers through the brokers.`,
     advice: joined(
-      text('Without one, no leader can move.', '没有活动控制器，领导者就无法迁移。'),
-      text('Start the nodes that are down, or repair the network.', '请启动已停止的节点，或修复网络。'),
-      text('Brokers can take 30 s to find a new controller.', 'broker 找到新控制器可能需要 30 秒。'),
+      t`Without one, no leader can move.`,
+      t`Start the nodes that are down, or repair the network.`,
+      t`Brokers can take 30 s to find a new controller.`,
     ),
   }
   override readonly message = this.explanation.message.en

@@ -2,13 +2,14 @@
  * Galera's `bootstrap`. The first node gets a saved primary component of which it is the only member. So its usual
  * start command forms the cluster, and no option remains that could form a second one.
  */
+import { t } from '#core/base'
 import { isDown } from '#core/observation'
 import type { Target } from '#console/operations/repair/hook'
 import { changeHost, readHost, survey } from '#console/operations/repair/host'
 import { jobStep } from '#console/operations/repair/job'
 import { foreignConfiguration } from '#console/operations/repair/start-role'
 import { provenCondition, startStep, stopStep } from '#console/operations/repair/steps'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { bootstrapOf, repairFor } from '../../mysql-family/operations/bootstrap'
 import type { SqlContext, SqlControl } from '../../mysql-family/operations/control'
@@ -75,11 +76,8 @@ function starting(target: Target, member: Member) {
       await sleep(POLL_INTERVAL_MS, context.signal)
       if (!isSent || (await readHost(context, target, 'users')).trim() !== '') return false
       throw new OperationError({
-        message: text(`${name} has exited.`, `${name} 已退出。`),
-        advice: text(
-          'Read its log. The first node needs pc.recovery, which is on by default.',
-          '请查看其日志。第一个节点需要 pc.recovery（默认开启）。',
-        ),
+        message: t`${name} has exited.`,
+        advice: t`Read its log. The first node needs pc.recovery, which is on by default.`,
       })
     },
   }
@@ -88,10 +86,7 @@ function starting(target: Target, member: Member) {
 export const BOOTSTRAP = bootstrapOf<Installation>({
   isGroup: wasGalera,
   inside: primaryComponent,
-  wayBack: text(
-    'Copy its data directory to keep its lost writes. Then remove its grastate.dat, so that it starts with a full state transfer.',
-    '请先复制其数据目录以保留丢失的写入，再删除其 grastate.dat，使其启动时进行全量状态传输。',
-  ),
+  wayBack: t`Copy its data directory to keep its lost writes. Then remove its grastate.dat, so that it starts with a full state transfer.`,
   includes(position, other) {
     const [[uuid, seqno = ''], [otherUuid, otherSeqno = '']] = [position.split(':'), other.split(':')]
     return uuid === otherUuid && BigInt(seqno) >= BigInt(otherSeqno)
@@ -112,25 +107,19 @@ export const BOOTSTRAP = bootstrapOf<Installation>({
         provenCondition(target),
         {
           code: 'nodes-join',
-          text: text('No node starts a cluster of its own', '没有节点会自行组成集群'),
+          text: t`No node starts a cluster of its own`,
           check: () => whyStartsAlone(target, installation.options),
         },
         {
           code: 'nodes-seen',
-          text: text('No node runs out of sight', '没有节点在观察范围之外运行'),
+          text: t`No node runs out of sight`,
           timeoutMs: 20_000,
           async check(context) {
             const reachability = observationOf(await context.observe(), member)?.reachability
             if (reachability === 'ok' || isDown(reachability) || !(await survey(context, target)).isInUse) return null
             return {
-              message: text(
-                `${name} runs but does not respond, and may be in a primary component.`,
-                `${name} 在运行但没有响应，可能处于主组件中。`,
-              ),
-              advice: text(
-                'Restore the connection to it, or stop it on its host.',
-                '请恢复与它的连接，或在其主机上停止它。',
-              ),
+              message: t`${name} runs but does not respond, and may be in a primary component.`,
+              advice: t`Restore the connection to it, or stop it on its host.`,
             }
           },
         },
@@ -138,7 +127,7 @@ export const BOOTSTRAP = bootstrapOf<Installation>({
       steps: [stop],
       settle: jobStep(target, {
         id: `recover-${cluster.moment.expected.findIndex((each) => each.id === id) + 1}`,
-        title: text(`Recover the position of ${name}`, `恢复 ${name} 的位置`),
+        title: t`Recover the position of ${name}`,
         script: recover(installation),
       }),
       async position(context) {

@@ -1,8 +1,9 @@
 /** MariaDB's side of the shared procedures. */
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { isUnknown } from '#core/observation'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import {
   formatGtids,
@@ -123,14 +124,8 @@ async function whyDiverged(context: SqlContext, member: Member, source: Member):
   const errant = formatGtids(errantGtids(await readState(context, member), await readState(context, source)))
   if (errant === '') return null
   return {
-    message: text(
-      `${member.name} has writes of its own that ${source.name} lacks, up to GTID ${errant}.`,
-      `${member.name} 上有 ${source.name} 所没有的本地写入，直至 GTID ${errant}。`,
-    ),
-    advice: text(
-      `Read them with mariadb-binlog and repeat on ${source.name} what is needed. Then rebuild ${member.name} from a backup of ${source.name}.`,
-      `请用 mariadb-binlog 读取这些写入，并在 ${source.name} 上重做需要的部分，然后用 ${source.name} 的备份重建 ${member.name}。`,
-    ),
+    message: t`${member.name} has writes of its own that ${source.name} lacks, up to GTID ${errant}.`,
+    advice: t`Read them with mariadb-binlog and repeat on ${source.name} what is needed. Then rebuild ${member.name} from a backup of ${source.name}.`,
   }
 }
 
@@ -138,23 +133,17 @@ function whyNoPromotion(cluster: ClusterSnapshot): Explanation | null {
   const { observations, expected } = cluster.moment
   if (isGalera(cluster))
     return {
-      message: text('Galera has no primary: every node accepts writes.', 'Galera 没有主节点：每个节点都接受写入。'),
-      advice: text('Send the clients to another node that is Synced.', '请将客户端指向另一个状态为 Synced 的节点。'),
+      message: t`Galera has no primary: every node accepts writes.`,
+      advice: t`Send the clients to another node that is Synced.`,
     }
   if (observations.some(({ readings = [] }) => readings.some(({ rule }) => rule === 'mariadb.galera-node')))
     return {
-      message: text(
-        'A member is a Galera node, and read_only would not stop the other nodes from writing.',
-        '有成员是 Galera 节点，而 read_only 无法阻止其他节点写入。',
-      ),
-      advice: text('Stop the writes on all nodes, and promote by hand.', '请停止所有节点上的写入，然后手动提升。'),
+      message: t`A member is a Galera node, and read_only would not stop the other nodes from writing.`,
+      advice: t`Stop the writes on all nodes, and promote by hand.`,
     }
   return expected.length > 1
     ? null
-    : {
-        message: text('No replica is known.', '没有已知的副本。'),
-        advice: text('Add one, or attach its address too.', '请添加副本，或同时接入其地址。'),
-      }
+    : { message: t`No replica is known.`, advice: t`Add one, or attach its address too.` }
 }
 
 /** Also ends the writes that wait for the lock, and then releases it. */

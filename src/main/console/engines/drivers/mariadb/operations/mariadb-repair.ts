@@ -1,10 +1,11 @@
 /** MariaDB's side of a repair. */
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { isUnknown } from '#core/observation'
 import type { Repair } from '#console/operations/repair/hook'
 import { foreignConfiguration, lastReports } from '#console/operations/repair/start-role'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { parseGtids } from '../../mysql-family/gtid'
 import { FIELDS } from '../../mysql-family/responses'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
@@ -33,11 +34,8 @@ export const seedsOf = (options: StoredOptions): string[] | undefined =>
 export const whyStartsAlone = ({ member: { name }, service }: Repair, options: StoredOptions): Explanation | null =>
   seedsOf(options)?.length === 0 || /(galera|wsrep)[_-]new[_-]cluster/.test(service.start)
     ? {
-        message: text(`${name} would start a cluster of its own.`, `${name} 启动后会自行组成一个集群。`),
-        advice: text(
-          'List the other nodes in its wsrep_cluster_address, and start it without --wsrep-new-cluster.',
-          '请在其 wsrep_cluster_address 中列出其他节点，且启动时不要使用 --wsrep-new-cluster。',
-        ),
+        message: t`${name} would start a cluster of its own.`,
+        advice: t`List the other nodes in its wsrep_cluster_address, and start it without --wsrep-new-cluster.`,
       }
     : null
 
@@ -91,11 +89,8 @@ export const MARIADB_REPAIR: RepairDialect = {
   whyNoRejoin: (cluster) =>
     isGalera(cluster)
       ? {
-          message: text('A Galera node fetches what it lacks by itself.', 'Galera 节点会自行获取所缺的数据。'),
-          advice: text(
-            'Start it. If all nodes are down, bootstrap the cluster.',
-            '请启动它。若所有节点都已停机，请引导集群。',
-          ),
+          message: t`A Galera node fetches what it lacks by itself.`,
+          advice: t`Start it. If all nodes are down, bootstrap the cluster.`,
         }
       : null,
   whyNoGroupStart(repair, options) {

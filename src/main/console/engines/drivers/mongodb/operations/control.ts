@@ -3,7 +3,8 @@
  */
 import type { Document } from 'bson'
 import * as v from 'valibot'
-import { OperationError, text } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { DriverError } from '#console/engines/connection/errors'
 import { MemberConnection } from '#console/engines/connection/member-connection'
@@ -26,10 +27,7 @@ const privilegesSchema = v.object({
   }),
 })
 
-export const SET_LOGIN = text(
-  'Set the login for changes with: quorate cluster operator',
-  '请用 quorate cluster operator 设置用于变更的账号。',
-)
+export const SET_LOGIN = t`Set the login for changes with: quorate cluster operator`
 
 type Purpose = 'monitoringAuth' | 'auth'
 
@@ -78,10 +76,7 @@ export class MongoControl {
       const isLogin = error instanceof DriverError && error.connectionError.step === 'auth'
       if (!isLogin && !(error instanceof CommandError)) throw error
       const [name, reason] = [Object.keys(command)[0] ?? '', error.message.slice(0, 300).replace(/\.$/, '')]
-      const message = text(
-        `${this.#endpoint} rejects ${name}: ${reason}.`,
-        `${this.#endpoint} 拒绝了 ${name}：${reason}。`,
-      )
+      const message = t`${this.#endpoint} rejects ${name}: ${reason}.`
       throw new OperationError({ message, ...(isLogin && { advice: SET_LOGIN }) }, { hadNoEffect: true })
     }
   }

@@ -1,6 +1,7 @@
 /** The steps of a switchover: freeze the other secondaries, step down, elect the candidate, unfreeze. */
+import { t } from '#core/base'
 import { retry } from '#console/platform/time/wait'
-import { OperationError, text, type Context, type Step } from '#console/operations/verb'
+import { OperationError, type Context, type Step } from '#console/operations/verb'
 import { primaryOf } from '../observation'
 import { STATE, type Optime } from '../responses'
 import type { MongoControl } from './control'
@@ -64,11 +65,8 @@ async function elect(context: MongoContext, { primary, candidate, rivals }: Role
   if (await retry(tryOnce, (isElected) => !isElected, { ...ELECTION, signal: context.signal })) return
   await freeze(context, [primary, ...rivals], 0).catch(() => undefined)
   throw new OperationError({
-    message: text(
-      `${candidate.name} was not elected. The other members may stand for election again.`,
-      `${candidate.name} 未能当选。其他成员可以重新参加选举。`,
-    ),
-    advice: text('Check which member is primary now, and read its log.', '请确认当前的主节点，并查看其日志。'),
+    message: t`${candidate.name} was not elected. The other members may stand for election again.`,
+    advice: t`Check which member is primary now, and read its log.`,
   })
 }
 
@@ -80,7 +78,7 @@ export function stepsOf(roles: Roles): Step<MongoControl>[] {
     {
       id: 'freeze',
       memberId: null,
-      title: text(`Let only ${candidate.name} stand for election`, `只允许 ${candidate.name} 参加选举`),
+      title: t`Let only ${candidate.name} stand for election`,
       command: [
         `${candidate.name}: rs.freeze(0)`,
         ...rivals.map(({ name }) => `${name}: rs.freeze(${FROZEN_SECONDS})`),
@@ -95,7 +93,7 @@ export function stepsOf(roles: Roles): Step<MongoControl>[] {
     {
       id: 'step-down',
       memberId: primary.id,
-      title: text(`Make ${primary.name} step down`, `让 ${primary.name} 卸任`),
+      title: t`Make ${primary.name} step down`,
       command: `rs.stepDown(${FROZEN_SECONDS})`,
       pausesWrites: true,
       isPointOfNoReturn: true,
@@ -110,7 +108,7 @@ export function stepsOf(roles: Roles): Step<MongoControl>[] {
     {
       id: 'elect',
       memberId: candidate.id,
-      title: text(`Elect ${candidate.name}`, `选举 ${candidate.name}`),
+      title: t`Elect ${candidate.name}`,
       command: 'db.adminCommand({ replSetStepUp: 1 })',
       resumesWrites: true,
       send: (context) => elect(context, roles),
@@ -119,7 +117,7 @@ export function stepsOf(roles: Roles): Step<MongoControl>[] {
     {
       id: 'unfreeze',
       memberId: null,
-      title: text('Let the others stand for election again', '允许其他成员重新参加选举'),
+      title: t`Let the others stand for election again`,
       command: thawed.map(({ name }) => `${name}: rs.freeze(0)`).join('\n'),
       isOptional: true,
       send: (context) => freeze(context, thawed, 0),
@@ -127,7 +125,7 @@ export function stepsOf(roles: Roles): Step<MongoControl>[] {
     {
       id: 'settle',
       memberId: null,
-      title: text(`Wait until the others follow ${candidate.name}`, `等待其他成员跟随 ${candidate.name}`),
+      title: t`Wait until the others follow ${candidate.name}`,
       command: '',
       isSafePoint: true,
       async isDone(context) {

@@ -1,8 +1,8 @@
 /** The open transactions that a step-down would abort. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { formatDuration } from '#core/observe'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import type { MongoControl } from './control'
 
 const AGE = 'transaction.timeOpenMicros'
@@ -46,21 +46,10 @@ export const readTransactions = (control: MongoControl): Promise<OpenTransaction
 
 export function transactionWarning(primary: string, open: OpenTransactions): Translations | null {
   if (open === null)
-    return text(
-      `The open transactions on ${primary} could not be read. Any that there are will be aborted.`,
-      `无法读取 ${primary} 上未结束的事务。如有此类事务，它们将被中止。`,
-    )
+    return t`The open transactions on ${primary} could not be read. Any that there are will be aborted.`
   if (open === 0) return null
   if (typeof open === 'number')
-    return text(
-      `Open transactions on ${primary} will be aborted: ${open} now. To see their age, grant the login for changes the action inprog.`,
-      `${primary} 上未结束的事务将被中止：当前有 ${open} 个。如需查看其时长，请授予用于变更的账号 inprog 操作权限。`,
-    )
+    return t`Open transactions on ${primary} will be aborted: ${open} now. To see their age, grant the login for changes the action inprog.`
   const list = open.map(({ client, micros }) => `${client} (${formatDuration(micros / 1_000)})`).join(', ')
-  return list === ''
-    ? null
-    : text(
-        `Open transactions on ${primary} will be aborted. The oldest are from ${list}.`,
-        `${primary} 上未结束的事务将被中止。其中最早的来自 ${list}。`,
-      )
+  return list === '' ? null : t`Open transactions on ${primary} will be aborted. The oldest are from ${list}.`
 }

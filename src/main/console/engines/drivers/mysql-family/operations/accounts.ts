@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { OperationError, text, type Condition } from '#console/operations/verb'
+import { remedy, t } from '#core/base'
+import { OperationError, type Condition } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { FIELDS, rows } from '../responses'
 import { versionOf } from '../server'
@@ -76,20 +77,14 @@ export async function whyDenied(
     .map((each) => `GRANT ${each} TO ${account};`)
     .join(' ')
   return {
-    message: text(
-      `${account} lacks ${missing.join(', ')} on ${server.name}.`,
-      `${account} 在 ${server.name} 上缺少权限 ${missing.join(', ')}。`,
-    ),
-    advice: text(
-      `Run on the primary: ${grants} Or set another login for changes with: quorate cluster operator`,
-      `请在主节点上运行：${grants} 或用 quorate cluster operator 设置另一个用于变更的账号。`,
-    ),
+    message: t`${account} lacks ${missing.join(', ')} on ${server.name}.`,
+    advice: t`Run on the primary: ${grants} Or set another login for changes with: quorate cluster operator`,
   }
 }
 
 export const permitted = (needs: readonly (readonly [Member, readonly string[]])[]): Condition<SqlControl> => ({
   code: 'privileges',
-  text: text('The login for changes may run the statements', '用于变更的账号有权执行这些语句'),
+  text: t`The login for changes may run the statements`,
   async check(context) {
     const denials = await Promise.all(
       needs.map(([server, needed]) =>
@@ -138,17 +133,13 @@ export const replicationLogin = (
   demoted?: Member,
 ): Condition<SqlControl> => ({
   code: 'replication-login',
-  text: text(`The others can log in to ${candidate.name} to replicate`, `其他成员可以登录 ${candidate.name} 进行复制`),
+  text: t`The others can log in to ${candidate.name} to replicate`,
   async check(context) {
     const control = context.control(candidate.id)
     const login = demoted && control.replication
     const command = `quorate cluster operator CLUSTER --replication-user ${login?.user ?? candidate.channel.Master_User} --replication-password-file FILE`
-    const advice = text(`Set it with: ${command}`, `请用此命令设置：${command}`)
-    if (demoted && !login)
-      return {
-        message: text(`${demoted.name} needs a login to replicate with.`, `${demoted.name} 需要一个用于复制的账号。`),
-        advice,
-      }
+    const advice = t`Set it with: ${command}`
+    if (demoted && !login) return { message: t`${demoted.name} needs a login to replicate with.`, advice }
     for (const user of new Set([
       ...(login ? [login.user] : []),
       ...replicas.map(({ channel }) => channel.Master_User),
@@ -157,23 +148,14 @@ export const replicationLogin = (
       const grant = `GRANT REPLICATION SLAVE ON *.* TO ${quote(user)}`
       if (hashes.length === 0)
         return {
-          message: text(
-            `${candidate.name} has no user ${user} with REPLICATION SLAVE.`,
-            `${candidate.name} 上没有具备 REPLICATION SLAVE 权限的用户 ${user}。`,
-          ),
-          advice: text(`Create the user there, and run: ${grant}`, `请在该成员上创建此用户，并运行：${grant}`),
+          message: t`${candidate.name} has no user ${user} with REPLICATION SLAVE.`,
+          advice: t`Create the user there, and run: ${grant}`,
         }
       if (
         user === login?.user &&
         !hashes.some((hash) => hash === null || hash.toUpperCase() === nativeHash(login.password))
       )
-        return {
-          message: text(
-            `The replication password is not that of ${user} on ${candidate.name}.`,
-            `复制密码与 ${candidate.name} 上 ${user} 的密码不符。`,
-          ),
-          advice,
-        }
+        return { message: t`The replication password is not that of ${user} on ${candidate.name}.`, advice }
     }
     return null
   },
@@ -266,7 +248,7 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
   return [
     {
       code: 'read-only-binds',
-      text: text('No connected application bypasses read_only', '没有已连接的应用能绕过 read_only'),
+      text: t`No connected application bypasses read_only`,
       async check(context) {
         const control = context.control(primary.id)
         const writers = (await readExemptAccounts(control, primary)).filter(({ canWrite }) => canWrite)
@@ -274,26 +256,17 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
         if (connected.length === 0) return null
         const others = connected.filter(({ user }) => user !== control.user && !ADMINISTRATORS.includes(user))
         return {
-          message: text(
-            `${listOf(connected)} is connected to ${primary.name} and bypasses read_only, so its writes could be lost.`,
-            `${listOf(connected)} 已连接到 ${primary.name} 且能绕过 read_only，其写入可能丢失。`,
-          ),
+          message: t`${listOf(connected)} is connected to ${primary.name} and bypasses read_only, so its writes could be lost.`,
           advice:
             others.length === 0
-              ? text(
-                  'End its sessions, and give the application an account without READ_ONLY ADMIN and SUPER.',
-                  '请结束其会话，并为应用使用不带 READ_ONLY ADMIN 和 SUPER 的账号。',
-                )
-              : text(
-                  `End its sessions. For an application, first run this, also for its roles: ${revoke(others)}`,
-                  `请结束其会话。如果是应用，请先运行（其角色同样需要）：${revoke(others)}`,
-                ),
+              ? t`End its sessions, and give the application an account without READ_ONLY ADMIN and SUPER.`
+              : t`End its sessions. For an application, first run this, also for its roles: ${revoke(others)}`,
         }
       },
     },
     {
       code: UNUSED,
-      text: text('No application uses an account that bypasses read_only', '没有应用使用能绕过 read_only 的账号'),
+      text: t`No application uses an account that bypasses read_only`,
       canWaive: true,
       async check(context) {
         const control = context.control(primary.id)
@@ -306,14 +279,8 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
         const list = [...(logins.length > 0 ? [listOf(logins)] : []), ...routines].join(', ')
         if (list === '') return null
         throw new OperationError({
-          message: text(
-            `These can write despite read_only, and Quorate cannot tell whether an application uses them: ${list}.`,
-            `以下账号或例程在 read_only 下仍可写入，而 Quorate 无法判断是否有应用在使用：${list}。`,
-          ),
-          advice: text(
-            `Revoke READ_ONLY ADMIN and SUPER, or change the definer. If no application uses them: --waive ${UNUSED}`,
-            `请收回 READ_ONLY ADMIN 和 SUPER，或更改定义者。如果没有应用使用它们：--waive ${UNUSED}`,
-          ),
+          message: t`These can write despite read_only, and Quorate cannot tell whether an application uses them: ${list}.`,
+          advice: t`Revoke READ_ONLY ADMIN and SUPER, or change the definer. If no application uses them: ${remedy.waive(UNUSED)}`,
         })
       },
     },

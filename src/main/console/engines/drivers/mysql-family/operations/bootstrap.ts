@@ -2,18 +2,23 @@
  * The verb `bootstrap`, as Galera and Group Replication share it. A crashed member shows its position only after a
  * recovery, which a plan may not run. So the run chooses the first member.
  */
-import type { Translations } from '#contract/engines'
+import { joined, present, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { present } from '#core/base'
 import { namesOf } from '#console/operations/members'
 import type { Named, Repair } from '#console/operations/repair/hook'
 import { leftOutKey } from '#console/operations/repair/left-out'
 import { repairOf } from '#console/operations/repair/request'
 import type { Preparation } from '#console/operations/repair/start-role'
 import { mergeConditions } from '#console/operations/restart/hand-over'
-import { joined, memberName, OperationError, text } from '#console/operations/verb'
-import type { ClusterSnapshot, Verb, VerbRequest } from '#console/operations/verb'
+import {
+  memberName,
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Verb,
+  type VerbRequest,
+} from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { SqlContext, SqlControl } from './control'
 import type { SqlStep } from './dialect'
@@ -67,11 +72,8 @@ export function repairFor(cluster: ClusterSnapshot, { id }: Member): Repair {
 export function needsBootstrap({ info }: ClusterSnapshot): Explanation {
   const command = `quorate plan ${/^[\w.-]+$/.test(info.name) ? info.name : info.id} bootstrap`
   return {
-    message: text('No group runs that it could join.', '没有正在运行的组可供其加入。'),
-    advice: text(
-      `Restart the group from its most advanced member: ${command}`,
-      `请从进度最新的成员重启该组：${command}`,
-    ),
+    message: t`No group runs that it could join.`,
+    advice: t`Restart the group from its most advanced member: ${command}`,
   }
 }
 
@@ -96,14 +98,8 @@ export function choose(
     .join('; ')
   throw new OperationError(
     {
-      message: text(
-        `A bootstrap could lose transactions. The positions are: ${list}.`,
-        `引导可能丢失事务。各成员的位置为：${list}。`,
-      ),
-      advice: text(
-        'Read the log of each member without a position. To go on without what others may have, plan again with --accept-loss, and choose with --to.',
-        '请查看没有位置的成员的日志。若要放弃其他成员可能拥有的事务，请使用 --accept-loss 重新生成计划，并用 --to 选择成员。',
-      ),
+      message: t`A bootstrap could lose transactions. The positions are: ${list}.`,
+      advice: t`Read the log of each member without a position. To go on without what others may have, plan again with ${remedy.flag('--accept-loss')}, and choose with ${remedy.flag('--to')}.`,
     },
     { hadNoEffect: true },
   )
@@ -113,14 +109,8 @@ function whyNotDown(cluster: ClusterSnapshot, [id]: readonly string[]): Explanat
   if (id === undefined) return null
   const name = memberName(cluster, id)
   return {
-    message: text(
-      `${name} is in a group, so a bootstrap would form a second one.`,
-      `${name} 已在组中，引导会形成第二个组。`,
-    ),
-    advice: text(
-      'Start the other members. If that group is stuck, stop its members first.',
-      '请启动其他成员。若该组已卡住，请先停止其成员。',
-    ),
+    message: t`${name} is in a group, so a bootstrap would form a second one.`,
+    advice: t`Start the other members. If that group is stuck, stop its members first.`,
   }
 }
 
@@ -150,7 +140,7 @@ function stepsOf(
     {
       id: 'choose',
       memberId: null,
-      title: text('Compare the positions, and choose the first member', '比较各成员的位置，选出第一个成员'),
+      title: t`Compare the positions, and choose the first member`,
       command: '',
       changesTopology: true,
       async send(context) {
@@ -160,14 +150,11 @@ function stepsOf(
         const at = positions.find((each) => each.id === id)?.position?.slice(0, 300)
         const left = namesOf(all.filter((each) => !chosen.some((one) => one.id === each.id)))
         context.remember(CHOSEN, chosen.map((each) => each.id).join('\n'))
-        context.report(text(`The group restarts from ${name}, at ${at}.`, `该组将从 ${name} 重启，位置为 ${at}。`))
+        context.report(t`The group restarts from ${name}, at ${String(at)}.`)
         if (left !== '')
           context.report(
             joined(
-              text(
-                `Left out, with writes that may be lost: ${left}. Such a member must not join as it is, also at a reboot.`,
-                `以下成员留在组外，可能含有丢失的写入：${left}。此类成员不得原样加入，主机重启时也不例外。`,
-              ),
+              t`Left out, with writes that may be lost: ${left}. Such a member must not join as it is, also at a reboot.`,
               wayBack,
             ),
           )
@@ -176,7 +163,7 @@ function stepsOf(
     {
       id: 'bootstrap',
       memberId: null,
-      title: text('Form the group on that member', '在该成员上建立组'),
+      title: t`Form the group on that member`,
       command: [...new Set(members.map(({ lead }) => lead.command))].join('\n'),
       timeoutMs: FORM_TIMEOUT_MS,
       isPointOfNoReturn: true,
@@ -202,10 +189,7 @@ function stepsOf(
       ...join,
       id: `${i + 1}.join`,
       memberId: id,
-      title: text(
-        `Let ${name} join, unless it is the first or could lose writes`,
-        `让 ${name} 加入（除非它是第一个成员，或可能丢失写入）`,
-      ),
+      title: t`Let ${name} join, unless it is the first or could lose writes`,
       timeoutMs: JOIN_TIMEOUT_MS,
       isSafePoint: true,
       isDone: async (context) => !chosenIn(context).includes(id) || join.isDone(context),
@@ -215,19 +199,16 @@ function stepsOf(
 
 export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, readonly Finding<Facts>[]> => ({
   id: 'bootstrap',
-  title: text('Bootstrap', '引导'),
-  description: text(
-    'Restarts a group that is wholly down, from its most advanced member.',
-    '从进度最新的成员重启已完全停机的组。',
-  ),
+  title: t`Bootstrap`,
+  description: t`Restarts a group that is wholly down, from its most advanced member.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'optional' },
   worksWhenDown: true,
   whyNot: (cluster) =>
     kind.isGroup(cluster) === false
       ? {
-          message: text('Only Galera and Group Replication need a bootstrap.', '只有 Galera 和组复制需要引导。'),
-          advice: text('Start the primary, and then its replicas.', '请先启动主节点，再启动其副本。'),
+          message: t`Only Galera and Group Replication need a bootstrap.`,
+          advice: t`Start the primary, and then its replicas.`,
         }
       : whyNotDown(cluster, kind.inside(cluster)),
   inspect: (context, cluster) =>
@@ -238,10 +219,7 @@ export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, rea
           (facts) => ({ member, facts }),
           (error: Error) => ({ member, why: reasonOf(error) }),
         )
-        return withTimeoutOr(finding, INSPECT_TIMEOUT_MS, {
-          member,
-          why: text('Its host does not answer.', '其主机没有响应。'),
-        })
+        return withTimeoutOr(finding, INSPECT_TIMEOUT_MS, { member, why: t`Its host does not answer.` })
       }),
     ),
   plan(cluster, request, findings) {
@@ -249,40 +227,26 @@ export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, rea
       'facts' in each ? { ...each.member, ...kind.participant(cluster, each.member, each.facts, request) } : [],
     )
     const doubts = findings.flatMap((each) =>
-      'why' in each
-        ? joined(text(`The position of ${each.member.name} is unknown.`, `${each.member.name} 的位置未知。`), each.why)
-        : [],
+      'why' in each ? joined(t`The position of ${each.member.name} is unknown.`, each.why) : [],
     )
     if (!members.some(({ id }) => (request.to ?? id) === id))
       return { code: 'no-candidate', message: joined(...doubts) } satisfies Refusal
     if (members.some(({ seeds }) => seeds > findings.length))
-      doubts.push(
-        text('The configuration names more members than Quorate knows.', '配置中列出的成员多于 Quorate 已知的成员。'),
-      )
+      doubts.push(t`The configuration names more members than Quorate knows.`)
     const [canLose, names] = [doubts.length > 0 || request.acceptLoss === true, namesOf(members)]
     const to = request.to && memberName(cluster, request.to)
-    const risk = text(
-      'A member that is left out may have later transactions, which are lost. Make sure that it is stopped, or there may be two groups.',
-      '被排除的成员可能有更新的事务，这些事务将丢失。请确认它已停止，否则可能出现两个组。',
-    )
+    const risk = t`A member that is left out may have later transactions, which are lost. Make sure that it is stopped, or there may be two groups.`
     const check = async (context: SqlContext): Promise<Explanation | null> =>
       whyNotDown(cluster, kind.inside(await context.observe()))
     return {
-      summary: to
-        ? text(`The group restarts from ${to}.`, `该组将从 ${to} 重启。`)
-        : text(`The group restarts from the most advanced of ${names}.`, `该组将从 ${names} 中进度最新的成员重启。`),
+      summary: to ? t`The group restarts from ${to}.` : t`The group restarts from the most advanced of ${names}.`,
       risk: canLose ? 'can-lose-data' : 'none',
       ...(canLose && { loss: joined(...doubts, risk) }),
       tolerates: { during: 0, after: canLose ? null : Math.floor((members.length - 1) / 2) },
-      undo: text('None, once the group takes writes.', '该组开始接受写入后即无法撤销。'),
+      undo: t`None, once the group takes writes.`,
       isPersistent: true,
       conditions: [
-        {
-          code: 'group-down',
-          text: text('No member is in a group', '没有成员在组中'),
-          timeoutMs: INSPECT_TIMEOUT_MS,
-          check,
-        },
+        { code: 'group-down', text: t`No member is in a group`, timeoutMs: INSPECT_TIMEOUT_MS, check },
         ...mergeConditions(members.flatMap(({ conditions }) => conditions)),
       ],
       steps: stepsOf(members, cluster.moment.expected, kind, request),

@@ -1,7 +1,6 @@
 /** What a primary has that replication does not pass on: semi-synchronous settings, events, and durability. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
-import { text } from '#console/operations/verb'
+import { t, type Translations } from '#core/base'
 import { FIELDS, rows } from '../responses'
 import type { SqlContext } from './control'
 import { needsLock, setGlobal, type SqlStep, type ReplicationDialect, type Roles, type Settings } from './dialect'
@@ -75,24 +74,12 @@ function setScheduler(
 }
 
 export const stopEvents = ({ dialect, primary }: Roles): SqlStep => ({
-  ...setScheduler(
-    dialect,
-    'stop-events',
-    primary,
-    'OFF',
-    text(`Stop the events of ${primary.name}`, `停止 ${primary.name} 的事件`),
-  ),
+  ...setScheduler(dialect, 'stop-events', primary, 'OFF', t`Stop the events of ${primary.name}`),
   undo: (context) => context.control(primary.id).change(context, ...setGlobal({ event_scheduler: 'ON' })),
 })
 
 export const startEvents = ({ dialect, candidate }: Roles): SqlStep => ({
-  ...setScheduler(
-    dialect,
-    'start-events',
-    candidate,
-    'ON',
-    text(`Start the event scheduler of ${candidate.name}`, `启动 ${candidate.name} 的事件调度器`),
-  ),
+  ...setScheduler(dialect, 'start-events', candidate, 'ON', t`Start the event scheduler of ${candidate.name}`),
   isOptional: true,
 })
 
@@ -101,14 +88,8 @@ export function eventWarnings({ name, server }: Server, events: readonly string[
   if (events?.length === 0 || (events === null && server.event_scheduler !== 'ON')) return []
   return [
     events === null
-      ? text(
-          `Events stay disabled on ${name}, and could not be listed. The check timed out, or needs GRANT EVENT ON *.*.`,
-          `${name} 上的事件将保持禁用，但无法列出这些事件。此检查超时，或需要 GRANT EVENT ON *.*。`,
-        )
-      : text(
-          `These events will not run until you enable them on ${name} with ALTER EVENT … ENABLE, and event_scheduler is ON: ${shortList(events)}.`,
-          `以下事件在 ${name} 上用 ALTER EVENT … ENABLE 启用且 event_scheduler 为 ON 之前不会运行：${shortList(events)}。`,
-        ),
+      ? t`Events stay disabled on ${name}, and could not be listed. The check timed out, or needs GRANT EVENT ON *.*.`
+      : t`These events will not run until you enable them on ${name} with ALTER EVENT … ENABLE, and event_scheduler is ON: ${shortList(events)}.`,
   ]
 }
 
@@ -121,22 +102,13 @@ export function carryOverWarnings({ primary, candidate }: Roles, { events, binlo
   const files = [Master_SSL_CA_File, Master_SSL_CA_Path, Master_SSL_Cert, Master_SSL_Key].filter(Boolean).join(', ')
   const warnings = [
     ...eventWarnings(candidate, running && running.filter((each) => !events.candidate?.includes(each))),
-    ...weaker.map((name) =>
-      text(
-        `${candidate.name} is less durable: ${name} is ${candidate.server[name]} there, and 1 on ${primary.name}.`,
-        `${candidate.name} 的持久性较低：其 ${name} 为 ${candidate.server[name]}，而 ${primary.name} 上为 1。`,
-      ),
+    ...weaker.map(
+      (name) =>
+        t`${candidate.name} is less durable: ${name} is ${String(candidate.server[name])} there, and 1 on ${primary.name}.`,
     ),
     Boolean(binlogFilter) &&
-      text(
-        `${primary.name} runs with ${binlogFilter}. What it does not log is missing on ${candidate.name}.`,
-        `${primary.name} 以 ${binlogFilter} 运行。它未记录的数据在 ${candidate.name} 上不存在。`,
-      ),
-    files !== '' &&
-      text(
-        `To replicate over TLS as ${candidate.name} did, ${primary.name} needs these files: ${files}.`,
-        `${primary.name} 要像 ${candidate.name} 那样通过 TLS 复制，需要这些文件：${files}。`,
-      ),
+      t`${primary.name} runs with ${String(binlogFilter)}. What it does not log is missing on ${candidate.name}.`,
+    files !== '' && t`To replicate over TLS as ${candidate.name} did, ${primary.name} needs these files: ${files}.`,
   ]
   return warnings.filter((each) => each !== false)
 }

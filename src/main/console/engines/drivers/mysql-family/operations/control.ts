@@ -3,8 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { escape } from 'mysql2'
 import * as v from 'valibot'
 import type { Login } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
-import { OperationError, text, type Context } from '#console/operations/verb'
+import { OperationError, type Context } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import type { ConnectionConfig, ControlConfig } from '#console/engines/engine'
@@ -250,11 +251,8 @@ export class SqlControl {
     if (isOwn) throw new Error(`An earlier statement is still running on ${this.endpoint}`)
     throw new OperationError(
       {
-        message: text(`Another console is changing ${this.endpoint}.`, `另一个控制台正在变更 ${this.endpoint}。`),
-        advice: text(
-          `Wait until it has finished. SELECT IS_USED_LOCK('${OPERATION_LOCK}') shows its session.`,
-          `请等待其完成。SELECT IS_USED_LOCK('${OPERATION_LOCK}') 可显示其会话。`,
-        ),
+        message: t`Another console is changing ${this.endpoint}.`,
+        advice: t`Wait until it has finished. SELECT IS_USED_LOCK('${OPERATION_LOCK}') shows its session.`,
       },
       { hadNoEffect: true },
     )
@@ -263,16 +261,13 @@ export class SqlControl {
   #rethrow(error: unknown, hadNoEffect = true): never {
     const { endpoint, user } = this
     if (error instanceof DriverError && error.connectionError.reachability === 'auth-failed') {
-      const message = text(`${endpoint} rejects the login of ${user}.`, `${endpoint} 拒绝了 ${user} 的登录。`)
-      const advice = text(
-        'Create the user there, or correct the login with: quorate cluster operator',
-        '请在该成员上创建此用户，或用 quorate cluster operator 更正账号。',
-      )
+      const message = t`${endpoint} rejects the login of ${user}.`
+      const advice = t`Create the user there, or correct the login with: quorate cluster operator`
       throw new OperationError({ message, advice }, { hadNoEffect })
     }
     const { errno = 0, sqlState, message: reply } = error as MysqlError
     if (sqlState === undefined || INTERRUPTED.includes(errno)) throw error
-    const message = text(`${endpoint} rejects a statement: ${reply}.`, `${endpoint} 拒绝了一条语句：${reply}。`)
+    const message = t`${endpoint} rejects a statement: ${reply}.`
     throw new OperationError({ message, advice: adviceFor(errno, user) }, { hadNoEffect })
   }
 }
@@ -280,13 +275,10 @@ export class SqlControl {
 const killSession = (client: Client, id: string): Promise<unknown> =>
   ignoreErrnos([ERRNO.noSuchThread], client.query(`KILL CONNECTION ${v.parse(FIELDS.digits, id)}`))
 
-function adviceFor(errno: number, user: string): ReturnType<typeof text> {
+function adviceFor(errno: number, user: string): Translations {
   if (errno === ERRNO.lockTimeout)
-    return text(
-      'A long write or LOCK TABLES is in the way. Find it in SHOW PROCESSLIST, and plan again once it has ended.',
-      '有耗时的写入或 LOCK TABLES 造成阻塞。请在 SHOW PROCESSLIST 中找到它，待其结束后重新生成计划。',
-    )
+    return t`A long write or LOCK TABLES is in the way. Find it in SHOW PROCESSLIST, and plan again once it has ended.`
   return errno === ERRNO.denied || errno === ERRNO.tableDenied
-    ? text(`Grant ${user} what the condition "privileges" names.`, `请授予 ${user} 条件“privileges”中列出的权限。`)
-    : text('Check its error log.', '请检查其错误日志。')
+    ? t`Grant ${user} what the condition "privileges" names.`
+    : t`Check its error log.`
 }

@@ -1,8 +1,9 @@
 /** The steps of a switchover on the old primary: stopping its writes, and making it a replica. */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { isDown } from '#core/observation'
 import { namesOf } from '#console/operations/members'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { isIoRunning } from '../channels'
 import { quote, type SqlContext } from './control'
 import { needsLock, semiSyncName, setGlobal, type SqlStep, type Roles } from './dialect'
@@ -23,10 +24,7 @@ export const WHILE_PAUSED_MS = 600_000
 /** The server gives up by itself, also if the console is gone: other writes queue behind a lock request. */
 const limitLockWait = (context: SqlContext): string =>
   `SET SESSION lock_wait_timeout = ${Math.max(1, Math.ceil(context.pauseLeftMs() / 1_000))}`
-const LONG_WRITE = text(
-  'Look for a long write or LOCK TABLES in SHOW PROCESSLIST, and plan again once it has ended.',
-  '请在 SHOW PROCESSLIST 中查找耗时的写入或 LOCK TABLES，待其结束后重新生成计划。',
-)
+const LONG_WRITE = t`Look for a long write or LOCK TABLES in SHOW PROCESSLIST, and plan again once it has ended.`
 
 interface Survey {
   /** Why the primary is no longer the only one that may accept writes, or null. */
@@ -50,19 +48,9 @@ async function survey(
     if (hasLeft(each, now)) return [otherSource(each)]
     const hasWritten =
       !now.sources.some(isIoRunning) && dialect.gtids.hasErrant(now, own) && !dialect.gtids.hasErrant(each, own)
-    return hasWritten
-      ? [
-          {
-            message: text(`${each.name} has accepted writes of its own.`, `${each.name} 已接受了本地写入。`),
-            advice: REPLAN,
-          },
-        ]
-      : []
+    return hasWritten ? [{ message: t`${each.name} has accepted writes of its own.`, advice: REPLAN }] : []
   })
-  const demoted = {
-    message: text(`${primary.name} has become a replica.`, `${primary.name} 已成为副本。`),
-    advice: REPLAN,
-  }
+  const demoted = { message: t`${primary.name} has become a replica.`, advice: REPLAN }
   return {
     reason: own.sources.length > 0 ? demoted : (reasons[0] ?? null),
     silent: replicas.filter((_, i) => !states[i]),
@@ -92,10 +80,7 @@ async function assertMayResume(context: SqlContext, roles: Roles): Promise<void>
   // The error of an unattended try is not shown.
   if (context.recall(AWAITED) === undefined)
     context.report(
-      text(
-        `The rollback had to wait for ${names}, which may have been promoted. If it still waits and none was, run SET GLOBAL read_only = 0 on ${name}.`,
-        `回滚不得不等待 ${names}，因为其可能已被提升。若仍在等待且确认未被提升，请在 ${name} 上运行 SET GLOBAL read_only = 0。`,
-      ),
+      t`The rollback had to wait for ${names}, which may have been promoted. If it still waits and none was, run SET GLOBAL read_only = 0 on ${name}.`,
     )
   context.remember(AWAITED, names)
   throw new Error(`No response from ${names}`)
@@ -108,7 +93,7 @@ export function setReadOnly(roles: Roles): SqlStep {
   return {
     id: 'read-only',
     memberId: id,
-    title: text(`Make ${name} read-only`, `将 ${name} 设为只读`),
+    title: t`Make ${name} read-only`,
     command: [command, ...persistStatements(dialect, true)].join('\n'),
     pausesWrites: true,
     // A restart of the server may end it.
@@ -139,7 +124,7 @@ export function lock({ id, name }: Member): SqlStep {
   return {
     id: 'lock',
     memberId: id,
-    title: text(`Block privileged writes on ${name}`, `阻止 ${name} 上的特权写入`),
+    title: t`Block privileged writes on ${name}`,
     command,
     lapses: true,
     advice: LONG_WRITE,
@@ -156,7 +141,7 @@ export function disconnect({ dialect, primary }: Roles): SqlStep {
   return {
     id: 'disconnect',
     memberId: id,
-    title: text(`Disconnect the clients of ${name}`, `断开 ${name} 的客户端`),
+    title: t`Disconnect the clients of ${name}`,
     command: `KILL CONNECTION <each client session>${needsLock(dialect) ? '\nUNLOCK TABLES' : ''}`,
     isOptional: true,
     timeoutMs: DEMOTE_TIMEOUT_MS,
@@ -193,7 +178,7 @@ export function demote(roles: Roles, user: string, delaySeconds = 0): SqlStep {
   return {
     id: 'demote',
     memberId: id,
-    title: text(`Make ${name} a replica of ${candidate.name}`, `让 ${name} 成为 ${candidate.name} 的副本`),
+    title: t`Make ${name} a replica of ${candidate.name}`,
     command: [
       ...persistStatements(dialect, true),
       ...statements(setGlobal(settings), '<its last position>', '<password>'),

@@ -1,5 +1,5 @@
 /** What differs between MariaDB and MySQL in a switchover, a failover and a restart. */
-import type { Translations } from '#contract/engines'
+import type { Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { ClusterSnapshot, Condition, Step } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'

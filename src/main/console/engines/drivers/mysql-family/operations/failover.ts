@@ -1,5 +1,5 @@
 /** The verb `failover`: promotes the replica that has received the most of a primary that has failed. */
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { isUnknown, type NodeObservation } from '#core/observation'
@@ -7,8 +7,14 @@ import { commandFailure } from '#console/operations/command-failure'
 import { FENCED, fencedCondition } from '#console/operations/fenced-condition'
 import { namesOf, noResponse } from '#console/operations/members'
 import { whyReactivated } from '#console/operations/restart/transition'
-import { joined, memberName, OperationError, text } from '#console/operations/verb'
-import type { ClusterSnapshot, Condition, Verb, VerbRequest } from '#console/operations/verb'
+import {
+  memberName,
+  OperationError,
+  type ClusterSnapshot,
+  type Condition,
+  type Verb,
+  type VerbRequest,
+} from '#console/operations/verb'
 import { isIoRunning } from '../channels'
 import { permitted } from './accounts'
 import { eventWarnings } from './carry-over'
@@ -36,10 +42,7 @@ const STOP_TIMEOUT_MS = 60_000
 const RELAY_LOG_TIMEOUT_MS = 600_000
 /** STOP SLAVE on a semi-synchronous replica first tries to reach its source. */
 const DETACH_TIMEOUT_MS = 30_000
-const SWITCH_OVER = text(
-  'Plan a switchover, which loses nothing. If the primary has just failed, try again once its replicas have missed a heartbeat.',
-  '请改用不丢失数据的切换。如果主节点刚刚故障，请在副本错过一次心跳后重试。',
-)
+const SWITCH_OVER = t`Plan a switchover, which loses nothing. If the primary has just failed, try again once its replicas have missed a heartbeat.`
 
 /** The client errors of a source that cannot be reached. */
 const CONNECTION_ERRNOS = [2002, 2003, 2005, 2013]
@@ -79,14 +82,8 @@ function whyUnfit(dialect: ReplicationDialect, replica: Member, state: State): E
     !hasAppliedAll(dialect, state) && state.sources.some(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No')
   if (!isStuck) return whyIneligible(dialect, replica, state)
   return {
-    message: text(
-      `${replica.name} has received more than it has applied, and its SQL thread is stopped.`,
-      `${replica.name} 尚有已接收但未应用的事务，且其 SQL 线程已停止。`,
-    ),
-    advice: text(
-      `Run START ${dialect.keywords.replica} SQL_THREAD there, without stopping the IO thread: that can discard the relay log.`,
-      `请在其上运行 START ${dialect.keywords.replica} SQL_THREAD，且不要停止 IO 线程，否则中继日志可能被丢弃。`,
-    ),
+    message: t`${replica.name} has received more than it has applied, and its SQL thread is stopped.`,
+    advice: t`Run START ${dialect.keywords.replica} SQL_THREAD there, without stopping the IO thread: that can discard the relay log.`,
   }
 }
 
@@ -104,14 +101,11 @@ function select(
     .map((old) => ({ old, replicas: replicasOf(old, servers, members) }))
     .filter(({ replicas }) => replicas.some(({ id }) => to === undefined || id === to))
   if (found === undefined && primaries.length > 0 && !silent.some(({ id }) => id === to))
-    return noCandidate(
-      text(`${namesOf(primaries)} responds as a primary.`, `${namesOf(primaries)} 仍作为主节点响应。`),
-      SWITCH_OVER,
-    )
+    return noCandidate(t`${namesOf(primaries)} responds as a primary.`, SWITCH_OVER)
   if (another !== undefined)
     return noCandidate(
-      text('The replicas have different sources.', '各副本的复制源不同。'),
-      text('Name a replica of the failed primary with --to.', '请用 --to 指定故障主节点的一个副本。'),
+      t`The replicas have different sources.`,
+      t`Name a replica of the failed primary with ${remedy.flag('--to')}.`,
     )
   const replicas = bestFirst(dialect, found?.replicas ?? [])
   const candidate =
@@ -126,13 +120,8 @@ function select(
     }
   const name = to && memberName(cluster, to)
   return noCandidate(
-    name
-      ? text(`${name} does not respond as a replica of the failed primary.`, `${name} 没有作为故障主节点的副本响应。`)
-      : text('No replica of a known primary responds.', '没有已知主节点的副本响应。'),
-    text(
-      'Start the primary or a replica. The primary must be a member, so attach the cluster while it runs.',
-      '请启动主节点或副本。主节点必须是成员，因此请在其运行时接入集群。',
-    ),
+    name ? t`${name} does not respond as a replica of the failed primary.` : t`No replica of a known primary responds.`,
+    t`Start the primary or a replica. The primary must be a member, so attach the cluster while it runs.`,
   )
 }
 
@@ -158,12 +147,8 @@ async function whyNotFailed(
   const replicas = [candidate, ...siblings]
   const [own, ...states] = await Promise.all([old, ...replicas].map((each) => stateOrNull(context, dialect, each)))
   const hearing = replicas.find((each, i) => hears(cluster, old, each, states[i] ?? null))
-  if (hearing)
-    return {
-      message: text(`${hearing.name} still hears ${old.name}.`, `${hearing.name} 仍能收到 ${old.name} 的消息。`),
-      advice: SWITCH_OVER,
-    }
-  if (own) return { message: text(`${old.name} still responds.`, `${old.name} 仍有响应。`), advice: SWITCH_OVER }
+  if (hearing) return { message: t`${hearing.name} still hears ${old.name}.`, advice: SWITCH_OVER }
+  if (own) return { message: t`${old.name} still responds.`, advice: SWITCH_OVER }
   const promoted = siblings.find((each, i) => {
     const state = states[i + 1]
     return state && isPromoted(each, state)
@@ -187,14 +172,8 @@ async function whyNotBest(context: SqlContext, { dialect, candidate, siblings }:
     (ahead === undefined
       ? null
       : {
-          message: text(
-            `${ahead.name} has transactions that ${candidate.name} lacks.`,
-            `${ahead.name} 拥有 ${candidate.name} 所缺少的事务。`,
-          ),
-          advice: text(
-            `Fail over to ${ahead.name}, and switch over afterwards.`,
-            `请先故障转移到 ${ahead.name}，之后再切换。`,
-          ),
+          message: t`${ahead.name} has transactions that ${candidate.name} lacks.`,
+          advice: t`Fail over to ${ahead.name}, and switch over afterwards.`,
         })
   )
 }
@@ -208,10 +187,7 @@ function staysFenced(old: Member, service: ClusterSnapshot['services'][string] |
       await fenced.check(context)
       const reason = service && (await whyReactivated((script) => context.shell(old.id, script), service))
       if (!reason) return null
-      const waiver = text(
-        `Or stop both yourself, and confirm that with --waive ${FENCED}.`,
-        `或手动停止两者，并用 --waive ${FENCED} 确认。`,
-      )
+      const waiver = t`Or stop both yourself, and confirm that with ${remedy.flag('--waive', FENCED)}.`
       throw new OperationError({ message: reason.message, advice: joined(reason.advice, waiver) })
     },
   }
@@ -219,14 +195,11 @@ function staysFenced(old: Member, service: ClusterSnapshot['services'][string] |
 
 function stop({ id, name }: Member, service: ClusterSnapshot['services'][string]): SqlStep {
   const { host, stop: command } = service
-  const advice = text(
-    `Stop it yourself, and plan again with --waive ${FENCED}.`,
-    `请手动停止它，然后加上 --waive ${FENCED} 重新生成计划。`,
-  )
+  const advice = t`Stop it yourself, and plan again with ${remedy.flag('--waive', FENCED)}.`
   return {
     id: 'stop-primary',
     memberId: id,
-    title: text(`Stop ${name}`, `停止 ${name}`),
+    title: t`Stop ${name}`,
     command,
     host,
     timeoutMs: STOP_TIMEOUT_MS,
@@ -243,7 +216,7 @@ function stop({ id, name }: Member, service: ClusterSnapshot['services'][string]
 const applyRelayLog = ({ dialect, candidate }: Roles): SqlStep => ({
   id: 'apply-relay-log',
   memberId: candidate.id,
-  title: text(`Wait until ${candidate.name} has applied what it received`, `等待 ${candidate.name} 应用完已接收的事务`),
+  title: t`Wait until ${candidate.name} has applied what it received`,
   command: '',
   timeoutMs: RELAY_LOG_TIMEOUT_MS,
   async isDone(context) {
@@ -269,17 +242,11 @@ function lossOf({ dialect, old, candidate, siblings }: Roles, response: NodeObse
   )
   const at = response && new Date(response.atMs).toISOString().replace(/\.\d+/, '')
   return joined(
-    text(
-      `Every write after GTID ${end}, the last that ${candidate.name} received, is lost.`,
-      `${candidate.name} 最后收到的是 GTID ${end}，此后的所有写入都将丢失。`,
-    ),
+    t`Every write after GTID ${end}, the last that ${candidate.name} received, is lost.`,
     seen === undefined
-      ? text(`How far ${old.name} got is unknown.`, `${old.name} 写到了何处未知。`)
-      : text(
-          `${old.name} was at ${seen} when it last responded (${at}); what it wrote later is unknown.`,
-          `${old.name} 最后一次响应时（${at}）位于 ${seen}，此后的写入情况未知。`,
-        ),
-    text(`Transactions known to be lost: ${known}.`, `已知丢失的事务数：${known}。`),
+      ? t`How far ${old.name} got is unknown.`
+      : t`${old.name} was at ${seen} when it last responded (${String(at)}); what it wrote later is unknown.`,
+    t`Transactions known to be lost: ${known}.`,
   )
 }
 
@@ -305,25 +272,16 @@ function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): T
   if (!isSemiSync && (isSource || !isReplica)) return []
   return [
     isSemiSync
-      ? text(
-          `${name} will be semi-synchronous with its own timeout, ${timeoutMs} ms.`,
-          `${name} 将使用半同步复制，超时沿用其自身的设置：${timeoutMs} ms。`,
-        )
-      : text(
-          `${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once one follows it.`,
-          `${name} 不会等待副本确认。如需半同步复制，请在有副本跟随后设置 ${semiSyncName(dialect, 'source')}。`,
-        ),
+      ? t`${name} will be semi-synchronous with its own timeout, ${timeoutMs} ms.`
+      : t`${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once one follows it.`,
   ]
 }
 
 /** Earlier releases stored only the servers. */
 export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts | readonly Server[]> => ({
   id: 'failover',
-  title: text('Fail over', '故障转移'),
-  description: text(
-    'Promotes a replica of a failed primary. Writes that it has not received are lost.',
-    '提升故障主节点的一个副本。该副本尚未收到的写入将会丢失。',
-  ),
+  title: t`Fail over`,
+  description: t`Promotes a replica of a failed primary. Writes that it has not received are lost.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'required' },
   whyNot: (cluster) => dialect.whyNoPromotion(cluster),
@@ -348,22 +306,13 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
       response?.extras?.[semiSyncName(dialect, 'source', 'status')] !== undefined &&
       isSource !== undefined &&
       siblings.filter((each) => dialect.semiSync(each).isReplica && !isStopped(each)).length >= replicaCount
-    const why = text(
-      'Of the replicas that may be promoted, it has received the most.',
-      '在可以提升的副本中，它接收的事务最多。',
-    )
+    const why = t`Of the replicas that may be promoted, it has received the most.`
     return {
-      summary: text(
-        `${candidate.name} replaces the failed primary ${old.name}.`,
-        `${candidate.name} 将取代故障的主节点 ${old.name}。`,
-      ),
+      summary: t`${candidate.name} replaces the failed primary ${old.name}.`,
       candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
       tolerates: { during: 0, after: siblings.length === 0 ? 0 : null },
       loss: lossOf(roles, response),
-      undo: text(
-        `None. ${old.name} has the only copy of the lost writes, so keep its binary logs before you rebuild it.`,
-        `无法撤销。丢失的写入只存在于 ${old.name} 上，重建之前请保留其二进制日志。`,
-      ),
+      undo: t`None. ${old.name} has the only copy of the lost writes, so keep its binary logs before you rebuild it.`,
       warnings: [
         ...warnings,
         ...semiSyncWarnings(roles, isSemiSync),
@@ -373,16 +322,13 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
       conditions: [
         {
           code: 'primary-failed',
-          text: text(`No replica hears ${old.name}`, `没有副本能收到 ${old.name} 的消息`),
+          text: t`No replica hears ${old.name}`,
           check: (context) => whyNotFailed(context, cluster, roles),
         },
         staysFenced(old, service),
         {
           code: 'candidate-ready',
-          text: text(
-            `${candidate.name} has received the most, and may be promoted`,
-            `${candidate.name} 接收的事务最多，且可以被提升`,
-          ),
+          text: t`${candidate.name} has received the most, and may be promoted`,
           check: (context) => whyNotBest(context, roles),
         },
         permitted([

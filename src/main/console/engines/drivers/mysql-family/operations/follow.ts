@@ -1,8 +1,9 @@
 /** Makes a running, read-only server a replica of the leader. */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import type { Rejoin } from '#console/operations/repair/hook'
 import { useRejoin } from '#console/operations/repair/request'
-import { OperationError, text, type Condition } from '#console/operations/verb'
+import { OperationError, type Condition } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import type { SqlContext, SqlControl } from './control'
@@ -50,8 +51,8 @@ export async function readSource(
   const own = servers.find(({ id }) => id === member.id)?.sources ?? []
   if (own.length > 1)
     throw new OperationError({
-      message: text(`${member.name} has several sources.`, `${member.name} 有多个复制源。`),
-      advice: text('Repair each of its channels by hand.', '请手动修复它的各个复制通道。'),
+      message: t`${member.name} has several sources.`,
+      advice: t`Repair each of its channels by hand.`,
     })
   const model = [...own, ...servers.flatMap(({ sources }) => sources)].find((each) => follows(each, leader))
   const [hasTls] = await readColumn(context.control(leader.id), HAS_TLS)
@@ -86,27 +87,16 @@ export async function whyDiverged(
 ): Promise<Explanation | null> {
   const { cluster, member, leader } = repair
   if (!(await hasDiverged(context, dialect, memberIn(cluster, member), memberIn(cluster, leader)))) return null
-  return {
-    message: text(
-      `${member.name} has transactions that ${leader.name} lacks.`,
-      `${member.name} 拥有 ${leader.name} 所缺少的事务。`,
-    ),
-    advice: useRejoin(repair),
-  }
+  return { message: t`${member.name} has transactions that ${leader.name} lacks.`, advice: useRejoin(repair) }
 }
 
 export const hasReplicationLogin = ({ cluster, member: { name } }: Rejoin): Condition<SqlControl> => {
   const command = 'quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE'
   return {
     code: 'replication-login',
-    text: text(`${name} has a login to replicate with`, `${name} 有用于复制的账号`),
+    text: t`${name} has a login to replicate with`,
     check: () =>
-      cluster.replicationUser === null
-        ? {
-            message: text('None is set.', '尚未设置。'),
-            advice: text(`Set it with: ${command}`, `请用此命令设置：${command}`),
-          }
-        : null,
+      cluster.replicationUser === null ? { message: t`None is set.`, advice: t`Set it with: ${command}` } : null,
   }
 }
 
@@ -125,7 +115,7 @@ export function followStep(
   return {
     id: 'follow',
     memberId: member.id,
-    title: text(`Make ${member.name} a replica of ${leader.name}`, `让 ${member.name} 成为 ${leader.name} 的副本`),
+    title: t`Make ${member.name} a replica of ${leader.name}`,
     command: `STOP ${replica}\n${change} TO ${dialect.sourceOptions(address, channel).join(', ')}, <login and TLS>\nSTART ${replica}`,
     advice: followAdvice(dialect, member),
     async send(context) {
@@ -159,11 +149,8 @@ export async function whyNotReplicating(
   if (failed === undefined) return whyNotApplying(replication, member, sources)
   if (failed.Slave_IO_Running !== 'No') throw new Error(failed.Last_IO_Error)
   return {
-    message: text(
-      `${member.name} cannot replicate: ${failed.Last_IO_Error}`,
-      `${member.name} 无法复制：${failed.Last_IO_Error}`,
-    ),
-    advice: text('Remove the cause, or rejoin it with --rebuild.', '请排除原因，或使用 --rebuild 让它重新加入。'),
+    message: t`${member.name} cannot replicate: ${failed.Last_IO_Error}`,
+    advice: t`Remove the cause, or rejoin it with --rebuild.`,
   }
 }
 

@@ -1,6 +1,6 @@
 /** Work and data that an operation would discard. Each reader resolves to the warnings of the plan. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { formatDuration } from '#core/observe'
 import { askOrNull } from '#console/operations/members'
 import { text } from '#console/operations/verb'
@@ -45,10 +45,7 @@ export async function transactionWarnings(context: SqlContext, member: Member): 
   )
   if (found === null)
     return [
-      text(
-        `Open write transactions on ${name} could not be listed, and would be aborted. The check timed out, or needs GRANT PROCESS ON *.*.`,
-        `无法列出 ${name} 上未提交的写事务，它们将被中止。此检查超时，或需要 GRANT PROCESS ON *.*。`,
-      ),
+      t`Open write transactions on ${name} could not be listed, and would be aborted. The check timed out, or needs GRANT PROCESS ON *.*.`,
     ]
   if (found.length === 0) return []
   const list = (session: string): string =>
@@ -75,20 +72,10 @@ export async function volatileTableWarnings(context: SqlContext, member: Member)
   const [list, temporary] = [shortList(tables ?? []), Number(counters?.[0]?.Value)]
   const warnings = [
     tables === null &&
-      text(
-        'A restart empties MEMORY tables, which could not be listed. The check timed out, or needs GRANT SHOW VIEW ON *.*.',
-        '重启会清空 MEMORY 表，但无法列出这些表。此检查超时，或需要 GRANT SHOW VIEW ON *.*。',
-      ),
-    list !== '' &&
-      text(
-        `The restart empties these MEMORY tables on ${name}, which can break its replication: ${list}.`,
-        `重启会清空 ${name} 上的这些 MEMORY 表，可能导致其复制中断：${list}。`,
-      ),
+      t`A restart empties MEMORY tables, which could not be listed. The check timed out, or needs GRANT SHOW VIEW ON *.*.`,
+    list !== '' && t`The restart empties these MEMORY tables on ${name}, which can break its replication: ${list}.`,
     temporary > 0 &&
-      text(
-        `Replication on ${name} has open temporary tables (${temporary}). After the restart, it stops at a statement that uses one.`,
-        `${name} 的复制打开了 ${temporary} 个临时表。重启后，遇到使用这些表的语句时复制会停止。`,
-      ),
+      t`Replication on ${name} has open temporary tables (${temporary}). After the restart, it stops at a statement that uses one.`,
   ]
   return warnings.filter((each) => each !== false)
 }

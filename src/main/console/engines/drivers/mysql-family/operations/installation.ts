@@ -1,14 +1,14 @@
 /** A server as it is set up on its host: its options, its files, and how to make it start read-only. */
 import path from 'node:path'
 import type { Explanation } from '#contract/plans'
-import { present } from '#core/base'
+import { present, t } from '#core/base'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import type { Named, Repair, Target } from '#console/operations/repair/hook'
 import { directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { appendSetting, unknownConfiguration, type Preparation } from '#console/operations/repair/start-role'
 import { hostStep } from '#console/operations/repair/steps'
-import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
 import type { RepairDialect, StoredOptions } from './repair-dialect'
 import { isOn, readLaunch, readOptions, readPidFile, runnerOf, seriesOf, type Launch } from './start-options'
@@ -114,14 +114,8 @@ function missingOptions(
 }
 
 const startsWritable = ({ member: { name } }: Repair, line: string): Explanation => ({
-  message: text(
-    `${name} would start without ${line}, and could take writes.`,
-    `${name} 启动时没有 ${line}，可能会接受写入。`,
-  ),
-  advice: text(
-    `Add --${line} to its start command, and make a new plan.`,
-    `请在其启动命令中加入 --${line}，然后重新生成计划。`,
-  ),
+  message: t`${name} would start without ${line}, and could take writes.`,
+  advice: t`Add --${line} to its start command, and make a new plan.`,
 })
 
 /** Makes a stopped server start read-only. The last step reads its options again. */
@@ -131,7 +125,7 @@ export function fence(dialect: RepairDialect, target: Target, installation: Inst
     file === undefined ? [] : appendSetting<SqlControl>(target, option.replaceAll('_', '-'), file, ['[mysqld]', line]),
   )
   const stuck = missing.find(({ file }) => file === undefined)
-  const title = text(`Make sure that ${name} starts read-only`, `确保 ${name} 以只读状态启动`)
+  const title = t`Make sure that ${name} starts read-only`
   const persist = hostStep<SqlControl>(target, {
     id: 'fence',
     title,
@@ -142,7 +136,7 @@ export function fence(dialect: RepairDialect, target: Target, installation: Inst
       ...additions.flatMap(({ conditions }) => conditions),
       {
         code: 'starts-read-only',
-        text: text(`${name} can start read-only`, `${name} 能以只读状态启动`),
+        text: t`${name} can start read-only`,
         check: () => (stuck ? startsWritable(target, stuck.line) : null),
       },
     ],

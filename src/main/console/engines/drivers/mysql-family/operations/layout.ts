@@ -1,8 +1,8 @@
 /** Who replicates from whom, and which replica can be promoted. Pure. */
-import type { Translations } from '#contract/engines'
+import { remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { isIoRunning } from '../channels'
 import { REPLICATION_FILTERS, resolveReportedEndpoint, serverDisplayName } from '../responses'
@@ -71,24 +71,19 @@ export function whyIneligible(
 ): Explanation | null {
   const delay = sources.find(({ SQL_Delay }) => SQL_Delay > 0)?.SQL_Delay
   const filter = REPLICATION_FILTERS.find((column) => sources.some((source) => source[column]))
-  const because = (en: string, chinese: string): Explanation => ({
-    message: text(`${name} ${en}.`, `${name} ${chinese}。`),
-    advice: text('Change that, or choose another replica with --to.', '请更改该设置，或用 --to 选择其他副本。'),
+  const because = (why: Translations): Explanation => ({
+    message: t`${name} ${why}.`,
+    advice: t`Change that, or choose another replica with ${remedy.flag('--to')}.`,
   })
-  if (delay !== undefined)
-    return because(
-      `is delayed on purpose (${keywords.source}_DELAY=${delay})`,
-      `被有意延迟（${keywords.source}_DELAY=${delay}）`,
-    )
-  if (filter !== undefined) return because(`has only part of the data (${filter})`, `只有部分数据（${filter}）`)
-  if (sources.length > 1) return because('has several sources', '有多个复制源')
+  if (delay !== undefined) return because(t`is delayed on purpose (${keywords.source}_DELAY=${delay})`)
+  if (filter !== undefined) return because(t`has only part of the data (${filter})`)
+  if (sources.length > 1) return because(t`has several sources`)
   const off = (['log_bin', 'log_slave_updates', 'log_replica_updates'] as const).find((each) => server[each] === false)
-  if (off !== undefined)
-    return because(`runs without ${off}, so others could not catch up from it`, `未开启 ${off}，其他成员无法从它追赶`)
+  if (off !== undefined) return because(t`runs without ${off}, so others could not catch up from it`)
   const readOnly =
     innodbReadOnlyOption(server) ??
     (['transaction_read_only', 'tx_read_only', 'offline_mode'] as const).find((each) => server[each])
-  return readOnly === undefined ? null : because(`would reject writes (${readOnly})`, `会拒绝写入（${readOnly}）`)
+  return readOnly === undefined ? null : because(t`would reject writes (${readOnly})`)
 }
 
 const isLoopback = (host: string): boolean => host === 'localhost' || host === '::1' || host.startsWith('127.')

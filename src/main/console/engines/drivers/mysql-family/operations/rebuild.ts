@@ -1,12 +1,12 @@
 /** A new copy of the leader, for both engines. `copier/` has the ways to make it. */
 import path from 'node:path'
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import type { RepairStep } from '#console/operations/repair/hook'
 import { readHost, type Survey } from '#console/operations/repair/host'
 import { planCopy, setAsideStep } from '#console/operations/repair/replace-data'
 import { HOST_TIMEOUT_MS, hostStep, type SaveSize } from '#console/operations/repair/steps'
 import { groupsLedBy } from '#console/operations/restart/readiness'
-import { joined, text, type Condition } from '#console/operations/verb'
+import type { Condition } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
 import { unconfinedCondition } from './copier/confinement'
 import { FROM_BACKUP, type Copier, type CopyMethod, type Donor, type Rebuild } from './copier/copier'
@@ -101,7 +101,7 @@ export function planRebuild(
   const rehearsesStopped = method.connect !== undefined || groupsLedBy(target.cluster.moment, member.id).length > 0
   const setLogsAside = setAsideStep<SqlControl>(target, {
     id: 'set-logs-aside',
-    title: text(`Set the old binary logs of ${member.name} aside`, `将 ${member.name} 的旧二进制日志移到一旁`),
+    title: t`Set the old binary logs of ${member.name} aside`,
     script: SET_LOGS_ASIDE,
   })
   return {
@@ -111,25 +111,16 @@ export function planRebuild(
     conditions: [
       {
         code: 'copy-complete',
-        text: text('A copy holds all the data, exactly', '副本能精确包含全部数据'),
+        text: t`A copy holds all the data, exactly`,
         timeoutMs: HOST_TIMEOUT_MS,
         check: (context) =>
           outside === undefined
             ? method.whyInexact(context)
-            : {
-                message: text(
-                  `${member.name} keeps data outside ${datadir} (${outside}).`,
-                  `${member.name} 在 ${datadir} 之外存放数据（${outside}）。`,
-                ),
-                advice: FROM_BACKUP,
-              },
+            : { message: t`${member.name} keeps data outside ${datadir} (${outside}).`, advice: FROM_BACKUP },
       },
       {
         code: 'leader-reachable',
-        text: text(
-          `The login for changes reaches ${leader.name} from ${service.host}`,
-          `用于变更的账号能从 ${service.host} 连接 ${leader.name}`,
-        ),
+        text: t`The login for changes reaches ${leader.name} from ${service.host}`,
         command: reaches,
         timeoutMs: HOST_TIMEOUT_MS,
         check: (context) => readHost(context, target, `${secretsOf(context, rebuild)}\n${reaches}`).then(() => null),
@@ -140,7 +131,7 @@ export function planRebuild(
     steps: [
       hostStep(target, {
         id: 'keep-own-files',
-        title: text(`Keep the settings and certificates of ${member.name}`, `保留 ${member.name} 的设置和证书`),
+        title: t`Keep the settings and certificates of ${member.name}`,
         script: [...(hasLogsElsewhere ? [LIST_LOGS] : []), keepOwnFiles(options)].join('\n'),
       }),
       ...(rehearsesStopped ? rehearsal : []),

@@ -1,5 +1,5 @@
 /** `start`, `rejoin` and the count of lost writes, for MariaDB and MySQL. */
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
 import { readHost, survey, type Survey } from '#console/operations/repair/host'
@@ -14,7 +14,6 @@ import {
   startStep,
   stopStep,
 } from '#console/operations/repair/steps'
-import { joined, text } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { permitted } from './accounts'
 import type { SqlContext, SqlControl } from './control'
@@ -50,7 +49,7 @@ import { respondsIn, stateOrNull } from './state'
 /** A plan cannot wait for a long scan. The run that saves the writes does. */
 const SCAN_TIMEOUT_MS = 8_000
 
-const INCOMPLETE = text('Its data is missing or incomplete.', '其数据缺失或不完整。')
+const INCOMPLETE = t`Its data is missing or incomplete.`
 
 interface RejoinFacts {
   readonly source: Source
@@ -109,18 +108,11 @@ function whyCopy(
 ): Translations | null {
   const amount = amountOf(writes)
   if (found.isEmpty || found.isIncomplete) return INCOMPLETE
-  if (writes.listed !== undefined)
-    return text(
-      `It has diverged: ${name} lacks ${amount.en}, which will be saved first.`,
-      `它已分叉：${name} 缺少其 ${amount['zh-CN']}，这些写入会先被保存。`,
-    )
+  if (writes.listed !== undefined) return t`It has diverged: ${name} lacks ${amount}, which will be saved first.`
   if (writes.state !== 'none')
-    return text(
-      'It may have diverged: its binary logs are incomplete, or could not be decoded in time. They will be saved first.',
-      '它可能已分叉：其二进制日志不完整，或未能及时解码。这些日志会先被保存。',
-    )
-  if (lacksLogs) return text(`${name} has purged binary logs that it needs.`, `${name} 已清除它所需的二进制日志。`)
-  return request.rebuild ? text('A rebuild was requested.', '已要求重建。') : null
+    return t`It may have diverged: its binary logs are incomplete, or could not be decoded in time. They will be saved first.`
+  if (lacksLogs) return t`${name} has purged binary logs that it needs.`
+  return request.rebuild ? t`A rebuild was requested.` : null
 }
 
 async function inspect(
@@ -178,10 +170,7 @@ function plan(
   const delaySeconds = copy?.own?.delaySeconds ?? 0
   const follow = join ?? followStep(dialect, repair, source, copy && { delaySeconds })
   const shared = {
-    summary: text(
-      `${name} has not diverged, and follows ${leader.name} as it is.`,
-      `${name} 没有分叉，将直接跟随 ${leader.name}。`,
-    ),
+    summary: t`${name} has not diverged, and follows ${leader.name} as it is.`,
     warnings,
     conditions: [
       // The member has the leader's accounts.
@@ -202,7 +191,7 @@ function plan(
     const protect: SqlStep = {
       id: 'read-only',
       memberId: member.id,
-      title: text(`Make ${name} read-only`, `将 ${name} 设为只读`),
+      title: t`Make ${name} read-only`,
       command,
       changesTopology: true,
       send: (context) => context.control(member.id).change(context, 'SET SESSION lock_wait_timeout = 10', command),
@@ -237,23 +226,12 @@ function plan(
   const delayed = `${dialect.replication.keywords.source}_DELAY=${delaySeconds}`
   return {
     ...shared,
-    summary: joined(
-      text(`${name} is rebuilt from ${leader.name}.`, `将从 ${leader.name} 重新复制 ${name}。`),
-      copy.why,
-      rebuild.summary,
-    ),
+    summary: joined(t`${name} is rebuilt from ${leader.name}.`, copy.why, rebuild.summary),
     ...(rebuild.loss && { loss: rebuild.loss }),
     warnings: [
       ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
       ...rebuild.warnings,
-      ...(delaySeconds > 0
-        ? [
-            text(
-              `${name} keeps ${delayed}, but begins with the present data of ${leader.name}.`,
-              `${name} 会保留 ${delayed}，但将从 ${leader.name} 的当前数据开始。`,
-            ),
-          ]
-        : []),
+      ...(delaySeconds > 0 ? [t`${name} keeps ${delayed}, but begins with the present data of ${leader.name}.`] : []),
     ],
     conditions: [...conditions, ...rebuild.conditions],
     steps: [...rebuild.beforeStop, ...around(save, ...rebuild.steps)],

@@ -1,8 +1,8 @@
 /** What a restart forgets: settings that are not among the start options, and replication that is started by hand. */
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import { wholeConditions } from '#console/operations/repair/start-role'
 import type { RestartHook } from '#console/operations/restart/hook'
-import { joined, OperationError, text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Condition } from '#console/operations/verb'
 import { holdsAny, permitted } from './accounts'
 import { repairFor } from './bootstrap'
 import type { SqlContext, SqlControl } from './control'
@@ -75,17 +75,14 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
   const statements = (canPersist && dialect.persistence?.statements(settings)) || []
   const condition: Condition<SqlControl> = {
     code: STARTS_READ_ONLY,
-    text: text('No second member starts writable', '不会有第二个成员以可写状态启动'),
+    text: t`No second member starts writable`,
     command: 'cat <PID file> /proc/<PID>/cmdline /proc/<PID>/environ <option files>',
     canWaive: true,
     timeoutMs: CHECK_TIMEOUT_MS,
     async check(context) {
       const mode = await dialect.readStartMode(context, cluster, member)
       if (mode.isReadOnly === true || (mode.loadsPersisted && statements.length > 0)) return null
-      const grant = text(
-        `Or grant ${PERSIST_PRIVILEGE} to the login for changes, so that Quorate persists it.`,
-        `或授予用于变更的账号 ${PERSIST_PRIVILEGE}，由 Quorate 将其持久化。`,
-      )
+      const grant = t`Or grant ${PERSIST_PRIVILEGE} to the login for changes, so that Quorate persists it.`
       const message = whyStartsWritable(dialect, member, mode)
       const advice = joined(
         setReadOnlyAdvice(dialect, mode),
@@ -93,25 +90,19 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
       )
       // A replica that is writable already may be so on purpose.
       if (mode.isReadOnly === false && (!isUp || 'read_only' in settings)) return { message, advice }
-      const waiver = text(
-        `If it starts read-only, or no client would write to it: --waive ${STARTS_READ_ONLY}`,
-        `若它会以只读状态启动，或不会有客户端写入：--waive ${STARTS_READ_ONLY}`,
-      )
+      const waiver = t`If it starts read-only, or no client would write to it: ${remedy.waive(STARTS_READ_ONLY)}`
       throw new OperationError({ message, advice: joined(advice, waiver) })
     },
   }
   const persist: SqlStep = {
     id: 'persist-read-only',
     memberId: id,
-    title: text(`Make ${name} start read-only`, `让 ${name} 以只读状态启动`),
+    title: t`Make ${name} start read-only`,
     command: statements.join('\n'),
     async send(context) {
       // It would stop the writes of a member that has been promoted meanwhile.
       if (!(await dialect.readState(context, member)).server.read_only)
-        throw new OperationError(
-          { message: text(`${name} accepts writes now.`, `${name} 现在已接受写入。`), advice: REPLAN },
-          { hadNoEffect: true },
-        )
+        throw new OperationError({ message: t`${name} accepts writes now.`, advice: REPLAN }, { hadNoEffect: true })
       await context.control(id).change(context, ...statements)
     },
   }
@@ -131,7 +122,7 @@ function restoreSettings(follower: Follower, replicates: boolean): SqlStep {
   return {
     id: 'restore-settings',
     memberId: id,
-    title: text(`Restore the settings of ${name}`, `恢复 ${name} 的设置`),
+    title: t`Restore the settings of ${name}`,
     command: [...setGlobal(settings), ...(replicates ? [`STOP ${replica} IO_THREAD`, `START ${replica}`] : [])].join(
       '\n',
     ),

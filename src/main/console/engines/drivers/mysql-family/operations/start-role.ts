@@ -1,7 +1,7 @@
 /** Makes a member's role outlast a restart where the engine can, and warns where it will not. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
-import { joined, OperationError, text } from '#console/operations/verb'
+import { joined, t, type Translations } from '#core/base'
+import { OperationError, text } from '#console/operations/verb'
 import type { SqlContext } from './control'
 import type { ReplicationDialect } from './dialect'
 import type { StartMode } from './start-options'
@@ -22,10 +22,7 @@ async function tryToPersist(context: SqlContext, { id, name }: Member, statement
   } catch (error) {
     if (!(error instanceof OperationError)) throw error
     const command = statements.join('; ')
-    const advice = text(
-      `A restart may change the role of ${name}. Run there: ${command}`,
-      `重启可能改变 ${name} 的角色。请在其上运行：${command}`,
-    )
+    const advice = t`A restart may change the role of ${name}. Run there: ${command}`
     context.report(joined(error.explanation.message, advice))
   }
 }
@@ -68,27 +65,17 @@ export function whyStartsWritable(
   const ignores = persistence !== null && !loadsPersisted
   return joined(
     isReadOnly === null
-      ? text(
-          `${name} may start writable: its start options could not be read on its host.`,
-          `${name} 启动后可能可写：无法在其主机上读取其启动选项。`,
-        )
+      ? t`${name} may start writable: its start options could not be read on its host.`
       : text(
           `${name} would start writable: its start options have ${setting || `no ${readOnly}`}.`,
           `${name} 启动后将可写：其启动选项中${setting ? `有 ${setting}` : `没有 ${readOnly}`}。`,
         ),
-    ignores
-      ? text(
-          'SET PERSIST does not help with --no-defaults or persisted_globals_load=OFF.',
-          '使用 --no-defaults 或 persisted_globals_load=OFF 时，SET PERSIST 不起作用。',
-        )
-      : undefined,
+    ignores ? t`SET PERSIST does not help with --no-defaults or persisted_globals_load=OFF.` : undefined,
   )
 }
 
 export const setReadOnlyAdvice = ({ readOnly }: ReplicationDialect, { setting }: StartMode): Translations =>
-  setting === ''
-    ? text(`Put ${readOnly}=ON in its option file before a restart.`, `请在重启之前于其配置文件中加入 ${readOnly}=ON。`)
-    : text('Change that to ON before a restart.', '请在重启之前将其改为 ON。')
+  setting === '' ? t`Put ${readOnly}=ON in its option file before a restart.` : t`Change that to ON before a restart.`
 
 /** For a member that is no longer the primary. */
 export const demotedWarnings = (dialect: ReplicationDialect, member: Member, mode: StartMode): Translations[] =>
@@ -96,10 +83,7 @@ export const demotedWarnings = (dialect: ReplicationDialect, member: Member, mod
 
 /** Starting every server read-only is a safeguard, which the persisted role of a primary overrides. */
 export const overridesSafeguard = ({ name }: Member): Translations =>
-  text(
-    `Unlike the current primary, ${name} will start writable, also after a failover away from it. To prevent that, run there afterwards: ${RESET}`,
-    `与当前主节点不同，${name} 将以可写状态启动，即使它已被故障转移替换。如需避免，请随后在其上运行：${RESET}`,
-  )
+  t`Unlike the current primary, ${name} will start writable, also after a failover away from it. To prevent that, run there afterwards: ${RESET}`
 
 /** For a member that is, or becomes, the primary. */
 export function primaryWarnings(
@@ -110,13 +94,7 @@ export function primaryWarnings(
   if (isReadOnly === false) return []
   return [
     isReadOnly
-      ? text(
-          `After a restart, ${name} is read-only and writes stop: its start options have ${setting}. Remove that, or run SET GLOBAL read_only = 0 then.`,
-          `重启后 ${name} 将为只读，写入会停止：其启动选项中有 ${setting}。请删除该选项，或届时运行 SET GLOBAL read_only = 0。`,
-        )
-      : text(
-          `The start options of ${name} could not be read on its host (quorate cluster service). If they have ${readOnly}, writes stop after a restart.`,
-          `无法在 ${name} 的主机上读取其启动选项（quorate cluster service）。若其中有 ${readOnly}，重启后写入会停止。`,
-        ),
+      ? t`After a restart, ${name} is read-only and writes stop: its start options have ${setting}. Remove that, or run SET GLOBAL read_only = 0 then.`
+      : t`The start options of ${name} could not be read on its host (quorate cluster service). If they have ${readOnly}, writes stop after a restart.`,
   ]
 }

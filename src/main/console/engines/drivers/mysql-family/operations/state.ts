@@ -1,8 +1,9 @@
 /** What operations read of a server of either engine. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { askOrFail, askOrNull } from '#console/operations/members'
-import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { rows, type CommonSource, type CommonStatus } from '../responses'
 import type { SqlContext, SqlControl } from './control'
 
@@ -52,14 +53,8 @@ interface Reader {
 
 export function wrongServerError(member: Member, id: string): OperationError {
   return new OperationError({
-    message: text(
-      `${member.endpoint} leads to server ${id}, not to ${member.name}.`,
-      `${member.endpoint} 指向的是服务器 ${id}，而不是 ${member.name}。`,
-    ),
-    advice: text(
-      'Attach each server by its own address, not through a proxy.',
-      '请用各服务器自己的地址接入，不要经过代理。',
-    ),
+    message: t`${member.endpoint} leads to server ${id}, not to ${member.name}.`,
+    advice: t`Attach each server by its own address, not through a proxy.`,
   })
 }
 

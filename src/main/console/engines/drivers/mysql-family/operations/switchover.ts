@@ -2,12 +2,12 @@
  * The verb `switchover`. A read-only setting stops applications and outlives the console. Where privileged users bypass
  * it, a global read lock stops them while the candidate applies the last write.
  */
-import type { Translations } from '#contract/engines'
+import { remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
 import { stalledLast } from '#console/operations/stalled-members'
-import { memberName, OperationError, text } from '#console/operations/verb'
+import { memberName, OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { isReplicating } from '../channels'
@@ -64,27 +64,15 @@ function selectPrimary(
   const primary = servers.find(({ id }) => id === primaries[0]?.id)
   if (primaries.length > 1)
     return noCandidate(
-      text(`There are several primaries: ${namesOf(primaries)}.`, `存在多个主节点：${namesOf(primaries)}。`),
-      text(
-        'A switchover needs exactly one. In a ring, move the clients; otherwise decide whose data to keep.',
-        '切换要求恰好有一个主节点。环形复制中请直接迁移客户端；否则请先确定保留哪一个的数据。',
-      ),
+      t`There are several primaries: ${namesOf(primaries)}.`,
+      t`A switchover needs exactly one. In a ring, move the clients; otherwise decide whose data to keep.`,
     )
   if (primary === undefined)
-    return noCandidate(
-      text('No primary responds, and a switchover needs one.', '没有主节点响应，而切换需要主节点在线。'),
-      text('Start the primary, or plan a failover.', '请启动主节点，或生成故障转移计划。'),
-    )
+    return noCandidate(t`No primary responds, and a switchover needs one.`, t`Start the primary, or plan a failover.`)
   if (primary.sources.length === 0) return primary
   return noCandidate(
-    text(
-      `${primary.name} has a source of its own, which would not carry over.`,
-      `${primary.name} 自身还有复制源，该复制源无法随之迁移。`,
-    ),
-    text(
-      `If it is a leftover, remove it with STOP ${replica} and RESET ${replica} ALL.`,
-      `如果只是残留配置，请用 STOP ${replica} 和 RESET ${replica} ALL 清除。`,
-    ),
+    t`${primary.name} has a source of its own, which would not carry over.`,
+    t`If it is a leftover, remove it with STOP ${replica} and RESET ${replica} ALL.`,
   )
 }
 
@@ -97,12 +85,8 @@ function select(
 ): Roles | Refusal | null {
   const primary = selectPrimary(dialect, cluster, servers)
   if ('code' in primary) return primary
-  const chooseAnother = text(
-    'Choose a replica of it with --to, or leave that out.',
-    '请用 --to 选择它的一个副本，或省略该选项。',
-  )
-  if (to === primary.id)
-    return noCandidate(text(`${primary.name} is already the primary.`, `${primary.name} 已经是主节点。`), chooseAnother)
+  const chooseAnother = t`Choose a replica of it with ${remedy.flag('--to')}, or leave that out.`
+  if (to === primary.id) return noCandidate(t`${primary.name} is already the primary.`, chooseAnother)
   const direct = replicasOf(primary, servers, membersOf(cluster))
   const replicas = isRanked ? direct : bestFirst(dialect, direct)
   const isSound = (each: Replica): boolean =>
@@ -122,16 +106,10 @@ function select(
       siblings: replicas.filter((each) => each !== candidate),
     }
   if (to === undefined)
-    return noCandidate(
-      text(`No replica of ${primary.name} responds.`, `${primary.name} 没有副本响应。`),
-      text('Start one, or check the network.', '请启动一个副本，或检查网络。'),
-    )
+    return noCandidate(t`No replica of ${primary.name} responds.`, t`Start one, or check the network.`)
   if (!servers.some(({ id }) => id === to)) return null
   const name = memberName(cluster, to)
-  return noCandidate(
-    text(`${name} does not replicate directly from ${primary.name}.`, `${name} 并非直接从 ${primary.name} 复制。`),
-    chooseAnother,
-  )
+  return noCandidate(t`${name} does not replicate directly from ${primary.name}.`, chooseAnother)
 }
 
 const readPosition = async (context: SqlContext, { dialect, primary }: Roles): Promise<string> =>
@@ -148,11 +126,8 @@ async function countBehind(context: SqlContext, { dialect, candidate }: Roles, p
 }
 
 const readyText = ({ name }: Pick<Member, 'name'>): Condition<SqlControl>['text'] =>
-  text(`${name} replicates, has caught up, and may be promoted`, `${name} 正在复制、已追平，且可以被提升`)
-export const LAGS = text(
-  'Wait until it has caught up, or choose another replica with --to.',
-  '请等待其追平，或用 --to 选择其他副本。',
-)
+  t`${name} replicates, has caught up, and may be promoted`
+export const LAGS = t`Wait until it has caught up, or choose another replica with ${remedy.flag('--to')}.`
 
 const candidateReady = (roles: Roles): Condition<SqlControl> => ({
   code: 'candidate-ready',
@@ -172,14 +147,8 @@ const candidateReady = (roles: Roles): Condition<SqlControl> => ({
         channel?.Last_SQL_Error ||
         `IO_Running=${channel?.Slave_IO_Running}, SQL_Running=${channel?.Slave_SQL_Running}`
       return {
-        message: text(
-          `${name} does not replicate from ${primary.name}: ${detail}.`,
-          `${name} 没有从 ${primary.name} 复制：${detail}。`,
-        ),
-        advice: text(
-          'Repair its replication, or choose another replica with --to.',
-          '请修复其复制，或用 --to 选择其他副本。',
-        ),
+        message: t`${name} does not replicate from ${primary.name}: ${detail}.`,
+        advice: t`Repair its replication, or choose another replica with ${remedy.flag('--to')}.`,
       }
     }
     const position = await readPosition(context, roles)
@@ -189,25 +158,19 @@ const candidateReady = (roles: Roles): Condition<SqlControl> => ({
       CATCH_UP,
     )
     if (behind === 0) return null
-    return {
-      message: text(`${name} lags: it lacks ${behind} of the transactions.`, `${name} 落后 ${behind} 个事务。`),
-      advice: LAGS,
-    }
+    return { message: t`${name} lags: it lacks ${behind} of the transactions.`, advice: LAGS }
   },
 })
 
 const primaryReady = ({ dialect, primary }: Roles): Condition<SqlControl> => ({
   code: 'primary-ready',
-  text: text(`${primary.name} is writable, and runs no long write`, `${primary.name} 可写，且没有耗时的写入`),
+  text: t`${primary.name} is writable, and runs no long write`,
   async check(context) {
     const { name } = primary
     if ((await stateOrFail(context, dialect, primary)).server.read_only)
       return {
-        message: text(`${name} is read-only.`, `${name} 为只读。`),
-        advice: text(
-          'Find out why. If no other server has replaced it, run SET GLOBAL read_only = 0.',
-          '请查明原因。如果没有其他服务器接替它，请运行 SET GLOBAL read_only = 0。',
-        ),
+        message: t`${name} is read-only.`,
+        advice: t`Find out why. If no other server has replaced it, run SET GLOBAL read_only = 0.`,
       }
     const ids = await queryColumn(
       context.control(primary.id),
@@ -215,11 +178,8 @@ const primaryReady = ({ dialect, primary }: Roles): Condition<SqlControl> => ({
     )
     if (ids.length === 0) return null
     return {
-      message: text(
-        `read_only would wait for a long write on ${name}, and hold up all others: session ${ids.join(', ')}.`,
-        `read_only 需要等待 ${name} 上耗时的写入，并会挡住其他写入：会话 ${ids.join(', ')}。`,
-      ),
-      advice: text('Wait until it has ended, or KILL it.', '请等待其结束，或将其 KILL。'),
+      message: t`read_only would wait for a long write on ${name}, and hold up all others: session ${ids.join(', ')}.`,
+      advice: t`Wait until it has ended, or KILL it.`,
     }
   },
 })
@@ -230,7 +190,7 @@ function catchUp(roles: Roles): SqlStep {
   return {
     id: 'catch-up',
     memberId: candidate.id,
-    title: text(`Wait until ${candidate.name} has caught up`, `等待 ${candidate.name} 追平`),
+    title: t.context('mysql-family')`Wait until ${candidate.name} has caught up`,
     command: '',
     timeoutMs: 10_000,
     advice: LAGS,
@@ -247,7 +207,7 @@ function drain(roles: Roles): SqlStep {
   return {
     id: 'drain',
     memberId: candidate.id,
-    title: text(`Wait until ${candidate.name} has applied the last write`, `等待 ${candidate.name} 应用最后一次写入`),
+    title: t`Wait until ${candidate.name} has applied the last write`,
     command: '',
     timeoutMs: WHILE_PAUSED_MS,
     // The primary may have accepted writes since an earlier console detached the candidate.
@@ -274,10 +234,7 @@ async function guard(context: SqlContext, roles: Roles, stepId: string): Promise
     state.server[dialect.readOnly] === true && (await countBehind(context, roles, dialect.gtids.logged(state))) === 0
   // The lock is asked last, so it was held when the position was read.
   if (isFinal && (!needsLock(dialect) || (await context.control(primary.id).holdsReadLock()))) return null
-  return {
-    message: text(`Writes on ${primary.name} are no longer blocked.`, `${primary.name} 上的写入已不再被阻止。`),
-    advice: REPLAN,
-  }
+  return { message: t`Writes on ${primary.name} are no longer blocked.`, advice: REPLAN }
 }
 
 function procedureOf(
@@ -356,11 +313,8 @@ const silentCandidate = (name: string): Condition<SqlControl> => ({
   text: readyText({ name }),
   check() {
     throw new OperationError({
-      message: text(`${name} does not respond.`, `${name} 没有响应。`),
-      advice: text(
-        'Bring it back and plan again, or choose another replica with --to.',
-        '请恢复它后重新生成计划，或用 --to 选择其他副本。',
-      ),
+      message: t`${name} does not respond.`,
+      advice: t`Bring it back and plan again, or choose another replica with ${remedy.flag('--to')}.`,
     })
   },
 })
@@ -369,8 +323,8 @@ type Switchover = Verb<SqlControl, SwitchoverFacts>
 
 export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required<Pick<Switchover, 'inspect'>> => ({
   id: 'switchover',
-  title: text('Switch over', '主备切换'),
-  description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
+  title: t`Switch over`,
+  description: t`Makes a replica the primary, without losing a write.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: (cluster) => dialect.whyNoPromotion(cluster),
@@ -399,20 +353,14 @@ export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required
     if (roles !== null && 'code' in roles) return roles
     const memberId = roles?.candidate.id ?? request.to ?? ''
     const [name, old] = [memberName(cluster, memberId), namesOf(primariesOf(cluster))]
-    const why = text(
-      'Of the replicas that may be promoted, it is the furthest ahead.',
-      '在可以提升的副本中，它的进度最靠前。',
-    )
+    const why = t`Of the replicas that may be promoted, it is the furthest ahead.`
     return {
-      summary: text(
-        `${name} becomes the primary, and ${old} its replica.`,
-        `${name} 将成为主节点，${old} 将成为其副本。`,
-      ),
+      summary: t`${name} becomes the primary, and ${old} its replica.`,
       candidate: { memberId, why: request.to === undefined ? why : null },
       // The candidate cannot be spared while it takes over.
       tolerates: { during: 0, after: cluster.derivation.margin.canLose },
       pause: { expectedMs: PAUSE_EXPECTED_MS },
-      undo: text(`Switch over to ${old} again.`, `再切换回 ${old} 即可。`),
+      undo: t`Switch over to ${old} again.`,
       ...(roles === null || extras === null
         ? { conditions: [silentCandidate(name)], steps: [] }
         : procedureOf(cluster, roles, facts, extras)),

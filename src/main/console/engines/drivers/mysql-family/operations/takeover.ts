@@ -1,5 +1,5 @@
 /** What switchover and failover share: promoting a replica, and making the others follow it. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { bystandersCondition, namesOf, silentAmong } from '#console/operations/members'
 import { OperationError, text, type Condition } from '#console/operations/verb'
@@ -16,11 +16,8 @@ const FOLLOW_TIMEOUT_MS = 20_000
 
 /** Remembered once replication on the candidate may have been stopped. */
 export const DETACHED = 'detached'
-const CHOOSE_PRIMARY = text(
-  'Decide which one stays the primary, and make the other its replica.',
-  '请确定保留哪一个为主节点，并让另一个成为它的副本。',
-)
-export const REPLAN = text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。')
+const CHOOSE_PRIMARY = t`Decide which one stays the primary, and make the other its replica.`
+export const REPLAN = t`Check the cluster, and make a new plan.`
 
 /** The IO thread runs before its source has accepted the position; the log file is known only afterwards. */
 export const follows = (channel: Channel | undefined, source: Member): boolean =>
@@ -46,10 +43,7 @@ export function whyNotApplying(
       `The SQL thread of ${member.name} has stopped${error && `: ${error}`}.`,
       `${member.name} 的 SQL 线程已停止${error && `：${error}`}。`,
     ),
-    advice: text(
-      `Remove the cause, and run there: ${onReplica(dialect, 'START', stopped)}`,
-      `请排除原因，然后在其上运行：${onReplica(dialect, 'START', stopped)}`,
-    ),
+    advice: t`Remove the cause, and run there: ${onReplica(dialect, 'START', stopped)}`,
   }
 }
 
@@ -78,7 +72,7 @@ export function detach({ dialect, candidate }: Takeover, settings: Settings): Sq
   return {
     id: 'detach',
     memberId: id,
-    title: text(`Stop replication on ${name}`, `停止 ${name} 的复制`),
+    title: t`Stop replication on ${name}`,
     command: [stop, ...setGlobal(settings)].join('\n'),
     timeoutMs: DETACH_TIMEOUT_MS,
     changesTopology: true,
@@ -118,10 +112,7 @@ export function hasLeft(replica: Replica, now: State): boolean {
 }
 
 export const otherSource = ({ name }: Member): Explanation => ({
-  message: text(
-    `The source of ${name} has changed, so another server may have been promoted.`,
-    `${name} 的复制源已改变，可能已有其他服务器被提升。`,
-  ),
+  message: t`The source of ${name} has changed, so another server may have been promoted.`,
   advice: CHOOSE_PRIMARY,
 })
 
@@ -132,7 +123,7 @@ export function protect({ dialect, candidate }: Takeover): SqlStep[] {
   const step: SqlStep = {
     id: 'protect-candidate',
     memberId: id,
-    title: text(`Make ${name} read-only until it is promoted`, `在提升之前将 ${name} 设为只读`),
+    title: t`Make ${name} read-only until it is promoted`,
     command,
     send: (context) => context.control(id).change(context, 'SET SESSION lock_wait_timeout = 5', command),
     isDone: async (context) => (await dialect.readState(context, candidate)).server[dialect.readOnly] === true,
@@ -147,10 +138,7 @@ export function protect({ dialect, candidate }: Takeover): SqlStep[] {
 }
 
 export const secondPrimary = ({ name }: Member): Explanation => ({
-  message: text(
-    `${name} accepts writes now, so there would be two primaries.`,
-    `${name} 现在已接受写入，这样会出现两个主节点。`,
-  ),
+  message: t`${name} accepts writes now, so there would be two primaries.`,
   advice: CHOOSE_PRIMARY,
 })
 
@@ -162,7 +150,7 @@ export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, fo
     {
       id: 'promote',
       memberId: id,
-      title: text(`Let ${name} accept writes`, `让 ${name} 接受写入`),
+      title: t`Let ${name} accept writes`,
       command: open,
       isPointOfNoReturn: true,
       promotes: true,
@@ -172,7 +160,7 @@ export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, fo
     {
       id: 'forget-source',
       memberId: id,
-      title: text(`Remove the source of ${name}`, `清除 ${name} 的复制源`),
+      title: t`Remove the source of ${name}`,
       command: [...persistStatements(dialect, false), reset].join('\n'),
       async send(context) {
         // A run may be continued long after somebody has made it read-only.
@@ -185,10 +173,7 @@ export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, fo
 }
 
 export const followAdvice = ({ keywords }: ReplicationDialect, { name }: Member): Translations =>
-  text(
-    `Read SHOW ${keywords.replica} STATUS on ${name}, remove the cause, and continue the operation.`,
-    `请查看 ${name} 上的 SHOW ${keywords.replica} STATUS，排除原因后继续此操作。`,
-  )
+  t`Read SHOW ${keywords.replica} STATUS on ${name}, remove the cause, and continue the operation.`
 
 const repointStatements = ({ dialect, address }: Takeover, channel: Channel): string[] => [
   onReplica(dialect, 'STOP', channel),
@@ -206,7 +191,7 @@ export function repoint(takeover: Takeover, replica: Replica): SqlStep {
   return {
     id: `repoint-${id}`,
     memberId: id,
-    title: text(`Point ${name} at ${candidate.name}`, `让 ${name} 从 ${candidate.name} 复制`),
+    title: t`Point ${name} at ${candidate.name}`,
     command: statements.join('\n'),
     isOptional: true,
     timeoutMs: FOLLOW_TIMEOUT_MS,
@@ -245,27 +230,12 @@ export function takeoverWarnings(
   return [
     ...(writable
       ? [
-          text(
-            `${writable} is a replica without read_only. Clients that look for a writable server may write there, and those writes reach no other.`,
-            `${writable} 是未开启 read_only 的副本。寻找可写服务器的客户端可能写入它，而这些写入不会到达其他服务器。`,
-          ),
+          t`${writable} is a replica without read_only. Clients that look for a writable server may write there, and those writes reach no other.`,
         ]
       : []),
-    ...(silent
-      ? [
-          text(
-            `${silent} will not be repointed. Run there later: ${change}`,
-            `${silent} 不会被重新指向。请稍后在其上运行：${change}`,
-          ),
-        ]
-      : []),
+    ...(silent ? [t`${silent} will not be repointed. Run there later: ${change}`] : []),
     ...(stopped
-      ? [
-          text(
-            `Replication on ${stopped} stays stopped. Run START ${dialect.keywords.replica} there when it may resume.`,
-            `${stopped} 的复制将保持停止。可以恢复时，请在其上运行 START ${dialect.keywords.replica}。`,
-          ),
-        ]
+      ? [t`Replication on ${stopped} stays stopped. Run START ${dialect.keywords.replica} there when it may resume.`]
       : []),
   ]
 }

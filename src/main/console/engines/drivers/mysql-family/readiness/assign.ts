@@ -1,6 +1,7 @@
 /** Spells the change of a variable for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
-import { isShared, listOf, named, note, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import { t } from '#core/base'
+import { isShared, listOf, named, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
 import { quote } from '../operations/control'
 
 /** MySQL does not tell which variables need a restart. */
@@ -37,23 +38,17 @@ export function atStart(name: string, value: string, member: Member): Line {
   if (place === 'persisted') return `SET PERSIST_ONLY ${name} = ${literalOf(value)};`
   if (place === 'command line') {
     const flag = commandLine([name === 'log_bin' ? '--log-bin' : `--${optionOf(name)}=${value}`])
-    return note(`on its command line, in place of the present value: ${flag}`, `在其命令行中替换现有值：${flag}`)
+    return t`on its command line, in place of the present value: ${flag}`
   }
   const option = name === 'log_bin' ? name : `${optionOf(name)} = ${literalOf(value)}`
   const line = place === 'file' ? option : `${option} # ${place}`
-  return note(`in the option file: ${line}`, `在选项文件中：${line}`)
+  return t`in the option file: ${line}`
 }
 
 export function assign(name: string, value: string, member: Member): Fix {
   if (name.startsWith('galera.')) {
     const option = `${name.slice('galera.'.length)}=${value}`
-    return [
-      note(
-        `among its other wsrep_provider_options: ${option}`,
-        `在 wsrep_provider_options 中保留其他选项，并设置：${option}`,
-      ),
-      RESTART,
-    ]
+    return [t`among its other wsrep_provider_options: ${option}`, RESTART]
   }
   const { isStatic, value: running } = member.sheet.setting(name) ?? {}
   if (isStatic || STATIC.test(name)) return [atStart(name, value, member), ...(running === value ? [] : [RESTART])]
@@ -72,7 +67,7 @@ export function saveAll(it: Member, list: string): Fix {
   const isSafe = (name: string): boolean => isLasting(name) && isShared(it, name) && !it.sheet.setting(name)?.digest
   const names = listOf(list)
   const others = names.filter((name) => !isSafe(name)).join(', ')
-  const undecided = note(`Decide whether these are meant to stay: ${others}`, `请确定以下设置是否应当保留：${others}`)
+  const undecided = t`Decide whether these are meant to stay: ${others}`
   return [
     ...names.filter(isSafe).flatMap((name) => assign(name, it.get(name) ?? '', it)),
     ...(others ? [undecided] : []),

@@ -1,16 +1,15 @@
 /** The readiness checks of MariaDB and Galera. MySQL shares those whose variables it has. */
+import { t, type Translations } from '#core/base'
 import {
   HARMS,
   isSet,
   linesOf,
   named,
   NEEDS,
-  note,
   type Check,
   type Fix,
   type Member,
   type ReadinessRules,
-  type Words,
 } from '#console/engines/readiness'
 import { assign, atStart, canPersist, COPYABLE, isDeliberate, RAISABLE, saveAll } from './assign'
 
@@ -20,10 +19,7 @@ const GALERA = '../galera-cluster-system-variables/'
 /** The default of both engines. */
 const SEMI_SYNC_TIMEOUT_MS = 10_000
 const TABLE = /`(?:[^`]|``)+`\.`(?:[^`]|``)+`(?=, |$)/g
-const SAME_DATA: Words = [
-  'First compare its data with the primary: where they differ, replication then stops.',
-  '请先将其数据与主库比对：此后一旦遇到不一致，复制就会停止。',
-]
+const SAME_DATA: Translations = t`First compare its data with the primary: where they differ, replication then stops.`
 
 const isGalera = (member: Member): boolean => member.get('wsrep_on') === 'ON'
 /** It replicates by the binary log alone. */
@@ -35,42 +31,24 @@ const waits = (it: Member | undefined): boolean => it?.get(semiSync(it, 'source'
 
 function enableSemiSync(it: Member, side: string, former: string): Fix {
   const name = semiSync(it, side, former)
-  if (name === undefined)
-    return note(
-      `First load the plug-in semisync_${side} on it, then enable it.`,
-      `请先在其上加载插件 semisync_${side}，再启用它。`,
-    )
-  if (side === 'replica')
-    return linesOf(
-      assign(name, 'ON', it),
-      note('It takes effect when its replication next connects.', '它会在复制下次连接时生效。'),
-    )
+  if (name === undefined) return t`First load the plug-in semisync_${side} on it, then enable it.`
+  if (side === 'replica') return linesOf(assign(name, 'ON', it), t`It takes effect when its replication next connects.`)
   const prefix = name.replace(/enabled$/, '')
   const waitsAlone = !['slave', 'replica'].some((term) => it.get(`${prefix}wait_no_${term}`) === 'OFF')
   return waitsAlone && it.number(`${prefix}timeout`) > SEMI_SYNC_TIMEOUT_MS
-    ? note(
-        `Enable ${name} when you promote it. Until then, it would stall its replication for ${prefix}timeout.`,
-        `请在提升它时再启用 ${name}。在此之前启用，会使其复制停顿 ${prefix}timeout 之久。`,
-      )
+    ? t`Enable ${name} when you promote it. Until then, it would stall its replication for ${prefix}timeout.`
     : assign(name, 'ON', it)
 }
 
 function followByGtid(it: Member): Fix {
   if (it.get('has GTIDs') !== 'true' || (canPersist(it) && it.leader?.get('gtid_mode') !== 'ON'))
-    return note(
-      'It first needs GTIDs: gtid_mode = ON on all members of MySQL, or a gtid_slave_pos on MariaDB.',
-      '它需要先有 GTID：MySQL 须在所有成员上设置 gtid_mode = ON，MariaDB 须有 gtid_slave_pos。',
-    )
-  if (it.get('named channels') === 'true')
-    return note('Switch each of its named channels to GTIDs separately.', '请将它的各个命名通道分别切换为 GTID。')
+    return t`It first needs GTIDs: gtid_mode = ON on all members of MySQL, or a gtid_slave_pos on MariaDB.`
+  if (it.get('named channels') === 'true') return t`Switch each of its named channels to GTIDs separately.`
   const change = canPersist(it)
     ? 'REPLICATION SOURCE TO SOURCE_AUTO_POSITION = 1'
     : 'MASTER TO MASTER_USE_GTID = slave_pos'
   return [
-    note(
-      'Its GTID position must cover all the data that it has, or it applies old transactions again.',
-      '其 GTID 位置必须涵盖它已有的全部数据，否则它会重复应用旧事务。',
-    ),
+    t`Its GTID position must cover all the data that it has, or it applies old transactions again.`,
     'STOP REPLICA;',
     `CHANGE ${change};`,
     'START REPLICA;',
@@ -93,10 +71,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['sync_binlog'],
     when: (it, value) => value !== '1' && it.get('log_bin') === 'ON' && !isGalera(it),
-    harm: [
-      'A crash of the host loses transactions from its binary log that replicas may have',
-      '主机崩溃会使其二进制日志丢失副本可能已有的事务',
-    ],
+    harm: t`A crash of the host loses transactions from its binary log that replicas may have`,
     fix: '1',
     source: REPLICATION,
     onPromotion: 'differs',
@@ -116,11 +91,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['log_bin'],
     when: (it, value) => value === 'OFF' && isClassic(it),
-    harm: ['No replica could follow it', '没有副本能够跟随它'],
-    needs: [
-      'Its volume must have room for the binary log. Remove skip_log_bin, if it has that.',
-      '其存储卷必须有空间容纳二进制日志。如有 skip_log_bin，请将其删除。',
-    ],
+    harm: t`No replica could follow it`,
+    needs: t`Its volume must have room for the binary log. Remove skip_log_bin, if it has that.`,
     fix: 'ON',
     source: REPLICATION,
     onPromotion: 'fails',
@@ -131,10 +103,7 @@ const CHECKS: readonly Check[] = [
       area: 'failover',
       of: [`log_${term}_updates`],
       when: (it, value) => value === 'OFF' && isClassic(it),
-      harm: [
-        'After its promotion, a replica that lags cannot get what it missed',
-        '它被提升后，落后的副本无法获取缺失的事务',
-      ],
+      harm: t`After its promotion, a replica that lags cannot get what it missed`,
       needs: NEEDS.disk,
       fix: 'ON',
       source: REPLICATION,
@@ -145,7 +114,7 @@ const CHECKS: readonly Check[] = [
       area: 'durability',
       of: [`${term}_skip_errors`],
       when: (_, value) => !['OFF', ''].includes(value),
-      harm: ['Its data can diverge without any error', '其数据可能在没有任何报错的情况下出现分歧'],
+      harm: t`Its data can diverge without any error`,
       needs: SAME_DATA,
       fix: 'OFF',
       source: REPLICATION,
@@ -156,7 +125,7 @@ const CHECKS: readonly Check[] = [
       area: 'durability',
       of: [`${term}_exec_mode`],
       when: 'IDEMPOTENT',
-      harm: ['Its data can diverge without any error', '其数据可能在没有任何报错的情况下出现分歧'],
+      harm: t`Its data can diverge without any error`,
       needs: SAME_DATA,
       fix: 'STRICT',
       source: REPLICATION,
@@ -168,11 +137,8 @@ const CHECKS: readonly Check[] = [
       area: 'restart',
       of: [`skip_${term}_start`],
       when: (it, value) => value === 'ON' && isClassic(it) && !it.isLeader,
-      harm: ['It does not replicate after a restart', '重启后它不会开始复制'],
-      needs: [
-        'Keep it if a manager or a script starts its replication.',
-        '如果其复制由管理器或脚本启动，请保留该设置。',
-      ],
+      harm: t`It does not replicate after a restart`,
+      needs: t`Keep it if a manager or a script starts its replication.`,
       fix: 'OFF',
       source: REPLICATION,
     },
@@ -182,11 +148,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: [`binlog_${kind}_db`],
     when: isSet,
-    harm: ['While it is the primary, some databases are not replicated', '它作为主库时，部分数据库不会被复制'],
-    fix: note(
-      `The replicas first need a copy of the databases that it leaves out. Then remove binlog_${kind}_db from its options, and restart it.`,
-      `副本需要先拥有被它略过的数据库的拷贝。然后从其选项中删除 binlog_${kind}_db 并重启。`,
-    ),
+    harm: t`While it is the primary, some databases are not replicated`,
+    fix: t`The replicas first need a copy of the databases that it leaves out. Then remove binlog_${kind}_db from its options, and restart it.`,
     source: REPLICATION,
     onPromotion: 'differs',
   })),
@@ -195,11 +158,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['binlog_format'],
     when: 'STATEMENT',
-    harm: ['Statements that are not deterministic make its replicas diverge', '非确定性语句会使其副本的数据出现分歧'],
-    needs: [
-      'Change the replicas before the primary: one with STATEMENT may reject row events.',
-      '请先改副本，再改主库：仍为 STATEMENT 的副本可能拒绝行事件。',
-    ],
+    harm: t`Statements that are not deterministic make its replicas diverge`,
+    needs: t`Change the replicas before the primary: one with STATEMENT may reject row events.`,
     fix: 'ROW',
     source: REPLICATION,
     onPromotion: 'differs',
@@ -210,11 +170,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['server_id'],
     when: (it, value) => !isGalera(it) && it.group.some((each) => each !== it && each.get('server_id') === value),
-    harm: ['These members cannot replicate from each other', '这些成员之间无法相互复制'],
-    fix: note(
-      'Give all but one of them a server_id that no server has had. Leave that of the primary.',
-      '除其中一个外，请为其余成员各设置一个从未用过的 server_id。不要改动主库的值。',
-    ),
+    harm: t`These members cannot replicate from each other`,
+    fix: t`Give all but one of them a server_id that no server has had. Leave that of the primary.`,
     source: REPLICATION,
     onPromotion: 'fails',
   },
@@ -223,8 +180,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['read_only'],
     when: (it, value) => value === 'OFF' && isClassic(it) && it.leader !== undefined,
-    harm: ['It accepts writes that the primary may never get', '它会接受主库可能永远收不到的写入'],
-    needs: ['First move any client that writes there to the primary.', '请先将在其上写入的客户端迁移到主库。'],
+    harm: t`It accepts writes that the primary may never get`,
+    needs: t`First move any client that writes there to the primary.`,
     fix: 'ON',
     source: '',
   },
@@ -233,7 +190,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['saved read_only'],
     when: (it, value) => value === 'OFF' && isClassic(it) && it.leader !== undefined,
-    harm: ['It accepts writes after a restart, beside the primary', '重启后它会与主库同时接受写入'],
+    harm: t`It accepts writes after a restart, beside the primary`,
     fix: (it) => atStart('read_only', 'ON', it),
     source: '',
   },
@@ -243,11 +200,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['saved read_only'],
     when: (it, value) => value === 'OFF' && isClassic(it) && it.isLeader,
-    harm: ['After a failover it comes back as a second primary', '故障转移后它会作为第二个主库重新上线'],
-    needs: [
-      'After each restart, writes then stop until you or a manager turn read_only off.',
-      '此后每次重启，写入都会停止，直到你或管理器关闭 read_only。',
-    ],
+    harm: t`After a failover it comes back as a second primary`,
+    needs: t`After each restart, writes then stop until you or a manager turn read_only off.`,
     fix: (it) => atStart('read_only', 'ON', it),
     source: '',
   },
@@ -257,12 +211,9 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['replication filters'],
     when: (it, value) => value !== '' && !it.isLeader,
-    title: ['Replication is filtered on {members}: {value}', '{members} 的复制带有过滤规则：{value}'],
-    harm: ['Its promotion loses the data that it leaves out', '提升它会丢失被过滤掉的数据'],
-    fix: note(
-      'Remove the filters from its options, and rebuild it. Removing them alone hides that data is missing, and can stop its replication.',
-      '请从其选项中删除过滤规则并重建它。只删除规则会掩盖数据缺失，还可能使其复制停止。',
-    ),
+    title: t`Replication is filtered on {members}: {value}`,
+    harm: t`Its promotion loses the data that it leaves out`,
+    fix: t`Remove the filters from its options, and rebuild it. Removing them alone hides that data is missing, and can stop its replication.`,
     source: REPLICATION,
     onPromotion: 'destroys',
   },
@@ -271,15 +222,9 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['errant transactions'],
     when: isSet,
-    title: ['Errant transactions exist on {members}', '{members} 上存在游离事务'],
-    harm: [
-      'After its promotion, the others apply them or stop replicating',
-      '它被提升后，其他成员会应用这些事务或停止复制',
-    ],
-    fix: note(
-      'Save what you need of these transactions, and rebuild it from the primary.',
-      '请先保存这些事务中需要的内容，再从主库重建它。',
-    ),
+    title: t`Errant transactions exist on {members}`,
+    harm: t`After its promotion, the others apply them or stop replicating`,
+    fix: t`Save what you need of these transactions, and rebuild it from the primary.`,
     source: REPLICATION,
     onPromotion: 'differs',
   },
@@ -288,8 +233,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['by position'],
     when: 'true',
-    title: ['Replication goes by file position, not by GTID, on {members}', '{members} 按文件位置而非 GTID 复制'],
-    harm: ['It cannot find its place in the log of a new primary', '它无法在新主库的日志中找到自己的位置'],
+    title: t`Replication goes by file position, not by GTID, on {members}`,
+    harm: t`It cannot find its place in the log of a new primary`,
     fix: followByGtid,
     source: REPLICATION,
   },
@@ -299,11 +244,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['gtid_strict_mode'],
     when: (it, value) => value === 'OFF' && isClassic(it),
-    harm: ['Replication goes on after the binary logs have diverged', '二进制日志出现分歧后复制仍会继续'],
-    needs: [
-      'First check that only the primary writes: a GTID out of order then stops replication.',
-      '请先确认只有主库在写入：此后乱序的 GTID 会使复制停止。',
-    ],
+    harm: t`Replication goes on after the binary logs have diverged`,
+    needs: t`First check that only the primary writes: a GTID out of order then stops replication.`,
     fix: 'ON',
     source: '../gtid/',
   },
@@ -312,8 +254,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['binlog_expire_logs_seconds'],
     when: (it, value) => Number(value) > 0 && Number(value) < 3_600 && !isGalera(it),
-    harm: ['A replica that is away for longer needs a full copy', '离线更久的副本需要完整复制'],
-    needs: ['Its volume must have room for a week of binary logs.', '其存储卷必须能容纳一周的二进制日志。'],
+    harm: t`A replica that is away for longer needs a full copy`,
+    needs: t`Its volume must have room for a week of binary logs.`,
     fix: '604800',
     source: REPLICATION,
   },
@@ -323,12 +265,9 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['log_bin'],
     when: (it) => it.isLeader && isClassic(it) && !waits(it),
-    title: ['Replication is asynchronous', '复制是异步的'],
+    title: t`Replication is asynchronous`,
     harm: HARMS.asynchronous,
-    fix: note(
-      'Enable semi-synchronous replication on every member, the replicas first.',
-      '请在每个成员上启用半同步复制，先从副本开始。',
-    ),
+    fix: t`Enable semi-synchronous replication on every member, the replicas first.`,
     source: SEMI_SYNC,
   },
   ...[
@@ -339,14 +278,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['version', `rpl_semi_sync_${side}_enabled`, `rpl_semi_sync_${former}_enabled`],
     when: (it) => waits(it.leader) && !it.isExcluded && it.get(semiSync(it, side, former) ?? '') !== 'ON',
-    title: [
-      `Semi-synchronous replication is not enabled for the ${side} role on {members}`,
-      `{members} 未以 ${side} 角色启用半同步复制`,
-    ],
-    harm: [
-      'After a failover, commits may no longer be confirmed by a replica',
-      '故障转移后，提交可能不再得到副本的确认',
-    ],
+    title: t`Semi-synchronous replication is not enabled for the ${side} role on {members}`,
+    harm: t`After a failover, commits may no longer be confirmed by a replica`,
     fix: (it) => enableSemiSync(it, side, former),
     source: SEMI_SYNC,
     onPromotion: 'differs',
@@ -356,7 +289,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: [`rpl_semi_sync_${term}_wait_point`],
     when: (it, value) => value === 'AFTER_COMMIT' && waits(it),
-    harm: ['Clients can read a commit that a failover then loses', '客户端可能读到随后在故障转移中丢失的提交'],
+    harm: t`Clients can read a commit that a failover then loses`,
     fix: 'AFTER_SYNC',
     source: SEMI_SYNC,
   })),
@@ -365,12 +298,9 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['unsafe tables'],
     when: isSet,
-    title: ['Tables use MyISAM or MEMORY: {value}', '以下表使用 MyISAM 或 MEMORY：{value}'],
-    harm: ['They can lose rows in a crash, a restart or a copy', '它们在崩溃、重启或复制时可能丢失数据'],
-    needs: [
-      'Run each once, on a member that takes writes. It copies the table, and blocks writes to it meanwhile.',
-      '每条语句只需在可写成员上运行一次。它会复制整张表，期间阻塞对该表的写入。',
-    ],
+    title: t`Tables use MyISAM or MEMORY: {value}`,
+    harm: t`They can lose rows in a crash, a restart or a copy`,
+    needs: t`Run each once, on a member that takes writes. It copies the table, and blocks writes to it meanwhile.`,
     fix: (_, value) => (value.match(TABLE) ?? []).map((table) => `ALTER TABLE ${table} ENGINE = InnoDB;`),
     source: '../innodb-system-variables/',
   },
@@ -380,8 +310,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['set at run time'],
     when: isSet,
-    title: ['Set at run time on {members}: {value}', '{members} 上在运行时设置了：{value}'],
-    harm: ['A restart undoes it, unless the file was edited too', '除非同时修改了配置文件，否则重启会撤销该变更'],
+    title: t`Set at run time on {members}: {value}`,
+    harm: t`A restart undoes it, unless the file was edited too`,
     fix: saveAll,
     source: '',
   },
@@ -391,14 +321,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['wsrep_cluster_address'],
     when: 'gcomm://',
-    harm: [
-      'After a restart it does not rejoin, and may found a second cluster',
-      '重启后它不会重新加入，并可能另建一个集群',
-    ],
-    fix: note(
-      'In its options, list all nodes in wsrep_cluster_address. Do not change the running value.',
-      '请在其选项的 wsrep_cluster_address 中列出所有节点。不要修改运行值。',
-    ),
+    harm: t`After a restart it does not rejoin, and may found a second cluster`,
+    fix: t`In its options, list all nodes in wsrep_cluster_address. Do not change the running value.`,
     source: GALERA,
   },
   ...['ignore_sb', 'ignore_quorum'].map((name): Check => ({
@@ -407,7 +331,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: [`galera.pc.${name}`],
     when: 'true',
-    harm: ['Both sides of a partition can accept writes', '网络分区的两侧都可能接受写入'],
+    harm: t`Both sides of a partition can accept writes`,
     fix: 'false',
     source: GALERA,
   })),
@@ -445,11 +369,7 @@ export const RULES: ReadinessRules = {
     ],
     [named('max_(connections|user_connections|allowed_packet|prepared_stmt_count)'), 'capacity', HARMS.capacity],
     [named('*wait_timeout interactive_timeout max_(execution|statement)_time'), 'drift', HARMS.timeouts],
-    [
-      named('event_scheduler'),
-      'drift',
-      ['A promotion changes whether scheduled events run', '提升会改变定时事件是否运行'],
-    ],
+    [named('event_scheduler'), 'drift', t`A promotion changes whether scheduled events run`],
   ],
   copyable: COPYABLE,
   raisable: RAISABLE,
@@ -457,27 +377,15 @@ export const RULES: ReadinessRules = {
     [named('*ssl* tls_* require_secure_transport'), NEEDS.certificate],
     [named('plugins'), NEEDS.library],
     [named('*_buffer_size innodb_buffer_pool_size *_table_size max_connections'), NEEDS.memory],
-    [
-      named('sql_mode time_zone'),
-      [
-        'Save it only if the server accepts the statement, or it does not start again.',
-        '只有在服务器接受该语句后才可保存，否则它将无法再次启动。',
-      ],
-    ],
+    [named('sql_mode time_zone'), t`Save it only if the server accepts the statement, or it does not start again.`],
     [
       named('lower_case_table_names innodb_page_size'),
-      [
-        'The data directory depends on it, so a change needs a new copy of the data.',
-        '数据目录依赖于该值，修改它需要重新复制数据。',
-      ],
+      t`The data directory depends on it, so a change needs a new copy of the data.`,
     ],
-    [named('system_time_zone'), ['It is the time zone of its host.', '这是其主机的时区。']],
+    [named('system_time_zone'), t`It is the time zone of its host.`],
     [
       named('user.*'),
-      [
-        'SHOW CREATE USER and SHOW GRANTS print an account. Run their output with sql_log_bin = 0 where it should exist.',
-        'SHOW CREATE USER 和 SHOW GRANTS 可输出账号定义。请在应有该账号的成员上以 sql_log_bin = 0 运行其输出。',
-      ],
+      t`SHOW CREATE USER and SHOW GRANTS print an account. Run their output with sql_log_bin = 0 where it should exist.`,
     ],
   ],
   assign,

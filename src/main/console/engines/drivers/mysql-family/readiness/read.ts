@@ -1,5 +1,6 @@
 /** Reads the variables of a MariaDB or MySQL server, where they come from, and its accounts. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import type { ControlConfig } from '#console/engines/engine'
 import { named, SAVED_FILES, type MemberSource, type Sheet } from '#console/engines/readiness'
 import { quote, type SqlControl } from '../operations/control'
@@ -68,7 +69,7 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
   sheet.set('plugins', await list(`${plugins} AND PLUGIN_LIBRARY > '' AND PLUGIN_NAME NOT RLIKE '^(rpl_semi|clone)'`))
 
   if (valueOf('wsrep_on') !== 'ON' && !valueOf('group_replication_group_name'))
-    await sheet.attempt({ code: 'channels', title: ['Replication channels', '复制通道'], grant: null }, async () => {
+    await sheet.attempt({ code: 'channels', title: t`Replication channels`, grant: null }, async () => {
       const channels = v.parse(
         rowsSchema,
         await control.read(canPersist ? 'SHOW REPLICA STATUS' : 'SHOW ALL SLAVES STATUS'),
@@ -89,7 +90,7 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
     })
   const logging = {
     code: 'binlog-filters',
-    title: ['Filters of the binary log', '二进制日志的过滤规则'],
+    title: t`Filters of the binary log`,
     grant: grant('REPLICATION CLIENT ON *.*'),
   } as const
   await sheet.attempt(logging, async () => {
@@ -101,30 +102,23 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
   const why = source.observation.groups[0]?.ineligible?.find(({ memberId }) => memberId === source.observation.nodeId)
   sheet.note('errant transactions', why?.reason === 'diverged' ? why.setting : '')
 
-  await sheet.attempt(
-    { code: 'users', title: ['Accounts', '账号'], grant: grant('SELECT ON mysql.user') },
-    async () => {
-      for (const row of v.parse(
-        rowsSchema,
-        await control.read('SELECT * FROM mysql.user ORDER BY User, Host LIMIT 1000'),
-      )) {
-        const { User: user, Host: host, plugin = '', authentication_string: hash = '' } = row
-        if (host === valueOf('hostname').toLowerCase() || /^(mysql|mariadb)\.|^debian-sys-maint$/.test(user ?? ''))
-          continue
-        const flags = Object.keys(row).filter((key) => row[key] === 'Y')
-        const visible = [plugin, row['ssl_type'], ...flags].filter(Boolean).join(' ') || 'role'
-        // The other plugins salt their hashes, so those of one password can differ.
-        sheet.set(`user.${user}@${host}`, visible + (plugin === 'mysql_native_password' ? hash : ''), {}, visible)
-      }
-      sheet.prefixes.push('user.')
-    },
-  )
+  await sheet.attempt({ code: 'users', title: t`Accounts`, grant: grant('SELECT ON mysql.user') }, async () => {
+    for (const row of v.parse(
+      rowsSchema,
+      await control.read('SELECT * FROM mysql.user ORDER BY User, Host LIMIT 1000'),
+    )) {
+      const { User: user, Host: host, plugin = '', authentication_string: hash = '' } = row
+      if (host === valueOf('hostname').toLowerCase() || /^(mysql|mariadb)\.|^debian-sys-maint$/.test(user ?? ''))
+        continue
+      const flags = Object.keys(row).filter((key) => row[key] === 'Y')
+      const visible = [plugin, row['ssl_type'], ...flags].filter(Boolean).join(' ') || 'role'
+      // The other plugins salt their hashes, so those of one password can differ.
+      sheet.set(`user.${user}@${host}`, visible + (plugin === 'mysql_native_password' ? hash : ''), {}, visible)
+    }
+    sheet.prefixes.push('user.')
+  })
   if (source.isLeader || valueOf('wsrep_on') === 'ON') {
-    const tables = {
-      code: 'tables',
-      title: ['Storage engines of tables', '表的存储引擎'],
-      grant: grant('REFERENCES ON *.*'),
-    } as const
+    const tables = { code: 'tables', title: t`Storage engines of tables`, grant: grant('REFERENCES ON *.*') } as const
     await sheet.attempt(tables, async () => {
       if (!/(ALL PRIVILEGES|SELECT|REFERENCES)[^\n]* ON \*\.\*/.test((await read('SHOW GRANTS')).join('\n')))
         throw new Error('The login does not see all tables.')

@@ -1,9 +1,10 @@
 /** MySQL's copy is a clone beside the old data, by a private server, so the member itself needs no plugin. */
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { rateOf } from '#console/operations/repair/replace-data'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { quote, type SqlContext } from '../../mysql-family/operations/control'
 import {
   FROM_BACKUP,
@@ -50,22 +51,15 @@ const UNCOPIED_FILES = `SELECT CONCAT(NAME, ' (ENCRYPTION)') FROM information_sc
 
 async function whyInexact(context: SqlContext, rebuild: Rebuild): Promise<Explanation | null> {
   const differs = await whyOtherFormat(context, rebuild)
-  if (differs !== null)
-    return { message: differs, advice: text('Give it the leader’s value first.', '请先将其改为领导者的值。') }
+  if (differs !== null) return { message: differs, advice: t`Give it the leader’s value first.` }
   const control = context.control(rebuild.leader.id)
   const tables = (await queryColumn(control, UNCOPIED_TABLES)).join(', ')
   const files = (await queryColumn(control, UNCOPIED_FILES)).join(', ')
   if (tables === '' && files === '') return null
   const message =
     tables === ''
-      ? text(
-          `Encrypted and external tablespaces cannot be cloned beside the old data: ${files}.`,
-          `加密的表空间和外部表空间无法在旧数据旁克隆：${files}。`,
-        )
-      : text(
-          `Only plain InnoDB tables are copied whole, unlike MyISAM and others: ${tables}.`,
-          `只有普通 InnoDB 表能被完整复制，MyISAM 等表则不能：${tables}。`,
-        )
+      ? t`Encrypted and external tablespaces cannot be cloned beside the old data: ${files}.`
+      : t`Only plain InnoDB tables are copied whole, unlike MyISAM and others: ${tables}.`
   return { message, advice: FROM_BACKUP }
 }
 
@@ -86,14 +80,11 @@ async function readDonor(context: SqlContext, { leader }: Rebuild): Promise<Mysq
 
 function installPlugin({ id, name }: Member): SqlStep {
   const command = `INSTALL PLUGIN clone SONAME '${PLUGIN}'`
-  const advice = text(
-    `Run on ${name} as an administrator, and continue: ${command}`,
-    `请以管理员身份在 ${name} 上运行以下语句，然后继续：${command}`,
-  )
+  const advice = t`Run on ${name} as an administrator, and continue: ${command}`
   return {
     id: 'install-clone',
     memberId: id,
-    title: text(`Load the clone plugin on ${name}, if it lacks it`, `在 ${name} 上加载 clone 插件（若尚未加载）`),
+    title: t`Load the clone plugin on ${name}, if it lacks it`,
     command,
     isDone: async (context) => (await readColumn(context.control(id), LIBRARIES)).includes(PLUGIN),
     send: (context) =>
@@ -154,16 +145,10 @@ export const MYSQL_COPIER: Copier<MysqlDonor> = {
   methodOf(rebuild, donor) {
     const { leader } = rebuild
     return {
-      summary: text('It is copied by a clone.', '将通过克隆复制。'),
+      summary: t`It is copied by a clone.`,
       warnings: [
-        text(
-          `Schema changes on ${leader.name} may wait for the clone. It ends itself once other clients queue behind them.`,
-          `${leader.name} 上的表结构变更可能需等待克隆。一旦有其他客户端排在其后，克隆会自行终止。`,
-        ),
-        text(
-          `Events that are enabled on ${leader.name} arrive enabled. Only super_read_only keeps them from running.`,
-          `${leader.name} 上已启用的事件复制后仍为启用状态，仅靠 super_read_only 阻止其运行。`,
-        ),
+        t`Schema changes on ${leader.name} may wait for the clone. It ends itself once other clients queue behind them.`,
+        t`Events that are enabled on ${leader.name} arrive enabled. Only super_read_only keeps them from running.`,
       ],
       whyInexact: (context) => whyInexact(context, rebuild),
       prepare: installPlugin(leader),

@@ -1,9 +1,9 @@
 /** MySQL's side of the shared procedures. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { holdsAny } from '../../mysql-family/operations/accounts'
 import { ERRNO, quote, type SqlContext } from '../../mysql-family/operations/control'
@@ -35,37 +35,25 @@ async function whyDiverged(context: SqlContext, member: Member, source: Member):
   )
   if (errant.size === 0) return null
   return {
-    message: text(
-      `${member.name} has errant transactions, which ${source.name} lacks: ${describeSet(errant)}.`,
-      `${member.name} 上有 ${source.name} 所没有的游离事务：${describeSet(errant)}。`,
-    ),
-    advice: text(
-      `Read them with mysqlbinlog. If they changed no data, commit empty transactions with their GTIDs on ${source.name}; otherwise rebuild ${member.name}.`,
-      `请用 mysqlbinlog 查看。若未改动数据，可在 ${source.name} 上以相同的 GTID 提交空事务；否则请重建 ${member.name}。`,
-    ),
+    message: t`${member.name} has errant transactions, which ${source.name} lacks: ${describeSet(errant)}.`,
+    advice: t`Read them with mysqlbinlog. If they changed no data, commit empty transactions with their GTIDs on ${source.name}; otherwise rebuild ${member.name}.`,
   }
 }
 
 function whyNoPromotion({ moment: { observations, expected } }: ClusterSnapshot): Explanation | null {
   if (observations.some(({ groups }) => groups.some(({ rule }) => rule === 'last-view')))
     return {
-      message: text('Every member of this group accepts writes.', '该组的每个成员都接受写入。'),
-      advice: text('Send the clients to another member that is ONLINE.', '请将客户端指向另一个状态为 ONLINE 的成员。'),
+      message: t`Every member of this group accepts writes.`,
+      advice: t`Send the clients to another member that is ONLINE.`,
     }
   if (observations.some(({ readings = [] }) => readings.some(({ rule }) => rule === 'mysql.group-member')))
     return {
-      message: text(
-        'A member belongs to a group, which chooses its own primary.',
-        '有成员属于某个组，而组自行选择主节点。',
-      ),
-      advice: text('Attach the group, and switch over there.', '请接入该组，并在其中切换。'),
+      message: t`A member belongs to a group, which chooses its own primary.`,
+      advice: t`Attach the group, and switch over there.`,
     }
   return expected.length > 1
     ? null
-    : {
-        message: text('No other member is known.', '没有其他已知成员。'),
-        advice: text('Add one, or attach its address too.', '请添加成员，或同时接入其地址。'),
-      }
+    : { message: t`No other member is known.`, advice: t.context('mysql')`Add one, or attach its address too.` }
 }
 
 async function disconnect(context: SqlContext, { id }: Member): Promise<void> {
@@ -93,12 +81,7 @@ function warnings({ candidate, siblings }: Takeover<MysqlState>, demoted?: Membe
   )
   return lacksKey === ''
     ? []
-    : [
-        text(
-          `${lacksKey} will replicate without TLS. With caching_sha2_password, that takes the public key of ${name}.`,
-          `${lacksKey} 将不使用 TLS 进行复制。使用 caching_sha2_password 时，这需要 ${name} 的公钥。`,
-        ),
-      ]
+    : [t`${lacksKey} will replicate without TLS. With caching_sha2_password, that takes the public key of ${name}.`]
 }
 
 export const MYSQL_REPLICATION: ReplicationDialect<MysqlState> = {

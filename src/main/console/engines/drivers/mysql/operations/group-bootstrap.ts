@@ -1,4 +1,5 @@
 /** The `bootstrap` of a replication group. */
+import { remedy, t } from '#core/base'
 import { isDown } from '#core/observation'
 import { noResponse } from '#console/operations/members'
 import type { Target } from '#console/operations/repair/hook'
@@ -7,7 +8,7 @@ import { lastReportOf, type Preparation } from '#console/operations/repair/start
 import { provenCondition, startStep } from '#console/operations/repair/steps'
 import { responds } from '#console/operations/restart/readiness'
 import { untilUnitSettles } from '#console/operations/restart/transition'
-import { OperationError, text, type ClusterSnapshot, type Step } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Step } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { permitted } from '../../mysql-family/operations/accounts'
 import { bootstrapOf, repairFor } from '../../mysql-family/operations/bootstrap'
@@ -98,10 +99,7 @@ function starting(
 export const BOOTSTRAP = bootstrapOf<Facts>({
   isGroup: wasGroup,
   inside: insideGroup,
-  wayBack: text(
-    'Rejoin it with --rebuild. Its lost writes may then be only in the old data, so do not let that be deleted.',
-    '请使用 --rebuild 让它重新加入。此后其丢失的写入可能仅存在于旧数据中，因此不要删除旧数据。',
-  ),
+  wayBack: t`Rejoin it with --rebuild. Its lost writes may then be only in the old data, so do not let that be deleted.`,
   includes: (position, other) => subtract(parseGtidSet(other), parseGtidSet(position)).size === 0,
   async inspect(context, cluster, member) {
     if (respondsIn(cluster, member)) {
@@ -129,7 +127,7 @@ export const BOOTSTRAP = bootstrapOf<Facts>({
       settle: {
         id: 'leave',
         memberId: id,
-        title: text(`Stop ${name} from looking for its group`, `让 ${name} 停止寻找其组`),
+        title: t`Stop ${name} from looking for its group`,
         command: `${BOOTSTRAP_OFF}\nSTOP GROUP_REPLICATION\nSET GLOBAL super_read_only = 1`,
         timeoutMs: LEAVE_TIMEOUT_MS,
         changesTopology: true,
@@ -137,14 +135,8 @@ export const BOOTSTRAP = bootstrapOf<Facts>({
           if (!(await isUp(context))) return
           if (!acceptLoss && (await countSeeds(context, member)) > cluster.moment.expected.length)
             throw new OperationError({
-              message: text(
-                `${name} has more seeds than Quorate knows members.`,
-                `${name} 的种子数多于 Quorate 已知的成员数。`,
-              ),
-              advice: text(
-                'Attach the others too, or plan again with --accept-loss.',
-                '请一并接入其他成员，或使用 --accept-loss 重新生成计划。',
-              ),
+              message: t`${name} has more seeds than Quorate knows members.`,
+              advice: t`Attach the others too, or plan again with ${remedy.flag('--accept-loss')}.`,
             })
           await leaveGroup(context, member)
         },

@@ -1,6 +1,7 @@
 /** How a member that is outside its group joins it. */
+import { t } from '#core/base'
 import { lastReports } from '#console/operations/repair/start-role'
-import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import type { SqlContext } from '../../mysql-family/operations/control'
 import type { SqlStep } from '../../mysql-family/operations/dialect'
@@ -49,7 +50,7 @@ export function joinGroup(member: Member): SqlStep & Required<Pick<SqlStep, 'sen
   return {
     id: 'join',
     memberId: id,
-    title: text(`Let ${name} join its group`, `让 ${name} 加入其组`),
+    title: t`Let ${name} join its group`,
     command,
     timeoutMs: LEAVE_TIMEOUT_MS,
     async send(context) {
@@ -60,11 +61,8 @@ export function joinGroup(member: Member): SqlStep & Required<Pick<SqlStep, 'sen
       const state = await stateOf(context, member)
       if (!isSent || state !== 'ERROR') return state === 'ONLINE'
       throw new OperationError({
-        message: text(`${name} could not catch up with its group.`, `${name} 未能追上其组。`),
-        advice: text(
-          'Read its error log, or rejoin it with --rebuild.',
-          '请查看其错误日志，或使用 --rebuild 让它重新加入。',
-        ),
+        message: t`${name} could not catch up with its group.`,
+        advice: t`Read its error log, or rejoin it with --rebuild.`,
       })
     },
   }

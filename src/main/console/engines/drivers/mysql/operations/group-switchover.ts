@@ -1,11 +1,11 @@
 /** Plans the change of a group's primary, which the group carries out itself. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { leaderOf } from '#core/observe'
 import { stalledLast } from '#console/operations/stalled-members'
-import { memberName, text, type ClusterSnapshot, type Procedure } from '#console/operations/verb'
+import { memberName, type ClusterSnapshot, type Procedure } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { permitted } from '../../mysql-family/operations/accounts'
 import { quote, type SqlContext, type SqlControl } from '../../mysql-family/operations/control'
@@ -36,29 +36,17 @@ async function whyNotReady(context: SqlContext, primary: Member, candidate: Memb
   if (unready !== undefined) {
     const what = `${unready.MEMBER_HOST}:${unready.MEMBER_PORT}`
     return {
-      message: text(
-        `${what} is ${unready.MEMBER_STATE}, and a group changes its primary only while all members are ONLINE.`,
-        `${what} 的状态为 ${unready.MEMBER_STATE}，而组只有在所有成员均为 ONLINE 时才能更换主节点。`,
-      ),
-      advice: text('Wait until it is ONLINE or expelled.', '请等待其变为 ONLINE 或被驱逐。'),
+      message: t`${what} is ${unready.MEMBER_STATE}, and a group changes its primary only while all members are ONLINE.`,
+      advice: t`Wait until it is ONLINE or expelled.`,
     }
   }
   if (rows.find(isOnlinePrimary)?.MEMBER_ID !== primary.id)
-    return {
-      message: text(`${primary.name} is no longer the primary.`, `${primary.name} 已不再是主节点。`),
-      advice: REPLAN,
-    }
+    return { message: t`${primary.name} is no longer the primary.`, advice: REPLAN }
   const target = await executedBy(context, primary)
   const countBehind = async () => countOf(subtract(target, await executedBy(context, candidate)))
   const behind = await retry(countBehind, (count) => count > 0n, CATCH_UP)
   if (behind === 0n) return null
-  return {
-    message: text(
-      `${candidate.name} lags: it lacks ${behind} of the transactions.`,
-      `${candidate.name} 落后 ${behind} 个事务。`,
-    ),
-    advice: LAGS,
-  }
+  return { message: t`${candidate.name} lags: it lacks ${behind} of the transactions.`, advice: LAGS }
 }
 
 export function planGroupSwitchover(
@@ -72,8 +60,8 @@ export function planGroupSwitchover(
   const primary = online.find(({ id }) => id === leaderOf(cluster.derivation))
   if (primary === undefined)
     return noCandidate(
-      text('There is no primary that responds.', '没有可响应的主节点。'),
-      text('Wait for the election, or bring a majority of the members back.', '请等待选举完成，或恢复多数成员。'),
+      t`There is no primary that responds.`,
+      t`Wait for the election, or bring a majority of the members back.`,
     )
   const candidate = stalledLast(
     cluster.moment,
@@ -83,39 +71,30 @@ export function planGroupSwitchover(
     const name = memberName(cluster, to ?? '')
     return noCandidate(
       to === undefined
-        ? text('No secondary is ONLINE.', '没有状态为 ONLINE 的从节点。')
+        ? t`No secondary is ONLINE.`
         : to === primary.id
-          ? text(`${name} is already the primary.`, `${name} 已经是主节点。`)
-          : text(`${name} is not ONLINE.`, `${name} 的状态不是 ONLINE。`),
-      text('It takes a responding secondary that is ONLINE.', '需要一个有响应且状态为 ONLINE 的从节点。'),
+          ? t`${name} is already the primary.`
+          : t`${name} is not ONLINE.`,
+      t`It takes a responding secondary that is ONLINE.`,
     )
   }
   const [{ id, name }, { canLose }] = [candidate, cluster.derivation.margin]
   const statement = (seconds: number | string): string =>
     `SELECT group_replication_set_as_primary(${quote(id)}, ${seconds})`
   return {
-    summary: text(
-      `${name} becomes the primary, and ${primary.name} a secondary.`,
-      `${name} 将成为主节点，${primary.name} 将成为从节点。`,
-    ),
-    candidate: {
-      memberId: id,
-      why: to === undefined ? text('It has the fewest transactions to apply.', '它待应用的事务最少。') : null,
-    },
+    summary: t`${name} becomes the primary, and ${primary.name} a secondary.`,
+    candidate: { memberId: id, why: to === undefined ? t`It has the fewest transactions to apply.` : null },
     tolerates: { during: canLose, after: canLose },
     pause: { expectedMs: PAUSE_EXPECTED_MS },
-    undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
+    undo: t`Switch over to ${primary.name} again.`,
     warnings: [
       ...warnings,
-      text(
-        'Once started, the change cannot be stopped, whatever --max-pause says.',
-        '更换一旦开始，无论 --max-pause 如何设置都无法中止。',
-      ),
+      t`Once started, the change cannot be stopped, whatever ${remedy.flag('--max-pause')} says.`,
     ],
     conditions: [
       {
         code: 'candidate-ready',
-        text: text(`All members are ONLINE, and ${name} has caught up`, `所有成员均为 ONLINE，且 ${name} 已追平`),
+        text: t`All members are ONLINE, and ${name} has caught up`,
         check: (context) => whyNotReady(context, primary, candidate),
       },
       permitted([[candidate, GROUP_PRIVILEGES]]),
@@ -124,13 +103,13 @@ export function planGroupSwitchover(
       {
         id: 'set-primary',
         memberId: id,
-        title: text(`Make ${name} the primary`, `让 ${name} 成为主节点`),
+        title: t`Make ${name} the primary`,
         command: statement('<seconds>'),
         pausesWrites: true,
         resumesWrites: true,
         isPointOfNoReturn: true,
         timeoutMs: 120_000,
-        advice: text('Check which member is primary now, and read its log.', '请确认当前的主节点，并查看其日志。'),
+        advice: t`Check which member is primary now, and read its log.`,
         send(context) {
           const seconds = Math.floor(context.pauseLeftMs() / 1_000) - ELECTION_SECONDS
           return context.control(id).change(context, statement(Math.max(1, Math.min(TRANSACTION_SECONDS_MAX, seconds))))
@@ -142,7 +121,7 @@ export function planGroupSwitchover(
       {
         id: 'settle',
         memberId: null,
-        title: text(`Wait until the others follow ${name}`, `等待其他成员跟随 ${name}`),
+        title: t`Wait until the others follow ${name}`,
         command: '',
         isSafePoint: true,
         isDone: async (context) => leaderOf((await context.observe()).derivation) === id,

@@ -1,6 +1,7 @@
 /** MySQL's side of a repair. */
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
 import { addressProof, isSet } from '../../mysql-family/operations/installation'
 import type { GtidRange, RepairDialect } from '../../mysql-family/operations/repair-dialect'
@@ -40,14 +41,8 @@ else ${addressProof(repair, options)}; fi`,
     const { server, executed } = await readState(context, member)
     if (server.gtid_mode === 'ON') return rangesOf(executed)
     throw new OperationError({
-      message: text(
-        `${member.name} has no GTIDs, so histories cannot be compared.`,
-        `${member.name} 未启用 GTID，无法比较历史。`,
-      ),
-      advice: text(
-        'Set gtid_mode=ON on all members, or restore a backup by hand.',
-        '请在所有成员上设置 gtid_mode=ON，或手动恢复备份。',
-      ),
+      message: t`${member.name} has no GTIDs, so histories cannot be compared.`,
+      advice: t`Set gtid_mode=ON on all members, or restore a backup by hand.`,
     })
   },
   readPurged: async (context, { id }) =>
@@ -57,11 +52,8 @@ else ${addressProof(repair, options)}; fi`,
   whyNoGroupStart({ cluster, member: { name } }, options) {
     if (isSet(options, 'group_replication_bootstrap_group'))
       return {
-        message: text(`${name} would start a group of its own.`, `${name} 启动后会自行组成一个组。`),
-        advice: text(
-          'Remove group_replication_bootstrap_group from its options.',
-          '请从其选项中删除 group_replication_bootstrap_group。',
-        ),
+        message: t`${name} would start a group of its own.`,
+        advice: t`Remove group_replication_bootstrap_group from its options.`,
       }
     if (!wasGroup(cluster)) return undefined
     return insideGroup(cluster).length === 0 ? needsBootstrap(cluster) : null

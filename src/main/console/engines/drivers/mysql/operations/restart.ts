@@ -1,5 +1,5 @@
 /** The restart of a group's member. That of a replica is shared with MariaDB. */
-import { text } from '#console/operations/verb'
+import { t } from '#core/base'
 import { permitted } from '../../mysql-family/operations/accounts'
 import type { SqlStep } from '../../mysql-family/operations/dialect'
 import { mayBeFailedPrimary, restartHookOf, restartReplica, startReadOnly } from '../../mysql-family/operations/restart'
@@ -19,10 +19,10 @@ function rejoin(member: Member): SqlStep {
   return {
     id: 'rejoin',
     memberId: id,
-    title: text(`Let ${name} join its group, unless it does so itself`, `让 ${name} 加入其组（若它未自行加入）`),
+    title: t`Let ${name} join its group, unless it does so itself`,
     command,
     timeoutMs: JOIN_TIMEOUT_MS,
-    advice: text(`Read the error log of ${name}.`, `请查看 ${name} 的错误日志。`),
+    advice: t`Read the error log of ${name}.`,
     async send(context) {
       if (!(await readState(context, member)).server.group_replication_start_on_boot)
         await context.control(id).change(context, command)

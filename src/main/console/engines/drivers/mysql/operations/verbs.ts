@@ -1,7 +1,8 @@
 /** The verbs `switchover` and `failover`: the shared procedures, unless the cluster is a group. */
+import { t } from '#core/base'
 import { knownOr } from '#core/observation'
 import { leaderOf } from '#core/observe'
-import { text, type ClusterSnapshot, type Verb } from '#console/operations/verb'
+import type { ClusterSnapshot, Verb } from '#console/operations/verb'
 import { isReplicating } from '../../mysql-family/channels'
 import type { SqlControl } from '../../mysql-family/operations/control'
 import { failoverOf } from '../../mysql-family/operations/failover'
@@ -55,11 +56,8 @@ export const FAILOVER: ReturnType<typeof failoverOf> = {
   whyNot: (cluster) =>
     isGroup(cluster)
       ? {
-          message: text('A group replaces a failed primary by itself.', '组会自行替换故障的主节点。'),
-          advice: text(
-            'Wait for the election, or bring a majority of the members back.',
-            '请等待选举完成，或恢复多数成员。',
-          ),
+          message: t`A group replaces a failed primary by itself.`,
+          advice: t`Wait for the election, or bring a majority of the members back.`,
         }
       : MYSQL_REPLICATION.whyNoPromotion(cluster),
 }

@@ -1,7 +1,8 @@
 /** What must hold before a leader steps down. NATS may elect any replica in its reach, so all of them must be fit. */
 import type { Explanation } from '#contract/plans'
+import { remedy, t } from '#core/base'
 import { bystandersCondition } from '#console/operations/members'
-import { OperationError, text, type Condition, type Context } from '#console/operations/verb'
+import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { memberIdFromName } from '#console/engines/polling/membership'
 import { inactiveMsOf, type ReportedGroup } from '../raft-groups'
@@ -46,8 +47,8 @@ async function survey(context: NatsContext, group: Group): Promise<Record<State,
     const view = await viewOf(context, leader, group)
     if (view?.leader === leader) return view
     throw new OperationError({
-      message: text(`${leader} no longer leads ${group.id}.`, `${leader} 已不再是 ${group.id} 的领导者。`),
-      advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+      message: t`${leader} no longer leads ${group.id}.`,
+      advice: t`Check the cluster, and make a new plan.`,
     })
   }
   const { lastSequence } = await leaderView()
@@ -77,38 +78,23 @@ async function survey(context: NatsContext, group: Group): Promise<Record<State,
 export async function whyNotReady(context: NatsContext, group: Group): Promise<Explanation | null> {
   if (group.unfit.length > 0)
     return {
-      message: text(
-        `NATS may choose a replica that cannot lead: ${group.unfit.join(', ')}.`,
-        `NATS 可能选中无法担任领导者的副本：${group.unfit.join(', ')}。`,
-      ),
-      advice: text('Repair or stop it first.', '请先修复或停止它。'),
+      message: t`NATS may choose a replica that cannot lead: ${group.unfit.join(', ')}.`,
+      advice: t`Repair or stop it first.`,
     }
   const { current, behind, silent, away } = await survey(context, group)
   const doubtful = [...behind, ...silent].join(', ')
   if (doubtful !== '')
     return {
-      message: text(
-        `NATS may choose a replica that is behind or does not respond: ${doubtful}.`,
-        `NATS 可能选中已落后或没有响应的副本：${doubtful}。`,
-      ),
-      advice: text(
-        'Check its links and its disk, and try again once it has caught up.',
-        '请检查其链路和磁盘，待它追上后重试。',
-      ),
+      message: t`NATS may choose a replica that is behind or does not respond: ${doubtful}.`,
+      advice: t`Check its links and its disk, and try again once it has caught up.`,
     }
   if (group.preferred !== undefined && away.includes(group.preferred))
     return {
-      message: text(
-        `${group.leader} does not hear ${group.preferred}.`,
-        `${group.leader} 收不到 ${group.preferred} 的响应。`,
-      ),
-      advice: text('Bring it back first, or choose another with --to.', '请先恢复它，或用 --to 另选一个。'),
+      message: t`${group.leader} does not hear ${group.preferred}.`,
+      advice: t`Bring it back first, or choose another with ${remedy.flag('--to')}.`,
     }
   if (current.length + 1 > away.length) return null
-  return {
-    message: text(`There is no majority without ${away.join(', ')}.`, `缺少 ${away.join(', ')} 就无法构成多数。`),
-    advice: text('Bring them back first.', '请先恢复这些服务器。'),
-  }
+  return { message: t`There is no majority without ${away.join(', ')}.`, advice: t`Bring them back first.` }
 }
 
 export function explainRejection(
@@ -119,22 +105,13 @@ export function explainRejection(
   const [who, reason] = [user ?? 'anonymous', reply?.error?.description]
   if (reason !== undefined && !/not found|not enabled/.test(reason))
     return {
-      message: text(`NATS rejects the request: ${reason}.`, `NATS 拒绝了该请求：${reason}。`),
-      advice: text(
-        'Check the servers and their logs, and make a new plan.',
-        '请检查各服务器及其日志，然后重新生成计划。',
-      ),
+      message: t`NATS rejects the request: ${reason}.`,
+      advice: t`Check the servers and their logs, and make a new plan.`,
     }
   const grant = `permissions: { publish: ["${subject}"], subscribe: ["_INBOX.>"] }`
   return {
-    message: text(
-      `The user ${who} may not make the leader of ${id} step down.`,
-      `用户 ${who} 无权让 ${id} 的领导者卸任。`,
-    ),
-    advice: text(
-      `It needs a user of ${account === null ? 'the system account' : `the account ${account}`} with ${grant}. Set it with: quorate cluster operator`,
-      `需要${account === null ? '系统账户' : `账户 ${account} `}中具有 ${grant} 的用户。请用 quorate cluster operator 设置。`,
-    ),
+    message: t`The user ${who} may not make the leader of ${id} step down.`,
+    advice: t`It needs a user of ${account === null ? t`the system account` : t`the account ${account}`} with ${grant}. Set it with: quorate cluster operator`,
   }
 }
 
@@ -150,32 +127,26 @@ async function whyDenied(context: NatsContext, group: Group): Promise<Explanatio
   }
   if (!group.hasNamesake) return null
   throw new OperationError({
-    message: text(
-      'Several accounts have a group of this name, and the account of the login for changes is unknown.',
-      '多个账户都有同名的组，而用于变更的账号属于哪个账户无法确定。',
-    ),
-    advice: text(`Let it publish to ${ACCOUNT_SUBJECT}.`, `请允许它向 ${ACCOUNT_SUBJECT} 发布消息。`),
+    message: t`Several accounts have a group of this name, and the account of the login for changes is unknown.`,
+    advice: t`Let it publish to ${ACCOUNT_SUBJECT}.`,
   })
 }
 
 export const conditionsOf = (group: Group): Condition<NatsControl>[] => [
   {
     code: 'candidate-ready',
-    text: text('Every replica that NATS may choose is caught up', 'NATS 可能选中的每个副本都已追上'),
+    text: t`Every replica that NATS may choose is caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyNotReady(context, group),
   },
   {
     code: 'privileges',
-    text: text(
-      'The login for changes lacks no permission that can be read',
-      '就可读取的权限而言，用于变更的账号没有缺失',
-    ),
+    text: t`The login for changes lacks no permission that can be read`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyDenied(context, group),
   },
   bystandersCondition(async (context) => (await survey(context, group)).away.map((name) => ({ name })), {
-    text: text('The leader hears all replicas', '领导者能收到所有副本的响应'),
+    text: t`The leader hears all replicas`,
     timeoutMs: CHECK_TIMEOUT_MS,
   }),
 ]

@@ -3,7 +3,8 @@
  * which may belong to another account.
  */
 import * as v from 'valibot'
-import { OperationError, text } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { DriverError } from '#console/engines/connection/errors'
 import { MemberConnection } from '#console/engines/connection/member-connection'
@@ -105,11 +106,8 @@ export class NatsControl {
       return client
     } catch (error) {
       const reason = error instanceof DriverError ? error.connectionError.message : (error as Error).message
-      const message = text(`The login for changes fails. ${reason}`, `用于变更的账号登录失败。${reason}`)
-      const advice = text(
-        'Check that the client port can be reached, and set the login with: quorate cluster operator',
-        '请确认客户端端口可以访问，并用 quorate cluster operator 设置账号。',
-      )
+      const message = t`The login for changes fails. ${reason}`
+      const advice = t`Check that the client port can be reached, and set the login with: quorate cluster operator`
       throw new OperationError({ message, advice }, { hadNoEffect: true })
     }
   }

@@ -1,11 +1,10 @@
 /** The verb `switchover`: the leader of the meta group, a stream or a consumer steps down, and NATS elects another. */
 import type { Refusal } from '#contract/operations'
-import { listFirstNames } from '#core/base'
+import { listFirstNames, remedy, t } from '#core/base'
 import { knownOr } from '#core/observation'
 import {
   memberName,
   OperationError,
-  text,
   type ClusterSnapshot,
   type Procedure,
   type Step,
@@ -38,11 +37,8 @@ function selectGroup(cluster: ClusterSnapshot, given: string): Group | Refusal {
     const choices = listFirstNames(matches.length > 1 ? matches : ids)
     return {
       code: 'bad-argument',
-      message:
-        matches.length > 1
-          ? text(`Several groups are called ${given}.`, `有多个组名为 ${given}。`)
-          : text(`There is no group ${given}.`, `没有组 ${given}。`),
-      advice: text(`Name one with --group: ${choices}.`, `请用 --group 指定其中之一：${choices}。`),
+      message: matches.length > 1 ? t`Several groups are called ${given}.` : t`There is no group ${given}.`,
+      advice: t`Name one with ${remedy.flag('--group')}: ${choices}.`,
     }
   }
   const own = reports.filter(({ groupId }) => groupId === name.id)
@@ -51,17 +47,14 @@ function selectGroup(cluster: ClusterSnapshot, given: string): Group | Refusal {
   if (led === undefined || leaderId === null)
     return {
       code: 'no-candidate',
-      message: text(`${name.id} has no single leader that responds.`, `${name.id} 没有唯一且有响应的领导者。`),
-      advice: text(
-        'Wait for the election, or bring a majority of its servers back.',
-        '请等待选举完成，或恢复其多数服务器。',
-      ),
+      message: t`${name.id} has no single leader that responds.`,
+      advice: t`Wait for the election, or bring a majority of its servers back.`,
     }
   if (led.peers.length === 0)
     return {
       code: 'no-candidate',
-      message: text(`${name.id} has only one replica.`, `${name.id} 只有一个副本。`),
-      advice: text('Give it more replicas first.', '请先为它增加副本。'),
+      message: t`${name.id} has only one replica.`,
+      advice: t`Give it more replicas first.`,
     }
   return {
     ...name,
@@ -84,20 +77,14 @@ function withPreferred(cluster: ClusterSnapshot, group: Group, memberId: string)
   if (!isVersionAtLeast(knownOr(version, ''), PREFERRED_MIN_VERSION))
     return {
       code: 'bad-argument',
-      message: text(
-        `Before ${PREFERRED_MIN_VERSION}, NATS chooses the successor itself.`,
-        `${PREFERRED_MIN_VERSION} 之前的 NATS 只能自行选择继任者。`,
-      ),
-      advice: text('Leave out --to.', '请省略 --to。'),
+      message: t`Before ${PREFERRED_MIN_VERSION}, NATS chooses the successor itself.`,
+      advice: t`Leave out --to.`,
     }
   if (group.followers.includes(preferred)) return { ...group, preferred }
   return {
     code: 'no-candidate',
-    message:
-      preferred === leader
-        ? text(`${leader} already leads ${id}.`, `${leader} 已经是 ${id} 的领导者。`)
-        : text(`${preferred} has no replica of ${id}.`, `${preferred} 上没有 ${id} 的副本。`),
-    advice: text(`Choose one of ${followers} with --to.`, `请用 --to 从 ${followers} 中选择。`),
+    message: preferred === leader ? t`${leader} already leads ${id}.` : t`${preferred} has no replica of ${id}.`,
+    advice: t`Choose one of ${followers} with ${remedy.flag('--to')}.`,
   }
 }
 
@@ -119,15 +106,12 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
   {
     id: 'step-down',
     memberId: memberIdFromName(group.leader),
-    title: text(`Make ${group.leader} step down`, `让 ${group.leader} 卸任`),
+    title: t`Make ${group.leader} step down`,
     command: `PUB ${group.subject} ${bodyOf(group)}`.trim(),
     pausesWrites: true,
     resumesWrites: true,
     isPointOfNoReturn: true,
-    advice: text(
-      `Check the group. If ${group.leader} was elected again, make a new plan.`,
-      `请检查该组。如果 ${group.leader} 再次当选，请重新生成计划。`,
-    ),
+    advice: t`Check the group. If ${group.leader} was elected again, make a new plan.`,
     async send(context) {
       const control = controlOf(context, group.leader)
       const reply = await control.request(group.subject, bodyOf(group))
@@ -139,55 +123,35 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
   {
     id: 'settle',
     memberId: null,
-    title: text('Confirm the new leader', '确认新的领导者'),
+    title: t`Confirm the new leader`,
     command: '',
     isSafePoint: true,
     async isDone(context) {
       const successor = await successorOf(context, group)
       if (successor !== null && successor !== (group.preferred ?? successor))
         throw new OperationError({
-          message: text(
-            `NATS elected ${successor}, not ${group.preferred}.`,
-            `NATS 选出的是 ${successor}，而不是 ${group.preferred}。`,
-          ),
-          advice: text(
-            'The group has a leader. To move it, make a new plan.',
-            '该组已有领导者。如需迁移，请重新生成计划。',
-          ),
+          message: t`NATS elected ${successor}, not ${String(group.preferred)}.`,
+          advice: t`The group has a leader. To move it, make a new plan.`,
         })
-      if (successor !== null)
-        context.report(text(`${successor} leads ${group.id}.`, `${successor} 现在是 ${group.id} 的领导者。`))
+      if (successor !== null) context.report(t`${successor} leads ${group.id}.`)
       return successor !== null
     },
   },
 ]
 
 const WARNINGS = {
-  meta: text(
-    'Meanwhile no stream or consumer can be created or changed. Messages keep flowing.',
-    '在此期间无法创建或修改流和消费者，消息收发不受影响。',
-  ),
-  other: text(
-    'Requests during the election fail, and clients must retry them. A message that is published without waiting for its acknowledgement may not be stored.',
-    '选举期间的请求会失败，客户端需要重试。发布后不等待确认的消息可能不会被存储。',
-  ),
-  budget: text(
-    'NATS cannot end the pause early: it lasts until a leader is elected, whatever --max-pause says.',
-    'NATS 无法提前结束暂停：无论 --max-pause 如何设置，暂停都会持续到选出领导者为止。',
-  ),
+  meta: t`Meanwhile no stream or consumer can be created or changed. Messages keep flowing.`,
+  other: t`Requests during the election fail, and clients must retry them. A message that is published without waiting for its acknowledgement may not be stored.`,
+  budget: t`NATS cannot end the pause early: it lasts until a leader is elected, whatever ${remedy.flag('--max-pause')} says.`,
 }
 
 export const SWITCHOVER: Verb<NatsControl> = {
   id: 'switchover',
-  title: text('Switch over', '主备切换'),
-  description: text(
-    'Makes the leader of the meta group, a stream or a consumer step down. NATS chooses its successor, unless you name one.',
-    '让元数据组、某个流或某个消费者的领导者卸任。若未指定继任者，则由 NATS 选出。',
-  ),
+  title: t`Switch over`,
+  description: t`Makes the leader of the meta group, a stream or a consumer step down. NATS chooses its successor, unless you name one.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', group: 'optional', maxPauseMs: 'optional' },
-  whyNot: ({ moment }) =>
-    moment.expected.length > 1 ? null : { message: text('There is only one server.', '只有一台服务器。') },
+  whyNot: ({ moment }) => (moment.expected.length > 1 ? null : { message: t`There is only one server.` }),
   plan(cluster, request): Procedure<NatsControl> | Refusal {
     const selected = selectGroup(cluster, request.group ?? META)
     const group =
@@ -198,20 +162,11 @@ export const SWITCHOVER: Verb<NatsControl> = {
       ...(request.to !== undefined && { candidate: { memberId: request.to, why: null } }),
       summary:
         group.preferred !== undefined
-          ? text(
-              `${leader} hands ${id} over to ${group.preferred}.`,
-              `${leader} 将把 ${id} 的领导权移交给 ${group.preferred}。`,
-            )
-          : text(
-              `${leader} steps down as the leader of ${id}, and NATS elects one of ${followers}.`,
-              `${leader} 将卸任 ${id} 的领导者，NATS 将从 ${followers} 中选出继任者。`,
-            ),
+          ? t`${leader} hands ${id} over to ${group.preferred}.`
+          : t`${leader} steps down as the leader of ${id}, and NATS elects one of ${followers}.`,
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: text(
-        'None is needed. A further switchover may elect any replica.',
-        '无需撤销。再次切换可能选出任意一个副本。',
-      ),
+      undo: t`None is needed. A further switchover may elect any replica.`,
       warnings: [
         id === META ? WARNINGS.meta : WARNINGS.other,
         ...(request.maxPauseMs === undefined ? [] : [WARNINGS.budget]),

@@ -1,7 +1,8 @@
 /** The steps that keep replicas in place while a node restarts. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { RECOVERS_KEY } from '#console/operations/progress'
-import { text, type ClusterSnapshot, type Condition, type Context, type Step } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition, Context, Step } from '#console/operations/verb'
 import type { Api } from '../api'
 import { ALLOCATION, ALLOCATION_SETTINGS, allocationLimit, request } from '../responses'
 import { currentNode, rethrow } from './current-node'
@@ -28,16 +29,13 @@ export async function readAllocation(context: Context<Api>, cluster: ClusterSnap
 
 export const allocationEnabled = (cluster: ClusterSnapshot): Condition<Api> => ({
   code: 'allocation-enabled',
-  text: text('Shard allocation is enabled', '分片分配已启用'),
+  text: t`Shard allocation is enabled`,
   async check(context) {
     const limit = allocationLimit((await readSettings(context, cluster)).effective)
     if (limit === undefined) return null
     return {
-      message: text(
-        `${ALLOCATION} is ${limit}, so replicas do not recover.`,
-        `${ALLOCATION} 为 ${limit}，副本不会恢复。`,
-      ),
-      advice: text('Set it to null with PUT /_cluster/settings.', '请通过 PUT /_cluster/settings 将其设为 null。'),
+      message: t`${ALLOCATION} is ${limit}, so replicas do not recover.`,
+      advice: t`Set it to null with PUT /_cluster/settings.`,
     }
   },
 })
@@ -60,7 +58,7 @@ export function allocationSteps(cluster: ClusterSnapshot, { scope, value: before
   const limit: Step<Api> = {
     id: 'limit-allocation',
     memberId: null,
-    title: text('Allocate only primaries', '仅分配主分片'),
+    title: t`Allocate only primaries`,
     command: commandOf(LIMITED),
     isDone: isLimited,
     async send(context) {
@@ -72,7 +70,7 @@ export function allocationSteps(cluster: ClusterSnapshot, { scope, value: before
   const restore: Step<Api> = {
     id: 'restore-allocation',
     memberId: null,
-    title: text('Restore shard allocation', '恢复分片分配'),
+    title: t`Restore shard allocation`,
     command: commandOf(before),
     isDone: async (context) => !(await isLimited(context)),
     send: putBack,

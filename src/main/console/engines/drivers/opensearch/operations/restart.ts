@@ -1,7 +1,7 @@
 /** The documented rolling restart, and what `stop` and `start` share with it. */
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { listFirstNames } from '#core/base'
+import { listFirstNames, t } from '#core/base'
 import { restartVerb } from '#console/operations/restart'
 import type { RestartHook } from '#console/operations/restart/hook'
 import { groupsLedBy, observationOf, responds } from '#console/operations/restart/readiness'
@@ -9,7 +9,6 @@ import { noSpareReason, SPARE_REPLICAS } from '#console/operations/spare-replica
 import {
   memberName,
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Context,
@@ -39,15 +38,15 @@ async function shardsNeeding(context: Context<Api>, cluster: ClusterSnapshot, me
 
 const copiesInSync = (cluster: ClusterSnapshot, memberId: string): Condition<Api> => ({
   code: 'copies-in-sync',
-  text: text('Each replicated shard has another copy in sync', '每个有副本的分片都有另一个同步的副本'),
+  text: t`Each replicated shard has another copy in sync`,
   timeoutMs: TIMEOUT_MS.check,
   async check(context): Promise<Explanation | null> {
     const { now } = await shardsNeeding(context, cluster, memberId)
     if (now.length === 0) return null
     const [name, shards] = [memberName(cluster, memberId), listFirstNames(now.map(({ groupId }) => groupId))]
     return {
-      message: text(`Writes to ${shards} would stop without ${name}.`, `缺少 ${name} 时，对 ${shards} 的写入将中断。`),
-      advice: text('Wait until their replicas have recovered.', '请等待其副本恢复。'),
+      message: t`Writes to ${shards} would stop without ${name}.`,
+      advice: t`Wait until their replicas have recovered.`,
     }
   },
 })
@@ -66,12 +65,12 @@ const spareReplicas = (cluster: ClusterSnapshot, memberId: string | undefined): 
 const flush = (cluster: ClusterSnapshot): Step<Api> => ({
   id: 'flush',
   memberId: null,
-  title: text('Flush all indices', '刷写所有索引'),
+  title: t`Flush all indices`,
   command: 'POST /_flush',
   async send(context) {
     const { api } = await currentNode(context, cluster)
     await api.send('POST', FLUSH, undefined, TIMEOUT_MS.flush).catch(() => {
-      context.report(text('The flush has failed, so recovery may take longer.', '刷写失败，恢复可能需要更长时间。'))
+      context.report(t`The flush has failed, so recovery may take longer.`)
     })
   },
 })
@@ -82,10 +81,10 @@ function waits(cluster: ClusterSnapshot, memberId: string): Record<'join' | 'rec
     join: {
       id: 'join',
       memberId,
-      title: text(`Wait until ${name} has joined`, `等待 ${name} 加入集群`),
+      title: t`Wait until ${name} has joined`,
       command: '',
       timeoutMs: TIMEOUT_MS.join,
-      advice: text('Check its log, and its transport port.', '请检查其日志和传输端口。'),
+      advice: t`Check its log, and its transport port.`,
       isDone: async (context) =>
         (await context.control(memberId).get(HEAD)).managerId !== null &&
         memberId in (await currentState(context, cluster)).nodes,
@@ -93,13 +92,10 @@ function waits(cluster: ClusterSnapshot, memberId: string): Record<'join' | 'rec
     recover: {
       id: 'recover',
       memberId,
-      title: text(`Wait until the shards of ${name} have recovered`, `等待 ${name} 的分片恢复`),
+      title: t`Wait until the shards of ${name} have recovered`,
       command: '',
       timeoutMs: TIMEOUT_MS.recovery,
-      advice: text(
-        'See why with GET /_cluster/allocation/explain.',
-        '请通过 GET /_cluster/allocation/explain 查看原因。',
-      ),
+      advice: t`See why with GET /_cluster/allocation/explain.`,
       async isDone(context) {
         const copies = (await currentState(context, cluster)).shards.flatMap(({ inactive }) => inactive)
         if (!copies.some((copy) => copy.node === memberId || formerNodeOf(copy) === memberId)) return true
@@ -155,19 +151,13 @@ function restoringOnFailure(step: Step<Api>, index: number, steps: readonly Step
 
 export const RESTART: typeof GENERIC = {
   ...GENERIC,
-  description: text(
-    'Restarts one node, or all in turn: the cluster manager last, and each with its shards recovered before the next.',
-    '重启一个节点，或依次重启全部节点：集群管理节点最后，每个节点的分片恢复后再重启下一个。',
-  ),
+  description: t`Restarts one node, or all in turn: the cluster manager last, and each with its shards recovered before the next.`,
   plan(cluster, request, facts) {
     const procedure = GENERIC.plan(cluster, request, facts)
     if ('code' in procedure) return procedure
     return {
       ...procedure,
-      undo: text(
-        'A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.',
-        '回滚会恢复分片分配并启动已停止的节点。控制台崩溃后，下一个控制台会自行完成。',
-      ),
+      undo: t`A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.`,
       conditions: [...procedure.conditions, spareReplicas(cluster, request.member)],
       steps: procedure.steps.map(restoringOnFailure),
       async guard(context, step) {

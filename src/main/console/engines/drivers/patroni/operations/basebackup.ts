@@ -1,11 +1,11 @@
 /** A base backup for a member of Patroni, with the replication login that its host has. No password leaves the host. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import { readHost } from '#console/operations/repair/host'
 import { rateOf } from '#console/operations/repair/replace-data'
 import { hostStep } from '#console/operations/repair/steps'
-import { text, type Step } from '#console/operations/verb'
+import type { Step } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { formatConninfo, withoutSecrets, type Conninfo } from '../../postgres/conninfo'
 import {
@@ -101,7 +101,7 @@ mv "$run/postgresql.auto.conf" "$new"; rm -f "$new/postmaster.opts"`
 export const restoreOwnStep = (target: Target): Step<PatroniControl> =>
   hostStep(target, {
     id: 'restore-own-files',
-    title: text(`Put the own files of ${target.member.name} back`, `放回 ${target.member.name} 自己的文件`),
+    title: t`Put the own files of ${target.member.name} back`,
     script: `unused\n${RESTORE_OWN}\nsync -f "$dir"; unmark; rm -rf "$home/own"`,
   })
 
@@ -113,14 +113,7 @@ const MANAGED =
 export const replacedByPatroni = (own: OwnFiles | undefined, links: readonly string[] = []): Translations[] =>
   naming(
     [...new Set([...(own?.names ?? []), ...(own?.extra ?? []), ...links])].filter((name) => !MANAGED.test(name)),
-    (list) =>
-      text(
-        `Patroni replaces these by the leader’s, or removes them: ${list}.`,
-        `Patroni 会用领导者的内容替换以下各项，或将其删除：${list}。`,
-      ),
+    (list) => t`Patroni replaces these by the leader’s, or removes them: ${list}.`,
   )
 
-export const NOT_REHEARSED = text(
-  'Patroni makes the copy, and Quorate cannot try it first. For that, it needs the member’s host commands, and its patroni.yml: quorate cluster service … --config-file PATH',
-  '复制由 Patroni 完成，Quorate 无法事先试做。为此需要该成员的主机命令及其 patroni.yml：quorate cluster service … --config-file PATH',
-)
+export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot try it first. For that, it needs the member’s host commands, and its patroni.yml: quorate cluster service … --config-file PATH`

@@ -1,6 +1,7 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
 import type { Explanation } from '#contract/plans'
-import { OperationError, text, type Condition, type Context } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import type { HttpClient } from '#console/engines/connection/http-client'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import { splitEndpoint } from '#console/engines/connection/transport'
@@ -132,34 +133,18 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
 
 export const formatChange = ({ method, path, body }: Change): string => `${method} ${path} ${JSON.stringify(body)}`
 
-export const readLog = ({ name }: Member) =>
-  text(
-    `Read the log of Patroni on ${name}, and make a new plan.`,
-    `请查看 ${name} 上 Patroni 的日志，然后重新生成计划。`,
-  )
+export const readLog = ({ name }: Member) => t`Read the log of Patroni on ${name}, and make a new plan.`
 
 function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | null {
   if (status === 401)
     return {
-      message: text(
-        `${name} accepts changes only with the login of restapi.authentication (${reason || status}).`,
-        `${name} 只接受使用 restapi.authentication 账号的变更（${reason || status}）。`,
-      ),
-      advice: text(
-        'Enter that login in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE',
-        '请在“设置”页中输入该账号，或运行：quorate cluster operator CLUSTER --user USER --password-file FILE',
-      ),
+      message: t`${name} accepts changes only with the login of restapi.authentication (${reason || status}).`,
+      advice: t`Enter that login in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
     }
   if (status !== 403 && status !== 405) return null
   return {
-    message: text(
-      `${name} accepts no changes from here (${reason || status}).`,
-      `${name} 不接受来自本机的变更（${reason || status}）。`,
-    ),
-    advice: text(
-      'Add this machine to restapi.allowlist. With restapi.verify_client, attach with a client certificate. A proxy must pass POST and PATCH.',
-      '请把本机加入 restapi.allowlist。如设置了 restapi.verify_client，请使用客户端证书接入。代理必须放行 POST 和 PATCH。',
-    ),
+    message: t`${name} accepts no changes from here (${reason || status}).`,
+    advice: t`Add this machine to restapi.allowlist. With restapi.verify_client, attach with a client certificate. A proxy must pass POST and PATCH.`,
   }
 }
 
@@ -167,7 +152,7 @@ function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | 
 export function rejection(member: Member, answer: Answer, hadNoEffect = true): OperationError {
   const quoted = `${answer.status} ${answer.reason}`.trim()
   const explanation = whyDenied(member, answer) ?? {
-    message: text(`Patroni on ${member.name} answered: ${quoted}.`, `${member.name} 上的 Patroni 回应：${quoted}。`),
+    message: t`Patroni on ${member.name} answered: ${quoted}.`,
     advice: readLog(member),
   }
   return new OperationError(explanation, { hadNoEffect })
@@ -180,11 +165,8 @@ export async function ask<Value>({ name }: Member, read: () => Promise<Value>): 
   } catch (error) {
     if (error instanceof OperationError || !(error instanceof Error)) throw error
     throw new OperationError({
-      message: text(`${name} cannot be checked: ${error.message}.`, `无法检查 ${name}：${error.message}。`),
-      advice: text(
-        `Check Patroni on ${name}, and its connection to the store.`,
-        `请检查 ${name} 上的 Patroni 及其与配置存储的连接。`,
-      ),
+      message: t`${name} cannot be checked: ${error.message}.`,
+      advice: t`Check Patroni on ${name}, and its connection to the store.`,
     })
   }
 }
@@ -194,10 +176,7 @@ export const namesOf = (members: readonly Member[]): string => members.map(({ na
 /** Patroni checks access only for changes, so the first one finds out. Its rejection changes nothing. */
 export const mayChange = (members: readonly Member[]): Condition<PatroniControl> => ({
   code: 'privileges',
-  text: text(
-    `The REST API of ${namesOf(members)} responds; only the first request shows whether it accepts changes`,
-    `${namesOf(members)} 的 REST API 有响应；是否接受变更要到首个请求时才能得知`,
-  ),
+  text: t`The REST API of ${namesOf(members)} responds; only the first request shows whether it accepts changes`,
   async check(context) {
     await Promise.all(members.map((member) => ask(member, () => context.control(member.id).status())))
     return null

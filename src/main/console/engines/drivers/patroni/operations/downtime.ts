@@ -1,7 +1,7 @@
 /** What `restart` and `reinitialize` share: whether a standby can be spared, and the wait until it is back. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
-import { text, type Condition, type Step } from '#console/operations/verb'
+import type { Condition, Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
 import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, keepsUp, leads, readStatuses } from './members'
@@ -22,11 +22,8 @@ export async function workingMembers(context: PatroniContext, topology: Topology
 }
 
 export const notWorking = (members: readonly Member[]): Explanation => ({
-  message: text(
-    `Not responding, not streaming or lagging: ${namesOf(members)}.`,
-    `没有响应、未在流复制或落后：${namesOf(members)}。`,
-  ),
-  advice: text('Repair, restart or reinitialize that first.', '请先修复、重启或重新初始化。'),
+  message: t`Not responding, not streaming or lagging: ${namesOf(members)}.`,
+  advice: t`Repair, restart or reinitialize that first.`,
 })
 
 /** A member can be spared if it does not work anyway, or if a majority works without it. Of two members, one must. */
@@ -41,17 +38,14 @@ export async function whyNotSpare(
   if (broken.length === 0 || (left > 0 && left === working.length) || 2 * left > members.length) return null
   const { message, advice } = notWorking(broken)
   return {
-    message: text(
-      `Without ${member.name}, no majority of the members would work. ${message.en}`,
-      `缺少 ${member.name} 时，正常工作的成员将不足多数。${message['zh-CN']}`,
-    ),
+    message: t`Without ${member.name}, no majority of the members would work. ${message}`,
     ...(advice && { advice }),
   }
 }
 
 export const canBeSpared = (topology: Topology, member: Member): Condition<PatroniControl> => ({
   code: 'majority-remains',
-  text: text(`The cluster can spare ${member.name}`, `集群可以暂时缺少 ${member.name}`),
+  text: t`The cluster can spare ${member.name}`,
   timeoutMs: CHECK_TIMEOUT_MS,
   check: (context) => whyNotSpare(context, topology, topology.leader, member),
 })
@@ -63,19 +57,9 @@ export const blocksCommits = ({ synchronousMode, standbys }: Topology, member: M
 export function downtimeWarnings(topology: Topology, standby: Standby): Translations[] {
   const { name } = standby
   if (blocksCommits(topology, standby))
-    return [
-      text(
-        `With synchronous_mode_strict and no other standby, commits wait until ${name} is back.`,
-        `开启了 synchronous_mode_strict 且没有其他备库，因此提交会一直等到 ${name} 恢复。`,
-      ),
-    ]
+    return [t`With synchronous_mode_strict and no other standby, commits wait until ${name} is back.`]
   return standby.isSynchronous
-    ? [
-        text(
-          `${name} is a synchronous standby. Commits may wait until Patroni has replaced it.`,
-          `${name} 是同步备库。在 Patroni 替换它之前，提交可能需要等待。`,
-        ),
-      ]
+    ? [t`${name} is a synchronous standby. Commits may wait until Patroni has replaced it.`]
     : []
 }
 
@@ -110,14 +94,11 @@ export const rejoinStep = (
 ): Step<PatroniControl> => ({
   id: `rejoin-${turnOf(member)}`,
   memberId: member.id,
-  title: text(`Wait until ${member.name} replicates and has caught up`, `等待 ${member.name} 恢复复制并追上`),
+  title: t`Wait until ${member.name} replicates and has caught up`,
   command: '',
   isSafePoint: true,
   timeoutMs,
-  advice: text(
-    `Read the logs of Patroni and PostgreSQL on ${member.name}. If it only needs more time, continue the operation.`,
-    `请查看 ${member.name} 上 Patroni 和 PostgreSQL 的日志。如果它只是需要更多时间，请继续该操作。`,
-  ),
+  advice: t`Read the logs of Patroni and PostgreSQL on ${member.name}. If it only needs more time, continue the operation.`,
   isDone: async (context) =>
     (await hasRestarted(context, member)) && haveCaughtUp(context, topology, leaderOf(context), [member]),
 })

@@ -5,7 +5,8 @@ import type { Rejoin, Repair } from '#console/operations/repair/hook'
 import { directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { amountOf, provenCondition } from '#console/operations/repair/steps'
-import { joined, OperationError, text, type Condition, type Step } from '#console/operations/verb'
+import { joined, remedy, t } from '#core/base'
+import { OperationError, text, type Condition, type Step } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { targetOf, type Identity } from '../../postgres/operations/repair/directory'
 import { examine, measureWal, saveWalStep, type WalToSave } from '../../postgres/operations/repair/lost-wal'
@@ -111,28 +112,16 @@ export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false)
     return {
       steps: [saveWalStep(target, rescue)],
       conditions: [provenCondition(target)],
-      warnings: [
-        text(
-          `${name} has diverged by ${amount.en}. That WAL is saved before Patroni can erase it.`,
-          `${name} 已分叉，多出 ${amount['zh-CN']}。这些 WAL 会在 Patroni 清除之前被保存。`,
-        ),
-      ],
+      warnings: [t`${name} has diverged by ${amount}. That WAL is saved before Patroni can erase it.`],
     }
   }
   if (!mayHaveLostWrites(repair)) return nothing
-  const risk = text(`Patroni may erase writes that only ${name} has.`, `Patroni 可能清除仅 ${name} 拥有的写入。`)
-  if (rescue === null)
-    return { ...nothing, warnings: [joined(text('Another member may be promoted.', '其他成员可能被提升。'), risk)] }
+  const risk = t`Patroni may erase writes that only ${name} has.`
+  if (rescue === null) return { ...nothing, warnings: [joined(t`Another member may be promoted.`, risk)] }
   if (isLossStated) return { ...nothing, warnings: [joined(risk, rescue.message, rescue.advice)] }
-  const waiver = text(
-    `Or copy its pg_wal yourself, and confirm that with --waive ${SAVED}.`,
-    `或自行复制其 pg_wal，再用 --waive ${SAVED} 确认。`,
-  )
+  const waiver = t`Or copy its pg_wal yourself, and confirm that with ${remedy.flag('--waive', SAVED)}.`
   const check = (): never => {
     throw new OperationError({ message: joined(risk, rescue.message), advice: joined(rescue.advice, waiver) })
   }
-  return {
-    ...nothing,
-    conditions: [{ code: SAVED, text: text('Its lost writes are saved', '其丢失的写入已保存'), canWaive: true, check }],
-  }
+  return { ...nothing, conditions: [{ code: SAVED, text: t`Its lost writes are saved`, canWaive: true, check }] }
 }

@@ -2,7 +2,7 @@
  * The hand-over that `switchover` and `restart` share. Patroni stops the primary and promotes the candidate on one
  * request, and finishes without the console. So every check comes before that request, the last one immediately.
  */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { OperationError, text } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, VerbRequest } from '#console/operations/verb'
@@ -47,30 +47,20 @@ export function handOverConditions(
   const { leader } = topology
   const tooShort: Condition<PatroniControl> = {
     code: 'pause-within-budget',
-    text: text('The expected write pause is within its budget', '预计的写入暂停不超过上限'),
+    text: t`The expected write pause is within its budget`,
     check: () => ({
-      message: text(
-        `Patroni pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
-        `Patroni 会暂停写入约 ${EXPECTED_PAUSE_MS} ms，且无法中断。`,
-      ),
-      advice: text('Plan it with a larger --max-pause.', '请提高暂停上限（--max-pause）后重新生成计划。'),
+      message: t`Patroni pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
+      advice: t`Plan it with a larger --max-pause.`,
     }),
   }
   return [
     {
       code: 'candidate-ready',
-      text: text(
-        `${candidate.name} streams from ${leader.name}, keeps up, and may be promoted`,
-        `${candidate.name} 正从 ${leader.name} 流复制，没有落后，且可被提升`,
-      ),
+      text: t`${candidate.name} streams from ${leader.name}, keeps up, and may be promoted`,
       timeoutMs: CHECK_TIMEOUT_MS,
       check: (context) => whyDelayed(snapshot, candidate) ?? whyNotReady(context, topology, candidate),
     },
-    {
-      code: 'not-paused',
-      text: text('Patroni is not paused', 'Patroni 未暂停'),
-      check: (context) => whyPaused(context, leader),
-    },
+    { code: 'not-paused', text: t`Patroni is not paused`, check: (context) => whyPaused(context, leader) },
     ...(maxPauseMs < EXPECTED_PAUSE_MS ? [tooShort] : []),
   ]
 }
@@ -78,11 +68,8 @@ export function handOverConditions(
 async function whyPaused(context: PatroniContext, leader: Member): Promise<Explanation | null> {
   if (!(await ask(leader, () => context.control(leader.id).status())).pause) return null
   return {
-    message: text(
-      'Patroni is paused: if the hand-over failed, it would not bring back a primary.',
-      'Patroni 已暂停：如果切换失败，它不会恢复主节点。',
-    ),
-    advice: text('Resume it first: quorate plan CLUSTER resume', '请先恢复：quorate plan CLUSTER resume'),
+    message: t`Patroni is paused: if the hand-over failed, it would not bring back a primary.`,
+    advice: t`Resume it first: quorate plan CLUSTER resume`,
   }
 }
 
@@ -90,30 +77,15 @@ export function handOverWarnings({ topology, candidates }: HandOver, casualties 
   const { leader, synchronousMode, hasScheduledSwitchover } = topology
   return [
     ...casualtyWarnings(casualties, candidates.map(({ name }) => name).join(' / ')),
-    text(
-      `Clients of ${leader.name} are disconnected. Patroni cannot be interrupted once it has begun.`,
-      `${leader.name} 的客户端会被断开。Patroni 一旦开始便无法中断。`,
-    ),
-    text(
-      "Settings outside the dynamic configuration, and slots that are not in its section 'slots', do not carry over.",
-      '动态配置之外的设置，以及未列在其 slots 部分中的复制槽不会随之迁移。',
-    ),
+    t`Clients of ${leader.name} are disconnected. Patroni cannot be interrupted once it has begun.`,
+    t`Settings outside the dynamic configuration, and slots that are not in its section 'slots', do not carry over.`,
     synchronousMode === 'off' &&
-      text(
-        'Replication is asynchronous. If the candidate is cut off in the moment after the last check, Patroni still promotes it; synchronous_mode prevents that.',
-        '复制是异步的。如果候选成员恰在最后一次检查之后被隔离，Patroni 仍会提升它；synchronous_mode 可以防止这种情况。',
-      ),
+      t`Replication is asynchronous. If the candidate is cut off in the moment after the last check, Patroni still promotes it; synchronous_mode prevents that.`,
     synchronousMode === 'on' &&
-      text(
-        'Without synchronous_mode_strict, the new primary commits alone until Patroni has chosen its synchronous standby.',
-        '未开启 synchronous_mode_strict 时，在 Patroni 选出同步备库之前，新主节点会独自提交。',
-      ),
+      t`Without synchronous_mode_strict, the new primary commits alone until Patroni has chosen its synchronous standby.`,
     synchronousMode === 'strict' &&
-      text(
-        'With synchronous_mode_strict, commits also wait until a standby follows the new primary.',
-        '开启 synchronous_mode_strict 时，提交还需等待有备库跟随新主节点。',
-      ),
-    hasScheduledSwitchover && text('This cancels the scheduled switchover.', '这会取消已计划的主备切换。'),
+      t`With synchronous_mode_strict, commits also wait until a standby follows the new primary.`,
+    hasScheduledSwitchover && t`This cancels the scheduled switchover.`,
   ].filter((each) => each !== false)
 }
 
@@ -152,10 +124,7 @@ async function hasHandedOver(context: PatroniContext, handOver: HandOver): Promi
   }
   if (status && isOnTimeline(leader, status)) return false
   throw new OperationError({
-    message: text(
-      `Patroni has promoted ${holder} instead of ${successor.name}.`,
-      `Patroni 提升的是 ${holder}，而不是 ${successor.name}。`,
-    ),
+    message: t`Patroni has promoted ${holder} instead of ${successor.name}.`,
     advice: readLog(successor),
   })
 }
@@ -194,14 +163,8 @@ async function hasForkedLateEnough(context: PatroniContext, handOver: HandOver):
   if (fork === undefined || fork >= BigInt(position)) return fork !== undefined
   const missing = BigInt(position) - fork
   throw new OperationError({
-    message: text(
-      `${successor.name} was promoted without at least ${missing} bytes of the WAL of ${leader.name}. Writes may be lost.`,
-      `${successor.name} 被提升时至少缺少 ${leader.name} 的 ${missing} 字节 WAL。可能有写入丢失。`,
-    ),
-    advice: text(
-      `Stop Patroni on ${leader.name} and copy its data directory at once: Patroni will rewind it.`,
-      `请立即停止 ${leader.name} 上的 Patroni 并复制其数据目录：Patroni 会将其回退。`,
-    ),
+    message: t`${successor.name} was promoted without at least ${missing} bytes of the WAL of ${leader.name}. Writes may be lost.`,
+    advice: t`Stop Patroni on ${leader.name} and copy its data directory at once: Patroni will rewind it.`,
   })
 }
 
@@ -211,39 +174,33 @@ export function handOverSteps(handOver: HandOver): Step<PatroniControl>[] {
   const { topology, candidates } = handOver
   const { leader, standbys } = topology
   const only = candidates.length === 1 ? candidates[0] : null
-  const to = only ? text(only.name, only.name) : text('the synchronous standby', '同步备库')
+  const to = only ? text(only.name, only.name) : t`the synchronous standby`
   const followers = allOf({ ...topology, standbys: standbys.filter(({ isStreaming }) => isStreaming) })
   return [
     {
       id: 'catch-up',
       memberId: only?.id ?? null,
-      title: text(`Wait until ${to.en} has caught up`, `等待 ${to['zh-CN']} 追上`),
+      title: t`Wait until ${to} has caught up`,
       command: '',
       send: (context) => chooseSuccessor(context, handOver),
     },
     {
       id: PROMOTE_STEP,
       memberId: leader.id,
-      title: text(
-        `Have Patroni stop ${leader.name} and promote ${to.en}`,
-        `由 Patroni 停止 ${leader.name} 并提升 ${to['zh-CN']}`,
-      ),
+      title: t`Have Patroni stop ${leader.name} and promote ${to}`,
       command: formatChange(requestFor(leader, only?.name ?? '…')),
       pausesWrites: true,
       resumesWrites: true,
       isPointOfNoReturn: true,
       timeoutMs: TIMEOUT_MS,
-      advice: text(
-        `Patroni may still be at work. Read its log on ${leader.name} before you send anything else.`,
-        `Patroni 可能仍在处理。在发送其他命令之前，请先查看 ${leader.name} 上的日志。`,
-      ),
+      advice: t`Patroni may still be at work. Read its log on ${leader.name} before you send anything else.`,
       isDone: (context) => hasHandedOver(context, handOver),
       send: (context) => requestHandOver(context, handOver),
     },
     {
       id: 'verify',
       memberId: only?.id ?? null,
-      title: text('Check where the new timeline begins', '检查新时间线的起点'),
+      title: t`Check where the new timeline begins`,
       command: '',
       timeoutMs: TIMEOUT_MS,
       advice: PLAN_AGAIN,
@@ -252,14 +209,11 @@ export function handOverSteps(handOver: HandOver): Step<PatroniControl>[] {
     {
       id: 'follow',
       memberId: null,
-      title: text('Wait until the other members stream from the new primary', '等待其他成员从新主节点流复制'),
+      title: t`Wait until the other members stream from the new primary`,
       command: '',
       isSafePoint: true,
       timeoutMs: TIMEOUT_MS,
-      advice: text(
-        'The new primary takes writes. Read the log of the member that does not stream, and reinitialize it if it cannot follow.',
-        '新主节点已接受写入。请查看未在流复制的成员的日志；如它无法跟随，请将其重新初始化。',
-      ),
+      advice: t`The new primary takes writes. Read the log of the member that does not stream, and reinitialize it if it cannot follow.`,
       isDone(context) {
         const successor = successorOf(context, handOver)
         return haveCaughtUp(context, topology, successor, without(followers, successor))

@@ -2,9 +2,10 @@
  * What all verbs read from the members: who leads, and who streams. The DCS is never taken as evidence of streaming.
  */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { bystandersCondition } from '#console/operations/members'
 import { UNARCHIVED_BYTES_MAX } from '#core/observe'
-import { OperationError, text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Condition } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { isNeverSynchronous } from '../promotion'
 import { acceptsWrites, lockHolderOf, walEndOf, type Cluster, type MemberStatus } from '../responses'
@@ -15,7 +16,7 @@ const APPLICATION_NAME_MAX = 63
 export const CATCH_UP = { timeoutMs: 3_000, intervalMs: 50 }
 /** Covers the timeouts of the reads in one check. */
 export const CHECK_TIMEOUT_MS = 15_000
-export const PLAN_AGAIN = text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。')
+export const PLAN_AGAIN = t`Check the cluster, and make a new plan.`
 
 export interface Leader extends Member {
   /** Null if any timeline will do. */
@@ -97,14 +98,8 @@ export async function inspectTopology(
   const status = leader && statuses.get(leader.id)
   if (cluster === null || leader === undefined || status === undefined || !leads(status))
     throw new OperationError({
-      message: text(
-        'No member that responds holds the lock and runs as the primary.',
-        '在有响应的成员中，没有持有锁且作为主节点运行的成员。',
-      ),
-      advice: text(
-        'Check the store and the leader, and wait until Patroni has a leader again.',
-        '请检查配置存储和领导者，并等待 Patroni 重新选出领导者。',
-      ),
+      message: t`No member that responds holds the lock and runs as the primary.`,
+      advice: t`Check the store and the leader, and wait until Patroni has a leader again.`,
     })
   const settings = await ask(leader, () => context.control(leader.id).settings())
   const isStandbyCluster = !acceptsWrites(status)
@@ -136,22 +131,14 @@ export async function whyChanged(
   const control = context.control(leader.id)
   const [status, cluster] = await ask(leader, () => Promise.all([control.status(), control.cluster()]))
   if (!leads(status) || lockHolderOf(cluster)?.name !== leader.name || !isOnTimeline(leader, status))
-    return {
-      message: text(
-        `${leader.name} no longer leads, or is on another timeline.`,
-        `${leader.name} 已不再是领导者，或已处于另一条时间线。`,
-      ),
-      advice: PLAN_AGAIN,
-    }
+    return { message: t`${leader.name} no longer leads, or is on another timeline.`, advice: PLAN_AGAIN }
   const joined = cluster.members.find(({ name }) => allOf(topology).every((each) => each.name !== name))?.name
-  return joined === undefined
-    ? null
-    : { message: text(`${joined} has joined the cluster.`, `${joined} 已加入集群。`), advice: PLAN_AGAIN }
+  return joined === undefined ? null : { message: t`${joined} has joined the cluster.`, advice: PLAN_AGAIN }
 }
 
 export const leaderUnchanged = (topology: Topology): Condition<PatroniControl> => ({
   code: 'leader-unchanged',
-  text: text(`${topology.leader.name} is the primary, and holds the lock`, `${topology.leader.name} 是主节点且持有锁`),
+  text: t`${topology.leader.name} is the primary, and holds the lock`,
   check: (context) => whyChanged(context, topology),
 })
 

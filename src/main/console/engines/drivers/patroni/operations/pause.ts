@@ -1,6 +1,7 @@
 /** `pause` and `resume`: Patroni's maintenance mode. Both work without a leader. */
 import type { Explanation } from '#contract/plans'
-import { OperationError, text } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, Verb } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { lockHolderOf } from '../responses'
@@ -41,10 +42,7 @@ async function inspect(context: PatroniContext, snapshot: ClusterSnapshot): Prom
       return member
     }),
   ).catch(() => {
-    throw new OperationError({
-      message: text('No member can read the store.', '没有成员能读取配置存储。'),
-      advice: text('Check Patroni and its store.', '请检查 Patroni 及其配置存储。'),
-    })
+    throw new OperationError({ message: t`No member can read the store.`, advice: t`Check Patroni and its store.` })
   })
   return { recipient, responding }
 }
@@ -56,23 +54,14 @@ async function whyNotResumable(context: PatroniContext, members: readonly Member
   const primaries = members.filter(({ id }) => [statuses.get(id)].some((status) => status && leads(status)))
   if (primaries.length > 1 || primaries.some(({ name }) => holder !== undefined && name !== holder))
     return {
-      message: text(
-        `A primary runs without the lock (primaries: ${namesOf(primaries)}). Patroni would rewind it, and erase its writes.`,
-        `有主节点在未持有锁的情况下运行（主节点：${namesOf(primaries)}）。Patroni 会将其回退并抹掉其写入。`,
-      ),
-      advice: text('Save its writes and stop its PostgreSQL first.', '请先保存其写入并停止其 PostgreSQL。'),
+      message: t`A primary runs without the lock (primaries: ${namesOf(primaries)}). Patroni would rewind it, and erase its writes.`,
+      advice: t`Save its writes and stop its PostgreSQL first.`,
     }
   const silent = namesOf(members.filter(({ id }) => !statuses.has(id)))
   if (silent === '' || primaries.some(({ name }) => name === holder)) return null
   throw new OperationError({
-    message: text(
-      `No primary is seen with the lock, and Patroni on ${silent} does not respond. A primary may still run there, and Patroni would promote a second one.`,
-      `未看到持有锁的主节点，且 ${silent} 上的 Patroni 没有响应。那里可能仍有主节点在运行，而 Patroni 会再提升一个。`,
-    ),
-    advice: text(
-      `Start Patroni on ${silent} first. If you are sure that no PostgreSQL runs there, use patronictl resume.`,
-      `请先启动 ${silent} 上的 Patroni。如确定那里没有 PostgreSQL 在运行，可使用 patronictl resume。`,
-    ),
+    message: t`No primary is seen with the lock, and Patroni on ${silent} does not respond. A primary may still run there, and Patroni would promote a second one.`,
+    advice: t`Start Patroni on ${silent} first. If you are sure that no PostgreSQL runs there, use patronictl resume.`,
   })
 }
 
@@ -89,7 +78,7 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
     {
       id: 'configure',
       memberId: recipient.id,
-      title: text('Change the dynamic configuration', '更改动态配置'),
+      title: t`Change the dynamic configuration`,
       command: formatChange(patchFor(isPaused)),
       isDone: (context) => reports(context, recipient, isPaused),
       async send(context) {
@@ -111,10 +100,10 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
     {
       id: 'confirm',
       memberId: null,
-      title: text(`Wait until it is in effect on ${namesOf(responding)}`, `等待其在 ${namesOf(responding)} 上生效`),
+      title: t`Wait until it is in effect on ${namesOf(responding)}`,
       command: '',
       timeoutMs: NOTICE.timeoutMs,
-      advice: text('Check that every member reaches the store.', '请检查每个成员是否都能连接配置存储。'),
+      advice: t`Check that every member reaches the store.`,
       isDone: async (context) =>
         (await Promise.all(responding.map((each) => reports(context, each, isPaused)))).every(Boolean),
     },
@@ -123,37 +112,22 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
 
 const conditionsFor = (members: readonly Member[], { recipient }: Facts): Condition<PatroniControl>[] => [
   mayChange([recipient]),
-  othersRespond(
-    without(members, recipient),
-    text('A member learns of the change when it next reads the store.', '成员会在下次读取配置存储时得知此变更。'),
-  ),
+  othersRespond(without(members, recipient), t`A member learns of the change when it next reads the store.`),
 ]
 
 export const PAUSE: Verb<PatroniControl, Facts> = {
   id: 'pause',
-  title: text('Pause Patroni', '暂停 Patroni'),
-  description: text(
-    'Turns automatic failover off for maintenance. Writes go on.',
-    '为维护而关闭自动故障转移。写入不受影响。',
-  ),
+  title: t`Pause Patroni`,
+  description: t`Turns automatic failover off for maintenance. Writes go on.`,
   risk: 'none',
   inputs: {},
-  whyNot: (snapshot) =>
-    allReport(snapshot, true) ? { message: text('Patroni is already paused.', 'Patroni 已处于暂停状态。') } : null,
+  whyNot: (snapshot) => (allReport(snapshot, true) ? { message: t`Patroni is already paused.` } : null),
   inspect,
   plan: (snapshot, _request, facts) => ({
-    summary: text(
-      'Patroni stops promoting standbys and restarting PostgreSQL.',
-      'Patroni 不再提升备库，也不再重启 PostgreSQL。',
-    ),
+    summary: t`Patroni stops promoting standbys and restarting PostgreSQL.`,
     tolerates: { during: 0, after: 0 },
-    undo: text('Resume Patroni.', '恢复 Patroni。'),
-    warnings: [
-      text(
-        'The pause never ends by itself. Until you resume, nothing replaces a primary that fails.',
-        '暂停不会自行结束。在恢复之前，主节点故障后不会有成员接替。',
-      ),
-    ],
+    undo: t`Resume Patroni.`,
+    warnings: [t`The pause never ends by itself. Until you resume, nothing replaces a primary that fails.`],
     conditions: conditionsFor(membersOf(snapshot), facts),
     steps: stepsFor(true, membersOf(snapshot), facts),
   }),
@@ -161,31 +135,25 @@ export const PAUSE: Verb<PatroniControl, Facts> = {
 
 export const RESUME: Verb<PatroniControl, Facts> = {
   id: 'resume',
-  title: text('Resume Patroni', '恢复 Patroni'),
-  description: text('Turns automatic failover on again.', '重新开启自动故障转移。'),
+  title: t`Resume Patroni`,
+  description: t`Turns automatic failover on again.`,
   risk: 'none',
   inputs: {},
-  whyNot: (snapshot) =>
-    allReport(snapshot, false) ? { message: text('Patroni is not paused.', 'Patroni 未暂停。') } : null,
+  whyNot: (snapshot) => (allReport(snapshot, false) ? { message: t`Patroni is not paused.` } : null),
   inspect,
   plan(snapshot, _request, facts) {
     const members = membersOf(snapshot)
     const onePrimary: Condition<PatroniControl> = {
       code: 'no-unmanaged-primary',
-      text: text('No primary runs outside the control of Patroni', '没有脱离 Patroni 管理的主节点'),
+      text: t`No primary runs outside the control of Patroni`,
       timeoutMs: CHECK_TIMEOUT_MS,
       check: (context) => whyNotResumable(context, members),
     }
     return {
-      summary: text('Patroni manages the cluster again.', 'Patroni 重新接管集群。'),
+      summary: t`Patroni manages the cluster again.`,
       tolerates: { during: snapshot.derivation.margin.canLose, after: null },
-      undo: text('Pause Patroni.', '暂停 Patroni。'),
-      warnings: [
-        text(
-          'Patroni starts every PostgreSQL that is stopped, and promotes a standby if there is no primary.',
-          'Patroni 会启动所有已停止的 PostgreSQL；如果没有主节点，还会提升一个备库。',
-        ),
-      ],
+      undo: t`Pause Patroni.`,
+      warnings: [t`Patroni starts every PostgreSQL that is stopped, and promotes a standby if there is no primary.`],
       conditions: [...conditionsFor(members, facts), onePrimary],
       steps: stepsFor(false, members, facts),
       guard: async (context, { id }) => (id === 'configure' ? whyNotResumable(context, members) : null),

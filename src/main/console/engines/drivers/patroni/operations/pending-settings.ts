@@ -1,6 +1,6 @@
 /** What a restart must know, wait for and check so that pending settings take effect. */
-import type { Translations } from '#contract/engines'
-import { OperationError, text, type Condition, type Step } from '#console/operations/verb'
+import { listed, remedy, t, type Translations } from '#core/base'
+import { OperationError, type Condition, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { pendingSettings } from '../pending-restart'
 import { walEndOf } from '../responses'
@@ -10,10 +10,7 @@ import { CHECK_TIMEOUT_MS, readStatuses, type Statuses, type Topology } from './
 const POLL_INTERVAL_MS = 250
 const RESTARTED_AT = 'restarted-at'
 export const ORDER_CONDITION = 'settings-order'
-const RESTART_ALL = text(
-  'Restart all members, in the order that the plan chooses: --all',
-  '请按计划选定的顺序重启全部成员：--all',
-)
+const RESTART_ALL = t`Restart all members, in the order that the plan chooses: ${remedy.flag('--all')}`
 
 export interface Pending {
   /** By member id. */
@@ -32,22 +29,19 @@ export const pendingIn = ({ leader, standbys }: Topology, statuses: Statuses): P
 
 export function describePending({ settings }: Pending, members: readonly Member[]): Translations | undefined {
   const all = [...new Set(members.flatMap(({ id }) => settings[id] ?? []))]
-  return all.length === 0 ? undefined : text(`Pending: ${all.join(', ')}.`, `待生效：${all.join('、')}。`)
+  return all.length === 0 ? undefined : t`Pending: ${listed(all)}.`
 }
 
 /** Can be waived, since a standby may need its restart for another reason. */
 export const leaderHasLowered = ({ leader }: Topology): Condition<PatroniControl> => ({
   code: ORDER_CONDITION,
-  text: text(`No setting must be lowered on ${leader.name} first`, `没有需要先在 ${leader.name} 上调低的设置`),
+  text: t`No setting must be lowered on ${leader.name} first`,
   canWaive: true,
   async check(context) {
     const lowered = pendingSettings(await ask(leader, () => context.control(leader.id).status()), 'lowered').join(', ')
     if (lowered === '') return null
     throw new OperationError({
-      message: text(
-        `A standby keeps the higher value until ${leader.name} has restarted: ${lowered}.`,
-        `在 ${leader.name} 重启之前，备库会保留较高的值：${lowered}。`,
-      ),
+      message: t`A standby keeps the higher value until ${leader.name} has restarted: ${lowered}.`,
       advice: RESTART_ALL,
     })
   },
@@ -55,17 +49,14 @@ export const leaderHasLowered = ({ leader }: Topology): Condition<PatroniControl
 
 export const standbysHaveRaised = ({ leader, standbys }: Topology): Condition<PatroniControl> => ({
   code: ORDER_CONDITION,
-  text: text('No setting must be raised on a standby first', '没有需要先在备库上调高的设置'),
+  text: t`No setting must be raised on a standby first`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const statuses = await readStatuses(context, standbys)
     const names = namesOf(standbys.filter(({ id }) => pendingSettings(statuses.get(id), 'raised').length > 0))
     if (names === '') return null
     return {
-      message: text(
-        `Replay on ${names} would stop, because ${leader.name} would run with higher settings.`,
-        `${leader.name} 将以更高的设置运行，${names} 上的回放会因此停止。`,
-      ),
+      message: t`Replay on ${names} would stop, because ${leader.name} would run with higher settings.`,
       advice: RESTART_ALL,
     }
   },
@@ -75,16 +66,10 @@ export const standbysHaveRaised = ({ leader, standbys }: Topology): Condition<Pa
 export const replayStep = ({ leader }: Topology, standby: Member, timeoutMs: number): Step<PatroniControl> => ({
   id: `replay-${standby.id}`,
   memberId: standby.id,
-  title: text(
-    `Wait until ${standby.name} has replayed the restart of ${leader.name}`,
-    `等待 ${standby.name} 回放 ${leader.name} 的重启`,
-  ),
+  title: t`Wait until ${standby.name} has replayed the restart of ${leader.name}`,
   command: '',
   timeoutMs,
-  advice: text(
-    `Run SELECT pg_switch_wal() on ${leader.name}, so that its WAL is archived. Then restart ${standby.name}.`,
-    `请在 ${leader.name} 上运行 SELECT pg_switch_wal() 以归档其 WAL，然后重启 ${standby.name}。`,
-  ),
+  advice: t`Run SELECT pg_switch_wal() on ${leader.name}, so that its WAL is archived. Then restart ${standby.name}.`,
   async isDone(context) {
     const position = context.recall(RESTARTED_AT) ?? walEndOf(await context.control(leader.id).status())?.toString()
     if (position === undefined) return false
@@ -98,7 +83,7 @@ export const replayStep = ({ leader }: Topology, standby: Member, timeoutMs: num
 export const verifyStep = (members: readonly Member[]): Step<PatroniControl> => ({
   id: 'settings-applied',
   memberId: null,
-  title: text('Check that no restart is pending', '确认没有待执行的重启'),
+  title: t`Check that no restart is pending`,
   command: '',
   async isDone(context) {
     const statuses = await Promise.all(members.map(({ id }) => context.control(id).status()))
@@ -106,14 +91,8 @@ export const verifyStep = (members: readonly Member[]): Step<PatroniControl> => 
     if (names === '') return true
     const settings = [...new Set(statuses.flatMap((each) => pendingSettings(each)))].join(', ') || 'pending_restart'
     throw new OperationError({
-      message: text(
-        `A restart is still pending on ${names} (${settings}).`,
-        `${names} 仍有待执行的重启（${settings}）。`,
-      ),
-      advice: text(
-        'To lower a setting such as max_connections, restart the primary first, in place (patronictl restart), then the standbys. In a standby cluster, lower it at the source first.',
-        '如需调低 max_connections 等设置，请先原地重启主节点（patronictl restart），再重启备库。对于备用集群，请先在其源集群上调低。',
-      ),
+      message: t`A restart is still pending on ${names} (${settings}).`,
+      advice: t`To lower a setting such as max_connections, restart the primary first, in place (patronictl restart), then the standbys. In a standby cluster, lower it at the source first.`,
     })
   },
 })

@@ -1,9 +1,10 @@
+import { t } from '#core/base'
 import type { Repair } from '#console/operations/repair/hook'
 import { survey, type Survey } from '#console/operations/repair/host'
 import { rehearsalStep } from '#console/operations/repair/replace-data'
 import { repairOf } from '#console/operations/repair/request'
 import { HOST_TIMEOUT_MS, provenCondition, takesSpace } from '#console/operations/repair/steps'
-import { text, type Condition, type Step, type Verb } from '#console/operations/verb'
+import type { Condition, Step, Verb } from '#console/operations/verb'
 import { copySize, type Sizes } from '../../postgres/operations/repair/basebackup'
 import { targetOf, type Identity } from '../../postgres/operations/repair/directory'
 import { readOwnFiles, type OwnFiles } from '../../postgres/operations/repair/own-files'
@@ -31,7 +32,7 @@ const REQUEST: Change = { method: 'POST', path: '/reinitialize', body: {} }
 const wipeStep = (member: Member): Step<PatroniControl> => ({
   id: 'reinitialize',
   memberId: member.id,
-  title: text(`Delete the data of ${member.name}, and start a new copy`, `删除 ${member.name} 的数据并开始重新复制`),
+  title: t`Delete the data of ${member.name}, and start a new copy`,
   command: formatChange(REQUEST),
   isPointOfNoReturn: true,
   isDone: async (context) => context.recall(ACCEPTED) !== undefined || hasRestarted(context, member),
@@ -70,7 +71,7 @@ async function inspectHost(context: PatroniContext, { leader, ...repair }: Repai
 /** Its waiver leaves the step out, for a Patroni that restores from a backup and not from the leader. */
 const rehearsedCondition: Condition<PatroniControl> = {
   code: REHEARSED,
-  text: text('A base backup is tried before the data is deleted', '删除数据之前会先试做一次基础备份'),
+  text: t`A base backup is tried before the data is deleted`,
   canWaive: true,
   check: () => null,
 }
@@ -82,11 +83,8 @@ interface Facts extends Topology {
 
 export const REINITIALIZE: Verb<PatroniControl, Facts> = {
   id: 'reinitialize',
-  title: text('Reinitialize', '重新初始化'),
-  description: text(
-    'Deletes the data of a standby through Patroni, and copies it again.',
-    '由 Patroni 删除一个备库的数据并重新复制。',
-  ),
+  title: t`Reinitialize`,
+  description: t`Deletes the data of a standby through Patroni, and copies it again.`,
   risk: 'can-lose-data',
   inputs: { member: 'required', saveTo: 'optional' },
   inspectTimeoutMs: 2 * HOST_TIMEOUT_MS,
@@ -106,21 +104,15 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
     if (standby === undefined)
       return {
         code: 'conditions-not-met',
-        message: text(
-          `${leader.name} is the primary, and only a standby can be reinitialized.`,
-          `${leader.name} 是主节点，而只有备库可以重新初始化。`,
-        ),
-        advice: text('Choose a standby, or switch over first.', '请选择一个备库，或先执行主备切换。'),
+        message: t`${leader.name} is the primary, and only a standby can be reinitialized.`,
+        advice: t`Choose a standby, or switch over first.`,
       }
     const { name, isStreaming } = standby
     if (isStreaming && blocksCommits(topology, standby))
       return {
         code: 'conditions-not-met',
-        message: text(
-          `With synchronous_mode_strict and no other standby, commits would wait until ${name} is copied.`,
-          `开启了 synchronous_mode_strict 且没有其他备库，提交会一直等到 ${name} 复制完成。`,
-        ),
-        advice: text('Add a standby first, or turn that setting off.', '请先添加备库，或关闭该设置。'),
+        message: t`With synchronous_mode_strict and no other standby, commits would wait until ${name} is copied.`,
+        advice: t`Add a standby first, or turn that setting off.`,
       }
     const { during, after } = toleranceWithoutOne(snapshot)
     const { onHost } = topology
@@ -137,19 +129,10 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
       ],
     }
     return {
-      summary: text(
-        `The data directory of ${name} is deleted, and copied again from the cluster.`,
-        `删除 ${name} 的数据目录，并从集群重新复制。`,
-      ),
+      summary: t`The data directory of ${name} is deleted, and copied again from the cluster.`,
       tolerates: { during: isStreaming ? during : after, after },
-      loss: text(
-        `Whatever only ${name} holds, such as writes from its time as a primary that never reached ${leader.name}.`,
-        `仅存在于 ${name} 上的数据，例如它作为主节点期间未到达 ${leader.name} 的写入。`,
-      ),
-      undo: text(
-        'None. To keep the old data until the new is complete, use rejoin with --rebuild instead.',
-        '无法撤销。若要在新数据完整之前保留旧数据，请改用带 --rebuild 的 rejoin。',
-      ),
+      loss: t`Whatever only ${name} holds, such as writes from its time as a primary that never reached ${leader.name}.`,
+      undo: t`None. To keep the old data until the new is complete, use rejoin with --rebuild instead.`,
       warnings: [
         ...downtimeWarnings(topology, standby),
         ...(rescue?.warnings ?? []),

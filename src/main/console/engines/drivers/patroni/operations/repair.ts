@@ -26,7 +26,8 @@ import {
   stopStep,
   takesSpace,
 } from '#console/operations/repair/steps'
-import { joined, text, type Condition, type Step } from '#console/operations/verb'
+import { joined, t } from '#core/base'
+import type { Condition, Step } from '#console/operations/verb'
 import { copySize, DATA_BYTES, isOwnLink, rewindSpace, type Sizes } from '../../postgres/operations/repair/basebackup'
 import { targetOf } from '../../postgres/operations/repair/directory'
 import { planRelink } from '../../postgres/operations/repair/linked-wal'
@@ -71,45 +72,24 @@ interface Facts extends Files, Evidence {
   readonly removesData?: boolean
 }
 
-const NO_REWIND = text('use_pg_rewind is not on in the dynamic configuration.', '动态配置中未开启 use_pg_rewind。')
-const HAS_OWN_LINKS = text(
-  'Patroni’s rewind would fail on its links, or remove them.',
-  'Patroni 的回退会因其链接而失败，或将链接删除。',
-)
-const REMOVES_DATA = text(
-  'If its rewind fails, Patroni is set to delete the data directory. With --rebuild, the old data is kept.',
-  '按其设置，Patroni 会在回退失败后删除数据目录。使用 --rebuild 则会保留旧数据。',
-)
-const REINITIALIZE = text(
-  'Use start, and then reinitialize. Both save the lost writes, and Patroni then deletes the old data.',
-  '请先执行 start，再执行 reinitialize。两者都会保存丢失的写入，随后由 Patroni 删除旧数据。',
-)
+const NO_REWIND = t`use_pg_rewind is not on in the dynamic configuration.`
+const HAS_OWN_LINKS = t`Patroni’s rewind would fail on its links, or remove them.`
+const REMOVES_DATA = t`If its rewind fails, Patroni is set to delete the data directory. With --rebuild, the old data is kept.`
+const REINITIALIZE = t`Use start, and then reinitialize. Both save the lost writes, and Patroni then deletes the old data.`
 const PAUSED: Refusal = {
   code: 'conditions-not-met',
-  message: text('Patroni is paused, so it would not start PostgreSQL.', 'Patroni 已暂停，不会启动 PostgreSQL。'),
-  advice: text('Resume it first.', '请先恢复它。'),
+  message: t`Patroni is paused, so it would not start PostgreSQL.`,
+  advice: t`Resume it first.`,
 }
 const ORPHANED: Refusal = {
   code: 'conditions-not-met',
-  message: text(
-    'Patroni does not respond, but its data directory is in use. Stopping Patroni may not stop that PostgreSQL.',
-    'Patroni 没有响应，但其数据目录仍在使用中。停止 Patroni 未必会停止该 PostgreSQL。',
-  ),
-  advice: text(
-    'Use start first: Patroni then manages it again. If Patroni hangs, stop the member.',
-    '请先执行 start：Patroni 随后会重新接管它。若 Patroni 已卡住，请停止该成员。',
-  ),
+  message: t`Patroni does not respond, but its data directory is in use. Stopping Patroni may not stop that PostgreSQL.`,
+  advice: t`Use start first: Patroni then manages it again. If Patroni hangs, stop the member.`,
 }
 const NO_RATE: Refusal = {
   code: 'bad-argument',
-  message: text(
-    'Patroni makes the copy, and takes no rate from Quorate.',
-    '复制由 Patroni 完成，它不接受 Quorate 指定的速率。',
-  ),
-  advice: text(
-    'Set max-rate under postgresql.basebackup in its configuration.',
-    '请在其配置的 postgresql.basebackup 下设置 max-rate。',
-  ),
+  message: t`Patroni makes the copy, and takes no rate from Quorate.`,
+  advice: t`Set max-rate under postgresql.basebackup in its configuration.`,
 }
 
 /** False for a primary without the lock: it may still take writes, which a starting Patroni would erase. */
@@ -175,7 +155,7 @@ function canBeEmptied(target: Target): Condition<PatroniControl> {
   const command = `[ ! -e "$dir/lost+found" ] || fail "Patroni cannot copy into $dir while it holds lost+found."`
   return {
     code: 'directory-empties',
-    text: text(`Patroni can copy into ${target.directory}`, `Patroni 可以向 ${target.directory} 复制`),
+    text: t`Patroni can copy into ${target.directory}`,
     command,
     timeoutMs: HOST_TIMEOUT_MS,
     check: (context) => readHost(context, target, command).then(() => null),
@@ -271,7 +251,7 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
     isDone: answers,
     ...(why && !login && { effects: [...copiesFromLeader(target), takesSpace(target, sizeOf(facts).bytes)] }),
     ...(rewinds && {
-      title: text(`Start Patroni, which rewinds ${member.name}`, `启动 Patroni，由它回退 ${member.name}`),
+      title: t`Start Patroni, which rewinds ${member.name}`,
       isPointOfNoReturn: true,
       effects: [...replacesData(target), ...rewindSpace(target, facts.sizes, facts.dataBytes)],
     }),

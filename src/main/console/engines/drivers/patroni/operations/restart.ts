@@ -1,8 +1,7 @@
 /** Restarts PostgreSQL through Patroni: the standbys one at a time, and the primary after a hand-over or in place. */
-import { present } from '#core/base'
+import { joined, present, t } from '#core/base'
 import { stopAfter } from '#console/operations/restart/hand-over'
 import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from '#console/operations/restart/rolling'
-import { joined, text } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Step, Verb, VerbRequest } from '#console/operations/verb'
 import { retry, sleep } from '#console/platform/time/wait'
 import { casualtyWarnings, type Casualties } from '../../postgres/operations/casualties'
@@ -24,7 +23,7 @@ import { SLOW_BYSTANDER } from './switchover'
 /** Patroni's default primary_start_timeout. */
 const TIMEOUT_MS = 300_000
 const DEMOTION = { timeoutMs: 30_000, intervalMs: 500 }
-const NO_UNDO = text('A restart needs no undo.', '重启无需撤销。')
+const NO_UNDO = t`A restart needs no undo.`
 /** Patroni declines it if the member has become the primary meanwhile. */
 const AS_STANDBY: Change = { method: 'POST', path: '/restart', body: { role: 'replica' } }
 
@@ -40,7 +39,7 @@ interface Facts {
 const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniControl> => ({
   id: `restart-${turnOf(member)}`,
   memberId: member.id,
-  title: text(`Restart PostgreSQL on ${member.name}`, `重启 ${member.name} 上的 PostgreSQL`),
+  title: t`Restart PostgreSQL on ${member.name}`,
   command: formatChange(change),
   stopsMember: true,
   isPointOfNoReturn: true,
@@ -63,7 +62,7 @@ const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniContro
 
 const allWork = (topology: Topology): Condition<PatroniControl> => ({
   code: 'members-caught-up',
-  text: text('Every standby replicates and keeps up', '所有备库都在复制且没有落后'),
+  text: t`Every standby replicates and keeps up`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const working = await workingMembers(context, topology, topology.leader)
@@ -111,7 +110,7 @@ function inPlaceTurn(topology: Topology): Turn {
   const follow: Step<PatroniControl> = {
     id: 'follow',
     memberId: null,
-    title: text('Wait until the standbys stream again', '等待备库恢复流复制'),
+    title: t`Wait until the standbys stream again`,
     command: '',
     isSafePoint: true,
     timeoutMs: TIMEOUT_MS,
@@ -130,7 +129,7 @@ function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, st
   const { during, after } = toleranceWithoutOne(snapshot)
   return {
     ...inTurn([standbyTurn(topology, standby)]),
-    summary: text(`PostgreSQL restarts on the standby ${standby.name}.`, `重启备库 ${standby.name} 上的 PostgreSQL。`),
+    summary: t`PostgreSQL restarts on the standby ${standby.name}.`,
     risk: blocksCommits(topology, standby) ? 'pauses-writes' : 'none',
     tolerates: { during: standby.isStreaming ? during : after, after },
     undo: NO_UNDO,
@@ -171,10 +170,7 @@ function planInPlace(
         standbyTurn(topology, each),
       ]),
     ]),
-    summary: text(
-      `PostgreSQL restarts on ${order}. No standby takes over, so writes pause until ${leader.name} is back.`,
-      `重启 ${order} 上的 PostgreSQL。没有备库接管，因此写入会暂停到 ${leader.name} 恢复为止。`,
-    ),
+    summary: t`PostgreSQL restarts on ${order}. No standby takes over, so writes pause until ${leader.name} is back.`,
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },
     undo: NO_UNDO,
@@ -217,17 +213,11 @@ function planWithHandOver(
         steps: last.steps.map((step) => (step.stopsMember ? stopAfter({ candidate: successor }, step) : step)),
       },
     ]),
-    summary: text(
-      `PostgreSQL restarts on ${order}. ${leader.name} hands over first, and stays a standby.`,
-      `依次重启 ${order} 上的 PostgreSQL。${leader.name} 会先交出主节点角色，之后保持为备库。`,
-    ),
+    summary: t`PostgreSQL restarts on ${order}. ${leader.name} hands over first, and stays a standby.`,
     ...(alternatives.length === 0 && { candidate: successor }),
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },
-    undo: text(
-      `To make ${leader.name} the primary again, switch over.`,
-      `如需让 ${leader.name} 重新成为主节点，请执行主备切换。`,
-    ),
+    undo: t`To make ${leader.name} the primary again, switch over.`,
     conditions: [
       mayChange([...first, leader]),
       leaderUnchanged(topology),
@@ -247,10 +237,7 @@ function verified({ steps, ...procedure }: Restart, members: readonly Member[]):
 
 export const RESTART: Verb<PatroniControl, Facts> = {
   ...RESTART_VERB,
-  description: text(
-    'Restarts PostgreSQL through Patroni on one member or on all, in the order that pending settings need.',
-    '由 Patroni 按待生效设置所需的顺序，重启一个或全部成员上的 PostgreSQL。',
-  ),
+  description: t`Restarts PostgreSQL through Patroni on one member or on all, in the order that pending settings need.`,
   async inspect(context, snapshot, { member, all }) {
     const inspected = await inspectTopology(context, snapshot)
     const { topology } = inspected

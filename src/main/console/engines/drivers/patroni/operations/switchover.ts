@@ -1,4 +1,5 @@
-import { text, type Verb } from '#console/operations/verb'
+import { t } from '#core/base'
+import type { Verb } from '#console/operations/verb'
 import type { Casualties } from '../../postgres/operations/casualties'
 import { chooseCandidate, type Choice } from './candidate'
 import { databaseOf } from './casualties'
@@ -7,10 +8,7 @@ import { EXPECTED_PAUSE_MS, guardHandOver, handOverConditions, handOverSteps } f
 import { handOverWarnings, PROMOTE_STEP, type HandOver } from './hand-over'
 import { inspectTopology, leaderUnchanged, othersRespond, toleranceWithoutOne, without, type Topology } from './members'
 
-export const SLOW_BYSTANDER = text(
-  'Patroni waits for a member that hangs, which prolongs the write pause by seconds, at worst by wal_sender_timeout.',
-  'Patroni 会等待挂起的成员，这会使写入暂停延长数秒，最坏情况下延长 wal_sender_timeout。',
-)
+export const SLOW_BYSTANDER = t`Patroni waits for a member that hangs, which prolongs the write pause by seconds, at worst by wal_sender_timeout.`
 
 interface Facts {
   readonly topology: Topology
@@ -21,20 +19,14 @@ interface Facts {
 
 export const SWITCHOVER: Verb<PatroniControl, Facts> = {
   id: 'switchover',
-  title: text('Switch over', '主备切换'),
-  description: text(
-    'Promotes a standby through Patroni. It must stream and have caught up.',
-    '由 Patroni 提升一个正在流复制且已追上的备库。',
-  ),
+  title: t`Switch over`,
+  description: t`Promotes a standby through Patroni. It must stream and have caught up.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: ({ moment }) =>
     moment.expected.length > 1
       ? null
-      : {
-          message: text('The cluster has no standby.', '集群没有备库。'),
-          advice: text('Add one first.', '请先添加备库。'),
-        },
+      : { message: t`The cluster has no standby.`, advice: t.context('patroni')`Add one first.` },
   async inspect(context, snapshot, { to }) {
     const inspected = await inspectTopology(context, snapshot)
     const { topology } = inspected
@@ -47,22 +39,15 @@ export const SWITCHOVER: Verb<PatroniControl, Facts> = {
   plan(snapshot, request, { topology, choice, casualties }) {
     const { leader, standbys } = topology
     if (choice === null)
-      return {
-        code: 'no-candidate',
-        message: text(`${leader.name} is already the primary.`, `${leader.name} 已经是主节点。`),
-        advice: text('Choose a standby.', '请选择一个备库。'),
-      }
+      return { code: 'no-candidate', message: t`${leader.name} is already the primary.`, advice: t`Choose a standby.` }
     const { candidate, why } = choice
     const handOver: HandOver = { topology, candidates: [candidate] }
     return {
-      summary: text(
-        `${candidate.name} becomes the primary, and ${leader.name} restarts as its standby.`,
-        `${candidate.name} 成为主节点，${leader.name} 重启为其备库。`,
-      ),
+      summary: t`${candidate.name} becomes the primary, and ${leader.name} restarts as its standby.`,
       candidate: { memberId: candidate.id, why },
       tolerates: toleranceWithoutOne(snapshot),
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: text(`Switch over to ${leader.name}.`, `再切换回 ${leader.name}。`),
+      undo: t`Switch over to ${leader.name}.`,
       warnings: handOverWarnings(handOver, casualties),
       conditions: [
         mayChange([leader]),

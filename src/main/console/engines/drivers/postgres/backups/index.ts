@@ -1,7 +1,7 @@
 /** The backups of a PostgreSQL cluster: its archiver, and the repository of pgBackRest or Barman. */
 import * as v from 'valibot'
 import type { Unchecked } from '#contract/readiness'
-import { text } from '#console/operations/verb'
+import { t } from '#core/base'
 import type { BackupsReading, EngineBackups, Repository } from '#console/engines/backups'
 import { reasonOf } from '#console/engines/readiness'
 import type { PostgresControl } from '../operations/control'
@@ -64,16 +64,11 @@ export const BACKUPS: EngineBackups<PostgresControl> = {
     // First, so that the repository must hold whatever the primary has archived.
     const primary = await context
       .onLeader((control) => control.read(PRIMARY, primarySchema))
-      .catch(
-        skipping(
-          'backup-of-another-cluster',
-          text('The archiver, and whose the backups are', '归档进程，以及备份属于哪个集群'),
-        ),
-      )
+      .catch(skipping('backup-of-another-cluster', t`The archiver, and whose the backups are`))
     const archiver = primary?.archives
       ? await context
           .onLeader((control) => control.read(ARCHIVER, archiverSchema))
-          .catch(skipping('archiver-stuck', text('WAL that waits for the archiver', '等待归档的 WAL')))
+          .catch(skipping('archiver-stuck', t`WAL that waits for the archiver`))
       : null
     const read = repository
       ? await readRepository(repository, primary, nowMs).catch(({ message }: Error) => ({ ...NOTHING, error: message }))

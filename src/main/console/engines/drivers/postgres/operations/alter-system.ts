@@ -2,7 +2,8 @@
  * Finds out before a promotion whether the followers can be repointed. SQL does not show whether postgresql.auto.conf
  * is writable, so the plan asks the hosts that it can, and the run first rewrites the file unchanged.
  */
-import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { remedy, t } from '#core/base'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseConninfo, secretsOf } from '../conninfo'
 import { asOwner, hostOf, runWithPreamble } from './host'
@@ -14,10 +15,7 @@ export const ALTER_SYSTEM = 'alter-system'
 const SETTING = 'primary_conninfo'
 const HOST_TIMEOUT_MS = 3_000
 const IS_READ_ONLY = asOwner('test -O postgresql.auto.conf && test ! -w postgresql.auto.conf && echo read-only')
-const ADVICE = text(
-  `Make postgresql.auto.conf writable. To go on and repoint the member by hand, plan with --waive ${ALTER_SYSTEM}.`,
-  `请让 postgresql.auto.conf 可写。若要继续并手动调整该成员的上游，请在生成计划时使用 --waive ${ALTER_SYSTEM}。`,
-)
+const ADVICE = t`Make postgresql.auto.conf writable. To go on and repoint the member by hand, plan with ${remedy.flag('--waive', ALTER_SYSTEM)}.`
 
 async function isReadOnly(context: PgContext, { services }: ClusterSnapshot, member: Member): Promise<boolean> {
   const [service, { settings, versionNumber }] = [services[member.id], member.server]
@@ -32,17 +30,14 @@ async function isReadOnly(context: PgContext, { services }: ClusterSnapshot, mem
 
 export const alterSystemCondition = (cluster: ClusterSnapshot, followers: readonly Member[]): PgCondition => ({
   code: ALTER_SYSTEM,
-  text: text('No postgresql.auto.conf is seen to be read-only', '未发现只读的 postgresql.auto.conf'),
+  text: t`No postgresql.auto.conf is seen to be read-only`,
   ...(followers.some(({ id }) => id in cluster.services) && { command: IS_READ_ONLY }),
   canWaive: true,
   async check(context) {
     const found = await Promise.all(followers.map((each) => isReadOnly(context, cluster, each)))
     const names = namesOf(followers.filter((_, at) => found[at]))
     if (names === '') return null
-    const message = text(
-      `ALTER SYSTEM cannot write postgresql.auto.conf on ${names}.`,
-      `ALTER SYSTEM 无法写入 ${names} 上的 postgresql.auto.conf。`,
-    )
+    const message = t`ALTER SYSTEM cannot write postgresql.auto.conf on ${names}.`
     throw new OperationError({ message, advice: ADVICE })
   },
 })
@@ -50,7 +45,7 @@ export const alterSystemCondition = (cluster: ClusterSnapshot, followers: readon
 export const alterSystemStep = ({ id, name }: Member): PgStep => ({
   id: `check-alter-system-${id}`,
   memberId: id,
-  title: text(`Check that ALTER SYSTEM can write on ${name}`, `检查 ALTER SYSTEM 能否在 ${name} 上写入`),
+  title: t`Check that ALTER SYSTEM can write on ${name}`,
   command: `${setStatement(SETTING, '…')}; -- its current value, or RESET if that is set elsewhere`,
   timeoutMs: QUICK_MS,
   advice: ADVICE,

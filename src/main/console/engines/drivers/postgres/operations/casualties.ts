@@ -1,7 +1,6 @@
 /** What does not survive a change of the primary: the rows of unlogged tables, and open transactions. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
-import { text } from '#console/operations/verb'
+import { t, type Translations } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { json, rowsAsJson } from '../queries'
 import type { PostgresControl } from './control'
@@ -84,41 +83,18 @@ const listed = (items: readonly string[], count = items.length): string =>
 function unloggedWarnings(unlogged: Casualties['unlogged'], successor: string): Translations[] {
   const [tables, databases] = [listed(unlogged?.names ?? [], unlogged?.count), listed(unlogged?.unchecked ?? [])]
   return [
-    unlogged === null &&
-      text(
-        `No database could be checked for unlogged tables, which will be empty on ${successor}.`,
-        `未能检查任何数据库中的无日志表；这类表在 ${successor} 上将为空。`,
-      ),
+    unlogged === null && t`No database could be checked for unlogged tables, which will be empty on ${successor}.`,
     tables !== '' &&
-      text(
-        `These unlogged tables will be empty on ${successor}, and also after switching back: ${tables}. ALTER TABLE … SET LOGGED on the primary keeps their rows.`,
-        `以下无日志表在 ${successor} 上将为空，切换回来后也是如此：${tables}。在主库上执行 ALTER TABLE … SET LOGGED 可保留其数据。`,
-      ),
+      t`These unlogged tables will be empty on ${successor}, and also after switching back: ${tables}. ALTER TABLE … SET LOGGED on the primary keeps their rows.`,
     databases !== '' &&
-      text(
-        `These databases could not be checked for unlogged tables, which will be empty on ${successor}: ${databases}. The monitoring role must be able to connect to them.`,
-        `未能检查以下数据库中的无日志表（这类表在 ${successor} 上将为空）：${databases}。监控角色需要能够连接它们。`,
-      ),
+      t`These databases could not be checked for unlogged tables, which will be empty on ${successor}: ${databases}. The monitoring role must be able to connect to them.`,
   ].filter((warning) => warning !== false)
 }
 
 function transactionWarnings(transactions: Casualties['transactions']): Translations[] {
-  if (transactions === null)
-    return [
-      text(
-        'Open write transactions could not be checked. Any that exist are aborted.',
-        '未能检查未结束的写事务；如有，它们将被中止。',
-      ),
-    ]
+  if (transactions === null) return [t`Open write transactions could not be checked. Any that exist are aborted.`]
   const all = listed(transactions.map(({ pid, login, seconds }) => `pid ${pid} (${login}, ${seconds} s)`))
-  return all === ''
-    ? []
-    : [
-        text(
-          `These long-running write transactions are aborted unless they end first: ${all}.`,
-          `以下长时间运行的写事务若未先结束，将被中止：${all}。`,
-        ),
-      ]
+  return all === '' ? [] : [t`These long-running write transactions are aborted unless they end first: ${all}.`]
 }
 
 export const casualtyWarnings = ({ unlogged, transactions }: Casualties, successorName: string): Translations[] => [

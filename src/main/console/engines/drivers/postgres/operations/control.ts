@@ -1,8 +1,9 @@
 /** The connection for commands to one server. It reads with the monitoring login, and changes with the operator's. */
 import pg from 'pg'
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import { assertMaySend } from '#console/engines/connection/read-only'
@@ -181,11 +182,8 @@ export class PostgresControl {
   }
 
   #rejection(reason: string, hadNoEffect: boolean): OperationError {
-    const message = text(
-      `${this.#endpoint} did not run the command: ${reason}`,
-      `${this.#endpoint} 未执行命令：${reason}`,
-    )
-    const advice = text('Remove the cause, and try again.', '请排除原因后重试。')
+    const message = t`${this.#endpoint} did not run the command: ${reason}`
+    const advice = t`Remove the cause, and try again.`
     return new OperationError({ message, advice }, { hadNoEffect })
   }
 

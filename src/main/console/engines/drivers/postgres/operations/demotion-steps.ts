@@ -1,7 +1,8 @@
 /** The steps that turn the primary into a standby. SQL cannot do that, so they run on its host. */
 import { commandFailure } from '#console/operations/command-failure'
 import { runStart } from '#console/operations/restart/transition'
-import { joined, OperationError, text } from '#console/operations/verb'
+import { joined, remedy, t } from '#core/base'
+import { OperationError, text } from '#console/operations/verb'
 import { retry, sleep, waitUntil } from '#console/platform/time/wait'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { timelineOf } from '../wal-positions'
@@ -88,10 +89,7 @@ async function assertNoOtherPrimary(context: PgContext, { old, successor, others
         `${primary?.name ?? `The upstream of ${forked?.name}`} has been promoted, so ${old.name} must not become a primary again.`,
         `${primary ? `${primary.name} ` : `${forked?.name} 的上游`}已被提升，因此 ${old.name} 不得再成为主库。`,
       ),
-      advice: text(
-        `Rejoin ${old.name} as a standby of the new primary, with pg_rewind if it cannot follow.`,
-        `请将 ${old.name} 作为新主库的备库重新加入；若无法跟随，请使用 pg_rewind。`,
-      ),
+      advice: t`Rejoin ${old.name} as a standby of the new primary, with pg_rewind if it cannot follow.`,
     })
   if (states.includes('standby') || Date.now() - Number(context.recall(WITHDRAWN_AT)) < BLIND_ROLLBACK_MS) return
   if ((await context.control(old.id).state(ROLE_TIMEOUT_MS)) !== 'primary')
@@ -146,7 +144,7 @@ export function stopStep(demotion: Demotion): PgStep {
     id: 'stop-primary',
     memberId: old.id,
     host: host.service.host,
-    title: text(`Stop ${old.name}`, `停止 ${old.name}`),
+    title: t`Stop ${old.name}`,
     command: [
       host.service.stop,
       '# If the shutdown waits for a client, or after its checkpoint for a standby:',
@@ -161,10 +159,7 @@ export function stopStep(demotion: Demotion): PgStep {
     // Somebody may start the server while no console is running.
     lapses: true,
     timeoutMs: SERVICE_TIMEOUT_MS,
-    advice: text(
-      `Check that the stop command of ${old.name} stops it and returns, or allow a longer pause with --max-pause.`,
-      `请检查 ${old.name} 的停止命令能否使其停止并返回，或用 --max-pause 允许更长的暂停。`,
-    ),
+    advice: t`Check that the stop command of ${old.name} stops it and returns, or allow a longer pause with ${remedy.flag('--max-pause')}.`,
     isDone: isDown,
     async send(context) {
       const { signal } = context
@@ -190,10 +185,7 @@ export function fenceStep(demotion: Demotion): PgStep {
     id: 'fence-primary',
     memberId: old.id,
     host: host.service.host,
-    title: text(
-      `Mark ${old.name} as a standby, and check that it shut down cleanly`,
-      `将 ${old.name} 标记为备库，并检查它是否已正常关闭`,
-    ),
+    title: t`Mark ${old.name} as a standby, and check that it shut down cleanly`,
     command: [host.preamble, FENCE, '# To roll back:', UNFENCE].join('\n'),
     async send(context) {
       // The server closes its port just before it removes postmaster.pid.
@@ -207,24 +199,15 @@ export function fenceStep(demotion: Demotion): PgStep {
       if (checkpoint !== null && (state === 'shut down' || ranAsStandby))
         return context.remember(CHECKPOINT, String(checkpoint))
       throw new OperationError({
-        message: text(
-          `${old.name} did not shut down cleanly, or was started again, so the candidate may lack some of its WAL.`,
-          `${old.name} 未正常关闭，或已被再次启动，候选成员可能缺少它的部分 WAL。`,
-        ),
-        advice: text(
-          'Use a stop command that makes a fast shutdown, through the service manager if there is one.',
-          '请使用执行快速关闭的停止命令；若有服务管理器，请通过它停止。',
-        ),
+        message: t`${old.name} did not shut down cleanly, or was started again, so the candidate may lack some of its WAL.`,
+        advice: t`Use a stop command that makes a fast shutdown, through the service manager if there is one.`,
       })
     },
     undo: (context) => unfence(context, demotion),
   }
 }
 
-export const KEEP_DOWN = text(
-  'The old primary accepts writes if it is started as it is. Keep it from starting, also after a reboot, until it is rewound.',
-  '旧主库若按原样启动，仍会接受写入。在回退之前请勿让它启动，主机重启后也是如此。',
-)
+export const KEEP_DOWN = t`The old primary accepts writes if it is started as it is. Keep it from starting, also after a reboot, until it is rewound.`
 
 /** For a failover. The primary may have been lost to its disk, so a failure to write there is only reported. */
 export function fenceLostPrimaryStep(reversal: Reversal): PgStep {
@@ -233,7 +216,7 @@ export function fenceLostPrimaryStep(reversal: Reversal): PgStep {
     id: 'fence-old-primary',
     memberId: old.id,
     host: host.service.host,
-    title: text(`Make ${old.name} start only as a standby`, `让 ${old.name} 只能以备库身份启动`),
+    title: t`Make ${old.name} start only as a standby`,
     command: [host.preamble, MARK, '# To roll back:', UNFENCE].join('\n'),
     advice: KEEP_DOWN,
     async send(context) {
@@ -252,15 +235,9 @@ export function fenceLostPrimaryStep(reversal: Reversal): PgStep {
 export const drainStep = ({ old, successor }: Demotion): PgStep => ({
   id: 'await-shutdown-checkpoint',
   memberId: successor.id,
-  title: text(
-    `Wait until ${successor.name} has replayed all WAL of ${old.name}`,
-    `等待 ${successor.name} 重放完 ${old.name} 的全部 WAL`,
-  ),
+  title: t`Wait until ${successor.name} has replayed all WAL of ${old.name}`,
   command: '',
-  advice: text(
-    `Check that ${successor.name} streams and replays, or choose another standby.`,
-    `请检查 ${successor.name} 是否在流式复制并重放，或选择其他备库。`,
-  ),
+  advice: t`Check that ${successor.name} streams and replays, or choose another standby.`,
   async isDone(context) {
     const checkpoint = context.recall(CHECKPOINT)
     return checkpoint !== undefined && hasReplayed(context, successor, BigInt(checkpoint))
@@ -271,7 +248,7 @@ export const startStandbyStep = ({ old, host, successor }: Demotion): PgStep => 
   id: 'start-standby',
   memberId: old.id,
   host: host.service.host,
-  title: text(`Start ${old.name} as a standby`, `以备库身份启动 ${old.name}`),
+  title: t`Start ${old.name} as a standby`,
   command: `${host.preamble}\n${startAfter(IS_FENCED, host)}`,
   timeoutMs: SERVICE_TIMEOUT_MS,
   advice: readLog(old),
@@ -280,14 +257,8 @@ export const startStandbyStep = ({ old, host, successor }: Demotion): PgStep => 
     if (state === 'standby' || state === 'down') return state === 'standby'
     if (state !== 'primary') throw new Error(`${old.name} accepts no connections.`)
     throw new OperationError({
-      message: text(
-        `${old.name} runs as a primary beside ${successor.name}.`,
-        `${old.name} 与 ${successor.name} 同时作为主库运行。`,
-      ),
-      advice: text(
-        `Stop ${old.name} immediately, keep a copy of its data, and rejoin it with pg_rewind.`,
-        `请立即停止 ${old.name}，保留其数据副本，再用 pg_rewind 重新加入。`,
-      ),
+      message: t`${old.name} runs as a primary beside ${successor.name}.`,
+      advice: t`Stop ${old.name} immediately, keep a copy of its data, and rejoin it with pg_rewind.`,
     })
   },
   send: (context) => start(context, host, IS_FENCED),

@@ -1,10 +1,10 @@
 /** Replaces a primary that is lost. The writes that no standby has received are lost with it. */
-import type { Translations } from '#contract/engines'
+import { joined, remedy, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { isUnknown } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import { commandFailure } from '#console/operations/command-failure'
-import { joined, OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
+import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { joinHostPort } from '#console/engines/polling/membership'
 import { addressesOf } from '../conninfo'
@@ -143,10 +143,7 @@ const hearsUpstream = ({ receiver }: Server): boolean =>
   receiver?.isStreaming === true &&
   (receiver.silentMs ?? 0) <= (receiver.timeoutMs || RECEIVER_TIMEOUT_MS) / 2 + REPLY_GRACE_MS
 
-const USE_SWITCHOVER = text(
-  'Use switchover, which loses nothing. If the primary is unusable, stop it first.',
-  '请使用不丢失数据的 switchover。若主库已无法使用，请先停止它。',
-)
+const USE_SWITCHOVER = t`Use switchover, which loses nothing. If the primary is unusable, stop it first.`
 
 async function whyPrimaryLives(context: PgContext, { old, standbys, missing }: Failover): Promise<Explanation | null> {
   const members = [...(old === null ? [] : [old]), ...standbys, ...missing]
@@ -155,7 +152,7 @@ async function whyPrimaryLives(context: PgContext, { old, standbys, missing }: F
     ({ id }, at) => states[at] === 'primary' || (id === old?.id && states[at] !== 'down' && states[at] !== 'silent'),
   )
   if (living === undefined) return null
-  return { message: text(`${living.name} still responds.`, `${living.name} 仍有响应。`), advice: USE_SWITCHOVER }
+  return { message: t`${living.name} still responds.`, advice: USE_SWITCHOVER }
 }
 
 async function whyPrimaryIsHeard(context: PgContext, { direct }: Failover): Promise<Explanation | null> {
@@ -163,11 +160,8 @@ async function whyPrimaryIsHeard(context: PgContext, { direct }: Failover): Prom
   const hearing = namesOf(fresh.filter(({ server }) => hearsUpstream(server)))
   if (hearing === '') return null
   return {
-    message: text(`The primary is still heard by ${hearing}.`, `${hearing} 仍能收到主库的消息。`),
-    advice: text(
-      'Restore the console’s access to it, and use switchover. If it hangs, stop it, or wait for wal_receiver_timeout.',
-      '请恢复控制台对它的访问，并使用 switchover。若它已挂起，请停止它，或等待 wal_receiver_timeout。',
-    ),
+    message: t`The primary is still heard by ${hearing}.`,
+    advice: t`Restore the console’s access to it, and use switchover. If it hangs, stop it, or wait for wal_receiver_timeout.`,
   }
 }
 
@@ -177,26 +171,17 @@ async function whyNotFurthest(context: PgContext, { successor, standbys }: Failo
   const ahead = fresh.find((standby) => compareWal(standby.server, server) > 0)
   if (ahead === undefined) return null
   return {
-    message: text(
-      `${ahead.name} has WAL up to ${formatLsn(ahead.server.walEnd)}, and ${successor.name} only up to ${formatLsn(server.walEnd)}.`,
-      `${ahead.name} 的 WAL 到 ${formatLsn(ahead.server.walEnd)}，而 ${successor.name} 只到 ${formatLsn(server.walEnd)}。`,
-    ),
-    advice: text(
-      `Promote ${ahead.name}, or let ${successor.name} stream from it first.`,
-      `请提升 ${ahead.name}，或先让 ${successor.name} 从它流式复制。`,
-    ),
+    message: t`${ahead.name} has WAL up to ${formatLsn(ahead.server.walEnd)}, and ${successor.name} only up to ${formatLsn(server.walEnd)}.`,
+    advice: t`Promote ${ahead.name}, or let ${successor.name} stream from it first.`,
   }
 }
 
-const CONFIRM_FENCED = text(
-  `Make sure that it is stopped or cut off from all clients, and stays so. Then confirm that with --waive ${FENCED}.`,
-  `请确保它已停止或与所有客户端隔离，并保持如此。然后用 --waive ${FENCED} 确认。`,
-)
+const CONFIRM_FENCED = t`Make sure that it is stopped or cut off from all clients, and stays so. Then confirm that with ${remedy.flag('--waive', FENCED)}.`
 
 /** Without `host`, only the user can know. */
 const fencedCondition = (host: Host | null): PgCondition => ({
   code: FENCED,
-  text: text('The old primary cannot accept writes', '旧主库无法接受写入'),
+  text: t`The old primary cannot accept writes`,
   canWaive: true,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
@@ -217,13 +202,13 @@ const fencedCondition = (host: Host | null): PgCondition => ({
 const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
   {
     code: 'primary-down',
-    text: text('No primary responds', '没有主库响应'),
+    text: t`No primary responds`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyPrimaryLives(context, failover),
   },
   {
     code: 'primary-unheard',
-    text: text('No standby hears the primary', '没有备库能收到主库的消息'),
+    text: t`No standby hears the primary`,
     check: (context) => whyPrimaryIsHeard(context, failover),
   },
   fencedCondition(host),
@@ -234,25 +219,19 @@ const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
   },
   {
     code: 'candidate-furthest',
-    text: text('No standby has more WAL than the candidate', '没有备库的 WAL 多于候选成员'),
+    text: t`No standby has more WAL than the candidate`,
     check: (context) => whyNotFurthest(context, failover),
   },
   {
     code: 'standbys-respond',
-    text: text('All standbys respond', '所有备库均有响应'),
+    text: t`All standbys respond`,
     canWaive: true,
     check() {
       const names = namesOf(failover.missing)
       if (names === '') return null
       throw new OperationError({
-        message: text(
-          `${names} did not respond, and may still hear the primary or have more WAL.`,
-          `${names} 没有响应，可能仍能收到主库的消息，或持有更多 WAL。`,
-        ),
-        advice: text(
-          'Restore access and plan again, or waive this condition.',
-          '请恢复访问后重新生成计划，或豁免此条件。',
-        ),
+        message: t`${names} did not respond, and may still hear the primary or have more WAL.`,
+        advice: t`Restore access and plan again, or waive this condition.`,
       })
     },
   },
@@ -266,7 +245,7 @@ function stopStep(host: Host): PgStep {
     id: 'stop-old-primary',
     memberId: id,
     host: service.host,
-    title: text(`Stop ${name}`, `停止 ${name}`),
+    title: t`Stop ${name}`,
     command: [service.stop, ...(canCheck ? [host.preamble, IS_RUNNING] : [])].join('\n'),
     lapses: true,
     timeoutMs: STOP_TIMEOUT_MS,
@@ -275,10 +254,7 @@ function stopStep(host: Host): PgStep {
       const result = await context.shell(id, service.stop)
       const { output } = canCheck ? await runWithPreamble(context, host, IS_RUNNING) : { output: '' }
       if (/^running$/m.test(output))
-        throw new OperationError({
-          message: text(`${name} still runs after its stop command.`, `执行停止命令后 ${name} 仍在运行。`),
-          advice: CONFIRM_FENCED,
-        })
+        throw new OperationError({ message: t`${name} still runs after its stop command.`, advice: CONFIRM_FENCED })
       if (result.exitCode === 0) return
       const hasCrashed = /^stopped$/m.test(output) || NOT_RUNNING.test(result.output)
       if (!hasCrashed || (await context.control(id).state()) !== 'down')
@@ -294,41 +270,21 @@ function lossOf(cluster: ClusterSnapshot, { old, successor: { name, server } }: 
   const end = formatLsn(server.walEnd)
   const response = lastResponseOf(cluster, old)
   const last = response?.groups[0]?.log.last
-  const all = text(
-    `Every write after ${end}, where the WAL of ${name} ends, is lost.`,
-    `${name} 的 WAL 止于 ${end}，此后的所有写入都将丢失。`,
-  )
+  const all = t`Every write after ${end}, where the WAL of ${name} ends, is lost.`
   if (response === undefined || last === undefined || isUnknown(last))
-    return text(
-      `${all.en} How much the old primary wrote after that is unknown.`,
-      `${all['zh-CN']}旧主库此后写入了多少未知。`,
-    )
+    return t`${all} How much the old primary wrote after that is unknown.`
   const [seen, at] = [formatLsn(last.value), new Date(response.atMs).toISOString().replace(/\.\d+/, '')]
   const bytes = last.value - BigInt(server.walEnd)
-  const known =
-    bytes > 0n
-      ? text(`that is at least ${formatBytes(Number(bytes))} of WAL`, `至少丢失 ${formatBytes(Number(bytes))} 的 WAL`)
-      : text('no loss is known', '没有已知的丢失')
-  return text(
-    `${all.en} ${response.name} was at ${seen} when it last responded (${at}), so ${known.en}. What it wrote later is unknown.`,
-    `${all['zh-CN']}${response.name} 最后一次响应时（${at}）位于 ${seen}，因此${known['zh-CN']}。此后的写入情况未知。`,
-  )
+  const known = bytes > 0n ? t`that is at least ${formatBytes(Number(bytes))} of WAL` : t`no loss is known`
+  return t`${all} ${response.name} was at ${seen} when it last responded (${at}), so ${known}. What it wrote later is unknown.`
 }
 
 function syncWarnings({ name }: Named, former: string | undefined, syncNames: string): Translations[] {
   if (former === syncNames) return []
   if (former === undefined)
-    return [
-      text(
-        `The old primary’s synchronous_standby_names is unknown. ${name} will have '${syncNames}'.`,
-        `旧主库的 synchronous_standby_names 未知。${name} 将使用 '${syncNames}'。`,
-      ),
-    ]
+    return [t`The old primary’s synchronous_standby_names is unknown. ${name} will have '${syncNames}'.`]
   return [
-    text(
-      `Too few standbys are left for synchronous_standby_names = '${former}', so ${name} will have '${syncNames}' and be less durable. Restore it once the standbys are back.`,
-      `剩余的备库不足以满足 synchronous_standby_names = '${former}'，因此 ${name} 将使用 '${syncNames}'，持久性会降低。请在备库恢复后改回。`,
-    ),
+    t`Too few standbys are left for synchronous_standby_names = '${former}', so ${name} will have '${syncNames}' and be less durable. Restore it once the standbys are back.`,
   ]
 }
 
@@ -338,26 +294,16 @@ function slotWarnings(
 ): Translations[] {
   const slots = lastResponseOf(cluster, old)?.groups[0]?.slots
   if (slots === undefined)
-    return [
-      text(
-        'The old primary’s slots are unknown. Those of subscribers and archivers do not carry over.',
-        '旧主库的复制槽未知。订阅者和归档程序的复制槽不会随之迁移。',
-      ),
-    ]
+    return [t`The old primary’s slots are unknown. Those of subscribers and archivers do not carry over.`]
   const kept = [
     ...server.slots.map((slot) => slot.name),
     ...standbys.map((each) => each.server.settings.primary_slot_name),
   ]
   const lost = namesOf(slots.filter((slot) => !kept.includes(slot.name)))
-  return lost === ''
-    ? []
-    : [text(`These slots will be missing on ${name}: ${lost}.`, `${name} 上将缺少以下复制槽：${lost}。`)]
+  return lost === '' ? [] : [t`These slots will be missing on ${name}: ${lost}.`]
 }
 
-const NO_DIRECTORY = text(
-  'Quorate cannot reach its data directory to prevent that: see --host and --pgdata of quorate cluster service.',
-  'Quorate 无法访问其数据目录来阻止这一点：请参阅 quorate cluster service 的 --host 和 --pgdata。',
-)
+const NO_DIRECTORY = t`Quorate cannot reach its data directory to prevent that: see --host and --pgdata of quorate cluster service.`
 
 /** Null if the old primary's data directory is out of reach. */
 function fenceSteps(
@@ -398,10 +344,7 @@ function procedureOf(
   const wanted = former ?? successor.server.settings.synchronous_standby_names ?? ''
   const syncNames = withCountAtMost(wanted, listedCount(wanted, streamingNames(successor, followers)))
   const succession = { successor, followers, syncNames }
-  const leftOut = text(
-    `${namesOf(missing)} will not be pointed at ${successor.name}.`,
-    `${namesOf(missing)} 不会被指向 ${successor.name}。`,
-  )
+  const leftOut = t`${namesOf(missing)} will not be pointed at ${successor.name}.`
   return {
     tolerates: { during: 0, after: toleranceOf(succession) },
     loss: lossOf(cluster, failover),
@@ -441,11 +384,8 @@ function procedureOf(
 
 export const FAILOVER: Verb<PostgresControl, Facts> = {
   id: 'failover',
-  title: text('Fail over', '故障转移'),
-  description: text(
-    'Promotes a standby in place of a lost primary. Writes that it has not received are lost.',
-    '提升一个备库以取代已丢失的主库。它未收到的写入将会丢失。',
-  ),
+  title: t`Fail over`,
+  description: t`Promotes a standby in place of a lost primary. Writes that it has not received are lost.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'required' },
   whyNot: whyNoPromotion,
@@ -465,13 +405,8 @@ export const FAILOVER: Verb<PostgresControl, Facts> = {
     if (chosen === undefined || chosen.id === old?.id)
       return {
         code: 'no-candidate',
-        message: chosen
-          ? text(`${chosen.name} is the primary already.`, `${chosen.name} 已经是主库。`)
-          : text('No standby that responds can be promoted.', '有响应的备库均无法提升。'),
-        advice: text(
-          'Choose a standby that responds, and whose replay is neither delayed nor paused.',
-          '请选择有响应、且重放未被延迟或暂停的备库。',
-        ),
+        message: chosen ? t`${chosen.name} is the primary already.` : t`No standby that responds can be promoted.`,
+        advice: t`Choose a standby that responds, and whose replay is neither delayed nor paused.`,
       }
     const successor = standbys.find(({ id }) => id === chosen.id)
     const missing = allMembers(cluster).filter(({ id }) => !(id in servers) && id !== old?.id)
@@ -480,14 +415,8 @@ export const FAILOVER: Verb<PostgresControl, Facts> = {
         `Promote ${chosen.name} in place of ${old?.name ?? 'the lost primary'}.`,
         `提升 ${chosen.name}，取代${old ? ` ${old.name}` : '已丢失的主库'}。`,
       ),
-      candidate: {
-        memberId: chosen.id,
-        why: to === undefined ? text('It has received the most WAL.', '它接收的 WAL 最多。') : null,
-      },
-      undo: text(
-        `None, and a run that ends before the promotion leaves the old primary stopped. Afterwards, the verb rejoin saves its lost writes and makes it a standby.`,
-        `无法撤销；在提升之前结束的运行也不会重新启动旧主库。之后可用“重新加入”保存其丢失的写入，并使它成为备库。`,
-      ),
+      candidate: { memberId: chosen.id, why: to === undefined ? t`It has received the most WAL.` : null },
+      undo: t`None, and a run that ends before the promotion leaves the old primary stopped. Afterwards, the verb rejoin saves its lost writes and makes it a standby.`,
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(chosen)], steps: [] }
         : procedureOf(cluster, { old, successor, standbys, direct, missing, ...findings }, waive)),

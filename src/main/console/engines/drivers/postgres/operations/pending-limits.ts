@@ -1,8 +1,9 @@
 /**
  * A standby does not run with lower limits than its primary, so a restart must apply changed ones in the right order.
  */
+import { t } from '#core/base'
 import { managerOf } from '#core/observation'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { shellQuote } from '#main/ssh/shell'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { asOwner, hostOf, runWithPreamble } from './host'
@@ -93,7 +94,7 @@ export const limitsCondition = (
   isFollower: boolean,
 ): PgCondition => ({
   code: 'limits-compatible',
-  text: text('No standby is seen to get lower limits than the primary', '未发现备库的上限设置将低于主库'),
+  text: t`No standby is seen to get lower limits than the primary`,
   command: readFiles('…'),
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
@@ -101,14 +102,8 @@ export const limitsCondition = (
     if (found === undefined) return null
     const [{ name }, low] = [found, found.low.join(', ')]
     return {
-      message: text(
-        `${name} would stop replicating, with a lower ${low} than the primary.`,
-        `${name} 的 ${low} 将低于主库，复制会因此停止。`,
-      ),
-      advice: text(
-        'Lower a limit on the primary first, and raise one on the standbys first, in separate restarts.',
-        '降低上限应先在主库进行，提高上限应先在备库进行，两者请分开重启。',
-      ),
+      message: t`${name} would stop replicating, with a lower ${low} than the primary.`,
+      advice: t`Lower a limit on the primary first, and raise one on the standbys first, in separate restarts.`,
     }
   },
 })

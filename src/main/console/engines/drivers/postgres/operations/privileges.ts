@@ -1,6 +1,7 @@
 /** The privileges of the operator's role. */
 import * as v from 'valibot'
-import { text, type Condition } from '#console/operations/verb'
+import { t } from '#core/base'
+import type { Condition } from '#console/operations/verb'
 import { quoted } from '../connection'
 import { json } from '../queries'
 import type { PostgresControl } from './control'
@@ -60,7 +61,7 @@ export function privilegesCondition(
   const query = json(`select current_user as role, array[${needed.map(({ isHeld }) => isHeld).join(', ')}] as held`)
   return {
     code: 'privileges',
-    text: text('The operator’s role has the required privileges', '操作角色具有所需的权限'),
+    text: t`The operator’s role has the required privileges`,
     async check(context) {
       const replies = await Promise.all(
         members.map((member) => asking(member, context.control(member.id).readAsOperator(query, heldSchema))),
@@ -73,11 +74,8 @@ export function privilegesCondition(
         missing.map(({ grant }) => grant(role)).join(' '),
       ]
       return {
-        message: text(`The role ${role} lacks ${names}.`, `角色 ${role} 缺少 ${names}。`),
-        advice: text(
-          `Set another login with quorate cluster operator, or run on the primary: ${grants}`,
-          `请用 quorate cluster operator 设置其他登录，或在主库上执行：${grants}`,
-        ),
+        message: t`The role ${role} lacks ${names}.`,
+        advice: t`Set another login with quorate cluster operator, or run on the primary: ${grants}`,
       }
     },
   }

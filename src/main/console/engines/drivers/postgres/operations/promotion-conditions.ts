@@ -1,6 +1,7 @@
 /** What must hold before a standby is promoted, in a switchover and in a failover. */
 import type { Explanation } from '#contract/plans'
-import { OperationError, text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
+import { t } from '#core/base'
+import { OperationError, type ClusterSnapshot, type Condition } from '#console/operations/verb'
 import { formatConninfo } from '../conninfo'
 import type { PostgresControl } from './control'
 import { alterSystem, privilegesCondition, PROMOTE, RELOAD, REPLICATION, type Privilege } from './privileges'
@@ -23,34 +24,25 @@ export const CHECK_TIMEOUT_MS = 15_000
 /** Earlier versions need a restart to change primary_conninfo. */
 const MAJOR_VERSION_MIN = 13
 
-export const PLAN_AGAIN = text('Make a new plan.', '请重新生成计划。')
-export const CANDIDATE_READY = text('The candidate can be promoted', '候选成员可以被提升')
+export const PLAN_AGAIN = t`Make a new plan.`
+export const CANDIDATE_READY = t`The candidate can be promoted`
 
 export function whyNoPromotion({ moment }: ClusterSnapshot): Explanation | null {
   if (moment.observations.some(({ version }) => typeof version === 'string' && parseInt(version) < MAJOR_VERSION_MIN))
     return {
-      message: text(
-        `Before PostgreSQL ${MAJOR_VERSION_MIN}, a standby cannot change its primary without a restart.`,
-        `在 PostgreSQL ${MAJOR_VERSION_MIN} 之前，备库不重启就无法更换主库。`,
-      ),
-      advice: text('Upgrade PostgreSQL.', '请升级 PostgreSQL。'),
+      message: t`Before PostgreSQL ${MAJOR_VERSION_MIN}, a standby cannot change its primary without a restart.`,
+      advice: t`Upgrade PostgreSQL.`,
     }
   const pooled = moment.observations.find(({ readings }) => readings?.some(({ rule }) => rule === 'postgres.pooler'))
   if (pooled !== undefined)
     return {
-      message: text(
-        `${pooled.name} is reached through a pooler, which hides whether it has stopped.`,
-        `${pooled.name} 经由连接池访问，无法得知它是否已停止。`,
-      ),
-      advice: text('Attach the cluster at the servers’ own ports.', '请通过服务器自身的端口接入集群。'),
+      message: t`${pooled.name} is reached through a pooler, which hides whether it has stopped.`,
+      advice: t`Attach the cluster at the servers’ own ports.`,
     }
   if (moment.expected.length > 1) return null
   return {
-    message: text('Only one member is known.', '只有一个已知成员。'),
-    advice: text(
-      'Add the addresses of the others with quorate cluster add-address.',
-      '请用 quorate cluster add-address 添加其他成员的地址。',
-    ),
+    message: t`Only one member is known.`,
+    advice: t`Add the addresses of the others with quorate cluster add-address.`,
   }
 }
 
@@ -60,21 +52,15 @@ export const unreadCandidate = ({ name }: Named): PgCondition => ({
   text: CANDIDATE_READY,
   check() {
     throw new OperationError({
-      message: text(`${name} did not respond when the plan was made.`, `生成计划时 ${name} 没有响应。`),
-      advice: text(
-        'Choose another standby, or plan again once it responds.',
-        '请选择其他备库，或等它响应后重新生成计划。',
-      ),
+      message: t`${name} did not respond when the plan was made.`,
+      advice: t`Choose another standby, or plan again once it responds.`,
     })
   },
 })
 
 export const settingProblem = ({ name, server }: Member, setting: SettingName, value: string): Explanation => ({
-  message: text(
-    `${setting} is '${server.settings[setting] ?? ''}' on ${name}.`,
-    `${name} 上的 ${setting} 为 '${server.settings[setting] ?? ''}'。`,
-  ),
-  advice: text(`Set it to '${value}' there first.`, `请先在该成员上将它设为 '${value}'。`),
+  message: t`${setting} is '${server.settings[setting] ?? ''}' on ${name}.`,
+  advice: t`Set it to '${value}' there first.`,
 })
 
 function whyNotAlterable(member: Member, settings: readonly SettingName[]): Explanation | null {
@@ -84,8 +70,8 @@ function whyNotAlterable(member: Member, settings: readonly SettingName[]): Expl
   const fixed = settings.find((setting) => server.fixed.includes(setting))
   if (fixed === undefined) return null
   return {
-    message: text(`${name} has ${fixed} on its command line.`, `${name} 的命令行中设置了 ${fixed}。`),
-    advice: text('Move it to postgresql.conf, and restart the server.', '请将它移到 postgresql.conf 并重启服务器。'),
+    message: t`${name} has ${fixed} on its command line.`,
+    advice: t`Move it to postgresql.conf, and restart the server.`,
   }
 }
 
@@ -107,11 +93,8 @@ function whyCannotLead(successor: Member, succession: Succession): Explanation |
   const taken = server.slots.find((slot) => slots.includes(slot.name) && (slot.isActive || !slot.isUsable))
   if (taken !== undefined)
     return {
-      message: text(
-        `The slot ${taken.name} on ${name} is in use, or cannot serve a standby.`,
-        `${name} 上的复制槽 ${taken.name} 正在使用，或无法供备库使用。`,
-      ),
-      advice: text('Drop it there with drop-slot.', '请用 drop-slot 在该成员上删除它。'),
+      message: t`The slot ${taken.name} on ${name} is in use, or cannot serve a standby.`,
+      advice: t`Drop it there with drop-slot.`,
     }
   const slotCount = new Set([...slots, ...server.slots.map((slot) => slot.name)]).size
   if (slotCount > Number(server.settings.max_replication_slots))
@@ -148,7 +131,7 @@ export function promotionConditions(succession: Succession, privileges: readonly
     privilegesCondition(members, needed, successor.server.versionNumber),
     {
       code: 'settings-compatible',
-      text: text('The settings let the others follow the candidate', '各项设置允许其他成员跟随候选成员'),
+      text: t`The settings let the others follow the candidate`,
       timeoutMs: CHECK_TIMEOUT_MS,
       async check(context) {
         const [server, others] = await Promise.all([readServer(context, successor), readResponding(context, followers)])
@@ -158,17 +141,14 @@ export function promotionConditions(succession: Succession, privileges: readonly
     },
     {
       code: 'replication-unchanged',
-      text: text('Replication is configured as when the plan was made', '复制配置与生成计划时一致'),
+      text: t`Replication is configured as when the plan was made`,
       timeoutMs: CHECK_TIMEOUT_MS,
       async check(context) {
         const changed = (await readResponding(context, members)).find(({ id, server }) =>
           members.some((member) => member.id === id && fingerprintOf(member.server) !== fingerprintOf(server)),
         )
         if (changed === undefined) return null
-        const message = text(
-          `The role, slots or replication settings of ${changed.name} have changed.`,
-          `${changed.name} 的角色、复制槽或复制设置已改变。`,
-        )
+        const message = t`The role, slots or replication settings of ${changed.name} have changed.`
         return { message, advice: PLAN_AGAIN }
       },
     },

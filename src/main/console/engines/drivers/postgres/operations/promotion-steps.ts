@@ -1,7 +1,8 @@
 /** The SQL steps that a switchover and a failover share. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { OperationError, text, type Step } from '#console/operations/verb'
+import { listed, t } from '#core/base'
+import { OperationError, type Step } from '#console/operations/verb'
 import { formatConninfo, secretsOf, type Conninfo } from '../conninfo'
 import { IN_RECOVERY, type PostgresControl } from './control'
 import { namesOf, readConninfo, readSetting, readStatus, type Named, type PgContext, type SettingName } from './server'
@@ -23,7 +24,7 @@ const createSlot = (slot: string): string => `SELECT pg_create_physical_replicat
 const dropSlot = (slot: string): string => `SELECT pg_drop_replication_slot(${literal(slot)})`
 const shown = (statements: readonly string[]): string => statements.map((each) => `${each};`).join('\n')
 
-export const readLog = ({ name }: Named) => text(`Read the server log of ${name}.`, `请查看 ${name} 的服务器日志。`)
+export const readLog = ({ name }: Named) => t`Read the server log of ${name}.`
 
 async function existing(context: PgContext, { id }: Named, slots: readonly string[]): Promise<string[]> {
   const query = `select to_json(array(select slot_name from pg_replication_slots where slot_name in (${slots.map(literal).join(', ')})))::text`
@@ -38,10 +39,7 @@ async function dropSlots(context: PgContext, member: Named, slots: readonly stri
 export const dropSlotsStep = (member: Named, slots: readonly string[]): PgStep => ({
   id: 'drop-slots',
   memberId: member.id,
-  title: text(
-    `Drop slots on ${member.name}: ${slots.join(', ')}`,
-    `删除 ${member.name} 上的复制槽：${slots.join('、')}`,
-  ),
+  title: t`Drop slots on ${member.name}: ${listed(slots)}`,
   command: shown(slots.map(dropSlot)),
   timeoutMs: QUICK_MS,
   isDone: async (context) => (await existing(context, member, slots)).length === 0,
@@ -52,21 +50,15 @@ export const dropSlotsStep = (member: Named, slots: readonly string[]): PgStep =
 async function assertStandby(context: PgContext, { id, name }: Named): Promise<void> {
   if (await context.control(id).read(IN_RECOVERY, v.boolean())) return
   throw new OperationError({
-    message: text(
-      `${name} has been promoted, so it keeps its slots and synchronous standbys.`,
-      `${name} 已被提升，因此保留其复制槽和同步备库设置。`,
-    ),
-    advice: text(
-      `Check that ${name} is the only primary, and point the others at it.`,
-      `请确认 ${name} 是唯一的主库，并让其他成员指向它。`,
-    ),
+    message: t`${name} has been promoted, so it keeps its slots and synchronous standbys.`,
+    advice: t`Check that ${name} is the only primary, and point the others at it.`,
   })
 }
 
 export const createSlotsStep = (successor: Named, slots: readonly string[]): PgStep => ({
   id: 'create-slots',
   memberId: successor.id,
-  title: text(`Create the standbys’ slots on ${successor.name}`, `在 ${successor.name} 上为备库创建复制槽`),
+  title: t`Create the standbys’ slots on ${successor.name}`,
   command: shown(slots.map(createSlot)),
   timeoutMs: QUICK_MS,
   isDone: async (context) => (await existing(context, successor, slots)).length === slots.length,
@@ -89,7 +81,7 @@ function syncNamesStep({ successor: { id, name, server }, syncNames }: Successio
   return {
     id: 'set-synchronous-standbys',
     memberId: id,
-    title: text(`Set the synchronous standbys of ${name}`, `设置 ${name} 的同步备库`),
+    title: t`Set the synchronous standbys of ${name}`,
     command: shown(statements),
     timeoutMs: QUICK_MS,
     isDone: async (context) => (await readSetting(context.control(id), setting)) === syncNames,
@@ -127,7 +119,7 @@ export function promoteStep(successor: Named): PgStep {
   return {
     id: PROMOTE_STEP,
     memberId: successor.id,
-    title: text(`Promote ${successor.name}`, `提升 ${successor.name}`),
+    title: t`Promote ${successor.name}`,
     command: shown(statements),
     isPointOfNoReturn: true,
     promotes: true,
@@ -160,7 +152,7 @@ export function repointStep(follower: Follower, successor: Named): PgStep {
   return {
     id: `repoint-${id}`,
     memberId: id,
-    title: text(`Point ${name} at ${successor.name}`, `将 ${name} 指向 ${successor.name}`),
+    title: t.context('postgres')`Point ${name} at ${successor.name}`,
     command: shown(statements(Object.fromEntries(secretKeywordsOf(follower).map((keyword) => [keyword, '…'])))),
     timeoutMs: QUICK_MS,
     advice: readLog(follower),
@@ -184,13 +176,10 @@ const SYNC_STANDBYS = `select count(*)::text from pg_stat_replication where stat
 export const awaitSyncStandbysStep = ({ successor: { id, name }, syncNames }: Succession): PgStep => ({
   id: 'await-synchronous-standbys',
   memberId: id,
-  title: text(`Wait until ${name} has its synchronous standbys`, `等待 ${name} 的同步备库就绪`),
+  title: t`Wait until ${name} has its synchronous standbys`,
   command: '',
   timeoutMs: FOLLOW_TIMEOUT_MS,
-  advice: text(
-    `Commits on ${name} wait for a standby. Read the standbys’ logs, or reset synchronous_standby_names on ${name}.`,
-    `${name} 上的提交正在等待备库。请查看备库的日志，或重置 ${name} 上的 synchronous_standby_names。`,
-  ),
+  advice: t`Commits on ${name} wait for a standby. Read the standbys’ logs, or reset synchronous_standby_names on ${name}.`,
   async isDone(context) {
     const control = context.control(id)
     if ((await control.read(SYNC_STANDBYS, v.number())) >= requiredCount(syncNames)) return true
@@ -203,13 +192,10 @@ export function awaitFollowersStep({ successor, followers }: Succession): PgStep
   return {
     id: 'await-standbys',
     memberId: successor.id,
-    title: text(`Wait until the standbys stream from ${successor.name}`, `等待各备库从 ${successor.name} 流式复制`),
+    title: t`Wait until the standbys stream from ${successor.name}`,
     command: '',
     timeoutMs: FOLLOW_TIMEOUT_MS,
-    advice: text(
-      `${successor.name} is the primary. Read the logs of ${namesOf(awaited)}: pg_hba.conf on ${successor.name} must admit them.`,
-      `${successor.name} 已是主库。请查看 ${namesOf(awaited)} 的日志：${successor.name} 上的 pg_hba.conf 必须允许它们连接。`,
-    ),
+    advice: t`${successor.name} is the primary. Read the logs of ${namesOf(awaited)}: pg_hba.conf on ${successor.name} must admit them.`,
     async isDone(context) {
       const [leader, ...standbys] = await Promise.all(
         [successor, ...awaited].map(({ id }) => readStatus(context.control(id))),

@@ -1,8 +1,9 @@
 /** Keeps a restart from starting a second primary. A server without standby.signal starts as one. */
+import { t } from '#core/base'
 import { managerOf, type NodeObservation } from '#core/observation'
 import type { RestartHook } from '#console/operations/restart/hook'
 import { wholeConditions } from '#console/operations/repair/start-role'
-import { OperationError, text, type ClusterSnapshot } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { DESCRIBE_DIRECTORY, findDataDirectory } from './data-directory'
 import { limitsCondition, loweredLimits } from './pending-limits'
@@ -26,7 +27,7 @@ function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition
   const { name } = member
   const condition: PgCondition = {
     code: 'starts-as-standby',
-    text: text('No second primary is started', '不会启动第二个主库'),
+    text: t`No second primary is started`,
     command: DESCRIBE_DIRECTORY,
     canWaive: true,
     timeoutMs: CHECK_TIMEOUT_MS,
@@ -40,26 +41,14 @@ function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition
       if (!isReplaced && silent.length === 0) return null
       if (directory === null)
         throw new OperationError({
-          message: text(
-            `The data directory of ${name} cannot be read, so it may start as a primary.`,
-            `无法读取 ${name} 的数据目录，它可能以主库身份启动。`,
-          ),
-          advice: text(
-            'Set --pgdata and --run-as with quorate cluster service.',
-            '请用 quorate cluster service 设置 --pgdata 和 --run-as。',
-          ),
+          message: t`The data directory of ${name} cannot be read, so it may start as a primary.`,
+          advice: t`Set --pgdata and --run-as with quorate cluster service.`,
         })
-      const message = text(
-        `${name} would start as a primary: ${directory.path} has no standby.signal.`,
-        `${name} 将以主库身份启动：${directory.path} 中没有 standby.signal。`,
-      )
+      const message = t`${name} would start as a primary: ${directory.path} has no standby.signal.`
       const others = silent.map((each) => each.name).join(', ')
       const advice = isReplaced
-        ? text(
-            'Create that file. Rejoin a former primary with pg_rewind --write-recovery-conf.',
-            '请创建该文件。若它是旧主库，请用 pg_rewind --write-recovery-conf 重新加入。',
-          )
-        : text(`Make sure that none of these has been promoted: ${others}.`, `请确认以下成员均未被提升：${others}。`)
+        ? t`Create that file. Rejoin a former primary with pg_rewind --write-recovery-conf.`
+        : t`Make sure that none of these has been promoted: ${others}.`
       // A manager's agent may create the file as it starts the server.
       if (isReplaced && managerOf(observations) === null) return { message, advice }
       throw new OperationError({ message, advice })

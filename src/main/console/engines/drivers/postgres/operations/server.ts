@@ -1,7 +1,8 @@
 /** What operations read from a server. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { positionLabel, type NodeObservation } from '#core/observation'
-import { memberName, OperationError, text, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { memberName, OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../conninfo'
 import { DEFAULT_APPLICATION_NAME } from '../identity'
@@ -165,8 +166,8 @@ async function queryServer(control: PostgresControl): Promise<Server> {
 export const asking = <Value>({ name }: Named, reading: Promise<Value>): Promise<Value> =>
   reading.catch(({ message }: Error) => {
     throw new OperationError({
-      message: text(`${name} cannot be checked. ${message}`, `无法检查 ${name}。${message}`),
-      advice: text(`Restore access to ${name}, and plan again.`, `请恢复对 ${name} 的访问，然后重新生成计划。`),
+      message: t`${name} cannot be checked. ${message}`,
+      advice: t`Restore access to ${name}, and plan again.`,
     })
   })
 

@@ -1,7 +1,7 @@
 /** How the members are configured once a standby has become the primary. Pure. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressesOf, type Conninfo } from '../conninfo'
 import { DEFAULTS } from '../constants'
@@ -109,34 +109,21 @@ export function toleranceOf({ successor, followers, syncNames }: Succession): nu
 
 /** Returns why a member may not be promoted, whatever its upstream does. */
 export function whyNotPromotable({ name, server }: Member): Explanation | null {
-  if (server.isPrimary)
-    return {
-      message: text(`${name} is a primary.`, `${name} 是主库。`),
-      advice: text('Choose a standby.', '请选择一个备库。'),
-    }
+  if (server.isPrimary) return { message: t`${name} is a primary.`, advice: t`Choose a standby.` }
   if (isDelayed(server))
     return {
-      message: text(`${name} is delayed on purpose.`, `${name} 被有意设置了延迟。`),
-      advice: text(
-        'Choose another standby, or reset its recovery_min_apply_delay.',
-        '请选择其他备库，或重置它的 recovery_min_apply_delay。',
-      ),
+      message: t`${name} is delayed on purpose.`,
+      advice: t`Choose another standby, or reset its recovery_min_apply_delay.`,
     }
   if (!server.isReplayPaused) return null
   return {
-    message: text(`${name} has paused its replay.`, `${name} 已暂停重放。`),
-    advice: text(
-      'Choose another standby, or run SELECT pg_wal_replay_resume() there.',
-      '请选择其他备库，或在其上执行 SELECT pg_wal_replay_resume()。',
-    ),
+    message: t`${name} has paused its replay.`,
+    advice: t`Choose another standby, or run SELECT pg_wal_replay_resume() there.`,
   }
 }
 
 export function successionWarnings({ successor: { name }, followers }: Succession): Translations[] {
   const late = followers.filter((follower) => !followsPromptly(follower))
-  const delayed = text(
-    `Replay is delayed or paused on ${namesOf(late)}, which will connect to ${name} only after replaying the WAL received so far.`,
-    `${namesOf(late)} 的重放被延迟或暂停，重放完已接收的 WAL 后才会连接 ${name}。`,
-  )
+  const delayed = t`Replay is delayed or paused on ${namesOf(late)}, which will connect to ${name} only after replaying the WAL received so far.`
   return late.length > 0 ? [delayed] : []
 }

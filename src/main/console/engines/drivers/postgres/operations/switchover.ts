@@ -3,9 +3,8 @@
  * shutdown checkpoint, before anything is promoted. So at most one server accepts writes, wherever the run is cut off.
  */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { listed, present, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
-import { present } from '#core/base'
 import { managerOf } from '#core/observation'
 import { managedBy } from '#console/operations/managers'
 import { text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
@@ -123,8 +122,8 @@ function chooseCandidate(
       member,
       why:
         isSynchronous(member) && isCurrent(member)
-          ? text('It is a synchronous standby, and has caught up.', '它是同步备库，且已追上主库。')
-          : text('It streams from the primary, and has replayed the most.', '它直接从主库流式复制，且重放进度最靠前。'),
+          ? t`It is a synchronous standby, and has caught up.`
+          : t`It streams from the primary, and has replayed the most.`,
     }
   const reasons = standbys.flatMap((standby) => whyNotCandidate(cluster, standby, primary)?.message ?? [])
   return {
@@ -133,10 +132,7 @@ function chooseCandidate(
       ['No standby can be promoted.', ...reasons.map(({ en }) => en)].join(' '),
       ['没有可以提升的备库。', ...reasons.map((reason) => reason['zh-CN'])].join(''),
     ),
-    advice: text(
-      'Wait until a standby responds and streams from the primary.',
-      '请等待某个备库恢复响应并从主库流式复制。',
-    ),
+    advice: t`Wait until a standby responds and streams from the primary.`,
   }
 }
 
@@ -173,7 +169,7 @@ function demoted(
 const checkpointStep = (primary: Named): PgStep => ({
   id: 'checkpoint',
   memberId: primary.id,
-  title: text(`Write a checkpoint on ${primary.name}`, `在 ${primary.name} 上写入检查点`),
+  title: t`Write a checkpoint on ${primary.name}`,
   command: 'CHECKPOINT;',
   timeoutMs: CHECKPOINT_TIMEOUT_MS,
   advice: readLog(primary),
@@ -183,12 +179,9 @@ const checkpointStep = (primary: Named): PgStep => ({
 const catchUpStep = ({ old, successor }: Demotion): PgStep => ({
   id: 'catch-up',
   memberId: successor.id,
-  title: text(`Wait until ${successor.name} has caught up`, `等待 ${successor.name} 追上主库`),
+  title: t.context('postgres')`Wait until ${successor.name} has caught up`,
   command: '',
-  advice: text(
-    `Check that ${successor.name} streams and replays, or choose another standby.`,
-    `请检查 ${successor.name} 是否在流式复制并重放，或选择其他备库。`,
-  ),
+  advice: t`Check that ${successor.name} streams and replays, or choose another standby.`,
   async isDone(context) {
     const position = await readPosition(context.control(old.id), 'flushed')
     return reaches(context.control(successor.id), 'replayed', position, 1_000)
@@ -233,30 +226,15 @@ function warningsOf(
   )
   const warnings = [
     leftOut.length > 0 &&
-      text(
-        `${namesOf(leftOut)} will not be pointed at ${successor.name}. A standby that follows ${old.name} goes on as a cascading standby.`,
-        `${namesOf(leftOut)} 不会被指向 ${successor.name}。跟随 ${old.name} 的备库将成为级联备库。`,
-      ),
+      t`${namesOf(leftOut)} will not be pointed at ${successor.name}. A standby that follows ${old.name} goes on as a cascading standby.`,
     staying !== '' &&
-      text(
-        `These slots are not moved, and go on retaining WAL on ${old.name}: ${staying}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
-        `以下复制槽不会迁移，并将继续在 ${old.name} 上保留 WAL：${staying}。请在 ${successor.name} 上重建所需的槽，并删除旧槽。`,
-      ),
+      t`These slots are not moved, and go on retaining WAL on ${old.name}: ${staying}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
     consumers.length > 0 &&
-      text(
-        `These subscribers and archivers must be pointed at ${successor.name}: ${consumers.join(', ')}.`,
-        `以下订阅者和归档程序需要改为指向 ${successor.name}：${consumers.join('、')}。`,
-      ),
-    isDelayed(old.server) &&
-      text(
-        `${old.name} has recovery_min_apply_delay set, and will be a delayed standby.`,
-        `${old.name} 设置了 recovery_min_apply_delay，将成为延迟备库。`,
-      ),
-    ...differing.map((name) =>
-      text(
-        `${name} is ${settings[name]} on ${old.name}, and ${successor.server.settings[name]} on ${successor.name}.`,
-        `${name} 在 ${old.name} 上为 ${settings[name]}，在 ${successor.name} 上为 ${successor.server.settings[name]}。`,
-      ),
+      t`These subscribers and archivers must be pointed at ${successor.name}: ${listed(consumers)}.`,
+    isDelayed(old.server) && t`${old.name} has recovery_min_apply_delay set, and will be a delayed standby.`,
+    ...differing.map(
+      (name) =>
+        t`${name} is ${String(settings[name])} on ${old.name}, and ${String(successor.server.settings[name])} on ${successor.name}.`,
     ),
   ]
   return warnings.filter((warning) => warning !== false)
@@ -268,10 +246,7 @@ const guardOf =
   async (context, { id }) => {
     if (id !== PROMOTE_STEP || (await context.control(old.id).state(1_000)) !== 'primary') return null
     return {
-      message: text(
-        `${old.name} runs as a primary again, so ${successor.name} must not be promoted.`,
-        `${old.name} 又在作为主库运行，因此不得提升 ${successor.name}。`,
-      ),
+      message: t`${old.name} runs as a primary again, so ${successor.name} must not be promoted.`,
       advice: PLAN_AGAIN,
     }
   }
@@ -339,11 +314,8 @@ function procedureOf(
 
 export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
   id: 'switchover',
-  title: text('Switch over', '主备切换'),
-  description: text(
-    'Makes a standby the primary, and the primary its standby, without losing a write.',
-    '将一个备库变为主库，并将主库变为它的备库，不丢失任何写入。',
-  ),
+  title: t`Switch over`,
+  description: t`Makes a standby the primary, and the primary its standby, without losing a write.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot(cluster) {
@@ -354,11 +326,8 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
     const { name } = named(cluster, primaryId)
     const command = `quorate cluster service ${cluster.info.name} ${name} --host HOST --stop COMMAND --start COMMAND`
     return {
-      message: text(
-        `SQL cannot stop a primary, and ${name} has no host commands.`,
-        `SQL 无法停止主库，而 ${name} 没有主机命令。`,
-      ),
-      advice: text(`Set them with: ${command}`, `请设置主机命令：${command}`),
+      message: t`SQL cannot stop a primary, and ${name} has no host commands.`,
+      advice: t`Set them with: ${command}`,
     }
   },
   inspect,
@@ -368,14 +337,14 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
     if (primary === undefined)
       return {
         code: 'unreachable',
-        message: text('No primary responds.', '没有主库响应。'),
-        advice: text('Start the primary. If it is lost, use failover.', '请启动主库。若已无法恢复，请使用 failover。'),
+        message: t`No primary responds.`,
+        advice: t`Start the primary. If it is lost, use failover.`,
       }
     if (to === primary.id)
       return {
         code: 'no-candidate',
-        message: text(`${primary.name} is the primary already.`, `${primary.name} 已经是主库。`),
-        advice: text('Name a standby, or none.', '请指定一个备库，或不指定。'),
+        message: t`${primary.name} is the primary already.`,
+        advice: t`Name a standby, or none.`,
       }
     const standbys = members.filter(({ id }) => id !== primary.id)
     const choice =
@@ -386,16 +355,10 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
     const { id, name } = choice.member
     const successor = standbys.find((standby) => standby.id === id)
     return {
-      summary: text(
-        `Stop ${primary.name}, promote ${name}, and start ${primary.name} as its standby.`,
-        `停止 ${primary.name}，提升 ${name}，再将 ${primary.name} 作为其备库启动。`,
-      ),
+      summary: t`Stop ${primary.name}, promote ${name}, and start ${primary.name} as its standby.`,
       candidate: { memberId: id, why: choice.why },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: text(
-        `Until the promotion, a rollback starts ${primary.name} again. After it there is none: switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
-        `提升之前，回滚会重新启动 ${primary.name}。提升之后无法回滚：请再切换回 ${primary.name}，这需要 ${name} 的主机命令。若控制台在 ${primary.name} 停止后退出，写入将保持暂停，直到继续或撤销此操作。`,
-      ),
+      undo: t`Until the promotion, a rollback starts ${primary.name} again. After it there is none: switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(choice.member)], steps: [] }
         : procedureOf(cluster, facts, primary, successor, waive)),

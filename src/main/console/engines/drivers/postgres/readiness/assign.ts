@@ -1,6 +1,7 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
-import { named, note, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import { t } from '#core/base'
+import { named, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
 
 export const RELOAD = 'SELECT pg_reload_conf();'
 /** ALTER SYSTEM takes their elements one by one. */
@@ -29,24 +30,17 @@ function written(name: string, value: string, member: Member): Line {
   if (file === undefined && parts.length > 0 && member.get('allow_alter_system') !== 'off')
     return `ALTER SYSTEM SET ${name} = ${parts.map(literal).join(', ')};`
   const place = fileOf(member, name) ?? 'postgresql.conf'
-  return note(`in ${place}: ${name} = ${inFile(value)}`, `在 ${place} 中：${name} = ${inFile(value)}`)
+  return t`in ${place}: ${name} = ${inFile(value)}`
 }
 
 export function assign(name: string, value: string, member: Member): Fix {
   const { isStatic, origin = '', value: running } = member.sheet.setting(name) ?? {}
   if (/^(database|user|database user|global)$/.test(origin))
-    return note(
-      `ALTER DATABASE or ALTER ROLE has set ${name}. Change it there, on the primary.`,
-      `${name} 由 ALTER DATABASE 或 ALTER ROLE 设置。请在主库上用同样的方式修改。`,
-    )
-  if (value === '(disabled)')
-    return note(`The server hides ${name} while archive_mode is off.`, `archive_mode 关闭时，服务器不显示 ${name}。`)
+    return t`ALTER DATABASE or ALTER ROLE has set ${name}. Change it there, on the primary.`
+  if (value === '(disabled)') return t`The server hides ${name} while archive_mode is off.`
   if (origin === 'command line') {
     const flag = commandLine(['-c', `${name}=${value}`])
-    return [
-      note(`on its command line, in place of the present value: ${flag}`, `在其命令行中替换现有值：${flag}`),
-      RESTART,
-    ]
+    return [t`on its command line, in place of the present value: ${flag}`, RESTART]
   }
   return [written(name, value, member), RELOAD, ...(isStatic && running !== value ? [RESTART] : [])]
 }

@@ -1,4 +1,5 @@
 /** The readiness checks of PostgreSQL. */
+import { t } from '#core/base'
 import {
   HARMS,
   identityOf,
@@ -8,7 +9,6 @@ import {
   listOf,
   named,
   NEEDS,
-  note,
   onEach,
   type Check,
   type Fix,
@@ -27,14 +27,8 @@ export const STANDBY_LIMITS =
 const TABLES_MAX = 20
 /** A name as `regclass` prints it. */
 const TABLE = /^((\w+|"([^"?]|"")+")(\.|$)){1,2}$/
-const ARCHIVING = note(
-  'Give it an archive_command that reaches the same archive. That first needs its program, paths and credentials on this host; try it there.',
-  '请为它设置写入同一归档的 archive_command。该命令的程序、路径和凭据必须先在此主机上就绪；请先在该主机上试运行。',
-)
-const HBA_RULES = note(
-  'Edit pg_hba.conf by hand, and reload: the order of its rules matters, and their options are not shown.',
-  '请手动编辑 pg_hba.conf 并重新加载：规则的顺序很重要，且此处未显示规则的选项。',
-)
+const ARCHIVING = t`Give it an archive_command that reaches the same archive. That first needs its program, paths and credentials on this host; try it there.`
+const HBA_RULES = t`Edit pg_hba.conf by hand, and reload: the order of its rules matters, and their options are not shown.`
 
 const standbyName = (member: Member): string => member.get('standby name') || member.get('cluster_name') || ''
 const othersOf = (member: Member): Member[] => member.group.filter((each) => each !== member)
@@ -51,13 +45,9 @@ const quoted = (names: readonly string[]): string => names.map((each) => `"${eac
 function waitForOthers(member: Member): Fix {
   const names = othersOf(member).map(standbyName)
   const count = requiredCount(member.leader?.get(SYNC) || '*')
-  if (count > names.length)
-    return note(`List the standbys that would follow it in ${SYNC}.`, `请在 ${SYNC} 中列出将跟随它的备库。`)
+  if (count > names.length) return t`List the standbys that would follow it in ${SYNC}.`
   return linesOf(
-    note(
-      `After its promotion, commits wait until ${count} of these follow it.`,
-      `它被提升后，提交会一直等待，直到其中 ${count} 个跟随它。`,
-    ),
+    t`After its promotion, commits wait until ${count} of these follow it.`,
     assign(SYNC, `ANY ${count} (${names.includes('') ? '*' : quoted(names)})`, member),
   )
 }
@@ -68,20 +58,14 @@ function becomeSynchronous(primary: Member): Fix {
   const names = [...new Set(candidates)].filter((each) => listOf(primary.get('senders')).includes(each))
   return names.length > 1
     ? assign(SYNC, `ANY 1 (${quoted(names)})`, primary)
-    : note(
-        'This first needs two standbys that stream from it, each with its own application_name. Otherwise the loss of one stops writes.',
-        '这需要先有两个从它流复制且 application_name 各不相同的备库，否则失去一个备库就会使写入停止。',
-      )
+    : t`This first needs two standbys that stream from it, each with its own application_name. Otherwise the loss of one stops writes.`
 }
 
 function setLogged(tables: string): Fix {
   const statements = listOf(tables, '; ').flatMap((each) => {
     const [database = '', list] = each.split(': ')
     const names = listOf(list).filter((name) => TABLE.test(name))
-    return [
-      note(`in the database ${database}`, `在数据库 ${database} 中`),
-      ...names.map((name) => `ALTER TABLE ${name} SET LOGGED;`),
-    ]
+    return [t`in the database ${database}`, ...names.map((name) => `ALTER TABLE ${name} SET LOGGED;`)]
   })
   // A longer list may have been cut within a name.
   return statements.slice(0, TABLES_MAX)
@@ -96,11 +80,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: [name],
     when: 'off',
     harm: HARMS.corruption,
-    fix: (it) =>
-      linesOf(
-        set(name, 'on', it),
-        name === 'fsync' ? note('then run sync on its host', '然后在其主机上运行 sync') : [],
-      ),
+    fix: (it) => linesOf(set(name, 'on', it), name === 'fsync' ? t`then run sync on its host` : []),
     source: WAL,
     onPromotion: 'differs',
   })),
@@ -109,7 +89,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'durability',
     of: ['synchronous_commit'],
     when: ({ sheet }, value) => value === 'off' && !sheet.setting('synchronous_commit')?.origin?.endsWith('user'),
-    harm: ['A crash loses the last acknowledged commits', '崩溃会丢失最近已确认的提交'],
+    harm: t`A crash loses the last acknowledged commits`,
     fix: (it) => {
       const names = it.get(SYNC) ?? ''
       const wouldHang = it.isLeader && listedCount(names, listOf(it.get('senders'))) < requiredCount(names)
@@ -123,11 +103,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'durability',
     of: [name],
     when: 'on',
-    harm: ['Damaged data is passed over, and can spread', '损坏的数据会被忽略，并可能扩散'],
-    needs: [
-      'First repair any damage for which it was set: reading such a page then fails.',
-      '请先修复当初为之启用该设置的损坏：此后读取这类页面会失败。',
-    ],
+    harm: t`Damaged data is passed over, and can spread`,
+    needs: t`First repair any damage for which it was set: reading such a page then fails.`,
     fix: 'off',
     source: 'runtime-config-developer.html',
     onPromotion: 'differs',
@@ -139,11 +116,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: [name],
     when: ({ sheet, leader }, value) =>
       Math.min(Number(value), parseInt(sheet.setting(name)?.saved ?? '') || Infinity) < (leader?.number(name) ?? 0),
-    title: [
-      `The running or saved ${name} of {members} is below the primary's`,
-      `{members} 上 ${name} 的运行值或保存值低于主库`,
-    ],
-    harm: ['With that value it replays nothing, and does not start', '使用该值时它无法回放，也无法启动'],
+    title: t`The running or saved ${name} of {members} is below the primary's`,
+    harm: t`With that value it replays nothing, and does not start`,
     needs: NEEDS.memory,
     fix: (it) => set(name, String(Math.max(it.number(name), it.leader?.number(name) ?? 0)), it),
     source: 'hot-standby.html#HOT-STANDBY-ADMIN',
@@ -164,11 +138,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'backups',
     of: ['archive_mode', 'archive_command'],
     when: (it) => isArchiving(it.leader) && !isArchiving(it),
-    title: [
-      'archive_mode or archive_command is off on {members}',
-      '{members} 上未启用 archive_mode 或 archive_command',
-    ],
-    harm: ['WAL archiving ends with its promotion', '它被提升后 WAL 归档即告中断'],
+    title: t`archive_mode or archive_command is off on {members}`,
+    harm: t`WAL archiving ends with its promotion`,
     fix: ARCHIVING,
     source: 'continuous-archiving.html',
     onPromotion: 'differs',
@@ -178,15 +149,9 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'capacity',
     of: ['archive_mode', 'archive_command'],
     when: (it, value) => value !== 'off' && !isArchiving(it) && !isArchiving(it.leader),
-    title: [
-      'archive_mode is on without an archive_command on {members}',
-      '{members} 启用了 archive_mode，但没有 archive_command',
-    ],
-    harm: ['As the primary it keeps all WAL, until its disk is full', '作为主库时它会保留全部 WAL，直至磁盘写满'],
-    fix: note(
-      'Set an archive_command that you have tried on its host, or turn archive_mode off and restart it.',
-      '请设置一条已在其主机上试运行过的 archive_command，或关闭 archive_mode 并重启。',
-    ),
+    title: t`archive_mode is on without an archive_command on {members}`,
+    harm: t`As the primary it keeps all WAL, until its disk is full`,
+    fix: t`Set an archive_command that you have tried on its host, or turn archive_mode off and restart it.`,
     source: WAL,
     onPromotion: 'differs',
   },
@@ -195,7 +160,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'backups',
     of: ['archive_command'],
     when: (it) => isArchiving(it) && isArchiving(it.leader) && !isSameAsLeader(it, 'archive_command'),
-    harm: ['After its promotion, WAL may no longer reach the archive', '它被提升后，WAL 可能不再进入原归档'],
+    harm: t`After its promotion, WAL may no longer reach the archive`,
     fix: ARCHIVING,
     source: 'continuous-archiving.html',
     onPromotion: 'differs',
@@ -205,10 +170,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['wal_log_hints', 'data_checksums'],
     when: (it, value) => value === 'off' && it.get('data_checksums') === 'off' && it.group.length > 1,
-    harm: [
-      'pg_rewind cannot rejoin it after a failover, so it needs a full copy',
-      '故障转移后无法用 pg_rewind 重新加入，需要完整复制',
-    ],
+    harm: t`pg_rewind cannot rejoin it after a failover, so it needs a full copy`,
     fix: 'on',
     source: 'app-pgrewind.html',
   },
@@ -217,8 +179,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['max_standby_streaming_delay'],
     when: (it, value) => value === '-1' && !it.isExcluded,
-    harm: ['One open transaction can block its replay and its promotion', '一个未结束的事务就能阻塞其回放和提升'],
-    needs: ['Queries that block the replay for longer are then cancelled.', '此后，阻塞回放超过该时长的查询会被取消。'],
+    harm: t`One open transaction can block its replay and its promotion`,
+    needs: t`Queries that block the replay for longer are then cancelled.`,
     fix: '30s',
     source: 'hot-standby.html#HOT-STANDBY-CONFLICT',
     onPromotion: 'differs',
@@ -228,7 +190,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['recovery_target_timeline'],
     when: (it, value) => !it.isLeader && value !== 'latest',
-    harm: ['It would not follow a new primary', '它不会跟随新的主库'],
+    harm: t`It would not follow a new primary`,
     fix: 'latest',
     source: 'warm-standby.html',
   },
@@ -238,11 +200,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['recovery_min_apply_delay'],
     when: (it, value) => !it.isLeader && value !== '0',
-    harm: ['Its promotion must first replay what it has held back', '它被提升前必须先回放所有延迟的日志'],
-    fix: note(
-      'A delay is usually deliberate. Removing it replays at once all that was held back.',
-      '延迟通常是有意设置的。取消延迟会立即回放所有被延迟的日志。',
-    ),
+    harm: t`Its promotion must first replay what it has held back`,
+    fix: t`A delay is usually deliberate. Removing it replays at once all that was held back.`,
     source: REPLICATION,
   },
   ...['max_wal_senders', 'max_replication_slots'].map((name): Check => ({
@@ -254,7 +213,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
       (name === 'max_wal_senders' ? ['senders'] : ['physical_slots', 'logical_slots']).flatMap((each) =>
         listOf(leader?.get(each)),
       ).length,
-    harm: ['Not all standbys and subscribers could follow it', '并非所有备库和订阅者都能跟随它'],
+    harm: t`Not all standbys and subscribers could follow it`,
     fix: (it) => set(name, it.leader?.get(name) ?? '', it),
     source: REPLICATION,
     onPromotion: 'differs',
@@ -271,8 +230,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
         )
       return reach(value) < reach(leader?.get('pg_hba.replication'))
     },
-    title: ['pg_hba.conf admits no standby on {members}', '{members} 的 pg_hba.conf 不允许备库连接'],
-    harm: ['No standby could follow it', '没有备库能够跟随它'],
+    title: t`pg_hba.conf admits no standby on {members}`,
+    harm: t`No standby could follow it`,
     fix: HBA_RULES,
     source: 'auth-pg-hba-conf.html',
     onPromotion: 'differs',
@@ -286,17 +245,11 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
       return local.test(value) && !local.test(leader?.get('listen_addresses') ?? '')
     },
     harm: HARMS.logins,
-    needs: [
-      'Its pg_hba.conf and firewall must first be fit for other hosts to connect.',
-      '其 pg_hba.conf 和防火墙必须先适合接受其他主机的连接。',
-    ],
+    needs: t`Its pg_hba.conf and firewall must first be fit for other hosts to connect.`,
     fix: (it) =>
       it.leader?.get('listen_addresses') === '*'
         ? set('listen_addresses', '*', it)
-        : note(
-            'Add an address of its own host to listen_addresses, and restart it.',
-            '请在 listen_addresses 中加入其主机自己的地址，然后重启。',
-          ),
+        : t`Add an address of its own host to listen_addresses, and restart it.`,
     source: 'runtime-config-connection.html',
     onPromotion: 'differs',
   },
@@ -309,8 +262,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'restart',
     of: [name],
     when: isSet,
-    title: [`${view} has errors on {members}`, `{members} 的 ${view} 中有错误`],
-    harm: ['It would not start again', '它将无法再次启动'],
+    title: t`${view} has errors on {members}`,
+    harm: t`It would not start again`,
     fix: () => `SELECT * FROM ${view} WHERE error IS NOT NULL; -- correct these lines`,
     source: `view-${view.replaceAll('_', '-')}.html`,
   })),
@@ -319,11 +272,11 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'versions',
     of: ['extensions'],
     when: (it) => lacking(it, 'extensions').length > 0,
-    title: ['An extension in use is not installed on {members}', '{members} 上未安装正在使用的扩展'],
-    harm: ['Its functions and types fail after a promotion', '提升后其函数和类型将无法使用'],
+    title: t`An extension in use is not installed on {members}`,
+    harm: t`Its functions and types fail after a promotion`,
     fix: (it) => {
       const names = lacking(it, 'extensions').join(', ')
-      return note(`Install the packages of ${names}.`, `请安装 ${names} 的软件包。`)
+      return t`Install the packages of ${names}.`
     },
     source: 'warm-standby.html',
     onPromotion: 'differs',
@@ -333,12 +286,9 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'durability',
     of: ['unlogged tables'],
     when: isSet,
-    title: ['Unlogged tables exist in {value}', '存在无日志表：{value}'],
-    harm: ['They are empty after a failover or a crash', '故障转移或崩溃后这些表将为空'],
-    needs: [
-      'Each statement locks its table, rewrites it, and sends all of it through the WAL.',
-      '每条语句都会锁住并重写该表，且整张表都会写入 WAL。',
-    ],
+    title: t`Unlogged tables exist in {value}`,
+    harm: t`They are empty after a failover or a crash`,
+    needs: t`Each statement locks its table, rewrites it, and sends all of it through the WAL.`,
     fix: (_, value) => setLogged(value),
     source: 'sql-createtable.html#SQL-CREATETABLE-UNLOGGED',
     onPromotion: 'any',
@@ -350,18 +300,12 @@ export const MISSING_SLOT: Check = {
   area: 'failover',
   of: ['logical_slots'],
   when: (it) => !it.isExcluded && lacking(it, 'logical_slots').length > 0,
-  title: ['The logical slot {missing} is missing on {members}', '{members} 上缺少逻辑复制槽 {missing}'],
-  harm: ['Its subscriber stops after a failover, and can miss changes', '故障转移后其订阅者会停止，并可能漏掉变更'],
+  title: t`The logical slot {missing} is missing on {members}`,
+  harm: t`Its subscriber stops after a failover, and can miss changes`,
   fix: (it) => {
     if (it.get('sync_replication_slots') === undefined)
-      return note(
-        'Slots fail over from PostgreSQL 17 on, or with the extension pg_failover_slots.',
-        '从 PostgreSQL 17 起，或借助扩展 pg_failover_slots，复制槽才能随故障转移保留。',
-      )
-    const needs = note(
-      'sync_replication_slots first needs wal_level = logical, a primary_slot_name, a dbname in primary_conninfo, and failover = true on the subscription.',
-      'sync_replication_slots 需要先满足：wal_level = logical、设置了 primary_slot_name、primary_conninfo 中有 dbname，且订阅设置了 failover = true。',
-    )
+      return t`Slots fail over from PostgreSQL 17 on, or with the extension pg_failover_slots.`
+    const needs = t`sync_replication_slots first needs wal_level = logical, a primary_slot_name, a dbname in primary_conninfo, and failover = true on the subscription.`
     return it.get('wal_level') === 'logical' && it.get('primary_slot_name')
       ? linesOf(needs, assign('hot_standby_feedback', 'on', it), assign('sync_replication_slots', 'on', it))
       : needs
@@ -379,7 +323,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
     area: 'durability',
     of: [SYNC],
     when: (it, value) => it.isLeader && value === '' && it.group.length > 1,
-    title: ['Replication is asynchronous', '复制是异步的'],
+    title: t`Replication is asynchronous`,
     harm: HARMS.asynchronous,
     fix: becomeSynchronous,
     source: 'warm-standby.html#SYNCHRONOUS-REPLICATION',
@@ -392,10 +336,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
       const now = it.leader?.get(SYNC)
       return !!now && !it.isExcluded && (value === '' || requiredCount(value) < requiredCount(now))
     },
-    harm: [
-      'After its promotion, commits wait for fewer standbys, or none',
-      '它被提升后，提交等待的备库会减少，甚至不再等待',
-    ],
+    harm: t`After its promotion, commits wait for fewer standbys, or none`,
     fix: waitForOthers,
     source: REPLICATION,
     onPromotion: 'differs',
@@ -413,10 +354,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
       const isUnnamed = listsAll && listedCount(value, [standbyName(it.leader)]) === 0
       return listedCount(value, [...names, ...unpolled]) + Number(isUnnamed) < requiredCount(value)
     },
-    harm: [
-      'After its promotion, commits would wait for standbys that do not exist',
-      '它被提升后，提交会等待并不存在的备库',
-    ],
+    harm: t`After its promotion, commits would wait for standbys that do not exist`,
     fix: (it) => (it.leader?.get(SYNC) ? waitForOthers(it) : assign(SYNC, '', it)),
     source: REPLICATION,
     onPromotion: 'fails',
@@ -426,10 +364,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['primary_slot_name', 'wal_keep_size'],
     when: (it, value) => value === '' && it.get('restore_command') === '' && it.leader?.get('wal_keep_size') === '0',
-    harm: [
-      'The primary keeps no WAL for it, so it may need a full copy after a restart',
-      '主库不为它保留 WAL，重启后可能需要完整复制',
-    ],
+    harm: t`The primary keeps no WAL for it, so it may need a full copy after a restart`,
     needs: NEEDS.disk,
     fix: ({ group }) =>
       onEach(
@@ -446,12 +381,9 @@ const REPLICATION_CHECKS: readonly Check[] = [
       value !== '' &&
       it.get('max_slot_wal_keep_size') === '-1' &&
       it.group.every(({ sheet }) => sheet.settings.size > 0),
-    title: ['The slot {value} has no consumer on {members}', '{members} 上的复制槽 {value} 没有消费者'],
-    harm: ['It keeps WAL until the disk is full', '它会一直保留 WAL，直至磁盘写满'],
-    fix: note(
-      'Start its consumer, or drop the slot if that is gone for good. max_slot_wal_keep_size bounds the WAL, but invalidates every slot that lags more.',
-      '请启动其消费者；若消费者已永久移除，则删除该槽。max_slot_wal_keep_size 可限制 WAL，但会使延迟超过该值的所有槽失效。',
-    ),
+    title: t`The slot {value} has no consumer on {members}`,
+    harm: t`It keeps WAL until the disk is full`,
+    fix: t`Start its consumer, or drop the slot if that is gone for good. max_slot_wal_keep_size bounds the WAL, but invalidates every slot that lags more.`,
     source: REPLICATION,
   },
 ]
@@ -483,22 +415,11 @@ export const RULES: ReadinessRules = {
     [
       named('*work_mem shared_buffers effective_* *_cost enable_* jit*'),
       'capacity',
-      ['Queries can get other plans and speeds after a promotion', '提升后查询的计划和速度可能改变'],
+      t`Queries can get other plans and speeds after a promotion`,
     ],
     [named('synchronous_commit wal_sync_method'), 'durability', HARMS.durability],
-    [
-      named('wal_level'),
-      'failover',
-      [
-        'Logical replication works only while the primary has wal_level = logical',
-        '只有主库的 wal_level 为 logical 时，逻辑复制才能工作',
-      ],
-    ],
-    [
-      named('collation_versions'),
-      'versions',
-      ['Its text indexes can give wrong results', '其文本索引可能返回错误结果'],
-    ],
+    [named('wal_level'), 'failover', t`Logical replication works only while the primary has wal_level = logical`],
+    [named('collation_versions'), 'versions', t`Its text indexes can give wrong results`],
   ],
   copyable: named(`(statement|lock|transaction|deadlock|idle_*)_timeout TimeZone DateStyle IntervalStyle search_path
     bytea_output extra_float_digits array_nulls transform_null_equals xml(binary|option) default_statistics_target enable_*
@@ -511,27 +432,12 @@ export const RULES: ReadinessRules = {
     [named('temp_file_limit *_wal_size wal_keep_size'), NEEDS.disk],
     [
       named(STANDBY_LIMITS),
-      [
-        'A standby must not have less than its primary. Raise it on the standbys first, and lower it on the primary first.',
-        '备库的值不得低于主库。调高时先改备库，调低时先改主库。',
-      ],
+      t`A standby must not have less than its primary. Raise it on the standbys first, and lower it on the primary first.`,
     ],
-    [
-      named('TimeZone'),
-      [
-        'pg_timezone_names must list this zone on that member, or it does not start again.',
-        '该成员的 pg_timezone_names 中必须有此时区，否则它将无法再次启动。',
-      ],
-    ],
-    [
-      named('lc_* collation_versions'),
-      ['Its host first needs the same locales, C library and ICU.', '其主机需要先具备相同的区域设置、C 库和 ICU。'],
-    ],
-    [
-      named('data_checksums'),
-      ['pg_checksums changes it, while the server is stopped.', '需在服务器停止时用 pg_checksums 修改。'],
-    ],
-    [named('pg_hba.conf'), [HBA_RULES.en, HBA_RULES['zh-CN']]],
+    [named('TimeZone'), t`pg_timezone_names must list this zone on that member, or it does not start again.`],
+    [named('lc_* collation_versions'), t`Its host first needs the same locales, C library and ICU.`],
+    [named('data_checksums'), t`pg_checksums changes it, while the server is stopped.`],
+    [named('pg_hba.conf'), HBA_RULES],
   ],
   assign,
 }

@@ -1,5 +1,6 @@
 /** Reads a server's settings, its configuration files, and the objects that replication does not carry. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { SAVED_FILES, ALL_SETTINGS, type Gap, type Sheet } from '#console/engines/readiness'
 import { parseConninfo } from '../conninfo'
 import type { PostgresControl } from '../operations/control'
@@ -108,7 +109,7 @@ export async function readServer(control: PostgresControl, sheet: Sheet, isPrima
     if (name === 'primary_conninfo') sheet.note('standby name', parseConninfo(value)['application_name'] ?? '')
   }
 
-  const title = ['Differences in pg_hba.conf', 'pg_hba.conf 的差异'] as const
+  const title = t`Differences in pg_hba.conf`
   const hba = await readView({ code: 'hba', title }, 'pg_hba_file_rules', 'pg_hba_file_rules', HBA)
   if (hba) {
     const rules = hba.flatMap(({ rule = '', error }) => (error ? [] : rule))
@@ -116,14 +117,11 @@ export async function readServer(control: PostgresControl, sheet: Sheet, isPrima
     sheet.set('pg_hba.replication', rules.filter((rule) => /^host\S* \S*replication/.test(rule)).join('; '))
     sheet.note('pg_hba.conf errors', hba.flatMap(({ line, error }) => (error ? line : [])).join(', '))
   }
-  await sheet.attempt(
-    { code: 'libraries', title: ['Extensions and collations', '扩展与排序规则'], grant: null },
-    async () => {
-      sheet.facts.set('extensions', (await read(AVAILABLE))[0]?.['value'] ?? '')
-      if (Number(sheet.setting('server_version_num')?.value) >= 150_000)
-        sheet.set('collation_versions', (await read(COLLATIONS))[0]?.['value'] ?? '')
-    },
-  )
+  await sheet.attempt({ code: 'libraries', title: t`Extensions and collations`, grant: null }, async () => {
+    sheet.facts.set('extensions', (await read(AVAILABLE))[0]?.['value'] ?? '')
+    if (Number(sheet.setting('server_version_num')?.value) >= 150_000)
+      sheet.set('collation_versions', (await read(COLLATIONS))[0]?.['value'] ?? '')
+  })
   if (!isPrimary) return
 
   const [unlogged, extensions]: [string[], string[]] = [[], []]
@@ -132,7 +130,7 @@ export async function readServer(control: PostgresControl, sheet: Sheet, isPrima
     const isLeftOut = at === DATABASES_MAX
     const about: Omit<Gap, 'reason'> = {
       code: `database.${name}`,
-      title: [`Unlogged tables and extensions in ${name}`, `${name} 中的无日志表与扩展`],
+      title: t`Unlogged tables and extensions in ${name}`,
       grant: isLeftOut ? null : `GRANT CONNECT ON DATABASE "${name.replaceAll('"', '""')}" TO ${facts['user']};`,
     }
     await sheet.attempt(about, async () => {

@@ -1,7 +1,7 @@
 /** The steps that follow a promotion, with or without Sentinel. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { askOrNull } from '#console/operations/members'
-import { OperationError, text, type Step } from '#console/operations/verb'
+import { OperationError, type Step } from '#console/operations/verb'
 import { isMasterLinkUp, isPrimary } from '../info'
 import { sharesHistory, type Roles, type Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'
@@ -31,27 +31,21 @@ export const rewriteLine = ({ hasConfigFile }: Server): string => (hasConfigFile
 export const redirectClients = ({ primary }: Roles): Step<RedisControl> => ({
   id: 'redirect-clients',
   memberId: primary.id,
-  title: text(`Disconnect the clients that remain on ${primary.name}`, `断开仍连接在 ${primary.name} 上的客户端`),
+  title: t`Disconnect the clients that remain on ${primary.name}`,
   command: 'CLIENT KILL TYPE normal',
   isOptional: true,
   send: async (context) => void (await disconnectClients(context, primary)),
 })
 
 const forgetsRole = (names: string): Translations =>
-  text(
-    `The configuration file of ${names} is not updated. Correct replicaof in it, or a restart brings back the old role.`,
-    `${names} 的配置文件未更新。请手动更正其中的 replicaof，否则重启后会恢复原来的角色。`,
-  )
+  t`The configuration file of ${names} is not updated. Correct replicaof in it, or a restart brings back the old role.`
 
 export function unsavedWarnings(servers: readonly Server[]): Translations[] {
   const names = namesOf(servers.filter(({ runId, hasConfigFile }) => runId !== '' && !hasConfigFile))
   return names === ''
     ? []
     : [
-        text(
-          `There is no configuration file on ${names}. Update --replicaof in the start command, or a restart brings back the old role.`,
-          `${names} 没有配置文件。请更新启动命令中的 --replicaof，否则重启后会恢复原来的角色。`,
-        ),
+        t`There is no configuration file on ${names}. Update --replicaof in the start command, or a restart brings back the old role.`,
       ]
 }
 
@@ -64,7 +58,7 @@ export function saveConfiguration(
   const step: Step<RedisControl> = {
     id: 'save-configuration',
     memberId: null,
-    title: text(`Save the configuration of ${namesOf(saved)}`, `保存 ${namesOf(saved)} 的配置`),
+    title: t`Save the configuration of ${namesOf(saved)}`,
     command: 'CONFIG REWRITE',
     isOptional: true,
     async send(context) {

@@ -1,10 +1,9 @@
 /** The primary and the replica of a switchover: their choice, their conditions, and the catching up. */
-import type { Translations } from '#contract/engines'
+import { remedy, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { askOrFail, askOrNull } from '#console/operations/members'
 import {
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Procedure,
@@ -61,10 +60,9 @@ export const offsetOf = (info: Fields): number => numericField(info, 'master_rep
 export const sharesHistory = (one: Fields, other: Fields): boolean =>
   one.get('master_replid') === other.get('master_replid')
 
-export const CHOOSE_ANOTHER = text(
-  'Wait until it has caught up, or choose another replica with --to.',
-  '请等待它追上，或用 --to 选择其他副本。',
-)
+export const CHOOSE_ANOTHER = t.context(
+  'redis',
+)`Wait until it has caught up, or choose another replica with ${remedy.flag('--to')}.`
 
 function exceedsSmallerLimit(info: Fields, primary: Fields): boolean {
   const [limit = 0, primaryLimit = 0] = [info, primary].map((each) => numericField(each, 'maxmemory', 0) || Infinity)
@@ -79,38 +77,23 @@ export function whyNotPromotable({ name, address, evicts }: Server, info: Fields
     : isClusterNode
   if (isPrimary(info) || !isMasterLinkUp(info) || !sharesHistory(info, primary) || !isAcknowledging)
     return {
-      message: text(`${name} is not replicating directly from the primary.`, `${name} 没有在直接从主节点复制。`),
-      advice: text(
-        'Repair its replication, or choose another replica with --to.',
-        '请修复其复制，或用 --to 选择其他副本。',
-      ),
+      message: t`${name} is not replicating directly from the primary.`,
+      advice: t`Repair its replication, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (!isClusterNode && info.get('slave_priority') === '0')
     return {
-      message: text(
-        `${name} may not be promoted: its replica-priority is 0.`,
-        `${name} 不可被提升：其 replica-priority 为 0。`,
-      ),
-      advice: text(
-        'Change the setting, or choose another replica with --to.',
-        '请修改该设置，或用 --to 选择其他副本。',
-      ),
+      message: t`${name} may not be promoted: its replica-priority is 0.`,
+      advice: t`Change the setting, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (!evicts && exceedsSmallerLimit(info, primary))
     return {
-      message: text(
-        `${name} is above its maxmemory. As the primary, it would evict keys or reject writes.`,
-        `${name} 已超出其 maxmemory，成为主节点后会淘汰键或拒绝写入。`,
-      ),
-      advice: text(
-        'Raise its maxmemory, or choose another replica with --to.',
-        '请提高其 maxmemory，或用 --to 选择其他副本。',
-      ),
+      message: t`${name} is above its maxmemory. As the primary, it would evict keys or reject writes.`,
+      advice: t`Raise its maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (info.get('aof_last_write_status') === 'err' || info.get('rdb_last_bgsave_status') === 'err')
     return {
-      message: text(`${name} cannot save to its disk.`, `${name} 无法写入磁盘。`),
-      advice: text('Repair that, or choose another replica with --to.', '请先修复，或用 --to 选择其他副本。'),
+      message: t`${name} cannot save to its disk.`,
+      advice: t`Repair that, or choose another replica with ${remedy.flag('--to')}.`,
     }
   return null
 }
@@ -148,28 +131,15 @@ async function warningsFor(
   ]
   const warnings = compared.flatMap(([name, was, will]) =>
     typeof was === 'string' && typeof will === 'string' && was !== will
-      ? [
-          text(
-            `${name} is "${was}" on ${from.name}, but "${will}" on ${to.name}.`,
-            `${name} 在 ${from.name} 上为“${was}”，在 ${to.name} 上为“${will}”。`,
-          ),
-        ]
+      ? [t`${name} is "${was}" on ${from.name}, but "${will}" on ${to.name}.`]
       : [],
   )
   if (before?.[0] === null)
     warnings.push(
-      text(
-        `Without +config|get, the settings were not compared. Make sure that ${from.name} has replica-read-only yes, and masterauth if the servers need a password.`,
-        `缺少 +config|get，未能比较设置。请确认 ${from.name} 已设置 replica-read-only yes；如服务器需要密码，还需设置 masterauth。`,
-      ),
+      t`Without +config|get, the settings were not compared. Make sure that ${from.name} has replica-read-only yes, and masterauth if the servers need a password.`,
     )
   if (fromInfo && numericField(fromInfo, 'number_of_cached_scripts') > 0)
-    warnings.push(
-      text(
-        'Cached scripts may not carry over: clients must load them again after NOSCRIPT.',
-        '缓存的脚本可能不会随之迁移：客户端收到 NOSCRIPT 后需重新加载。',
-      ),
-    )
+    warnings.push(t`Cached scripts may not carry over: clients must load them again after NOSCRIPT.`)
   return warnings
 }
 
@@ -213,11 +183,8 @@ export async function inspectRoles(
   if (best === undefined) throw new Error('the primary has no replica')
   const primary = describe(leader, primaryInfo)
   const why = best.isFit
-    ? text(
-        'Of the replicas that can be promoted, it has the best replica-priority, and then the highest offset.',
-        '在可提升的副本中，它的 replica-priority 最优，其次偏移量最大。',
-      )
-    : text('No replica can be promoted now.', '目前没有可提升的副本。')
+    ? t`Of the replicas that can be promoted, it has the best replica-priority, and then the highest offset.`
+    : t`No replica can be promoted now.`
   return {
     primary,
     candidate: {
@@ -238,11 +205,8 @@ export async function readBoth(context: RedisContext, { primary, candidate }: Ro
 export function whyNotLeading({ name, runId }: Server, info: Fields): Explanation | null {
   if (isPrimary(info) && !isFailingOver(info) && info.get('run_id') === runId) return null
   return {
-    message: text(
-      `${name} has restarted, is failing over, or is no longer the primary.`,
-      `${name} 已重启、正在切换，或已不再是主节点。`,
-    ),
-    advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+    message: t`${name} has restarted, is failing over, or is no longer the primary.`,
+    advice: t`Check the cluster, and make a new plan.`,
   }
 }
 
@@ -256,28 +220,19 @@ export async function whyNotReady(context: RedisContext, { primary, candidate }:
   const lag = lagOf(await retry(read, (info) => lagOf(info) > 0, CATCH_UP))
   return lag <= 0
     ? null
-    : {
-        message: text(
-          `${candidate.name} lags: after 2 s it still lacks ${lag} bytes.`,
-          `${candidate.name} 有延迟：2 秒后仍缺少 ${lag} 字节。`,
-        ),
-        advice: CHOOSE_ANOTHER,
-      }
+    : { message: t`${candidate.name} lags: after 2 s it still lacks ${lag} bytes.`, advice: CHOOSE_ANOTHER }
 }
 
 export const candidateReady = (roles: Roles): Condition<RedisControl> => ({
   code: 'candidate-ready',
-  text: text(
-    `${roles.candidate.name} replicates from ${roles.primary.name}, keeps up, and may be promoted`,
-    `${roles.candidate.name} 正从 ${roles.primary.name} 复制，没有落后，且可被提升`,
-  ),
+  text: t`${roles.candidate.name} replicates from ${roles.primary.name}, keeps up, and may be promoted`,
   timeoutMs: 10_000,
   check: (context) => whyNotReady(context, roles),
 })
 
 export const primaryCanFollow = ({ primary, candidate }: Roles): Condition<RedisControl> => ({
   code: 'primary-can-follow',
-  text: text(`${primary.name} can become a read-only replica`, `${primary.name} 可以成为只读副本`),
+  text: t`${primary.name} can become a read-only replica`,
   timeoutMs: 10_000,
   async check(context) {
     const setting = (server: Server, name: string): Promise<string | null> =>
@@ -285,40 +240,28 @@ export const primaryCanFollow = ({ primary, candidate }: Roles): Condition<Redis
     const info = await askOrFail(context, primary, (control) => control.info())
     if (!info.has('master_failover_state'))
       return {
-        message: text(
-          `${primary.name} runs ${versionOf(info)}, which cannot pause only writes.`,
-          `${primary.name} 的版本为 ${versionOf(info)}，无法只暂停写入。`,
-        ),
-        advice: text('Upgrade to Redis 6.2 or later.', '请升级到 Redis 6.2 或更高版本。'),
+        message: t`${primary.name} runs ${versionOf(info)}, which cannot pause only writes.`,
+        advice: t`Upgrade to Redis 6.2 or later.`,
       }
     if ((await setting(primary, 'replica-read-only')) === 'no') return writableReplica(primary)
     if ((await setting(primary, 'masterauth')) !== '' || !(await setting(candidate, 'masterauth'))) return null
     return {
-      message: text(
-        `${primary.name} has no masterauth, so it could not log in to ${candidate.name}.`,
-        `${primary.name} 没有设置 masterauth，因此无法登录 ${candidate.name}。`,
-      ),
-      advice: text(
-        'Set masterauth and masteruser there as on the replicas.',
-        '请参照副本，在该成员上设置 masterauth 和 masteruser。',
-      ),
+      message: t`${primary.name} has no masterauth, so it could not log in to ${candidate.name}.`,
+      advice: t`Set masterauth and masteruser there as on the replicas.`,
     }
   },
 })
 
 export const writableReplica = ({ name }: Member): Explanation => ({
-  message: text(
-    `As a replica, ${name} would accept writes, and they would be lost.`,
-    `${name} 成为副本后仍会接受写入，而这些写入会丢失。`,
-  ),
-  advice: text('Run there: CONFIG SET replica-read-only yes', '请在该成员上运行：CONFIG SET replica-read-only yes'),
+  message: t`As a replica, ${name} would accept writes, and they would be lost.`,
+  advice: t`Run there: CONFIG SET replica-read-only yes`,
 })
 
 /** Shortens the pause: clients still write meanwhile. */
 export const catchUp = ({ primary, candidate }: Roles): Step<RedisControl> => ({
   id: 'catch-up',
   memberId: candidate.id,
-  title: text(`Wait until ${candidate.name} has caught up`, `等待 ${candidate.name} 追上`),
+  title: t`Wait until ${candidate.name} has caught up`,
   command: '',
   timeoutMs: 10_000,
   advice: CHOOSE_ANOTHER,

@@ -1,7 +1,8 @@
 /** The connections of an operation to one server: one for commands, and one that reads with the monitoring login. */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
-import { OperationError, text, type Context } from '#console/operations/verb'
+import { OperationError, type Context } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import { DriverError } from '#console/engines/connection/errors'
@@ -169,11 +170,8 @@ export class RedisControl {
   #explainMissing(rules: string): Explanation {
     const grant = aclGrantCommand(this.#access, rules)
     return {
-      message: text(
-        `The user ${this.#user} lacks ${rules} on ${this.#endpoint}.`,
-        `用户 ${this.#user} 在 ${this.#endpoint} 上缺少权限 ${rules}。`,
-      ),
-      advice: text(`On ${this.#endpoint}, run: ${grant}.`, `请在 ${this.#endpoint} 上运行：${grant}。`),
+      message: t`The user ${this.#user} lacks ${rules} on ${this.#endpoint}.`,
+      advice: t`On ${this.#endpoint}, run: ${grant}.`,
     }
   }
 
@@ -185,29 +183,17 @@ export class RedisControl {
         : error instanceof ErrorReply && error.code === 'NOAUTH'
     if (isRejected)
       return {
-        message: text(
-          `${this.#endpoint} rejects the login of ${this.#user}.`,
-          `${this.#endpoint} 拒绝了 ${this.#user} 的登录。`,
-        ),
-        advice: text(
-          'Create the user there, or correct the login with: quorate cluster operator',
-          '请在该成员上创建此用户，或用 quorate cluster operator 更正账号。',
-        ),
+        message: t`${this.#endpoint} rejects the login of ${this.#user}.`,
+        advice: t`Create the user there, or correct the login with: quorate cluster operator`,
       }
     if (!(error instanceof ErrorReply)) return null
     if (error.code === 'NOPERM') return this.#explainMissing(aclRuleFor(error.command))
     const [name, reply] = [aclRuleFor(error.command).slice(1).replace('|', ' '), redactedMessage(this.#access, error)]
     return {
-      message: text(
-        `${this.#endpoint} rejects ${name.toUpperCase()}: ${reply}.`,
-        `${this.#endpoint} 拒绝了 ${name.toUpperCase()}：${reply}。`,
-      ),
+      message: t`${this.#endpoint} rejects ${name.toUpperCase()}: ${reply}.`,
       advice: UNKNOWN_COMMAND.test(error.message)
-        ? text(
-            'Remove the rename-command line for it, or upgrade the server.',
-            '请删除该命令的 rename-command 配置，或升级服务器。',
-          )
-        : text('Check its log, and make a new plan.', '请检查其日志，然后重新生成计划。'),
+        ? t`Remove the rename-command line for it, or upgrade the server.`
+        : t`Check its log, and make a new plan.`,
     }
   }
 }

@@ -3,8 +3,9 @@
  * primary is voted out once in two. A manual failover before that pauses writes and moves nothing. Valkey 8.1 has
  * neither limit.
  */
+import { t } from '#core/base'
 import { askOrFail } from '#console/operations/members'
-import { text, type ClusterSnapshot, type Condition } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition } from '#console/operations/verb'
 import { numericField } from '../fields'
 import { isVersionAtLeast } from '#console/engines/versions'
 import type { Roles } from './candidate'
@@ -17,7 +18,7 @@ export const electionAllowed = (
   { candidate, bystanders }: Roles,
 ): Condition<RedisControl> => ({
   code: 'election-allowed',
-  text: text('The last election of the shard is long enough ago', '距分片上一次选举已足够久'),
+  text: t`The last election of the shard is long enough ago`,
   async check(context) {
     const [info, setting] = await askOrFail(context, candidate, (control) =>
       Promise.all([control.info(), control.setting('cluster-node-timeout')]),
@@ -33,11 +34,8 @@ export const electionAllowed = (
     if (leftMs <= 0) return null
     const seconds = Math.ceil(leftMs / 1_000)
     return {
-      message: text(
-        `Redis would not elect ${candidate.name} so soon after an earlier election, with cluster-node-timeout at ${timeoutMs} ms.`,
-        `距之前的选举太近（cluster-node-timeout 为 ${timeoutMs} ms），Redis 不会选出 ${candidate.name}。`,
-      ),
-      advice: text(`Try again in ${seconds} s.`, `请在 ${seconds} 秒后重试。`),
+      message: t`Redis would not elect ${candidate.name} so soon after an earlier election, with cluster-node-timeout at ${timeoutMs} ms.`,
+      advice: t`Try again in ${seconds} s.`,
     }
   },
 })

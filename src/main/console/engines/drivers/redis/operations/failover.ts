@@ -1,13 +1,12 @@
 /** The verb `failover`: replaces the failed primary of a Redis Cluster shard. The other primaries always vote. */
 import type { Explanation } from '#contract/plans'
-import { present } from '#core/base'
+import { present, remedy, t } from '#core/base'
 import { managerOf } from '#core/observation'
 import { FENCED, fencedCondition } from '#console/operations/fenced-condition'
 import { askOrFail, askOrNull, noResponse } from '#console/operations/members'
 import {
   memberName,
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Step,
@@ -74,41 +73,30 @@ async function whyNotFailed(
     return null
   }
   return {
-    message: hearing
-      ? text(`${hearing.name} still hears ${primary.name}.`, `${hearing.name} 仍能收到 ${primary.name} 的消息。`)
-      : text(`${primary.name} still responds.`, `${primary.name} 仍有响应。`),
-    advice: text(
-      'Plan a switchover, which loses nothing. If the primary has just failed, try again in a few seconds.',
-      '请改用不丢失数据的切换。如果主节点刚刚故障，请在几秒后重试。',
-    ),
+    message: hearing ? t`${hearing.name} still hears ${primary.name}.` : t`${primary.name} still responds.`,
+    advice: t`Plan a switchover, which loses nothing. If the primary has just failed, try again in a few seconds.`,
   }
 }
 
 const candidateReady = (candidate: Replica): Condition<RedisControl> => ({
   code: 'candidate-ready',
-  text: text(`${candidate.name} is a replica and has its data`, `${candidate.name} 是副本，且持有数据`),
+  text: t`${candidate.name} is a replica and has its data`,
   async check(context) {
     const info = await askOrFail(context, candidate, (control) => control.info())
     if (!isPrimary(info) && info.get('loading') !== '1' && offsetOf(info) >= candidate.offset) return null
     return {
-      message: text(
-        `${candidate.name} is loading, has lost data, or is no longer a replica.`,
-        `${candidate.name} 正在加载、已丢失数据，或已不再是副本。`,
-      ),
-      advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+      message: t`${candidate.name} is loading, has lost data, or is no longer a replica.`,
+      advice: t`Check the cluster, and make a new plan.`,
     }
   },
 })
 
 function stop({ id, name }: Member, { host, stop: command }: ClusterSnapshot['services'][string]): Step<RedisControl> {
-  const advice = text(
-    `Stop it yourself, and plan again with --waive ${FENCED}.`,
-    `请手动停止它，然后加上 --waive ${FENCED} 重新生成计划。`,
-  )
+  const advice = t`Stop it yourself, and plan again with ${remedy.flag('--waive', FENCED)}.`
   return {
     id: 'stop-primary',
     memberId: id,
-    title: text(`Stop ${name}`, `停止 ${name}`),
+    title: t`Stop ${name}`,
     command,
     host,
     timeoutMs: STOP_TIMEOUT_MS,
@@ -116,10 +104,7 @@ function stop({ id, name }: Member, { host, stop: command }: ClusterSnapshot['se
     async send(context) {
       const { exitCode, output } = await context.shell(id, command)
       if (exitCode === 0) return
-      const message = text(
-        `The stop command exited with ${exitCode}: ${output}`,
-        `停止命令的退出码为 ${exitCode}：${output}`,
-      )
+      const message = t`The stop command exited with ${exitCode}: ${output}`
       throw new OperationError({ message, advice })
     },
   }
@@ -127,11 +112,8 @@ function stop({ id, name }: Member, { host, stop: command }: ClusterSnapshot['se
 
 export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
   id: 'failover',
-  title: text('Fail over', '故障转移'),
-  description: text(
-    'Promotes a replica of a failed primary. Writes that it has not received are lost.',
-    '提升故障主节点的一个副本。该副本尚未收到的写入将会丢失。',
-  ),
+  title: t`Fail over`,
+  description: t`Promotes a replica of a failed primary. Writes that it has not received are lost.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', group: 'optional', acceptLoss: 'required' },
   whyNot(cluster) {
@@ -140,14 +122,11 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
     return {
       message:
         mode === 'sentinel'
-          ? text('The sentinels replace a failed primary by themselves.', '哨兵会自行替换故障的主节点。')
-          : text('Quorate fails over only shards of Redis Cluster.', 'Quorate 只对 Redis Cluster 的分片执行故障转移。'),
+          ? t`The sentinels replace a failed primary by themselves.`
+          : t`Quorate fails over only shards of Redis Cluster.`,
       ...(mode !== 'sentinel' &&
         managerOf(cluster.moment.observations) === null && {
-          advice: text(
-            'Make sure that the primary is stopped. Then run REPLICAOF NO ONE on the most advanced replica, and confirm that as the primary.',
-            '请先确认主节点已停止，然后在进度最新的副本上运行 REPLICAOF NO ONE，并将其确认为主节点。',
-          ),
+          advice: t`Make sure that the primary is stopped. Then run REPLICAOF NO ONE on the most advanced replica, and confirm that as the primary.`,
         }),
     }
   },
@@ -161,22 +140,14 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
       return request.group === undefined &&
         request.to === undefined &&
         groupsOf(cluster).every(({ primaries }) => primaries.length > 0)
-        ? noCandidate(
-            text('The primary of every shard responds.', '每个分片的主节点均有响应。'),
-            text('Plan a switchover, which loses nothing.', '请改用不丢失数据的切换。'),
-          )
+        ? noCandidate(t`The primary of every shard responds.`, t`Plan a switchover, which loses nothing.`)
         : group
     const candidate = replicas.find(({ id }) => request.to === undefined || id === request.to)
     if (candidate === undefined) {
       const name = request.to && memberName(cluster, request.to)
       return noCandidate(
-        name
-          ? text(`${name} is not a replica that responds.`, `${name} 不是有响应的副本。`)
-          : text(`No replica of ${group.id} responds.`, `${group.id} 没有副本响应。`),
-        text(
-          'Start the primary or a replica, or choose another with --to.',
-          '请启动主节点或副本，或用 --to 选择其他副本。',
-        ),
+        name ? t`${name} is not a replica that responds.` : t`No replica of ${group.id} responds.`,
+        t`Start the primary or a replica, or choose another with ${remedy.flag('--to')}.`,
       )
     }
     const primary = { id: candidate.primaryId, name: memberName(cluster, candidate.primaryId) }
@@ -187,47 +158,20 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
     const check = (context: RedisContext): Promise<Explanation | null> =>
       whyNotFailed(context, primary, [candidate, ...siblings])
     return testingPermissions(['stop-primary'], {
-      summary: text(
-        `${candidate.name} replaces the failed primary ${primary.name}.`,
-        `${candidate.name} 将取代故障的主节点 ${primary.name}。`,
-      ),
+      summary: t`${candidate.name} replaces the failed primary ${primary.name}.`,
       candidate: {
         memberId: candidate.id,
-        why:
-          request.to === undefined
-            ? text('It has the highest offset of the replicas that respond.', '在有响应的副本中，它的偏移量最大。')
-            : null,
+        why: request.to === undefined ? t`It has the highest offset of the replicas that respond.` : null,
       },
       tolerates: { during: 0, after: siblings.length === 0 ? 0 : null },
       loss:
         candidate.offset > 1
-          ? text(
-              `Every write that ${primary.name} acknowledged after offset ${candidate.offset}. How many there are is unknown.`,
-              `${primary.name} 在偏移量 ${candidate.offset} 之后确认的所有写入，数量未知。`,
-            )
-          : text(
-              `Possibly all data of the shard: ${candidate.name} has replicated nothing since it started.`,
-              `可能是该分片的全部数据：${candidate.name} 启动以来没有复制过任何内容。`,
-            ),
-      undo: text(
-        `None. When ${primary.name} returns, it becomes a replica and discards the lost writes, so copy its data files first.`,
-        `无法撤销。${primary.name} 恢复后会成为副本并丢弃那些写入，因此请先备份其数据文件。`,
-      ),
-      warnings:
-        behind > 0
-          ? [
-              text(
-                `${furthest.name} has ${behind} bytes more, which will be lost too.`,
-                `${furthest.name} 多出 ${behind} 字节，这些数据也会丢失。`,
-              ),
-            ]
-          : [],
+          ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. How many there are is unknown.`
+          : t`Possibly all data of the shard: ${candidate.name} has replicated nothing since it started.`,
+      undo: t`None. When ${primary.name} returns, it becomes a replica and discards the lost writes, so copy its data files first.`,
+      warnings: behind > 0 ? [t`${furthest.name} has ${behind} bytes more, which will be lost too.`] : [],
       conditions: [
-        {
-          code: 'primary-failed',
-          text: text(`No replica hears ${primary.name}`, `没有副本能收到 ${primary.name} 的消息`),
-          check,
-        },
+        { code: 'primary-failed', text: t`No replica hears ${primary.name}`, check },
         fencedCondition(primary, service !== undefined),
         candidateReady(candidate),
         primariesVote(candidate, primary, group.others),
@@ -239,7 +183,7 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
         {
           id: 'promote',
           memberId: candidate.id,
-          title: text(`Promote ${candidate.name}`, `提升 ${candidate.name}`),
+          title: t`Promote ${candidate.name}`,
           command: 'CLUSTER FAILOVER FORCE',
           isPointOfNoReturn: true,
           promotes: true,

@@ -1,5 +1,5 @@
 /** The primary and replicas that an operation is about, as the snapshot shows them. Pure. */
-import type { Translations } from '#contract/engines'
+import { remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import { isUnknown, type GroupObservation } from '#core/observation'
 import { memberName, text, type ClusterSnapshot, type VerbRequest } from '#console/operations/verb'
@@ -72,18 +72,15 @@ export function selectGroup(
 ): Group | Refusal {
   const groups = groupsOf(cluster)
   const list = groups.map(({ id, master, servers }) => `${master || id} (${namesOf(servers)})`).join('; ')
-  const chooseOne = text(`Name one of these with --group: ${list}.`, `请用 --group 指定其中之一：${list}。`)
+  const chooseOne = t`Name one of these with ${remedy.flag('--group')}: ${list}.`
   const matching = groups.filter(({ id, master }) => named === undefined || [id, master].includes(named))
   if (matching.length === 0)
     return {
       code: 'bad-argument',
-      message: text(`This cluster has no group ${named}.`, `此集群没有组 ${named}。`),
+      message: t`This cluster has no group ${String(named)}.`,
       advice:
         groups[0]?.mode === 'sentinel'
-          ? text(
-              `It is attached for ${groups[0].master}. Attach each primary of the sentinels as its own cluster, with ?master=NAME in the address.`,
-              `此集群接入的是 ${groups[0].master}。请在地址中加上 ?master=NAME，把哨兵监控的每个主节点分别接入为一个集群。`,
-            )
+          ? t`It is attached for ${groups[0].master}. Attach each primary of the sentinels as its own cluster, with ?master=NAME in the address.`
           : chooseOne,
     }
   if (to !== undefined) {
@@ -92,16 +89,12 @@ export function selectGroup(
       matching.find(({ servers }) => servers.some(({ id }) => id === to)) ??
       noCandidate(
         text(`${name} holds no data of ${named ?? 'this cluster'}.`, `${name} 不持有${named ?? '此集群'}的数据。`),
-        text(`Choose a replica: ${list}.`, `请选择一个副本：${list}。`),
+        t`Choose a replica: ${list}.`,
       )
     )
   }
   const [only, another] = matching.length > 1 ? matching.filter(isLikely) : matching
   return only !== undefined && another === undefined
     ? only
-    : {
-        code: 'bad-argument',
-        message: text('The cluster has several shards.', '此集群有多个分片。'),
-        advice: chooseOne,
-      }
+    : { code: 'bad-argument', message: t`The cluster has several shards.`, advice: chooseOne }
 }

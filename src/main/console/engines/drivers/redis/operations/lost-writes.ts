@@ -1,12 +1,13 @@
 /** How many bytes of a server's replication stream the leader lacks, and the steps that save them. */
 import type { FoundWrites } from '#contract/lost-writes'
+import { t } from '#core/base'
 import { isUnknown } from '#core/observation'
 import type { Rejoin, Target } from '#console/operations/repair/hook'
 import { fieldsOf, readHost } from '#console/operations/repair/host'
 import { proven } from '#console/operations/repair/shell'
 import { lastReportOf } from '#console/operations/repair/start-role'
 import { measureSave, saveStep, takesSpace, type SaveSize } from '#console/operations/repair/steps'
-import { OperationError, text, type Step } from '#console/operations/verb'
+import { OperationError, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { numericField, type Fields } from '../fields'
 import { isPrimary } from '../info'
@@ -91,11 +92,8 @@ async function readUnchanged(context: RedisContext, { id, name }: Member, histor
   const info = await context.control(id).info()
   if (info.get('master_replid') === history && info.get('master_sync_in_progress') !== '1') return info
   throw new OperationError({
-    message: text(
-      `${name} has restarted or resynchronized meanwhile, so its lost writes may be gone.`,
-      `${name} 已在此期间重启或重新同步，其丢失的写入可能已不存在。`,
-    ),
-    advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+    message: t`${name} has restarted or resynchronized meanwhile, so its lost writes may be gone.`,
+    advice: t`Check the cluster, and make a new plan.`,
   })
 }
 
@@ -128,7 +126,7 @@ export function saveRunning(
     {
       id: 'pause',
       memberId: id,
-      title: text(`Pause writes on ${name}`, `暂停 ${name} 上的写入`),
+      title: t`Pause writes on ${name}`,
       command: `CLIENT PAUSE ${PAUSE_MS} WRITE`,
       lapses: true,
       changesTopology: true,
@@ -141,7 +139,7 @@ export function saveRunning(
     {
       id: 'snapshot',
       memberId: id,
-      title: text(`Write the data of ${name} to its disk`, `将 ${name} 的数据写入其磁盘`),
+      title: t`Write the data of ${name} to its disk`,
       command: 'BGSAVE',
       effects: [takesSpace(target, bytes)],
       timeoutMs: PAUSE_MS,
@@ -150,8 +148,8 @@ export function saveRunning(
         await context.control(id).send('bgsave')
         if ((await untilIdle(context)).get('rdb_last_bgsave_status') === 'ok') return
         throw new OperationError({
-          message: text(`BGSAVE has failed on ${name}.`, `${name} 上的 BGSAVE 失败。`),
-          advice: text('Check its log and its free space, and continue.', '请检查其日志和可用空间，然后继续。'),
+          message: t`BGSAVE has failed on ${name}.`,
+          advice: t`Check its log and its free space, and continue.`,
         })
       },
     },

@@ -1,7 +1,8 @@
 /** Asking members that may hang, and the conditions that all verbs share. */
 import type { Explanation } from '#contract/plans'
 import { askOrFail, askOrNull, bystandersCondition, mayBystandersHang, silentAmong } from '#console/operations/members'
-import { joined, text, type Condition, type Procedure, type VerbRequest } from '#console/operations/verb'
+import { joined, t } from '#core/base'
+import type { Condition, Procedure, VerbRequest } from '#console/operations/verb'
 import type { Command, RedisContext, RedisControl } from './control'
 import type { Member } from './group'
 
@@ -38,10 +39,7 @@ export const PROBES = {
 
 export const permitted = (needs: readonly (readonly [Member, ...Command[]])[]): Condition<RedisControl> => ({
   code: PRIVILEGES,
-  text: text(
-    'The login for changes lacks no permission that can be read',
-    '就可读取的权限而言，用于变更的账号没有缺失',
-  ),
+  text: t`The login for changes lacks no permission that can be read`,
   async check(context): Promise<Explanation | null> {
     const denials = await Promise.all(
       needs.map(([member, ...commands]) => askOrFail(context, member, (control) => control.whyDenied(commands))),

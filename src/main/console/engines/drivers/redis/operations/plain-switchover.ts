@@ -1,6 +1,7 @@
 /** A switchover without Sentinel. FAILOVER pauses, drains and swaps the roles by itself, so it outlives the console. */
+import { t } from '#core/base'
 import { mayBystandersHang } from '#console/operations/members'
-import { OperationError, text, type Step, type VerbRequest } from '#console/operations/verb'
+import { OperationError, type Step, type VerbRequest } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressOf } from '../fields'
@@ -30,17 +31,14 @@ function handOver(roles: Roles, host: string, port: string, { maxPauseMs = 0 }: 
   return {
     id: 'hand-over',
     memberId: primary.id,
-    title: text(`Pause writes, and hand over to ${candidate.name}`, `暂停写入，并移交给 ${candidate.name}`),
+    title: t`Pause writes, and hand over to ${candidate.name}`,
     command: `FAILOVER TO ${host} ${port} TIMEOUT <pause budget>`,
     pausesWrites: true,
     resumesWrites: true,
     isPointOfNoReturn: true,
     promotes: true,
     timeoutMs: Math.min(maxPauseMs, PAUSE.capMs) + 15_000,
-    advice: text(
-      `Check ${candidate.name}. If it is down for good, FAILOVER ABORT on ${primary.name} resumes writes there.`,
-      `请检查 ${candidate.name}。如果它已彻底停止，可在 ${primary.name} 上运行 FAILOVER ABORT 以恢复写入。`,
-    ),
+    advice: t`Check ${candidate.name}. If it is down for good, FAILOVER ABORT on ${primary.name} resumes writes there.`,
     async send(context) {
       const control = context.control(primary.id)
       if (isFailingOver(await control.info())) return
@@ -48,10 +46,7 @@ function handOver(roles: Roles, host: string, port: string, { maxPauseMs = 0 }: 
       await control.send('failover', 'to', host, port, 'timeout', String(budgetMs))
       const info = await retry(() => control.info(), isFailingOver, WATCH)
       if (!isPrimary(info) || isFailingOver(info)) return
-      const message = text(
-        `${candidate.name} did not take over within ${budgetMs} ms, and ${primary.name} has resumed writes.`,
-        `${candidate.name} 未能在 ${budgetMs} ms 内接管，${primary.name} 已恢复写入。`,
-      )
+      const message = t`${candidate.name} did not take over within ${budgetMs} ms, and ${primary.name} has resumed writes.`
       throw new OperationError({ message, advice: CHOOSE_ANOTHER }, { hadNoEffect: true })
     },
     async isDone(context) {
@@ -71,7 +66,7 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
   const repoint = (replica: Server, index: number): Step<RedisControl> => ({
     id: `repoint-${index + 1}`,
     memberId: replica.id,
-    title: text(`Point ${replica.name} at ${candidate.name}`, `让 ${replica.name} 从 ${candidate.name} 复制`),
+    title: t`Point ${replica.name} at ${candidate.name}`,
     command: `REPLICAOF ${host} ${port}`,
     isOptional: true,
     timeoutMs: 10_000,
@@ -85,7 +80,7 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
   const settle: Step<RedisControl> = {
     id: 'settle',
     memberId: null,
-    title: text(`Wait until the replicas follow ${candidate.name}`, `等待各副本跟随 ${candidate.name}`),
+    title: t`Wait until the replicas follow ${candidate.name}`,
     command: '',
     timeoutMs: SETTLE_TIMEOUT_MS,
     isSafePoint: true,
@@ -100,7 +95,7 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
   const saveDemotion: Step<RedisControl> = {
     id: 'save-demotion',
     memberId: primary.id,
-    title: text(`Have ${primary.name} start as a replica`, `让 ${primary.name} 今后以副本身份启动`),
+    title: t`Have ${primary.name} start as a replica`,
     command: 'CONFIG REWRITE',
     isOptional: true,
     send: (context) => tryToSave(context, primary),
@@ -111,14 +106,7 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
     warnings: [
       ...unsavedWarnings(changed),
       ...bystanders.flatMap(({ name, runId }) =>
-        runId === ''
-          ? [
-              text(
-                `${name} is left as it is, and is not pointed at the new primary.`,
-                `${name} 将保持原样，不会被指向新的主节点。`,
-              ),
-            ]
-          : [],
+        runId === '' ? [t`${name} is left as it is, and is not pointed at the new primary.`] : [],
       ),
     ],
     conditions: [

@@ -1,6 +1,7 @@
 /** SENTINEL FAILOVER takes no target, so the candidate gets the lowest replica-priority for the duration. */
+import { t } from '#core/base'
 import { askOrFail } from '#console/operations/members'
-import { text, type Condition, type Step, type VerbRequest } from '#console/operations/verb'
+import type { Condition, Step, VerbRequest } from '#console/operations/verb'
 import { numericField } from '../fields'
 import type { Roles, Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'
@@ -40,17 +41,11 @@ const commandsOf = (changes: readonly PriorityChange[], end: 'from' | 'to'): str
 /** The plan restores the priorities that it has read. */
 export const prioritiesUnchanged = (changes: readonly PriorityChange[]): Condition<RedisControl> => ({
   code: 'priorities-unchanged',
-  text: text('The replica priorities are as planned', '副本优先级与计划一致'),
+  text: t`The replica priorities are as planned`,
   async check(context) {
     for (const { server, from } of changes)
       if (numericField(await askOrFail(context, server, (control) => control.info()), 'slave_priority') !== from)
-        return {
-          message: text(
-            `The replica-priority of ${server.name} has changed.`,
-            `${server.name} 的 replica-priority 已改变。`,
-          ),
-          advice: text('Make a new plan.', '请重新生成计划。'),
-        }
+        return { message: t`The replica-priority of ${server.name} has changed.`, advice: t`Make a new plan.` }
     return null
   },
 })
@@ -64,16 +59,10 @@ export const preferCandidate = (
 ): Step<RedisControl> => ({
   id: 'prefer',
   memberId: candidate.id,
-  title: text(
-    `Make ${candidate.name} the sentinels' first choice (up to 10 s)`,
-    `让 ${candidate.name} 成为哨兵的首选（最多 10 秒）`,
-  ),
+  title: t`Make ${candidate.name} the sentinels' first choice (up to 10 s)`,
   command: commandsOf(changes, 'to'),
   timeoutMs: NOTICE_TIMEOUT_MS,
-  advice: text(
-    `Check the candidate, and SENTINEL REPLICAS ${master} on each sentinel: no other replica may have as low a priority.`,
-    `请检查候选者，并在每个哨兵上查看 SENTINEL REPLICAS ${master}：其他副本的优先级数值必须更大。`,
-  ),
+  advice: t`Check the candidate, and SENTINEL REPLICAS ${master} on each sentinel: no other replica may have as low a priority.`,
   send: (context) => setAll(context, changes, 'to'),
   async isDone(context) {
     // A sentinel may still show the priority that an earlier operation has since restored.
@@ -90,7 +79,7 @@ export function restorePriorities(changes: readonly PriorityChange[]): Step<Redi
   const step: Step<RedisControl> = {
     id: 'restore-priorities',
     memberId: null,
-    title: text('Restore the replica priorities', '恢复副本优先级'),
+    title: t`Restore the replica priorities`,
     command: commandsOf(changes, 'from'),
     isOptional: true,
     // The sentinel disconnects the clients of each server that it reconfigures, and setting a value twice is harmless.

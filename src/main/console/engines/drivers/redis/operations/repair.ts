@@ -19,7 +19,8 @@ import {
   type SaveSize,
 } from '#console/operations/repair/steps'
 import { responds } from '#console/operations/restart/readiness'
-import { joined, OperationError, text, type Step } from '#console/operations/verb'
+import { joined, t } from '#core/base'
+import { OperationError, type Step } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { numericField, type Fields } from '../fields'
 import { follows, saveConfiguration } from './aftermath'
@@ -74,10 +75,7 @@ const groupOf = ({ cluster, member }: Repair): Group | undefined =>
 async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFacts> {
   const [{ cluster, member, leader, request }, group] = [repair, groupOf(repair)]
   if (group === undefined)
-    throw new OperationError({
-      message: text(`${member.name} holds no data.`, `${member.name} 不持有数据。`),
-      advice: text('Start it instead.', '请改为启动它。'),
-    })
+    throw new OperationError({ message: t`${member.name} holds no data.`, advice: t`Start it instead.` })
   const own = responds(cluster.moment, member.id) ? await context.control(member.id).info() : null
   const info = await context.control(leader.id).info()
   const others = group.servers.filter(({ id }) => responds(cluster.moment, id))
@@ -117,7 +115,7 @@ function followStep(
   return {
     id: 'follow',
     memberId: id,
-    title: text(`Make ${name} a replica of ${leader.name}`, `让 ${name} 成为 ${leader.name} 的副本`),
+    title: t`Make ${name} a replica of ${leader.name}`,
     command: `REPLICAOF ${source.join(' ')}\nCLIENT KILL TYPE normal\nCLIENT UNPAUSE`,
     timeoutMs: LOAD_TIMEOUT_MS,
     isPointOfNoReturn: true,
@@ -138,10 +136,7 @@ function followStep(
         inMemory(own, await context.control(leader.id).info()).state !== 'none'
       )
         throw new OperationError(
-          {
-            message: text(`${name} has writes that were not saved.`, `${name} 有尚未保存的写入。`),
-            advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
-          },
+          { message: t`${name} has writes that were not saved.`, advice: t`Check the cluster, and make a new plan.` },
           { hadNoEffect: true },
         )
       await control.send('replicaof', ...source)
@@ -169,14 +164,8 @@ function whyUnfit(
           'masterauth'
   if (!lacking) return null
   return {
-    message: text(
-      `${name} cannot be a read-only replica without ${lacking}.`,
-      `缺少 ${lacking}，${name} 无法成为只读副本。`,
-    ),
-    advice: text(
-      'Add that to its configuration or start command, and make a new plan.',
-      '请将其加入配置或启动命令，然后重新生成计划。',
-    ),
+    message: t`${name} cannot be a read-only replica without ${lacking}.`,
+    advice: t`Add that to its configuration or start command, and make a new plan.`,
   }
 }
 
@@ -193,8 +182,7 @@ async function hasCaughtUp(context: RedisContext, { member, leader }: Rejoin): P
 function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Refusal {
   const [{ member, leader, request }, { source, writes, history, files }] = [repair, facts]
   const { name } = member
-  if (request.maxRate !== undefined)
-    return { code: 'bad-argument', message: text('Redis cannot limit the rate of a copy.', 'Redis 无法限制复制速率。') }
+  if (request.maxRate !== undefined) return { code: 'bad-argument', message: t`Redis cannot limit the rate of a copy.` }
   const follow = [followStep(repair, facts), ...saveConfiguration([{ ...member, hasConfigFile: true }])]
   const savesRunning = history !== null && writes.state !== 'none'
   const commands = [
@@ -203,7 +191,7 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     ...(savesRunning ? [PROBES.pause, ['bgsave', '-'] as [string, string]] : []),
   ]
   const part = {
-    summary: text(`${name} has not diverged, and follows ${leader.name}.`, `${name} 没有分叉，将跟随 ${leader.name}。`),
+    summary: t`${name} has not diverged, and follows ${leader.name}.`,
     conditions: history === null ? [] : [permitted([[member, ...commands]])],
     steps: follow,
     hasCaughtUp: (context: RedisContext) => hasCaughtUp(context, repair),
@@ -213,20 +201,11 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
   const [target, unfit] = [targetOf(repair, configuration), whyUnfit(repair, configuration, restarts)]
   if (unfit !== null) return { code: 'conditions-not-met', ...unfit }
   const [size, free] = [formatBytes(facts.bytes), formatBytes(files.freeBytes)]
-  const copies = text(
-    `${name} copies about ${size} from ${leader.name}, with ${free} free.`,
-    `${name} 将从 ${leader.name} 复制约 ${size}，可用空间为 ${free}。`,
-  )
+  const copies = t`${name} copies about ${size} from ${leader.name}, with ${free} free.`
   const why = {
-    none: text('A rebuild was requested.', '已要求重建。'),
-    gone: text(
-      'It has no RDB or AOF, so any writes that only it had are gone.',
-      '它没有 RDB 或 AOF，因此仅它拥有的写入已不存在。',
-    ),
-    other: text(
-      'It may have diverged, so its RDB and AOF are saved first.',
-      '它可能已分叉，因此会先保存其 RDB 和 AOF。',
-    ),
+    none: t`A rebuild was requested.`,
+    gone: t`It has no RDB or AOF, so any writes that only it had are gone.`,
+    other: t`It may have diverged, so its RDB and AOF are saved first.`,
   }[writes.state === 'none' || writes.state === 'gone' ? writes.state : 'other']
   const role =
     restarts && configuration.file !== ''
@@ -260,11 +239,8 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     guard: async (context, { id }) =>
       id === 'stop' && history === null && responds((await context.observe()).moment, member.id)
         ? {
-            message: text(
-              `${name} runs now, and its memory may hold lost writes.`,
-              `${name} 现已运行，其内存中可能有丢失的写入。`,
-            ),
-            advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+            message: t`${name} runs now, and its memory may hold lost writes.`,
+            advice: t`Check the cluster, and make a new plan.`,
           }
         : null,
   }
@@ -311,11 +287,8 @@ export const repairHook: RepairHook<RedisControl, RejoinFacts, StartFacts> = {
     whyNot: (cluster) =>
       groupsOf(cluster)[0]?.mode === 'cluster'
         ? {
-            message: text(
-              'A node of a Redis Cluster finds its primary by itself.',
-              'Redis Cluster 的节点会自行找到其主节点。',
-            ),
-            advice: text('Start it, which saves its lost writes first.', '请启动它，启动前会先保存丢失的写入。'),
+            message: t`A node of a Redis Cluster finds its primary by itself.`,
+            advice: t`Start it, which saves its lost writes first.`,
           }
         : null,
     inspect,

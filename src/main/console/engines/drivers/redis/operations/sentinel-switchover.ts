@@ -4,8 +4,9 @@
  * promote the candidate by themselves.
  */
 import type { Explanation } from '#contract/plans'
+import { t } from '#core/base'
 import { askOrNull, mayBystandersHang } from '#console/operations/members'
-import { OperationError, text, type Step, type VerbRequest } from '#console/operations/verb'
+import { OperationError, type Step, type VerbRequest } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressOf, numericField } from '../fields'
@@ -70,10 +71,7 @@ const POLL_INTERVAL_MS = 10
 /** The journal's key for a demotion that may be in the configuration file. */
 const SAVED = 'demotion-saved'
 
-const CONTINUE = text(
-  'Continue the operation instead: quorate operations continue',
-  '请改为继续此操作：quorate operations continue',
-)
+const CONTINUE = t`Continue the operation instead: quorate operations continue`
 
 interface Parties extends Roles {
   readonly sentinels: Sentinels
@@ -107,7 +105,7 @@ function pause(parties: Parties): Step<RedisControl> {
   return {
     id: 'pause',
     memberId: primary.id,
-    title: text(`Pause writes on ${primary.name}`, `暂停 ${primary.name} 上的写入`),
+    title: t`Pause writes on ${primary.name}`,
     command: `CLIENT PAUSE <pause budget + ${Math.ceil(marginMs)}> WRITE`,
     pausesWrites: true,
     lapses: true,
@@ -138,10 +136,7 @@ async function whyUndoIsUnsafe(context: RedisContext, parties: Parties): Promise
     infos.some((info) => info !== null && isPrimary(info)) ||
     views.some((view) => epochIn(view) !== sentinels.epoch || isElecting(view) || isAboutToElect(view))
   if (!isUnsafe) return null
-  const message = text(
-    `The sentinels are replacing ${primary.name}, or have done so. It would become a second primary.`,
-    `哨兵正在替换或已经替换了 ${primary.name}，撤销会使它成为第二个主节点。`,
-  )
+  const message = t`The sentinels are replacing ${primary.name}, or have done so. It would become a second primary.`
   return { message, advice: CONTINUE }
 }
 
@@ -151,24 +146,15 @@ function demote(parties: Parties): Step<RedisControl> {
   return {
     id: 'demote',
     memberId: primary.id,
-    title: text(
-      `Make ${primary.name} a replica of ${candidate.name}`,
-      `让 ${primary.name} 成为 ${candidate.name} 的副本`,
-    ),
+    title: t`Make ${primary.name} a replica of ${candidate.name}`,
     command: `REPLICAOF ${host} ${port}`,
     async send(context) {
       // Someone may have ended the pause. One failure proves nothing: a paused primary still replicates its pings.
       if ((await isDrained(context, parties)) || (await isDrained(context, parties)))
         return void (await context.control(primary.id).send('replicaof', host, String(port)))
       throw new OperationError({
-        message: text(
-          `${primary.name} still accepts writes, although it was paused.`,
-          `${primary.name} 已被暂停，却仍在接受写入。`,
-        ),
-        advice: text(
-          'Find out what sends CLIENT UNPAUSE, and make a new plan.',
-          '请查明是谁发送了 CLIENT UNPAUSE，然后重新生成计划。',
-        ),
+        message: t`${primary.name} still accepts writes, although it was paused.`,
+        advice: t`Find out what sends CLIENT UNPAUSE, and make a new plan.`,
       })
     },
     async isDone(context) {
@@ -194,14 +180,11 @@ function promote(parties: Parties): Step<RedisControl> {
   return {
     id: 'promote',
     memberId: lead.id,
-    title: text(`Have the sentinels promote ${candidate.name}`, `让哨兵提升 ${candidate.name}`),
+    title: t`Have the sentinels promote ${candidate.name}`,
     command: `SENTINEL FAILOVER ${master}`,
     isPointOfNoReturn: true,
     resumesWrites: true,
-    advice: text(
-      'Check the candidate and the sentinels. They promote a replica by themselves, 20 s to 30 s after down-after-milliseconds has passed.',
-      '请检查候选者和哨兵。down-after-milliseconds 过后 20 至 30 秒，哨兵会自行提升一个副本。',
-    ),
+    advice: t`Check the candidate and the sentinels. They promote a replica by themselves, 20 s to 30 s after down-after-milliseconds has passed.`,
     async send(context) {
       // A second failover would demote the new primary without draining it.
       const view = await readLead(context, sentinels)
@@ -218,11 +201,8 @@ function promote(parties: Parties): Step<RedisControl> {
         return isPrimary(await context.control(candidate.id).info())
       const other = addressOf(view.primary.get('ip'), view.primary.get('port')) ?? ''
       throw new OperationError({
-        message: text(`The sentinels have promoted ${other} instead.`, `哨兵提升的是 ${other}。`),
-        advice: text(
-          'Check the replication, and set replica-priority back as the plan shows. Then cancel the operation.',
-          '请检查复制，并按计划所示恢复 replica-priority，然后取消此操作。',
-        ),
+        message: t`The sentinels have promoted ${other} instead.`,
+        advice: t`Check the replication, and set replica-priority back as the plan shows. Then cancel the operation.`,
       })
     },
   }
@@ -236,10 +216,7 @@ function settle(parties: Parties, request: VerbRequest): Step<RedisControl> {
   return {
     id: 'settle',
     memberId: null,
-    title: text(
-      `Wait until the sentinels and replicas follow ${candidate.name}`,
-      `等待哨兵和副本跟随 ${candidate.name}`,
-    ),
+    title: t`Wait until the sentinels and replicas follow ${candidate.name}`,
     command: '',
     timeoutMs: SETTLE_TIMEOUT_MS,
     isOptional: true,
@@ -268,14 +245,8 @@ async function whyNotGoOn(context: RedisContext, parties: Parties, stepId: strin
   const isDemoted = !isPrimary(was)
   if (stepId === 'promote' && !isDemoted)
     return {
-      message: text(
-        `${primary.name} accepts writes again, which a promotion would lose.`,
-        `${primary.name} 又开始接受写入，此时提升会丢失这些写入。`,
-      ),
-      advice: text(
-        'Set replica-priority back as the plan shows, cancel the operation, and make a new plan.',
-        '请按计划所示恢复 replica-priority，取消此操作，然后重新生成计划。',
-      ),
+      message: t`${primary.name} accepts writes again, which a promotion would lose.`,
+      advice: t`Set replica-priority back as the plan shows, cancel the operation, and make a new plan.`,
     }
   // A continued run may find the sentinels at work.
   if (isDemoted && (isPrimary(is) || isElecting(view) || epochIn(view) !== sentinels.epoch)) return null
@@ -286,8 +257,8 @@ async function whyNotGoOn(context: RedisContext, parties: Parties, stepId: strin
   if (view.isTilted) return explainTilt(sentinels.lead)
   if (prefers(view, candidate)) return null
   return {
-    message: text(`The sentinels would no longer promote ${candidate.name}.`, `哨兵不再会提升 ${candidate.name}。`),
-    advice: text('Check the replicas and their replica-priority.', '请检查各副本及其 replica-priority。'),
+    message: t`The sentinels would no longer promote ${candidate.name}.`,
+    advice: t`Check the replicas and their replica-priority.`,
   }
 }
 
@@ -298,17 +269,14 @@ export function sentinelSwitchover(roles: Roles, sentinels: Sentinels, request: 
   const drain: Step<RedisControl> = {
     id: 'drain',
     memberId: candidate.id,
-    title: text(`Wait until ${candidate.name} has applied every write`, `等待 ${candidate.name} 应用全部写入`),
+    title: t`Wait until ${candidate.name} has applied every write`,
     command: '',
     isDone: (context) => isDrained(context, roles),
   }
   const release: Step<RedisControl> = {
     id: 'release',
     memberId: primary.id,
-    title: text(
-      `Disconnect the clients of ${primary.name}, and compare the offsets again`,
-      `断开 ${primary.name} 的客户端，并再次比较偏移量`,
-    ),
+    title: t`Disconnect the clients of ${primary.name}, and compare the offsets again`,
     command: `CLIENT KILL TYPE normal\nCLIENT UNPAUSE${rewriteLine(primary)}`,
     async send(context) {
       await disconnectClients(context, primary)

@@ -1,7 +1,8 @@
 /** What the sentinels know about a primary, and what must hold before they are asked to replace it. */
 import type { Explanation } from '#contract/plans'
+import { remedy, t } from '#core/base'
 import { askOrFail, askOrNull } from '#console/operations/members'
-import { OperationError, text, type Condition } from '#console/operations/verb'
+import { OperationError, type Condition } from '#console/operations/verb'
 import { errorReplyOf } from '../connection'
 import { addressOf, numericField, parseRecords, type Fields } from '../fields'
 import { hasFlag } from '../sentinel'
@@ -63,14 +64,8 @@ export async function inspectSentinels(context: RedisContext, { others: all, mas
   const lead = views.find(({ isTilted }) => !isTilted) ?? views[0]
   if (lead === undefined)
     throw new OperationError({
-      message: text(
-        'Sentinels monitor this primary, and none of them responds.',
-        '有哨兵在监控此主节点，但它们均无响应。',
-      ),
-      advice: text(
-        'Start them, or attach the cluster by the address of a sentinel.',
-        '请启动哨兵，或通过哨兵的地址接入集群。',
-      ),
+      message: t`Sentinels monitor this primary, and none of them responds.`,
+      advice: t`Start them, or attach the cluster by the address of a sentinel.`,
     })
   return {
     master,
@@ -98,45 +93,32 @@ export function prefers(view: SentinelView, candidate: Server): boolean {
 }
 
 export const explainTilt = ({ name }: Member): Explanation => ({
-  message: text(`The sentinel ${name} is in tilt mode.`, `哨兵 ${name} 处于 TILT 模式。`),
-  advice: text('Try again in 30 s.', '请在 30 秒后重试。'),
+  message: t`The sentinel ${name} is in tilt mode.`,
+  advice: t`Try again in 30 s.`,
 })
 
 /** Returns how a sentinel's view differs from the plan's, or null. */
 export function whyUnsettled(view: SentinelView, sentinels: Sentinels, primary: Server): Explanation | null {
   const { name } = view.sentinel
-  const advice = text('Wait until the sentinels agree, and make a new plan.', '请等待哨兵达成一致，然后重新生成计划。')
-  if (isElecting(view))
-    return { message: text(`The sentinel ${name} is running a failover.`, `哨兵 ${name} 正在执行故障转移。`), advice }
+  const advice = t`Wait until the sentinels agree, and make a new plan.`
+  if (isElecting(view)) return { message: t`The sentinel ${name} is running a failover.`, advice }
   if (
     view.primary.get('runid') !== primary.runId ||
     epochIn(view) !== sentinels.epoch ||
     hasFlag(view.primary, 's_down')
   )
     return {
-      message: text(
-        `The sentinel ${name} does not see ${primary.name} as the working primary of epoch ${sentinels.epoch}.`,
-        `哨兵 ${name} 不认为 ${primary.name} 是纪元 ${sentinels.epoch} 中正常工作的主节点。`,
-      ),
+      message: t`The sentinel ${name} does not see ${primary.name} as the working primary of epoch ${sentinels.epoch}.`,
       advice,
     }
   if (downAfterMsIn(view) < sentinels.downAfterMs)
-    return {
-      message: text(
-        `The sentinel ${name} now has a shorter down-after-milliseconds.`,
-        `哨兵 ${name} 的 down-after-milliseconds 已被缩短。`,
-      ),
-      advice,
-    }
+    return { message: t`The sentinel ${name} now has a shorter down-after-milliseconds.`, advice }
   return null
 }
 
 export const sentinelsReady = ({ primary, candidate }: Roles, sentinels: Sentinels): Condition<RedisControl> => ({
   code: 'sentinels-ready',
-  text: text(
-    'The sentinels agree, have a quorum, and can promote the candidate',
-    '哨兵意见一致、达到法定人数，且可以提升候选者',
-  ),
+  text: t`The sentinels agree, have a quorum, and can promote the candidate`,
   timeoutMs: 10_000,
   async check(context) {
     const { lead, master, all } = sentinels
@@ -150,11 +132,8 @@ export const sentinelsReady = ({ primary, candidate }: Roles, sentinels: Sentine
     )
     if (noQuorum !== null || views.length < needed)
       return {
-        message: text(
-          `The sentinels have no quorum: it takes ${needed} of ${all.length} that reach each other.`,
-          `哨兵未达到法定人数：需要 ${all.length} 个中的 ${needed} 个能互相连通。`,
-        ),
-        advice: text('Start the missing sentinels.', '请启动缺失的哨兵。'),
+        message: t`The sentinels have no quorum: it takes ${needed} of ${all.length} that reach each other.`,
+        advice: t`Start the missing sentinels.`,
       }
     for (const view of views) {
       const { sentinel } = view
@@ -164,14 +143,8 @@ export const sentinelsReady = ({ primary, candidate }: Roles, sentinels: Sentine
       const entry = entryOf(view, candidate)
       if (entry === undefined || !isElectable(entry) || sentinels.addresses[candidate.runId] === undefined)
         return {
-          message: text(
-            `The sentinel ${sentinel.name} would not promote ${candidate.name}.`,
-            `哨兵 ${sentinel.name} 不会提升 ${candidate.name}。`,
-          ),
-          advice: text(
-            `Check SENTINEL REPLICAS ${master} there, which is refreshed every 10 s, or choose another replica with --to.`,
-            `请在该哨兵上查看 SENTINEL REPLICAS ${master}（每 10 秒刷新一次），或用 --to 选择其他副本。`,
-          ),
+          message: t`The sentinel ${sentinel.name} would not promote ${candidate.name}.`,
+          advice: t`Check SENTINEL REPLICAS ${master} there, which is refreshed every 10 s, or choose another replica with ${remedy.flag('--to')}.`,
         }
     }
     return null

@@ -1,6 +1,7 @@
 /** What the switchover and the failover of a Redis Cluster shard share. */
+import { t } from '#core/base'
 import { askOrFail, askOrNull } from '#console/operations/members'
-import { OperationError, text, type Condition, type Step, type VerbRequest } from '#console/operations/verb'
+import { OperationError, type Condition, type Step, type VerbRequest } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { isFailing, parseNodes, slotOwners, type ClusterNode } from '../cluster'
 import { parseString } from '../fields'
@@ -17,17 +18,14 @@ const WATCH = { timeoutMs: MANUAL_FAILOVER_MS + 1_000, intervalMs: 10 }
 /** A node learns the new role of another only from that node's next ping. */
 export const GOSSIP = { timeoutMs: 5_000, intervalMs: 100 }
 
-const AWAIT_ELECTION = text(
-  'Check its log. After an election, a shard may have to wait four times cluster-node-timeout for the next.',
-  '请检查其日志。一次选举之后，分片可能要等待四倍的 cluster-node-timeout 才能再次选举。',
-)
+const AWAIT_ELECTION = t`Check its log. After an election, a shard may have to wait four times cluster-node-timeout for the next.`
 
 export const readNodes = async (control: RedisControl): Promise<ClusterNode[]> =>
   parseNodes(parseString(await control.read('cluster', 'nodes')))
 
 export const primariesVote = (candidate: Member, primary: Member, all: readonly Member[]): Condition<RedisControl> => ({
   code: 'primaries-vote',
-  text: text('A majority of the primaries can vote for the candidate', '多数主节点可以为候选者投票'),
+  text: t`A majority of the primaries can vote for the candidate`,
   timeoutMs: 10_000,
   async check(context) {
     const owners = slotOwners(await askOrFail(context, candidate, readNodes))
@@ -41,11 +39,8 @@ export const primariesVote = (candidate: Member, primary: Member, all: readonly 
     const votes = await retry(countVotes, (count) => count <= owners.length / 2, GOSSIP)
     if (votes > owners.length / 2) return null
     return {
-      message: text(
-        `Only ${votes} of the ${owners.length} primaries respond and know ${candidate.name} as a working replica of ${primary.name}.`,
-        `${owners.length} 个主节点中，只有 ${votes} 个有响应且认为 ${candidate.name} 是 ${primary.name} 的正常副本。`,
-      ),
-      advice: text('Bring the primaries back, and check the cluster bus.', '请恢复主节点，并检查集群总线。'),
+      message: t`Only ${votes} of the ${owners.length} primaries respond and know ${candidate.name} as a working replica of ${primary.name}.`,
+      advice: t`Bring the primaries back, and check the cluster bus.`,
     }
   },
 })
@@ -65,13 +60,7 @@ export async function failOver(context: RedisContext, candidate: Member, ...opti
   )
     return
   throw new OperationError(
-    {
-      message: text(
-        `${candidate.name} was not elected within 5 s, and Redis has given up.`,
-        `${candidate.name} 未能在 5 秒内当选，Redis 已放弃。`,
-      ),
-      advice: AWAIT_ELECTION,
-    },
+    { message: t`${candidate.name} was not elected within 5 s, and Redis has given up.`, advice: AWAIT_ELECTION },
     { hadNoEffect: true },
   )
 }
@@ -86,17 +75,14 @@ export const settleShard = (
 ): Step<RedisControl> => ({
   id: 'settle',
   memberId: null,
-  title: text(`Wait until the nodes assign the slots to ${candidate.name}`, `等待各节点把槽位分配给 ${candidate.name}`),
+  title: t`Wait until the nodes assign the slots to ${candidate.name}`,
   command: '',
   timeoutMs: SETTLE_TIMEOUT_MS,
   isSafePoint: true,
   async isDone(context) {
     const info = await context.control(candidate.id).info()
     if (!isPrimary(info))
-      throw new OperationError({
-        message: text(`${candidate.name} has lost the slots again.`, `${candidate.name} 又失去了这些槽位。`),
-        advice: AWAIT_ELECTION,
-      })
+      throw new OperationError({ message: t`${candidate.name} has lost the slots again.`, advice: AWAIT_ELECTION })
     const results = await Promise.all([
       holdsForAll(context, request, [...replicas, ...others], async (control) =>
         slotOwners(await readNodes(control)).some(({ id }) => id === candidate.id),

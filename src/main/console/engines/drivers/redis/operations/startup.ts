@@ -1,6 +1,6 @@
 /** What is known about the role in which a server starts. It overwrites its arguments, so its process does not tell. */
-import type { Translations } from '#contract/engines'
-import { text, type ClusterSnapshot } from '#console/operations/verb'
+import { t, type Translations } from '#core/base'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import { numericField, parseFields, parseString } from '../fields'
 import type { Roles } from './candidate'
 import type { RedisControl } from './control'
@@ -43,9 +43,6 @@ export function argumentWarnings(
   return [primary, candidate, ...bystanders].flatMap(({ id, name }) =>
     roleInCommand(services[id]?.start ?? '') === null
       ? []
-      : text(
-          `The start command of ${name} has --replicaof, which overrides its configuration file. Update it, or a restart brings back the role that it names.`,
-          `${name} 的启动命令含有 --replicaof，其优先级高于配置文件。请更新它，否则重启后会恢复为它所指定的角色。`,
-        ),
+      : t`The start command of ${name} has --replicaof, which overrides its configuration file. Update it, or a restart brings back the role that it names.`,
   )
 }

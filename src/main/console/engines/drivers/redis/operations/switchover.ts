@@ -1,9 +1,8 @@
 /** The verb `switchover`. Each of the three ways to run Redis has its own procedure. */
 import type { Refusal } from '#contract/operations'
-import { present } from '#core/base'
+import { present, remedy, t } from '#core/base'
 import {
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Procedure,
@@ -23,18 +22,12 @@ import { testingPermissions } from './members'
 /** It throws, because only a condition that is not plainly refused can be waived. */
 const noEviction = ({ name }: Member): Condition<RedisControl> => ({
   code: 'maxmemory-evicts',
-  text: text(`${name} keeps all keys`, `${name} 会保留所有键`),
+  text: t`${name} keeps all keys`,
   canWaive: true,
   check() {
     throw new OperationError({
-      message: text(
-        `${name} is above its maxmemory. As the primary it will evict keys, on all members.`,
-        `${name} 已超出其 maxmemory，成为主节点后会在所有成员上淘汰键。`,
-      ),
-      advice: text(
-        'Raise its maxmemory, or choose another replica with --to.',
-        '请提高其 maxmemory，或用 --to 选择其他副本。',
-      ),
+      message: t`${name} is above its maxmemory. As the primary it will evict keys, on all members.`,
+      advice: t`Raise its maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
     })
   },
 })
@@ -53,48 +46,35 @@ function select(
   const [primary, another] = group.primaries
   if (primary === undefined)
     return noCandidate(
-      text('No primary responds, and a switchover needs one.', '没有主节点响应，而切换需要主节点在线。'),
+      t`No primary responds, and a switchover needs one.`,
       group.mode === 'cluster'
-        ? text('Start the primary, or plan a failover.', '请启动主节点，或生成故障转移计划。')
-        : text(
-            'Start the primary, or let the sentinels replace it if there are any.',
-            '请启动主节点；如有哨兵，也可等待哨兵替换它。',
-          ),
+        ? t`Start the primary, or plan a failover.`
+        : t`Start the primary, or let the sentinels replace it if there are any.`,
     )
   if (another !== undefined)
     return noCandidate(
-      text(
-        `There are several primaries: ${namesOf(group.primaries)}.`,
-        `存在多个主节点：${namesOf(group.primaries)}。`,
-      ),
-      text(
-        'Decide whose data to keep, and make the others its replicas.',
-        '请确定保留哪一个的数据，并让其余的成为它的副本。',
-      ),
+      t`There are several primaries: ${namesOf(group.primaries)}.`,
+      t`Decide whose data to keep, and make the others its replicas.`,
     )
   if (request.to === primary.id)
     return noCandidate(
-      text(`${primary.name} is already the primary.`, `${primary.name} 已经是主节点。`),
-      text('Choose a replica with --to, or leave it out.', '请用 --to 选择一个副本，或省略该选项。'),
+      t`${primary.name} is already the primary.`,
+      t`Choose a replica with ${remedy.flag('--to')}, or leave it out.`,
     )
-  if (group.servers.length < 2)
-    return noCandidate(
-      text(`${primary.name} has no replica.`, `${primary.name} 没有副本。`),
-      text('Add one first.', '请先添加副本。'),
-    )
+  if (group.servers.length < 2) return noCandidate(t`${primary.name} has no replica.`, t`Add one first.`)
   return { group, primary }
 }
 
 export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
   id: 'switchover',
-  title: text('Switch over', '主备切换'),
-  description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
+  title: t`Switch over`,
+  description: t`Makes a replica the primary, without losing a write.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', group: 'optional', maxPauseMs: 'optional' },
   whyNot: (cluster) =>
     groupsOf(cluster).some(({ servers }) => servers.length > 1)
       ? null
-      : { message: text('There is no replica.', '没有副本。'), advice: text('Add one first.', '请先添加副本。') },
+      : { message: t`There is no replica.`, advice: t`Add one first.` },
   async inspect(context, cluster, request) {
     const selected = select(cluster, request)
     if ('code' in selected) return null
@@ -124,17 +104,14 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
       ...procedure,
       ...(candidate.evicts && {
         risk: 'can-lose-data',
-        loss: text(`The keys beyond the maxmemory of ${candidate.name}.`, `超出 ${candidate.name} 的 maxmemory 的键。`),
+        loss: t`The keys beyond the maxmemory of ${candidate.name}.`,
         conditions: [...procedure.conditions, noEviction(candidate)],
       }),
-      summary: text(
-        `${candidate.name} becomes the primary, and ${primary.name} its replica.`,
-        `${candidate.name} 将成为主节点，${primary.name} 将成为其副本。`,
-      ),
+      summary: t`${candidate.name} becomes the primary, and ${primary.name} its replica.`,
       candidate: { memberId: candidate.id, why },
       // The candidate cannot be spared while it takes over.
       tolerates: { during: 0, after: canLose },
-      undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
+      undo: t`Switch over to ${primary.name} again.`,
       warnings: [...warnings, ...argumentWarnings(cluster, roles), ...(procedure.warnings ?? [])],
     })
   },

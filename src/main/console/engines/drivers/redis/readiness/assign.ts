@@ -1,6 +1,7 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
-import { linesOf, named, note, type Fix, type Member } from '#console/engines/readiness'
+import { t } from '#core/base'
+import { linesOf, named, type Fix, type Member } from '#console/engines/readiness'
 
 export const COPYABLE =
   named(`timeout tcp-keepalive notify-keyspace-events loglevel slowlog-* latency-monitor-threshold hz
@@ -28,11 +29,11 @@ function persist(name: string, value: string | undefined, it: Member): Fix {
   const place = it.sheet.facts.get(`place.${name}`) ?? (it.get('config_file') ? undefined : 'command line')
   if (place === 'command line') {
     const flag = commandLine([`--${name}`, ...(value === undefined ? [] : [value])])
-    return note(`on its command line, in place of any other value: ${flag}`, `在其命令行中替换已有的值：${flag}`)
+    return t`on its command line, in place of any other value: ${flag}`
   }
   if (place !== undefined) {
     const line = value === undefined ? name : `${name} ${name === 'save' && value ? value : quoted(value)}`
-    return note(`in ${place}: ${line}`, `在 ${place} 中：${line}`)
+    return t`in ${place}: ${line}`
   }
   const others = [...it.sheet.settings].flatMap(([each, { saved }]) =>
     each === name || saved === undefined ? [] : each,
@@ -40,10 +41,7 @@ function persist(name: string, value: string | undefined, it: Member): Fix {
   // Where the file was not read, only the commands are known.
   const unchecked = others.join(', ') || it.get('unsaved commands')
   if (!unchecked) return 'CONFIG REWRITE'
-  return note(
-    `Save it with CONFIG REWRITE, once you have checked what else that saves: ${unchecked}`,
-    `请用 CONFIG REWRITE 保存，但要先核实它会一并保存的内容：${unchecked}`,
-  )
+  return t`Save it with CONFIG REWRITE, once you have checked what else that saves: ${unchecked}`
 }
 
 export function save(name: string, it: Member): Fix {

@@ -1,4 +1,5 @@
 /** The readiness checks of Redis, Sentinel and Redis Cluster. */
+import { t } from '#core/base'
 import {
   between,
   HARMS,
@@ -6,7 +7,6 @@ import {
   linesOf,
   named,
   NEEDS,
-  note,
   type Check,
   type Fix,
   type Member,
@@ -19,10 +19,7 @@ const [EVICTION, REPLICATION, SENTINEL] = [
   '../replication/',
   '../sentinel/',
 ]
-const SET_MASTERAUTH = note(
-  'Set masterauth to the password that the other members ask for, with CONFIG SET, and save it.',
-  '请用 CONFIG SET 将 masterauth 设为其他成员要求的密码，并保存。',
-)
+const SET_MASTERAUTH = t`Set masterauth to the password that the other members ask for, with CONFIG SET, and save it.`
 
 const limitOf = (member: Member): number => member.number('maxmemory') || Infinity
 const isSmaller = (it: Member): boolean => it.leader?.get('maxmemory') !== undefined && limitOf(it) < limitOf(it.leader)
@@ -33,19 +30,13 @@ const needsLogin = (it: Member): boolean =>
 
 const raiseMaxmemory = (it: Member): Fix =>
   Math.max(it.leader?.number('maxmemory') ?? 0, it.number('used')) >= it.number('host memory')
-    ? note(
-        'Its host has less memory than that. Enlarge it, or exclude this replica from failovers.',
-        '其主机的内存不足。请扩容，或将此副本排除在故障转移之外。',
-      )
+    ? t`Its host has less memory than that. Enlarge it, or exclude this replica from failovers.`
     : assign('maxmemory', it.leader?.get('maxmemory') ?? '', it)
 
 const enableAof = (it: Member): Fix =>
   linesOf(
     assign('appendonly', 'yes', it),
-    note(
-      'Do not restart it until INFO persistence shows that the rewrite has ended, with aof_last_bgrewrite_status:ok.',
-      '在 INFO persistence 显示重写已结束且 aof_last_bgrewrite_status:ok 之前，不要重启它。',
-    ),
+    t`Do not restart it until INFO persistence shows that the rewrite has ended, with aof_last_bgrewrite_status:ok.`,
   )
 
 const CHECKS: readonly Check[] = [
@@ -55,8 +46,8 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: ['maxmemory', 'maxmemory-policy'],
     when: (it) => isSmaller(it) && it.get('evicts') === 'true',
-    title: ['The data exceeds maxmemory on {members}', '数据量已超过 {members} 的 maxmemory'],
-    harm: ['Once promoted it evicts keys, and the other replicas follow', '它被提升后会淘汰键，其他副本也会随之删除'],
+    title: t`The data exceeds maxmemory on {members}`,
+    harm: t`Once promoted it evicts keys, and the other replicas follow`,
     needs: NEEDS.memory,
     fix: raiseMaxmemory,
     source: EVICTION,
@@ -68,7 +59,7 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: ['maxmemory', 'maxmemory-policy'],
     when: (it) => isSmaller(it) && it.get('evicts') === 'false' && it.number('used') > 1.02 * limitOf(it),
-    title: ['The data exceeds maxmemory on {members}', '数据量已超过 {members} 的 maxmemory'],
+    title: t`The data exceeds maxmemory on {members}`,
     harm: HARMS.readOnly,
     needs: NEEDS.memory,
     fix: raiseMaxmemory,
@@ -80,7 +71,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['replica-ignore-maxmemory'],
     when: 'no',
-    harm: ['As a replica it evicts keys that the primary still has', '作为副本时它会淘汰主节点仍持有的键'],
+    harm: t`As a replica it evicts keys that the primary still has`,
     fix: 'yes',
     source: REPLICATION,
     onPromotion: 'differs',
@@ -90,14 +81,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['appendonly', 'save'],
     when: (it, value) => value === 'no' && it.get('save') === '' && !it.isExcluded,
-    title: [
-      'Persistence is off on {members}: neither appendonly nor save',
-      '{members} 未启用持久化：appendonly 和 save 均已关闭',
-    ],
-    harm: [
-      'A primary that restarts comes back without its data, and empties its replicas',
-      '主节点重启后数据丢失，并会清空其副本',
-    ],
+    title: t`Persistence is off on {members}: neither appendonly nor save`,
+    harm: t`A primary that restarts comes back without its data, and empties its replicas`,
     needs: NEEDS.disk,
     fix: enableAof,
     source: REPLICATION,
@@ -109,7 +94,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['appendonly', 'save'],
     when: (it, value) => value === 'no' && Boolean(it.get('save')),
-    harm: ['A crash loses the writes since the last snapshot', '崩溃会丢失上次快照之后的写入'],
+    harm: t`A crash loses the writes since the last snapshot`,
     needs: NEEDS.disk,
     fix: enableAof,
     source: '../persistence/',
@@ -129,7 +114,7 @@ const CHECKS: readonly Check[] = [
     area: 'logins',
     of: ['masterauth'],
     when: (it, value) => value === '' && it.group.some((each) => each !== it && needsLogin(each)),
-    harm: ['It cannot follow a new primary that asks for a password', '它无法跟随需要密码的新主节点'],
+    harm: t`It cannot follow a new primary that asks for a password`,
     fix: SET_MASTERAUTH,
     source: REPLICATION,
     onPromotion: 'any',
@@ -144,8 +129,8 @@ const CHECKS: readonly Check[] = [
       const own = it.sheet.setting('masterauth')?.digest ?? ''
       return value !== '' && !it.get('masteruser') && !hasSeveral && asked.length > 0 && !asked.includes(own)
     },
-    title: ['masterauth matches no requirepass on {members}', '{members} 的 masterauth 与任何 requirepass 都不匹配'],
-    harm: ['Its next connection to a primary is refused', '它下次连接主节点时会被拒绝'],
+    title: t`masterauth matches no requirepass on {members}`,
+    harm: t`Its next connection to a primary is refused`,
     fix: SET_MASTERAUTH,
     source: REPLICATION,
     onPromotion: 'any',
@@ -155,11 +140,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['replica-read-only'],
     when: 'no',
-    harm: [
-      'As a replica it accepts writes, which no other member gets',
-      '作为副本时它会接受写入，而其他成员收不到这些写入',
-    ],
-    needs: ['First move any client that writes there to the primary.', '请先将在其上写入的客户端迁移到主节点。'],
+    harm: t`As a replica it accepts writes, which no other member gets`,
+    needs: t.context('redis')`First move any client that writes there to the primary.`,
     fix: 'yes',
     source: REPLICATION,
   },
@@ -172,10 +154,7 @@ const CHECKS: readonly Check[] = [
       !it.isExcluded &&
       it.get('min-replicas-max-lag') !== '0' &&
       Number(value) > Math.max(0, it.group.length - 2),
-    harm: [
-      'After a failover it would have too few replicas, and reject writes',
-      '故障转移后它的副本数不足，会拒绝写入',
-    ],
+    harm: t`After a failover it would have too few replicas, and reject writes`,
     fix: (it) =>
       assign(
         'min-replicas-to-write',
@@ -191,14 +170,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['min-replicas-to-write'],
     when: (it, value) => value === '0' && it.group.length > 2,
-    harm: [
-      'A primary that is cut off accepts writes, which are then lost',
-      '被隔离的主节点仍会接受写入，这些写入随后会丢失',
-    ],
-    needs: [
-      'A replica must be connected: a primary without one then rejects writes.',
-      '必须有副本保持连接：此后没有副本的主节点会拒绝写入。',
-    ],
+    harm: t`A primary that is cut off accepts writes, which are then lost`,
+    needs: t`A replica must be connected: a primary without one then rejects writes.`,
     fix: '1',
     source: SENTINEL,
   },
@@ -208,7 +181,7 @@ const CHECKS: readonly Check[] = [
     of: ['repl-timeout', 'repl-ping-replica-period'],
     when: (it, value) =>
       it.group.some((each) => each !== it && Number(value) <= each.number('repl-ping-replica-period')),
-    harm: ['An idle replication link times out between two pings', '空闲的复制连接会在两次心跳之间超时'],
+    harm: t`An idle replication link times out between two pings`,
     fix: (it) =>
       assign(
         'repl-timeout',
@@ -223,12 +196,9 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['unsaved commands'],
     when: isSet,
-    title: ['{value} ran on {members}, and nothing was saved', '{members} 上执行过 {value}，但未保存'],
-    harm: ['A restart undoes it, unless the file was edited too', '除非同时修改了配置文件，否则重启会撤销该变更'],
-    fix: note(
-      'CONFIG REWRITE saves all running values, also temporary ones. Compare them with its file first.',
-      'CONFIG REWRITE 会保存所有运行值，包括临时设置。请先将它们与配置文件比对。',
-    ),
+    title: t`{value} ran on {members}, and nothing was saved`,
+    harm: t`A restart undoes it, unless the file was edited too`,
+    fix: t`CONFIG REWRITE saves all running values, also temporary ones. Compare them with its file first.`,
     source: '',
   },
   {
@@ -236,11 +206,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['config_file'],
     when: (it, value) => value === '' && sentinelsOf(it).length > 0,
-    harm: [
-      'Sentinel cannot save its role, so a restart brings back the old one',
-      'Sentinel 无法保存其角色，重启后会恢复原角色',
-    ],
-    fix: note('Start it with a writable configuration file.', '请使用可写的配置文件启动它。'),
+    harm: t`Sentinel cannot save its role, so a restart brings back the old one`,
+    fix: t`Start it with a writable configuration file.`,
     source: SENTINEL,
   },
   {
@@ -248,10 +215,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['sentinel.quorum'],
     when: (it, value) => Number(value) >= it.group.length && Number(value) > majorityOf(it),
-    harm: [
-      'It starts no failover if a sentinel fails with the primary',
-      '若有哨兵与主节点同时故障，它不会发起故障转移',
-    ],
+    harm: t`It starts no failover if a sentinel fails with the primary`,
     fix: (it) => assign('sentinel.quorum', String(majorityOf(it)), it),
     source: SENTINEL,
   },
@@ -260,7 +224,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['sentinel.quorum'],
     when: (it, value) => value === '1' && it.group.length > 2,
-    harm: ['One sentinel with a bad link can depose a healthy primary', '一个链路异常的哨兵就能废黜健康的主节点'],
+    harm: t`One sentinel with a bad link can depose a healthy primary`,
     fix: (it) => assign('sentinel.quorum', String(majorityOf(it)), it),
     source: SENTINEL,
   },
@@ -269,7 +233,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['sentinel.down-after-milliseconds'],
     when: (_, value) => Number(value) > 60_000,
-    harm: ['It takes more than a minute to notice a failure', '它需要一分钟以上才能发现故障'],
+    harm: t`It takes more than a minute to notice a failure`,
     fix: '30000',
     source: SENTINEL,
   },
@@ -278,11 +242,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['known sentinels'],
     when: (it, value) => Number(value) > it.group.length,
-    harm: ['Sentinels that are gone count toward the majority that it needs', '已不存在的哨兵仍被计入其所需的多数'],
-    needs: [
-      'All members must be up, since it forgets those that are not. Reset one sentinel at a time, 30 s apart.',
-      '所有成员都必须在线，因为它会忘记不在线的成员。每次只重置一个哨兵，间隔 30 秒。',
-    ],
+    harm: t`Sentinels that are gone count toward the majority that it needs`,
+    needs: t`All members must be up, since it forgets those that are not. Reset one sentinel at a time, 30 s apart.`,
     fix: (it) => `SENTINEL RESET ${quoted(it.get('master') ?? '')}`,
     source: SENTINEL,
   },
@@ -300,31 +261,20 @@ export const RULES: ReadinessRules = {
   limits: named('maxmemory maxclients repl-backlog-size proto-max-bulk-len databases'),
   harms: [
     [named('user.* requirepass protected-mode tls-*'), 'logins', HARMS.logins],
-    [
-      named('masterauth masteruser'),
-      'logins',
-      ['Replication can be refused after a failover', '故障转移后复制可能被拒绝'],
-    ],
+    [named('masterauth masteruser'), 'logins', t`Replication can be refused after a failover`],
     [
       named('maxmemory maxmemory-policy'),
       'capacity',
-      [
-        'After a promotion, keys are evicted or writes rejected at another point',
-        '提升后，淘汰键或拒绝写入的时机会不同',
-      ],
+      t`After a promotion, keys are evicted or writes rejected at another point`,
     ],
     [named('maxclients proto-max-bulk-len client-*-limit databases'), 'capacity', HARMS.capacity],
     [named('appendonly appendfsync save min-replicas-*'), 'durability', HARMS.durability],
     [named('timeout'), 'drift', HARMS.timeouts],
-    [
-      named('notify-keyspace-events'),
-      'drift',
-      ['Subscribers get other events, or none, after a promotion', '提升后订阅者收到的事件会不同，或收不到事件'],
-    ],
+    [named('notify-keyspace-events'), 'drift', t`Subscribers get other events, or none, after a promotion`],
     [
       named('sentinel.(quorum|down-*|failover-timeout|*-script) cluster-node-timeout'),
       'failover',
-      ['A failover depends on which member notices the failure', '故障转移的行为取决于由哪个成员发现故障'],
+      t`A failover depends on which member notices the failure`,
     ],
   ],
   copyable: COPYABLE,
@@ -335,18 +285,9 @@ export const RULES: ReadinessRules = {
     [named('maxmemory maxclients repl-backlog-size'), NEEDS.memory],
     [
       named('appendonly'),
-      [
-        'Turn it on with CONFIG SET. If only the file is changed, the server starts without its data.',
-        '请用 CONFIG SET 启用。若只修改配置文件，服务器启动后将没有数据。',
-      ],
+      t`Turn it on with CONFIG SET. If only the file is changed, the server starts without its data.`,
     ],
-    [
-      named('user.*'),
-      [
-        'ACL LIST prints the rules and password hashes of a user, and ACL SETUSER takes them.',
-        'ACL LIST 会输出用户的规则和密码哈希，ACL SETUSER 可直接使用它们。',
-      ],
-    ],
+    [named('user.*'), t`ACL LIST prints the rules and password hashes of a user, and ACL SETUSER takes them.`],
   ],
   assign,
   isDeliberate,

@@ -1,5 +1,6 @@
 /** Reads the settings of a server or a sentinel. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import type { EngineReadiness } from '#console/engines/engine'
 import { ALL_SETTINGS, SAVED_FILES } from '#console/engines/readiness'
 import { numericField, parseFields, parsePairs, parseRecords, parseString } from '../fields'
@@ -52,11 +53,7 @@ export const READINESS: EngineReadiness<RedisControl> = {
       },
     )
     for (const [name, value] of running ?? []) sheet.set(name, value)
-    const users = {
-      code: 'users',
-      title: ['ACL users', 'ACL 用户'],
-      grant: aclGrantCommand(access, '+acl|list'),
-    } as const
+    const users = { code: 'users', title: t`ACL users`, grant: aclGrantCommand(access, '+acl|list') } as const
     await sheet.attempt(users, async () => {
       for (const line of v.parse(v.array(v.string()), await control.read('acl', 'list'))) {
         const [, name = '', ...words] = line.split(' ').filter((word) => word !== 'sanitize-payload')

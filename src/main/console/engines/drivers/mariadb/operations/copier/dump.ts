@@ -1,8 +1,7 @@
 /** A copy by `mariadb-dump`, which a private server loads. It is used only for what is known to survive as text. */
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { rateOf } from '#console/operations/repair/replace-data'
-import { joined, text } from '#console/operations/verb'
 import { quote, type SqlContext, type SqlControl } from '#console/engines/drivers/mysql-family/operations/control'
 import { readOrNull } from '#console/engines/drivers/mysql-family/operations/hazards'
 import { queryColumn } from '#console/engines/drivers/mysql-family/operations/state'
@@ -102,34 +101,19 @@ export interface DumpFacts {
 export function dumpMethod({ target, leader }: Rebuild, { whyNoBackup, seenAs }: DumpFacts): CopyMethod {
   const rate = rateOf(target.request)
   return {
-    summary: joined(
-      text(
-        'It is copied by a dump, since mariadb-backup cannot be used.',
-        '由于无法使用 mariadb-backup，将通过转储复制。',
-      ),
-      whyNoBackup,
-    ),
+    summary: joined(t`It is copied by a dump, since mariadb-backup cannot be used.`, whyNoBackup),
     warnings: [
-      text(
-        `Schema changes on ${leader.name} wait for the dump. It ends itself once other clients queue behind them.`,
-        `${leader.name} 上的表结构变更需等待转储完成。一旦有其他客户端排在其后，转储会自行终止。`,
-      ),
+      t`Schema changes on ${leader.name} wait for the dump. It ends itself once other clients queue behind them.`,
     ],
     async whyInexact(context) {
       const names = (await readInexact(context.control(leader.id))).slice(0, 5).join(', ')
       if (names === '') return null
       return {
         message: joined(
-          text(
-            `A dump is not known to copy these exactly, and mariadb-backup cannot be used: ${names}.`,
-            `无法确定转储能否精确复制以下对象，且无法使用 mariadb-backup：${names}。`,
-          ),
+          t`A dump is not known to copy these exactly, and mariadb-backup cannot be used: ${names}.`,
           whyNoBackup,
         ),
-        advice: text(
-          'Remove that obstacle: mariadb-backup and socat must be on both hosts. Or save its binary logs, restore a physical backup of the leader by hand, and rejoin it then.',
-          '请排除该障碍：两台主机上都须有 mariadb-backup 和 socat。或保存其二进制日志，手动恢复领导者的物理备份，然后再让它重新加入。',
-        ),
+        advice: t`Remove that obstacle: mariadb-backup and socat must be on both hosts. Or save its binary logs, restore a physical backup of the leader by hand, and rejoin it then.`,
       }
     },
     ...(seenAs !== undefined && {

@@ -1,6 +1,6 @@
 /** A physical copy by `mariadb-backup`. It runs on the leader's host, and is prepared on the member's. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import { fieldsOf, readHost } from '#console/operations/repair/host'
@@ -8,7 +8,7 @@ import { addressOf } from '#console/operations/repair/address'
 import { rateOf } from '#console/operations/repair/replace-data'
 import { header, piped, proven } from '#console/operations/repair/shell'
 import { sendsPassword } from '#console/operations/repair/steps'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { FIELDS } from '#console/engines/drivers/mysql-family/responses'
 import type { SqlContext } from '#console/engines/drivers/mysql-family/operations/control'
 import type { Address } from '#console/engines/drivers/mysql-family/operations/dialect'
@@ -65,7 +65,7 @@ ${reachesLeader(rebuild)}`
 function onLeader({ target: { cluster, request, stamp }, leader }: Rebuild): Repair {
   const service = cluster.services[leader.id]
   if (service !== undefined) return { cluster, request, stamp, service, member: leader, leader: null }
-  throw lacking(text(`${leader.name} has no host commands.`, `${leader.name} 没有主机命令。`))
+  throw lacking(t`${leader.name} has no host commands.`)
 }
 
 /** The leader's files must suit the member's options. Two servers' keys cannot be compared. */
@@ -76,12 +76,7 @@ async function assertSameFormat(context: SqlContext, rebuild: Rebuild): Promise<
   const control = context.control(leader.id)
   const encrypts = Object.entries(options).some(([key, each]) => key.endsWith('encrypt_tables') && isOn(each) !== false)
   if (encrypts || (await queryColumn(control, KEY_PLUGINS)).length > 0)
-    throw lacking(
-      text(
-        `${name} or ${leader.name} encrypts its data files, each with keys of its own.`,
-        `${name} 或 ${leader.name} 加密了数据文件，且各用自己的密钥。`,
-      ),
-    )
+    throw lacking(t`${name} or ${leader.name} encrypts its data files, each with keys of its own.`)
   const differs = await whyOtherFormat(context, rebuild)
   if (differs !== null) throw lacking(differs)
 }
@@ -139,25 +134,16 @@ export function backupMethod(rebuild: Rebuild, { installation, to }: Backup): Co
   const { host } = source.service
   const address = socatAddress(to)
   return {
-    summary: text(
-      `mariadb-backup runs on ${host}, and sends the files to ${address} over TLS.`,
-      `mariadb-backup 在 ${host} 上运行，并通过 TLS 将文件发送到 ${address}。`,
-    ),
+    summary: t`mariadb-backup runs on ${host}, and sends the files to ${address} over TLS.`,
     warnings: [
       ...(operatorUser === null ? [] : [sendsPassword(source, operatorUser)]),
-      text(
-        `At its end, the backup briefly holds up schema changes and commits on ${leader.name}. It ends itself if clients queue for over two seconds.`,
-        `备份结束时会短暂阻塞 ${leader.name} 上的表结构变更和提交。若客户端排队超过两秒，备份会自行终止。`,
-      ),
+      t`At its end, the backup briefly holds up schema changes and commits on ${leader.name}. It ends itself if clients queue for over two seconds.`,
     ],
     async whyInexact(context) {
       const tables = (await queryColumn(context.control(leader.id), UNCOPIED_TABLES)).join(', ')
       if (tables === '') return null
       return {
-        message: text(
-          `These tables are outside the data directory, or of an engine that mariadb-backup is not known to copy: ${tables}.`,
-          `以下表位于数据目录之外，或其存储引擎无法确定能被 mariadb-backup 复制：${tables}。`,
-        ),
+        message: t`These tables are outside the data directory, or of an engine that mariadb-backup is not known to copy: ${tables}.`,
         advice: FROM_BACKUP,
       }
     },

@@ -1,7 +1,8 @@
 /** MariaDB copies with `mariadb-backup` where it can, and otherwise with a dump. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { readHost } from '#console/operations/repair/host'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { FIELDS, QUERIES } from '#console/engines/drivers/mysql-family/responses'
 import type { SqlContext } from '#console/engines/drivers/mysql-family/operations/control'
@@ -15,7 +16,7 @@ const INSPECT_TIMEOUT_MS = 20_000
 const TABLE_BYTES = 'SELECT SUM(DATA_LENGTH + INDEX_LENGTH) FROM information_schema.TABLES'
 /** The redo log, the system tablespace and the temporary one. */
 const OTHER_BYTES = 'SELECT @@innodb_log_file_size + (32 << 20)'
-const NO_ANSWER = text('One of the two hosts does not answer.', '两台主机中有一台没有响应。')
+const NO_ANSWER = t`One of the two hosts does not answer.`
 
 const hostSchema = v.pipe(v.string(), v.trim(), v.regex(/^[\w.:-]{1,255}$/))
 

@@ -1,9 +1,10 @@
 /** AppArmor confines a program by its path, so a profile of the server also holds for the private one. */
+import { t } from '#core/base'
 import type { Target } from '#console/operations/repair/hook'
 import { fieldsOf, runOnHost } from '#console/operations/repair/host'
 import { asOwner } from '#console/operations/repair/shell'
 import { HOST_TIMEOUT_MS } from '#console/operations/repair/steps'
-import { text, type Condition } from '#console/operations/verb'
+import type { Condition } from '#console/operations/verb'
 
 /** Prints the server's profile if it is enforced, and no profile names the folder of the copy. */
 const findProfile = (
@@ -17,7 +18,7 @@ echo "home=$home"
 
 export const unconfinedCondition = <Control>(target: Target): Condition<Control> => ({
   code: 'copy-unconfined',
-  text: text('AppArmor lets the server use the folder of the copy', 'AppArmor 允许服务器使用副本所在的目录'),
+  text: t`AppArmor lets the server use the folder of the copy`,
   command: 'aa-status',
   // A wider rule may allow the folder without naming it.
   canWaive: true,
@@ -28,14 +29,8 @@ export const unconfinedCondition = <Control>(target: Target): Condition<Control>
     const { host } = target.service
     const rules = `"${home}/" r, "${home}/**" rwk,`
     return {
-      message: text(
-        `On ${host}, AppArmor enforces the profile ${profile}, which does not name ${home}.`,
-        `在 ${host} 上，AppArmor 强制执行配置 ${profile}，其中未包含 ${home}。`,
-      ),
-      advice: text(
-        `Add these rules to that profile in /etc/apparmor.d, and load it with apparmor_parser -r: ${rules}`,
-        `请将以下规则加入 /etc/apparmor.d 中的该配置，并用 apparmor_parser -r 加载：${rules}`,
-      ),
+      message: t`On ${host}, AppArmor enforces the profile ${profile}, which does not name ${home}.`,
+      advice: t`Add these rules to that profile in /etc/apparmor.d, and load it with apparmor_parser -r: ${rules}`,
     }
   },
 })

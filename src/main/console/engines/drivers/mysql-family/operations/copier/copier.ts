@@ -1,8 +1,7 @@
 /** What differs between MariaDB and MySQL when a member gets a new copy of the leader. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { Target } from '#console/operations/repair/hook'
-import { text } from '#console/operations/verb'
 import type { SqlContext } from '../control'
 import type { SqlStep } from '../dialect'
 import type { Source } from '../follow'
@@ -51,10 +50,7 @@ export interface Copier<Facts extends Donor = Donor> {
   methodOf(rebuild: Rebuild, donor: Facts): CopyMethod
 }
 
-export const FROM_BACKUP = text(
-  'Copy its binary logs to a safe place, restore a physical backup of the leader by hand, and rejoin it then.',
-  '请将其二进制日志复制到安全位置，手动恢复领导者的物理备份，然后再让它重新加入。',
-)
+export const FROM_BACKUP = t`Copy its binary logs to a safe place, restore a physical backup of the leader by hand, and rejoin it then.`
 
 export const USERS_OWN = "TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
 
@@ -78,10 +74,7 @@ export async function whyOtherFormat(
   for (const [variable, usual] of Object.entries(FORMAT)) {
     const own = (options[variable]?.value ?? usual).replace(/^(\d+)k$/i, (_, count) => String(Number(count) * 1_024))
     if (own !== (await queryColumn(context.control(leader.id), `SELECT @@${variable}`))[0])
-      return text(
-        `${member.name} and ${leader.name} differ in ${variable}.`,
-        `${member.name} 与 ${leader.name} 的 ${variable} 不同。`,
-      )
+      return t`${member.name} and ${leader.name} differ in ${variable}.`
   }
   return null
 }

@@ -1,8 +1,7 @@
 /** What is a member's own, and either survives a copy or is named by the plan. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import { lastReports } from '#console/operations/repair/start-role'
-import { text } from '#console/operations/verb'
 import { REPLICATION_FILTERS, rows } from '../../responses'
 import { quote, type SqlContext, type SqlControl } from '../control'
 import { readOrNull, shortList } from '../hazards'
@@ -77,64 +76,33 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
     items.length === 0 ? [] : [sentence(shortList(items))]
 
   const warnings = [
-    text(
-      `${name} gets the databases, accounts, passwords, events and installed plugins of ${leader.name}, in place of its own. Settings and replication filters that were made only at run time must be set again.`,
-      `${name} 自己的数据库、账号、密码、事件和已安装的插件将被 ${leader.name} 的取代。仅在运行时设置的参数和复制过滤器需重新设置。`,
+    t`${name} gets the databases, accounts, passwords, events and installed plugins of ${leader.name}, in place of its own. Settings and replication filters that were made only at run time must be set again.`,
+    ...naming(databases, (list) => t`Only ${name} has these databases, which it loses: ${list}.`),
+    ...naming(accounts, (list) => t`These accounts of ${name} are missing or different on ${leader.name}: ${list}.`),
+    ...naming(plugins, (list) => t`${name} loses these plugins, unless its options load them: ${list}.`),
+    ...naming(
+      events,
+      (list) => t`These events are enabled on ${name}, and may be disabled or missing afterwards: ${list}.`,
     ),
-    ...naming(databases, (list) =>
-      text(
-        `Only ${name} has these databases, which it loses: ${list}.`,
-        `以下数据库仅 ${name} 拥有，将会丢失：${list}。`,
-      ),
+    ...naming(
+      filters,
+      (list) =>
+        t`The copy also holds what the replication filters of ${name} leave out. Set them again, unless its options have them: ${list}.`,
     ),
-    ...naming(accounts, (list) =>
-      text(
-        `These accounts of ${name} are missing or different on ${leader.name}: ${list}.`,
-        `${name} 的以下账号在 ${leader.name} 上不存在或不同：${list}。`,
-      ),
+    ...naming(
+      files.left,
+      (list) => t`These files in its data directory are too large or unreadable, and are not carried over: ${list}.`,
     ),
-    ...naming(plugins, (list) =>
-      text(
-        `${name} loses these plugins, unless its options load them: ${list}.`,
-        `除非由其选项加载，${name} 将失去以下插件：${list}。`,
-      ),
+    ...naming(memoryTables, (list) => t`These MEMORY tables arrive empty: ${list}.`),
+    ...naming(
+      channel && channel.Master_User !== user ? [channel.Master_User] : [],
+      (own) => t`${name} will replicate as ${String(user)}, and no longer as ${own}.`,
     ),
-    ...naming(events, (list) =>
-      text(
-        `These events are enabled on ${name}, and may be disabled or missing afterwards: ${list}.`,
-        `以下事件在 ${name} 上已启用，之后可能被禁用或不存在：${list}。`,
-      ),
+    ...naming(
+      channel?.Connection_name ? [channel.Connection_name] : [],
+      (own) => t`Its replication channel ${own} may become the default one, without the options for that name.`,
     ),
-    ...naming(filters, (list) =>
-      text(
-        `The copy also holds what the replication filters of ${name} leave out. Set them again, unless its options have them: ${list}.`,
-        `副本也包含 ${name} 的复制过滤器所排除的数据。若其选项中没有这些过滤器，请重新设置：${list}。`,
-      ),
-    ),
-    ...naming(files.left, (list) =>
-      text(
-        `These files in its data directory are too large or unreadable, and are not carried over: ${list}.`,
-        `其数据目录中的以下文件过大或不可读，不会保留：${list}。`,
-      ),
-    ),
-    ...naming(memoryTables, (list) =>
-      text(`These MEMORY tables arrive empty: ${list}.`, `以下 MEMORY 表复制后为空：${list}。`),
-    ),
-    ...naming(channel && channel.Master_User !== user ? [channel.Master_User] : [], (own) =>
-      text(
-        `${name} will replicate as ${user}, and no longer as ${own}.`,
-        `${name} 将以 ${user} 而非 ${own} 的身份复制。`,
-      ),
-    ),
-    ...naming(channel?.Connection_name ? [channel.Connection_name] : [], (own) =>
-      text(
-        `Its replication channel ${own} may become the default one, without the options for that name.`,
-        `其复制通道 ${own} 可能变为默认通道，针对该名称的选项将不再生效。`,
-      ),
-    ),
-    ...(delaySeconds === null
-      ? [text(`A replication delay of ${name} must be set again.`, `${name} 的复制延迟需重新设置。`)]
-      : []),
+    ...(delaySeconds === null ? [t`A replication delay of ${name} must be set again.`] : []),
   ]
   return { delaySeconds, keptLinks: files.links, warnings }
 }

@@ -1,9 +1,9 @@
 import type { Refusal } from '#contract/operations'
+import { t } from '#core/base'
 import { managerOf } from '#core/observation'
 import type { Rejoin, RepairHook } from '#console/operations/repair/hook'
 import { readHost } from '#console/operations/repair/host'
 import { useRejoin } from '#console/operations/repair/request'
-import { text } from '#console/operations/verb'
 import type { PostgresControl } from '../control'
 import type { PgContext } from '../server'
 import { targetOf } from './directory'
@@ -31,10 +31,7 @@ export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
       leader !== null && needsRejoin(context, { ...repair, leader }).catch(() => false),
     plan(repair, isRefused) {
       const { name } = repair.member
-      const message = text(
-        `${name} cannot follow as it is: it was a primary, has diverged, or its data is incomplete.`,
-        `${name} 无法直接跟随：它曾是主库、已经分叉，或数据不完整。`,
-      )
+      const message = t`${name} cannot follow as it is: it was a primary, has diverged, or its data is incomplete.`
       const refusal: Refusal = { code: 'conditions-not-met', message, advice: useRejoin(repair) }
       return isRefused ? refusal : {}
     },
@@ -46,14 +43,8 @@ export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
       const manager = managerOf(moment.observations)
       if (!manager?.failsOver) return null
       return {
-        message: text(
-          `${manager.name} manages this cluster, and may start a member in the middle of a repair.`,
-          `此集群由 ${manager.name} 管理，它可能在修复过程中启动成员。`,
-        ),
-        advice: text(
-          'Copy the member’s pg_wal, and rejoin it through that manager.',
-          '请先复制该成员的 pg_wal，再通过该管理器让它重新加入。',
-        ),
+        message: t`${manager.name} manages this cluster, and may start a member in the middle of a repair.`,
+        advice: t`Copy the member’s pg_wal, and rejoin it through that manager.`,
       }
     },
   },

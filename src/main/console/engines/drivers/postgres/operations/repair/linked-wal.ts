@@ -1,8 +1,8 @@
 /** A copy brings its WAL in a folder of its own. Where the member's is a link, the WAL moves there afterwards. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Target } from '#console/operations/repair/hook'
 import { hostStep, takesSpace } from '#console/operations/repair/steps'
-import { text, type Step } from '#console/operations/verb'
+import type { Step } from '#console/operations/verb'
 import type { Sizes } from './basebackup'
 import type { OwnFiles } from './own-files'
 
@@ -38,13 +38,10 @@ export function planRelink<Control>(
   if (!wal) return { steps: [], warnings: [] }
   const step = hostStep<Control>(target, {
     id: 'link-wal',
-    title: text(`Move the new WAL to ${wal}, and link it`, `将新的 WAL 移到 ${wal} 并建立链接`),
+    title: t`Move the new WAL to ${wal}, and link it`,
     script: RELINK,
     effects: keepsOld && sizes ? [takesSpace(target, sizes.usualWal, wal)] : [],
   })
-  const warning = text(
-    `Its old WAL stays in a folder ${wal}/.quorate-old-*. Remove that with the old data.`,
-    `其旧 WAL 保留在 ${wal}/.quorate-old-* 文件夹中，请与旧数据一并删除。`,
-  )
+  const warning = t`Its old WAL stays in a folder ${wal}/.quorate-old-*. Remove that with the old data.`
   return { steps: [step], warnings: keepsOld ? [warning] : [] }
 }

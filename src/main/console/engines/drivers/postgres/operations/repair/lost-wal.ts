@@ -1,10 +1,11 @@
 /** Finds, lists and saves the WAL that only one member has. */
 import { LISTED_WRITES_MAX, type FoundWrites } from '#contract/lost-writes'
+import { t } from '#core/base'
 import type { Target } from '#console/operations/repair/hook'
 import { fieldsOf, PLAN_AGAIN, readHost } from '#console/operations/repair/host'
 import { proven } from '#console/operations/repair/shell'
 import { measureSave, saveStep, takesSpace, type SaveSize } from '#console/operations/repair/steps'
-import { OperationError, text, type Context, type Step } from '#console/operations/verb'
+import { OperationError, type Context, type Step } from '#console/operations/verb'
 import { formatLsn } from '../server'
 import { KEEP_OWN, type OwnFiles } from './own-files'
 import { forkOf, hex, parseLsn, parseSwitches, segmentOf, type Fork, type History } from './timelines'
@@ -240,10 +241,7 @@ ${examined.hasDiverged || examined.wasPrimary ? `echo '${fork.timeline} ${format
       // The control file of a running standby may name the leader's timeline only once it has stopped.
       const follows = disk?.fork === null && examined?.hasDiverged === false
       if (follows || shapeOf(disk) === shapeOf(examined)) return step.send?.(context)
-      const message = text(
-        `The timeline of ${name} has changed since the plan was made.`,
-        `生成计划之后，${name} 的时间线已发生变化。`,
-      )
+      const message = t`The timeline of ${name} has changed since the plan was made.`
       throw new OperationError({ message, advice: PLAN_AGAIN }, { hadNoEffect: true })
     },
   }

@@ -1,8 +1,8 @@
 /** What a data directory holds beside the data. A rewind or a copy would replace that by the primary's. */
-import type { Translations } from '#contract/engines'
+import { t, type Translations } from '#core/base'
 import type { Target } from '#console/operations/repair/hook'
 import { fieldsOf, namesOf, readHost } from '#console/operations/repair/host'
-import { text, type Condition, type Context } from '#console/operations/verb'
+import type { Condition, Context } from '#console/operations/verb'
 
 const OWN_FOLDERS = String.raw`-name 'log*' -o -name '*_log' -o -name '*.d' -o -name 'conf*' -o -name ssl -o -name tls -o -name 'cert*'`
 const NO_DATA = `! -name base ! -name global ! -name 'pg_*'`
@@ -98,19 +98,13 @@ export async function readOwnFiles(context: Pick<Context<unknown>, 'shell'>, tar
 
 export const keepsOwnCondition = <Control>({ member: { name } }: Target, own?: OwnFiles): Condition<Control> => ({
   code: 'own-files-kept',
-  text: text(`The own files of ${name} can be kept`, `可以保留 ${name} 自己的文件`),
+  text: t`The own files of ${name} can be kept`,
   check() {
     const names = own?.stuck.join(', ')
     if (!names) return null
     return {
-      message: text(
-        `These are mount points, or the owner of the data may not read or empty them: ${names}.`,
-        `以下内容是挂载点，或数据的属主无权读取或清空：${names}。`,
-      ),
-      advice: text(
-        'Move them out of the data directory, and link to them if the server needs them.',
-        '请将它们移出数据目录；若服务器需要，可建立指向它们的链接。',
-      ),
+      message: t`These are mount points, or the owner of the data may not read or empty them: ${names}.`,
+      advice: t`Move them out of the data directory, and link to them if the server needs them.`,
     }
   },
 })
@@ -120,24 +114,17 @@ export const naming = (names: readonly string[] = [], sentence: (list: string) =
   names.length === 0 ? [] : [sentence(names.join(', '))]
 
 export const rewindRemoves = (own?: OwnFiles): Translations[] =>
-  naming(own?.oldData, (list) =>
-    text(`A rewind removes the old data of earlier copies: ${list}.`, `回退会删除之前复制时保留的旧数据：${list}。`),
-  )
+  naming(own?.oldData, (list) => t`A rewind removes the old data of earlier copies: ${list}.`)
 
 /** What does not come back as it was, although Quorate keeps the member's own files. */
 export const ownWarnings = ({ leader }: Target, own?: OwnFiles): Translations[] => [
-  ...naming(own?.foreign, (list) =>
-    text(`These will belong to the owner of the data: ${list}.`, `以下文件将归数据的属主所有：${list}。`),
-  ),
-  ...naming(own?.extra, (list) =>
-    text(
-      `These folders are replaced if ${leader?.name} has one of the same name, and kept otherwise: ${list}.`,
-      `若 ${leader?.name} 有同名文件夹，以下文件夹会被替换，否则保留：${list}。`,
-    ),
+  ...naming(own?.foreign, (list) => t`These will belong to the owner of the data: ${list}.`),
+  ...naming(
+    own?.extra,
+    (list) =>
+      t`These folders are replaced if ${String(leader?.name)} has one of the same name, and kept otherwise: ${list}.`,
   ),
 ]
 
 export const slotWarnings = ({ member: { name } }: Target, slots: readonly string[]): Translations[] =>
-  naming(slots, (list) =>
-    text(`${name} loses these replication slots: ${list}.`, `${name} 将失去以下复制槽：${list}。`),
-  )
+  naming(slots, (list) => t`${name} loses these replication slots: ${list}.`)

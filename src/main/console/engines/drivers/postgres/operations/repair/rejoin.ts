@@ -1,13 +1,13 @@
 /** Plans the rejoin of a server. */
 import * as v from 'valibot'
-import type { Translations } from '#contract/engines'
+import { joined, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import { whyLeaderGone } from '#console/operations/gate/leader'
 import { planCopy, rateOf, type PlannedCopy } from '#console/operations/repair/replace-data'
 import type { Rejoin, RejoinPart, Target } from '#console/operations/repair/hook'
 import { fieldsOf, PLAN_AGAIN, readHost, survey } from '#console/operations/repair/host'
 import { provenCondition, sendsPassword, stopStep } from '#console/operations/repair/steps'
-import { joined, OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { timelineOf } from '../../wal-positions'
 import type { PostgresControl } from '../control'
 import { CHECKPOINT, privilegesCondition, REPLICATION } from '../privileges'
@@ -120,17 +120,14 @@ function slotSteps({ leader, source: { slot } }: Facts): PgStep[] {
 }
 
 const GRANT = `GRANT EXECUTE ON FUNCTION ${REWIND_FUNCTIONS.join(', ')} TO ROLE`
-const NO_LOGIN = text(`A rewind needs a login with: ${GRANT}.`, `回退需要具有以下权限的账号：${GRANT}。`)
-const NO_FULL_PAGES = text('A rewind needs full_page_writes.', '回退需要 full_page_writes。')
-const BY_HAND = text(
-  'By hand: stop it, rename its data, WAL and tablespace directories, run pg_basebackup --write-recovery-conf with --waldir, and restore its configuration files.',
-  '手动步骤：停止它，重命名其数据、WAL 和表空间目录，运行带 --waldir 的 pg_basebackup --write-recovery-conf，再恢复其配置文件。',
-)
+const NO_LOGIN = t`A rewind needs a login with: ${GRANT}.`
+const NO_FULL_PAGES = t`A rewind needs full_page_writes.`
+const BY_HAND = t`By hand: stop it, rename its data, WAL and tablespace directories, run pg_basebackup --write-recovery-conf with --waldir, and restore its configuration files.`
 
 /** A rewind takes the member's own files out of its directory. */
 function byHand({ found, identity: { directory } }: Facts): Translations {
   const kept = `${directory}.quorate/own/files`
-  return found.isIncomplete ? joined(BY_HAND, text(`Those are in ${kept}.`, `这些文件位于 ${kept}。`)) : BY_HAND
+  return found.isIncomplete ? joined(BY_HAND, t`Those are in ${kept}.`) : BY_HAND
 }
 
 function whyRefuse({ member, request }: Rejoin, { leader, examined, history }: Facts): Refusal | null {
@@ -138,14 +135,8 @@ function whyRefuse({ member, request }: Rejoin, { leader, examined, history }: F
   if (!isLater || leader.server.standbys.length > 0 || request.rebuild) return null
   return {
     code: 'conditions-not-met',
-    message: text(
-      `${member.name} may be the later primary: it wrote on timeline ${examined.timeline}, and nobody follows ${leader.name} on ${history.timeline}.`,
-      `${member.name} 可能是较新的主库：它在时间线 ${examined.timeline} 上写入，而时间线 ${history.timeline} 上的 ${leader.name} 没有跟随者。`,
-    ),
-    advice: text(
-      'If its data is to be replaced all the same, plan with --rebuild.',
-      '若仍要替换其数据，请使用 --rebuild 生成计划。',
-    ),
+    message: t`${member.name} may be the later primary: it wrote on timeline ${examined.timeline}, and nobody follows ${leader.name} on ${history.timeline}.`,
+    advice: t`If its data is to be replaced all the same, plan with --rebuild.`,
   }
 }
 
@@ -213,14 +204,9 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
         target,
         erasedSlots.filter((slot) => !neededSlots.includes(slot)),
       ),
-      ...(rate && rewind.length > 0 ? [text('pg_rewind has no rate limit.', 'pg_rewind 不支持限速。')] : []),
+      ...(rate && rewind.length > 0 ? [t`pg_rewind has no rate limit.`] : []),
       ...(found.isEmpty && !found.isIncomplete
-        ? [
-            text(
-              `It gets the configuration files that ${leader.name} has in its data directory.`,
-              `它将使用 ${leader.name} 数据目录中的配置文件。`,
-            ),
-          ]
+        ? [t`It gets the configuration files that ${leader.name} has in its data directory.`]
         : []),
     ],
     conditions: [
@@ -253,10 +239,7 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
         (await control.read(OLDEST_SEGMENT, v.string())) > forkSegment
       if (!lacksWal && Number(timelineOf(status)) === history.timeline) return null
       return {
-        message: text(
-          `${leader.name} has recycled WAL or changed its timeline since the plan was made.`,
-          `生成计划之后，${leader.name} 已回收 WAL 或更换了时间线。`,
-        ),
+        message: t`${leader.name} has recycled WAL or changed its timeline since the plan was made.`,
         advice: PLAN_AGAIN,
       }
     },

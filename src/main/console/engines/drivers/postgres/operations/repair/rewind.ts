@@ -1,10 +1,10 @@
 /** A rewind in place. The member is marked only once a dry run has passed. */
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Effect } from '#console/operations/effects'
 import type { Target } from '#console/operations/repair/hook'
 import { jobStep } from '#console/operations/repair/job'
 import { copiesFromLeader, replacesData } from '#console/operations/repair/steps'
-import { text } from '#console/operations/verb'
 import type { PgStep } from '../promotion-steps'
 import type { PgContext } from '../server'
 import { exportPassword, sqlConnection, type LoginKind, type Source } from './source'
@@ -56,23 +56,17 @@ restore_wal() {
     jobStep(target, {
       ...shared,
       id: 'try-rewind',
-      title: text(`Try the rewind of ${name} as a dry run`, `对 ${name} 试运行回退`),
-      advice: text(
-        'Nothing was rewound, and its data is usable. Remove the cause and plan again, or plan with --rebuild.',
-        '未做任何回退，其数据仍可使用。请排除原因后重新生成计划，或使用 --rebuild 生成计划。',
-      ),
+      title: t`Try the rewind of ${name} as a dry run`,
+      advice: t`Nothing was rewound, and its data is usable. Remove the cause and plan again, or plan with --rebuild.`,
       effects: copiesFromLeader(target),
       script: `${checks}\n${DRY_RUN}`,
     }),
     jobStep(target, {
       ...shared,
       id: 'rewind',
-      title: text(`Rewind ${name}`, `回退 ${name}`),
+      title: t`Rewind ${name}`,
       isPointOfNoReturn: true,
-      advice: text(
-        'Its lost writes are saved. Do not start it: plan the rejoin again, which rebuilds a half-rewound member.',
-        '其丢失的写入已保存。请勿启动它：重新生成重新加入的计划，回退未完成的成员会被重建。',
-      ),
+      advice: t`Its lost writes are saved. Do not start it: plan the rejoin again, which rebuilds a half-rewound member.`,
       effects: [...replacesData(target), ...copiesFromLeader(target), ...space],
       // A run that an earlier release has begun lacks the step before.
       script: `${checks}

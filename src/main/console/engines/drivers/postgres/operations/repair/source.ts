@@ -1,12 +1,13 @@
 /** How a member's host logs in at the leader, and what it learns there. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Rejoin, Target } from '#console/operations/repair/hook'
 import { directoryOf, fieldsOf, readHost } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { proven } from '#console/operations/repair/shell'
 import { responds } from '#console/operations/restart/readiness'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { formatConninfo, parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../../conninfo'
 import { findDataDirectory } from '../data-directory'
 import {
@@ -177,11 +178,8 @@ psql -XwAt -d ${connectionTo(source, { replication: 'true' })} -c IDENTIFY_SYSTE
     return { timeline, switches }
   const [{ host }, reason] = [target.service, output.replace(/\s+/g, ' ').trim().slice(0, 300)]
   throw new OperationError({
-    message: text(`${host} cannot replicate from ${name}: ${reason}`, `${host} 无法从 ${name} 复制：${reason}`),
-    advice: text(
-      `Check pg_hba.conf on ${name}, or set a login: quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE`,
-      `请检查 ${name} 的 pg_hba.conf，或设置账号：quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE`,
-    ),
+    message: t`${host} cannot replicate from ${name}: ${reason}`,
+    advice: t`Check pg_hba.conf on ${name}, or set a login: quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE`,
   })
 }
 

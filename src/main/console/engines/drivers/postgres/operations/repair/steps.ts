@@ -1,10 +1,11 @@
 /** The steps that make a stopped server a standby of the leader. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Target } from '#console/operations/repair/hook'
 import { addressOf } from '#console/operations/repair/address'
 import { hostStep, startStep } from '#console/operations/repair/steps'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import { formatConninfo, type Conninfo } from '../../conninfo'
 import { timelineOf } from '../../wal-positions'
 import { readLog, type PgStep } from '../promotion-steps'
@@ -22,7 +23,7 @@ export function checkpointStep({ id, name }: Named, timeline: number): PgStep {
   return {
     id: 'checkpoint',
     memberId: id,
-    title: text(`Write a checkpoint on ${name}`, `在 ${name} 上写入检查点`),
+    title: t`Write a checkpoint on ${name}`,
     command: statements.map((each) => `${each};`).join('\n'),
     timeoutMs: CHECKPOINT_TIMEOUT_MS,
     isDone: async (context) => (await context.control(id).read(CHECKPOINT_TIMELINE, v.number())) === timeline,
@@ -48,10 +49,7 @@ cp -a --attributes-only "$auto" "$auto.new"; touch "$auto.new"; sync "$auto.new"
 sync -f "$dir"; unmark; rm -rf "$home/own"`
   return hostStep(target, {
     id: 'configure',
-    title: text(
-      `Make ${name} a standby of ${leader.name}, with its own settings`,
-      `将 ${name} 设为 ${leader.name} 的备库，并保留其自身设置`,
-    ),
+    title: t`Make ${name} a standby of ${leader.name}, with its own settings`,
     script,
     command: `${assign({})} # and any password\n${script}`,
     secrets: async (context) => assign(await readSecrets(context, target, source)),
@@ -67,11 +65,8 @@ export const startStandbyStep = (target: Target): PgStep => ({
     const state = await context.control(id).state()
     if (state !== 'primary') return state === 'standby'
     throw new OperationError({
-      message: text(
-        `${name} runs as a second primary, and not from ${target.directory}.`,
-        `${name} 正作为第二个主库运行，且使用的不是 ${target.directory}。`,
-      ),
-      advice: text('Stop it immediately, and correct its host commands.', '请立即停止它，并更正其主机命令。'),
+      message: t`${name} runs as a second primary, and not from ${target.directory}.`,
+      advice: t`Stop it immediately, and correct its host commands.`,
     })
   },
 })

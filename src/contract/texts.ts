@@ -1,0 +1,15 @@
+/** The schemas of texts, for what is stored or comes from another process. */
+import * as v from 'valibot'
+
+const wording = v.object({ en: v.string(), 'zh-CN': v.string() })
+
+export const translationsSchema = v.object({
+  ...wording.entries,
+  window: v.exactOptional(wording),
+  remedies: v.exactOptional(
+    v.pipe(v.array(v.object({ kind: v.picklist(['flag', 'command']), name: v.string() })), v.readonly()),
+  ),
+})
+
+/** The field of `Localized`. */
+export const localizedSchema = v.exactOptional(v.record(v.string(), translationsSchema))

@@ -1,0 +1,4 @@
+export * from './localized'
+export * from './remedies'
+export * from './template'
+export * from './translations'
