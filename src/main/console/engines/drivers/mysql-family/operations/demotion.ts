@@ -172,7 +172,7 @@ export function demote(roles: Roles, user: string, delaySeconds = 0): SqlStep {
     const own = [`CONNECT_RETRY = ${channel.Connect_Retry}`, `USER = ${quote(user)}`, `PASSWORD = ${password}`, ...tls]
     if (delaySeconds > 0) own.push(`DELAY = ${delaySeconds}`)
     const options = [...dialect.sourceOptions(address, channel), ...own.map((option) => `${source}_${option}`)]
-    return [`STOP ${replica}`, ...assignments, ...dialect.follow(channel, options, position)]
+    return [...assignments, ...dialect.follow(channel, options, position)]
   }
   let isSent = false
   return {
@@ -181,6 +181,7 @@ export function demote(roles: Roles, user: string, delaySeconds = 0): SqlStep {
     title: t`Make ${name} a replica of ${candidate.name}`,
     command: [
       ...persistStatements(dialect, true),
+      `STOP ${replica}`,
       ...statements(setGlobal(settings), '<its last position>', '<password>'),
     ].join('\n'),
     isOptional: true,
@@ -188,13 +189,15 @@ export function demote(roles: Roles, user: string, delaySeconds = 0): SqlStep {
     advice: followAdvice(dialect, primary),
     async send(context) {
       const control = context.control(id)
-      const position = dialect.gtids.resumesAt(await dialect.readState(context, primary))
       const reason = await dialect.gtids.whyDiverged(context, primary, candidate)
       if (reason !== null) throw new OperationError(reason, { hadNoEffect: true })
       // An earlier console may have stopped before it had persisted that.
       await persistRole(context, dialect, primary, true)
       const assignments = await dialect.statementsFor(context, primary, settings)
       isSent = true
+      await control.change(context, `STOP ${replica}`)
+      // Only now is it final. From an earlier one, a member that was replicating would apply transactions twice.
+      const position = dialect.gtids.resumesAt(await dialect.readState(context, primary))
       await control.change(
         context,
         ...statements(assignments, quote(position), quote(control.replication?.password ?? '')),
