@@ -1,6 +1,6 @@
 /**
- * Lines that start in the first column are commands, the indented lines under each are what must happen. REWRITE=1
- * writes those anew.
+ * A data-driven test of multi-primary replication. In the transcript, unindented lines are commands and indented lines
+ * are their expected output. REWRITE=1 regenerates the output.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'

@@ -17,7 +17,7 @@ function begin(...args: ConstructorParameters<typeof Story>): void {
   expect(story.write('n1', 'a')).toBe('applied')
 }
 
-/** Copies a disk now. Returns what restarts the member on the copy. */
+/** Copies a member's disk. Returns a function that restarts the member on the copy. */
 function backUp(id: string): () => void {
   const [node, disk] = [group.node(id), new MemoryDisk()]
   disk.append(node.disk.records(), () => undefined)
@@ -40,7 +40,7 @@ describe.each(ROUTES)('members of $name', ({ name }) => {
     begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } })
   })
 
-  it('die one after the other, and a write that waited for them is answered', () => {
+  it('crash one after the other, and a write that waited for them completes', () => {
     for (const id of ['n3', 'n2']) {
       group.node(id).crash()
       const [write] = group.propose('n1', id)
@@ -51,7 +51,7 @@ describe.each(ROUTES)('members of $name', ({ name }) => {
     expect(story.order).toBe('n1')
   })
 
-  it('leave out one whose disk hangs, until it works again', () => {
+  it('exclude one whose disk stalls, until it recovers', () => {
     group.node('n2').isDiskHeld = true
     story.write('n1', 'b')
     story.run(60)
@@ -61,7 +61,7 @@ describe.each(ROUTES)('members of $name', ({ name }) => {
     expect(story.order).toBe('n1 n3 n2')
   })
 
-  it('do not push each other out in turn over one broken link', () => {
+  it('do not keep evicting each other over one broken link', () => {
     group.cutLink('n1', 'n2')
     story.run(200)
     expect(story.configuration.epoch).toBe(2)
@@ -84,7 +84,7 @@ describe.each(ROUTES)('members of $name', ({ name }) => {
     for (const { state } of group.all) expect(state.commands).toEqual(['a', 'b'])
   })
 
-  it('stop and say so when only an older disk is left', () => {
+  it('stop and report data loss when only a stale disk is left', () => {
     const restore = backUp('n1')
     story.write('n1', 'b')
     for (const id of ['n2', 'n3']) group.node(id).crash()
@@ -101,7 +101,7 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
     begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } })
   })
 
-  it('adds a member, which a snapshot fills, makes it the first, and cannot remove the last one', () => {
+  it('adds a member by snapshot, transfers leadership to it, and cannot remove the last member', () => {
     const without = (...ids: string[]): Control => ({
       kind: 'change-members',
       mode: 'auto',
@@ -123,7 +123,7 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
     expect([story.order, added.state.commands]).toEqual(['n4', ['a']])
   })
 
-  it('finds the good logs untouched after an older disk has gone on alone', () => {
+  it('finds the intact logs untouched after a member with a stale disk has continued alone', () => {
     const restore = backUp('n1')
     for (const command of ['b', 'c']) story.write('n1', command)
     story.run()
@@ -145,7 +145,7 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
     ])
   })
 
-  it('sees a member join although the one before it gets nowhere', () => {
+  it('sees a member join although an earlier joiner makes no progress', () => {
     for (const id of ['n2', 'n3']) story.isolate(id)
     story.run()
     story.heal()
@@ -172,7 +172,7 @@ describe.each(ROUTES)('a strong read of $name', ({ name, reader }) => {
     begin(name)
   })
 
-  it('waits for every member, and no answer to an earlier round will do', () => {
+  it('waits for every member, and ignores confirmations of an earlier round', () => {
     group.loses = ({ kind, from }) => kind === 'confirmed' && from === 'n2'
     const earlier = group.read(reader)
     story.run(40)
@@ -198,7 +198,7 @@ describe.each(ROUTES)('a strong read of $name', ({ name, reader }) => {
     expect(story.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
   })
 
-  it('waits for a joiner, which may have gone on alone', () => {
+  it('waits for a joiner, which may have continued alone', () => {
     story.isolate('n2')
     story.run()
     story.heal()
@@ -242,7 +242,7 @@ it.each<[string, FrameRefusal, string, Message]>([
     'n1',
     { kind: 'snapshot-chunk', epoch: 1, chunk: 0, head: HEAD, data: new Uint8Array() },
   ],
-])('the middle of a chain refuses %s, and goes on', (_what, refusal, from, message) => {
+])('the middle of a chain rejects %s, and keeps working', (_what, refusal, from, message) => {
   begin('chain')
   group.node('n2').driver.receive(from, encodeMessage(message))
   expect(story.write('n1', 'b')).toBe('applied')

@@ -1,4 +1,7 @@
-/** Three members in memory, and a configuration group that decides when the test lets it. */
+/**
+ * A primary-backup or chain group of three in-memory members, with a fake configuration group that decides only during
+ * `run`.
+ */
 import { present } from '#core/base'
 import {
   decodeConfiguration,
@@ -13,7 +16,7 @@ export class Story {
   readonly group: Group<OrderedMachine>
   /** Members that do not reach the configuration group. */
   readonly apart = new Set<string>()
-  /** The requests that wait for a decision. `group.run` lets time pass without one. */
+  /** Proposed configurations that await a decision. `group.run` advances time without deciding. */
   readonly requests: Uint8Array[] = []
   #held: Uint8Array | null = null
 

@@ -20,7 +20,7 @@ function said({ bytes }: Packet): string | null {
     : `entries ${message.entries.map(({ index, term, data }) => entryText(index, term, data)).join(' ')}`
 }
 
-it('an old head returns, as the transcript tells it', () => {
+it('a former head rejoins, matching the transcript', () => {
   const happened = new Set<string>()
   const story = new Story('chain', {
     onArrival: (packet, isLost) => {

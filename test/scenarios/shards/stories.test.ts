@@ -1,4 +1,4 @@
-/** Stories of sharded clusters, as the simulator tells them. REWRITE=1 writes the transcripts again. */
+/** Simulated scenarios of sharded clusters, compared with stored transcripts. REWRITE=1 regenerates those. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
@@ -12,7 +12,7 @@ import {
   type ShardReport,
 } from '#managed/sim'
 
-/** With two groups, these keys are of different ones. */
+/** With two groups, these keys belong to different ones. */
 const [ANN, DAN] = ['ann', 'dan']
 const put = (key: string, value: string) => ({ kind: 'put', key, value })
 const TRANSFER: Scripted = {
@@ -54,7 +54,7 @@ it('a move is cancelled', () => {
   expect(answersOf(report)).toEqual(['ok of user/17'])
 })
 
-it('a coordinator is gone', () => {
+it('a coordinator loses its majority', () => {
   const report = told(
     'coordinator-is-gone',
     'The coordinator loses its majority after "prepare". The other group can only wait, and all ends by itself when it is back.',
@@ -77,7 +77,7 @@ it('a coordinator is gone', () => {
   expect(answersOf(report)).toEqual(['unknown', 'locked', 'ok', 'ok'])
 })
 
-it('a saga turns back', () => {
+it('a saga compensates after a failed step', () => {
   const step = (key: string) => ({ do: { write: [put(key, 'booked')] }, undo: { write: [{ kind: 'delete', key }] } })
   const steps = [
     step('{ann}order'),
@@ -109,7 +109,7 @@ it('a saga turns back', () => {
   expect([report.violation, ...answersOf(report)]).toEqual([null, 'undone', 'ok booked', 'ok'])
 })
 
-it('three-phase commit is cut at the worst moment', () => {
+it('three-phase commit is partitioned at the worst moment', () => {
   const report = told(
     'three-phase-is-cut',
     'Three-phase commit during a partition: each side takes the other for dead, and they end differently.',
@@ -131,7 +131,7 @@ it('three-phase commit is cut at the worst moment', () => {
   expect(report).toMatchObject({ violation: null, mixedOutcome: { invariant: 'Atomic' } })
 })
 
-it('two-phase commit is half done if the disks of the coordinator lie', () => {
+it('two-phase commit loses atomicity if the disks of the coordinator drop acknowledged writes', () => {
   const coordinator = { group: 'coordinator', who: 'all' } as const
   const report = new ShardSimulation(
     planOf({

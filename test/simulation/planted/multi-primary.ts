@@ -52,7 +52,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
         text: 'this.member.seat()',
         run: 'this.member.seat(); this.member.replica.clock.last = 0',
       },
-      // Else the others notice first, by a state that is newer than its stamp.
+      // Otherwise peers would first reject a state transfer whose versions are newer than its timestamp.
       { file: inFolder('refusal'), text: 'version.stamp <= stamp', instead: 'true' },
     ],
   },

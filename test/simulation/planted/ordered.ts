@@ -1,4 +1,4 @@
-/** Planted bugs of primary-backup and chain. Each is looked for on the route where it does harm. */
+/** Planted bugs of primary-backup and chain replication. Each runs under the protocol in which it does harm. */
 const file = (name: string): string => `src/managed/core/replication/ordered/${name}.ts`
 const LEAST_STORED =
   'for (const receiver of epoch.receivers) if (receiver.counts) stored = Math.min(stored, receiver.stored)'
@@ -75,7 +75,7 @@ export const PLANTED_ORDERED_BUGS = [
     edits: [
       { file: file('epoch'), text: IS_SEATED, instead: `(place === 0 && configuration.epoch > 0) || ${IS_SEATED}` },
       { file: file('reconfiguration'), text: HAS_RESTARTED, instead: `id !== state.epoch.first && ${HAS_RESTARTED}` },
-      // Answers to what it sent in its last life would give the bug away before it does harm.
+      // Responses to its previous incarnation would expose the bug before it does harm.
       { file: file('receive'), text: 'state.out.events.push(frameRefused(from, refusal))', run: '' },
     ],
   },

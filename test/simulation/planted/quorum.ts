@@ -1,4 +1,4 @@
-/** Planted bugs of quorum replication, and of the host of all stores. */
+/** Planted bugs of quorum replication, and of the host that runs all leaderless protocols. */
 import type { BugWithEdits } from './edits'
 
 const inFolder = (name: string): string => `src/managed/core/replication/quorum/${name}.ts`
@@ -54,7 +54,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     violates: 'Dots Unique.',
     edits: [
       { file: COORDINATOR, text: 'replica.hold(position)', run: 'replica.holds = join(replica.holds, position)' },
-      // Else the member learns from its peers that it has lost something.
+      // Otherwise the member learns from its peers that it has lost data.
       { file: MACHINE, text: 'numberOf(vector, member.id) > member.number', instead: 'false' },
       { file: MACHINE, text: '!coversAll(replica.holds, have.floor)', instead: 'false' },
     ],

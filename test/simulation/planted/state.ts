@@ -1,7 +1,7 @@
 /**
- * Planted bugs of the state machine. They are of no protocol; they are run under Raft, but for the one that needs a
- * liar. Those of a snapshot need histories in which members are restored from snapshots; `order-of-use-lost` needs more
- * clients than a machine has room for sessions.
+ * Planted bugs of the state machine. They are independent of the protocol and run under Raft, except for one that needs
+ * a Byzantine member. The snapshot bugs need runs in which members restore snapshots, and `order-of-use-lost` needs
+ * more clients than the session limit.
  */
 export const PLANTED_STATE_BUGS = [
   {

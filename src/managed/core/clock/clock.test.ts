@@ -2,14 +2,14 @@ import { expect, it } from 'vitest'
 import { ByteWriter, readWhole } from '#core/base'
 import { HybridClock, join, readVector, vectorText, writeVector } from './index'
 
-it('a stamp follows wall time, and rises when that goes back or a peer is ahead', () => {
+it('a timestamp follows wall time, and still increases when wall time goes back or a peer is ahead', () => {
   const clock = new HybridClock()
   expect([clock.next(5), clock.next(4), clock.next(6)]).toEqual([5_000, 5_001, 6_000])
   clock.see(9_000)
   expect(clock.next(7)).toBe(9_001)
 })
 
-it('a vector has one form, and holds no name that a terminal would obey', () => {
+it('a vector has a canonical encoding, and rejects writer names with control characters', () => {
   const again = (vector: Map<string, number>) => readWhole(writeVector(new ByteWriter(), vector).bytes, readVector)
   expect(
     vectorText(

@@ -1,22 +1,22 @@
 /**
- * The hybrid clock (Kulkarni and others 2014) as one number: wall time in microseconds, and always more than any stamp
- * that was seen.
+ * A hybrid logical clock (Kulkarni and others 2014) packed into one number. A timestamp ("stamp") is the wall time in
+ * microseconds, raised where necessary to exceed every timestamp observed so far.
  */
 export const STAMPS_PER_MS = 1000
-/** A clock that is further ahead of its peers is an alarm: its writes win conflicts that they should lose. */
+/** A clock further ahead of its peers raises an alarm, because its writes win conflicts that they should lose. */
 export const CLOCK_AHEAD_MS_MAX = 500
-/** Wall time counts up to the year 2200, which leaves room to count on within the safe integers. */
+/** Wall time is capped at the year 2200, which leaves room for logical increments within the safe integers. */
 const WALL_MS_MAX = 7_258_118_400_000
-/** How far the stamp of a session may be ahead of all wall clocks: more than any wrong time zone. */
+/** How far a session's timestamp may be ahead of all wall clocks. This exceeds any time zone mistake. */
 const SESSION_AHEAD_MS_MAX = 24 * 3_600_000
 
 export class HybridClock {
-  /** The highest stamp that was seen or given. */
+  /** The highest timestamp observed or issued. */
   last = 0
 
   /**
-   * Tells whether any clock can have given the stamp after `writes` writes in all. Counting on from such a stamp gives
-   * another one.
+   * Whether a correct clock could have issued `stamp` after a total of `writes` writes. Incrementing a possible
+   * timestamp for the next write gives a possible one again.
    */
   static isPossible(stamp: number, writes: number): boolean {
     return stamp <= WALL_MS_MAX * STAMPS_PER_MS + writes

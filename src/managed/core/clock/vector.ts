@@ -1,22 +1,26 @@
-/** Dots name single writes, vectors name all writes up to a number of each writer (Preguiça and others 2010). */
+/**
+ * Dots and version vectors (Preguiça and others 2010). A dot identifies one write. A vector covers each writer's writes
+ * up to a sequence number.
+ */
 import type { ByteReader, ByteWriter } from '#core/base'
 
-/** The name of one write, for ever. Each writer numbers its writes from 1. */
+/** The permanent, unique id of a write. Each writer numbers its writes from 1. */
 export interface Dot {
   /**
-   * A member (`n1`), or one life of it (`n1+k3f9`): a member that cannot be sure of its last number begins a new life.
+   * A member (`n1`) or one incarnation of it (`n1+k3f9`). A member that cannot be sure of its last sequence number
+   * starts a new incarnation.
    */
   readonly writer: string
   readonly number: number
 }
 
-/** The highest number of each writer. A writer at 0 is left out. */
+/** The highest sequence number of each writer. Writers at 0 are omitted. */
 export type Vector = ReadonlyMap<string, number>
 
 export const EMPTY_VECTOR: Vector = new Map()
-/** How many writers a vector may name. */
+/** The maximum number of writers in a vector. */
 export const WRITERS_MAX = 1024
-/** Writers are shown to people and typed into shells. */
+/** Writer names are displayed and typed into shells, so only safe characters are allowed. */
 const WRITER = /^[\w.-]{1,64}(\+\w{1,16})?$/
 
 export const writerOf = (member: string, life: string): string => `${member}+${life}`
@@ -38,7 +42,7 @@ function copyOf(vector: Vector): Map<string, number> {
   return copy
 }
 
-/** Counts the writes that `other` names and `vector` does not. */
+/** Counts the writes that `other` covers and `vector` does not. */
 export function missing(vector: Vector, other: Vector): number {
   let count = 0
   for (const [writer, number] of other) count += Math.max(0, number - numberOf(vector, writer))
@@ -61,7 +65,7 @@ export const vectorOf = (dots: readonly Dot[]): Vector => dots.reduce(withDot, E
 export const compareDots = (one: Dot, other: Dot): number =>
   one.writer === other.writer ? one.number - other.number : one.writer < other.writer ? -1 : 1
 
-/** Sorts by insertion: a vector has few writers, and one that was read has them in order. */
+/** Insertion sort: a vector has few writers, and a decoded one is already sorted. */
 function sorted(vector: Vector): (readonly [string, number])[] {
   const pairs: (readonly [string, number])[] = []
   for (const pair of vector) {
@@ -81,7 +85,7 @@ export const vectorText = (vector: Vector): string =>
 
 export const writeDot = (out: ByteWriter, { writer, number }: Dot): ByteWriter => out.text(writer).varint(number)
 
-/** Writers that were read before. Maps find a key much faster if it is the same string, and not only an equal one. */
+/** Interned writer names. A map lookup is much faster with the identical string than with an equal one. */
 const KNOWN_WRITERS = new Map<string, string>()
 
 function readWriter(reader: ByteReader): string {

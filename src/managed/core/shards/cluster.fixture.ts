@@ -18,13 +18,13 @@ const PATIENCE_MS = 600_000
 export class MemoryCluster {
   readonly first: ShardTable
   readonly configuration: ConfigurationMachine
-  /** Groups that answer nothing. */
+  /** Groups that do not respond. */
   readonly down = new Set<number>()
   /** Groups whose disks are full. */
   readonly full = new Set<number>()
   /** The requests that reached a group, in order. */
   readonly asked: Ask[] = []
-  /** Runs after a group has taken a request, and before its answer arrives. */
+  /** Runs after a group has handled a request, and before the response arrives. */
   onAsked: (ask: Ask) => void = () => undefined
   progress: MoveProgress | null = null
   nowMs = 0
@@ -32,7 +32,7 @@ export class MemoryCluster {
   readonly #timers: { readonly atMs: number; readonly fire: () => void }[] = []
   #clients = 0
 
-  /** A request takes 1 ms to its group, and the answer 1 ms back. */
+  /** A request and its response each take 1 ms. */
   readonly reach: Reach = {
     ask: (ask, withinMs, done) => {
       this.#deliver(ask, this.nowMs + withinMs, done)
@@ -81,7 +81,7 @@ export class MemoryCluster {
     })
   }
 
-  /** Gives the request to its group at once. */
+  /** Executes the request at its group synchronously. */
   answer({ group, kind, payload }: Ask): Uint8Array {
     return kind === 'propose' ? this.machine(group).apply(payload) : this.machine(group).query(payload)
   }
@@ -90,7 +90,7 @@ export class MemoryCluster {
     return decodeChanged(this.configuration.apply(encodeTableChange(change)))
   }
 
-  /** Sends one operation without a session, at once. A new client sends it, unless one is named. */
+  /** Executes one operation synchronously, without a session. The client id is new unless given. */
   operate(
     group: number,
     operation: SingleOperation,
@@ -110,7 +110,7 @@ export class MemoryCluster {
     return present(decodeReply(this.machine(group).query(encodeQuery(query))), 'a reply can be read')
   }
 
-  /** Returns the owner by the table. */
+  /** Returns the owner according to the table. */
   groupOfKey(key: string): number {
     return ownerOf(this.table, slotOf(key))
   }
@@ -132,7 +132,7 @@ export class MemoryCluster {
     return carryOutPlan(host)
   }
 
-  /** Returns a list that gets the value once the procedure has ended. */
+  /** Starts a procedure. Its result is appended to the returned array when it finishes. */
   start<Value>(procedure: Procedure<Value>, reach = this.reach): readonly Value[] {
     const values: Value[] = []
     run(procedure, reach, (value) => values.push(value))
@@ -146,7 +146,7 @@ export class MemoryCluster {
     return values[0] as Value
   }
 
-  /** Lets time pass, but stops as soon as `isReached` holds. */
+  /** Advances virtual time by `ms`, or until `isReached` is true. */
   advance(ms: number, isReached: () => boolean = () => false): void {
     const untilMs = this.nowMs + ms
     while (!isReached()) {

@@ -1,12 +1,9 @@
-/**
- * The first bytes of the commands and queries that shards add to those of core/statemachine, and what their forms
- * share.
- */
+/** The opcodes of the commands and queries that sharding adds to the state machine, and shared decoding helpers. */
 import type { ByteReader } from '#core/base'
 import type { SlotRanges } from '#core/observation'
 import { parseSlots } from '#core/observation/slots'
 
-/** These numbers are the format. */
+/** These codes are part of the wire and disk formats. */
 export const CODES = {
   table: 32,
   step: 33,
@@ -19,13 +16,13 @@ export const CODES = {
 } as const
 
 /**
- * A client must not send these commands: they change the table, are steps of a move, or are those that leaders take for
- * transactions and sagas.
+ * True for commands that clients must not send: table changes, steps of a move, and leaders' steps of transactions and
+ * sagas.
  */
 export const isForMembersOnly = (command: Uint8Array): boolean =>
   command[0] === CODES.table || command[0] === CODES.step || command[0] === CODES.ledgerOfMembers
 
-/** Reads one byte as a place in `choices`, which must not be empty. */
+/** Reads one byte as an index into `choices`, which must not be empty. */
 export function readChoice<Choice>(reader: ByteReader, choices: readonly Choice[]): Choice {
   const at = reader.byte()
   if (at >= choices.length) reader.fail()
@@ -38,7 +35,7 @@ export function readRanges(reader: ByteReader): SlotRanges {
   return ranges
 }
 
-/** Reads a version or an id that will be counted up, and so must stay far below the largest safe integer. */
+/** Reads a version or an id that will be incremented, and so must stay far below the largest safe integer. */
 export function readSerial(reader: ByteReader): number {
   const serial = reader.varint()
   if (serial > 2 ** 48) reader.fail()

@@ -1,6 +1,6 @@
 /**
- * The state machine of the configuration group: sessions, locks and the table. It keeps no data, and says which group
- * does.
+ * The state machine of the configuration group: sessions, locks and the shard table. It stores no data, and redirects
+ * data requests to the owning group.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { ShardTable } from '#core/observation'

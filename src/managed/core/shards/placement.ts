@@ -1,5 +1,6 @@
 /**
- * Which nodes run which groups: different zones first, then equal numbers of replicas and of leaders, with few changes.
+ * Replica placement: assigns groups to nodes. It prefers distinct zones, then even numbers of replicas and leaders per
+ * node, and makes few changes.
  */
 import { fail, ok, type Result } from '#core/base'
 import type { ShardEntry } from '#core/observation'
@@ -114,7 +115,10 @@ function spreadLeaders(groups: readonly Seats[], ids: readonly string[]): void {
     if (!group.members.includes(group.leader))
       group.leader = cheapest(group.members, (id) => ledBy(id).length) as string
   }
-  /** Hands one group of `from` on, through other leaders if need be, to a node that leads at most `most`. */
+  /**
+   * Moves one leadership from `from` to a node that leads at most `most` groups, along a path of other leaders if
+   * necessary.
+   */
   const handOn = (from: string, most: number, seen: Set<string>): boolean => {
     const ways = ledBy(from).flatMap((group) =>
       group.members.filter((id) => ids.includes(id) && !seen.has(id)).map((id) => ({ group, id })),

@@ -1,22 +1,22 @@
 /**
- * Work that asks several groups one after the other: a move, a commit, a saga, a request that finds its group. It is
- * written as a generator that yields what it waits for, so it reads from top to bottom and still needs no clock and no
- * promise.
+ * Deterministic coroutines for work that spans groups: moves, commits, sagas and request routing. A procedure is a
+ * generator that yields what it waits for. It reads like async code, but uses no promises or real clock, so it also
+ * runs in the simulator.
  */
 import type { Random } from '#core/base'
 import type { Demand, Standing } from '../machine'
 
-/** Keeps the table and the locks. Groups that hold data have the ids 1, 2, ... */
+/** The group that stores the shard table and the locks. Data groups have the ids 1, 2, ... */
 export const CONFIGURATION_GROUP = 0
 
 export interface Ask {
   readonly group: number
-  /** `look`: any member answers from its own state, which may be old. */
+  /** `look` is a local, possibly stale read at any member. */
   readonly kind: 'propose' | 'read' | 'look'
-  /** It may be sent several times, so a copy must do no harm. */
+  /** It may be sent several times, so duplicates must be harmless. */
   readonly payload: Uint8Array
   readonly demand?: Demand
-  /** The only member to ask. */
+  /** Sends the request to this member only. */
   readonly member?: string
 }
 
@@ -34,15 +34,14 @@ export type Answer =
   /** It may have taken effect, or still may. */
   | { readonly kind: 'unknown'; readonly message: string }
 
-/** The way to the groups, and to time. Members, clients and the simulator each bring their own. */
+/** A procedure's access to the groups, timers and randomness. Members, clients and the simulator each implement it. */
 export interface Reach {
   /**
-   * Finds the leader and repeats the request until it is answered or the time is over. Calls `done` once, never before
-   * it returns.
+   * Finds the leader and retries until a response or the timeout. Calls `done` exactly once, and never synchronously.
    */
   ask(ask: Ask, withinMs: number, done: (answer: Answer) => void): void
   after(ms: number, run: () => void): void
-  /** A clock that never goes back. Two of them cannot be compared. */
+  /** A monotonic clock. Values from different environments are not comparable. */
   nowMs(): number
   readonly random: Random
 }
@@ -50,7 +49,7 @@ export interface Reach {
 type Wait = (reach: Reach, resume: (value: unknown) => void) => void
 export type Procedure<Value> = Generator<Wait, Value, unknown>
 
-/** Waits until `begin` calls back, which it must not do before it returns. */
+/** Waits until `begin` calls back, which it must not do synchronously. */
 export function* waitFor<Value>(begin: (reach: Reach, resume: (value: Value) => void) => void): Procedure<Value> {
   return (yield begin) as Value
 }
@@ -68,14 +67,15 @@ export const pause = (ms: number): Procedure<undefined> =>
   })
 
 /**
- * Returns the reach that runs the procedure, for its clock and its randomness. This is the one wait that ends at once.
+ * Returns the environment that runs the procedure, for its clock and randomness. This is the only wait that resumes
+ * synchronously.
  */
 export const currentReach = (): Procedure<Reach> =>
   waitFor((reach, resume) => {
     resume(reach)
   })
 
-/** Runs the procedures side by side, and returns their values in the same order. */
+/** Runs the procedures concurrently, and returns their values in the same order. */
 export const all = <Value>(procedures: readonly Procedure<Value>[]): Procedure<readonly Value[]> =>
   waitFor((reach, resume) => {
     const values: Value[] = []
@@ -94,7 +94,7 @@ export const all = <Value>(procedures: readonly Procedure<Value>[]): Procedure<r
       })
   })
 
-/** Carries the procedure out. It ends early, without a word, if `reach` stops calling back. */
+/** Runs a procedure. If the environment stops calling back, it is abandoned and `done` is never called. */
 export function run<Value>(procedure: Procedure<Value>, reach: Reach, done: (value: Value) => void): void {
   const resume = (value: unknown): void => {
     const next = procedure.next(value)
@@ -104,7 +104,7 @@ export function run<Value>(procedure: Procedure<Value>, reach: Reach, done: (val
   resume(undefined)
 }
 
-/** The same reach for as long as `isWanted` holds: then its procedures end, as if their process had died. */
+/** Wraps an environment so that its procedures stop, as if their process had died, once `isWanted` is false. */
 export const reachWhile = (reach: Reach, isWanted: () => boolean): Reach => ({
   ask: (request, withinMs, done) => {
     reach.ask(request, withinMs, (answer) => {

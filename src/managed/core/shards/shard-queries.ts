@@ -1,4 +1,7 @@
-/** What a client may ask a group that holds data, beyond the queries of core/statemachine. Decoding is total. */
+/**
+ * The queries that a data group adds to those of the base state machine: slot sizes, and scans that report ownership.
+ * Decoding never throws.
+ */
 import { ByteWriter, readWhole } from '#core/base'
 import type { SlotRanges } from '#core/observation'
 import { decodeQuery, encodeQuery, type Query, type Reply } from '../statemachine'
@@ -31,7 +34,7 @@ export const decodeSizes = (reply: Uint8Array): readonly SlotSize[] | null =>
 
 export type Scan = Extract<Query, { kind: 'list' | 'scan' }>
 
-/** A scan that is answered together with the slots that the group owns at that moment. */
+/** A scan whose reply includes the slots that the group owns at that moment. */
 export interface OwnedScan {
   readonly query: Scan
   /** The transactions whose locks the scan waits for. Null: all. */

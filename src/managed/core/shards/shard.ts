@@ -1,6 +1,6 @@
 /**
- * The state machine of a group that holds data: sessions and objects as in any group, but only of the slots that it
- * owns.
+ * The state machine of a data group. It extends the base state machine with slot ownership, moves and the transaction
+ * ledger. It replies `moved` for keys that it does not own, and `locked` for those of a prepared transaction.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { ShardObservation, ShardTable } from '#core/observation'
@@ -196,7 +196,7 @@ export class ShardMachine extends ReplicatedMachine<Shard> {
     this.group = group
   }
 
-  /** Another one after each restore. */
+  /** Each restore replaces the instance. */
   get ledger(): Ledger {
     return this.extension.ledger
   }

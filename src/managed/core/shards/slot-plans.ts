@@ -1,5 +1,6 @@
 /**
- * Which slots change their group. Every plan starts from the table as it is, and moves as few slots as its goal allows.
+ * Plans which slots move between groups. Every plan starts from the current table, and moves as few slots as its goal
+ * allows.
  */
 import type { Move, ShardEntry } from '#core/observation'
 import { cheapest } from './placement'
@@ -8,8 +9,8 @@ import { boundOf, rangesOf, SLOTS, slotsIn } from '#core/observation/slots'
 export type Transfer = Pick<Move, 'slots' | 'from' | 'to'>
 
 /**
- * Returns the transfers that empty the leaving groups, give each other group `leastOf` it, and bring all within the
- * bound.
+ * Returns the transfers that empty the leaving groups, give every other group at least `minimumOf` slots, and bring all
+ * within the load bound.
  */
 export function evenOut(
   groups: readonly ShardEntry[],

@@ -1,6 +1,6 @@
 /**
- * Every change of the table, as one pure function. The configuration group applies it, and a console calls it for a dry
- * run.
+ * All changes of the shard table, as one pure function. The configuration group applies it, and the console calls it
+ * for dry runs.
  */
 import { fail, ok, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, SlotRanges, TablePlan } from '#core/observation'
@@ -15,7 +15,8 @@ export type PlanChange =
   | { readonly kind: 'remove'; readonly after: number; readonly group: number }
   | { readonly kind: 'move'; readonly after: number; readonly slots: SlotRanges; readonly to: number }
   /**
-   * `cancel` takes the unfinished moves back, and the finished ones stay. `continue` plans again what was taken back.
+   * `cancel` rolls back the unfinished moves, and keeps the finished ones. `continue` plans the rolled-back moves
+   * again.
    */
   | { readonly kind: 'cancel' | 'continue'; readonly after: number }
 
@@ -52,9 +53,9 @@ export type TableChange =
    * holds.
    */
   | { readonly kind: 'reclaim'; readonly group: number; readonly groupVersion: number; readonly peer: number }
-  /** Follows such a recovery: the lost entries may have given ids away. */
+  /** Sent after such a recovery, because the lost entries may have allocated ids. */
   | { readonly kind: 'skip-ids' }
-  /** Ends a leaving group that has no slots. */
+  /** Removes a leaving group that has no slots. */
   | { readonly kind: 'drop'; readonly group: number }
 
 export const TABLE_REFUSALS = [
@@ -77,7 +78,10 @@ const MISSED_PLANS_MAX = 100
 
 const STALE = fail('stale-plan', 'The table of slots has changed meanwhile.', 'Look at the table, then ask again.')
 
-/** `taking-back` may still end in `ending`: the target can own the slots before it hears of the cancel. */
+/**
+ * The state transitions of a move. In `ending` the target owns the slots and the source cleans up. `taking-back`
+ * (rolling back) may still lead there, because the target can own the slots before the cancel reaches it.
+ */
 const NEXT_STATES: Record<Move['state'], readonly Move['state'][]> = {
   waiting: ['moving'],
   moving: ['ending', 'taking-back'],
@@ -396,13 +400,13 @@ function handOver(table: ShardTable, { slots, from, to }: Transfer): ShardTable 
 }
 
 /**
- * Raises both versions above any that the move could give, so that a group which missed its end takes the word of the
- * table.
+ * Raises both groups' versions above any that the move could produce, so that a group which missed its end adopts the
+ * table's assignment.
  */
 const overrule = (table: ShardTable, { from, to }: Move): ShardTable =>
   [from, to].reduce((changed, id) => withGroup(changed, id, ({ version }) => ({ version: version + 2 })), table)
 
-/** A group that was to be removed stays once a move of the plan is taken back. */
+/** Rolling back any move of a plan cancels the plan's removal of a group. */
 function keepGroupIfStopped(table: ShardTable): ShardTable {
   const isStopped = table.moves.some(({ state }) => state === 'taken-back')
   return isStopped ? withLeaving(table, table.plan.removed, false) : table

@@ -1,4 +1,4 @@
-/** The binary forms of the table, of its changes and of their outcomes. Decoding is total. */
+/** The encoding of the shard table, its changes and their results. Decoding never throws. */
 import { ByteWriter, fail, ok, readWhole, type ByteReader, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, TablePlan } from '#core/observation'
 import { CODES, readChoice, readRanges, readSerial } from './codes'
@@ -6,7 +6,7 @@ import { NAME_CHARACTERS_MAX, NODES_MAX, type ShardNode } from './placement'
 import { SLOTS, slotsIn } from '#core/observation/slots'
 import { TABLE_REFUSALS, type TableChange, type TableRefusal } from './table-changes'
 
-/** The orders are the format: only ever append. */
+/** Encoded by index: only append. */
 const COMMITS: readonly ShardTable['commit'][] = ['two-phase', 'three-phase']
 const PLANS: readonly TablePlan['kind'][] = ['create', 'add', 'remove', 'move', 'balance', 'undo']
 const STATES: readonly Move['state'][] = ['waiting', 'moving', 'ending', 'done', 'taking-back', 'taken-back']

@@ -177,7 +177,7 @@ describe('plans', () => {
     expect(refusal(move('0-1023'), finished(four, move('0-1023')))).toBe('stale-plan')
   })
 
-  it('damaged changes never break the table', () => {
+  it('corrupted changes never break the table', () => {
     const random = seededRandom(1)
     const seeds: TableChange[] = [
       { kind: 'add', after: 0, nodes },

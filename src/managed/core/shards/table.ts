@@ -1,4 +1,4 @@
-/** The table that says which group owns which slots, and which members each group is to have. */
+/** The shard table, which assigns slots and members to groups: lookups, and the construction of the initial table. */
 import { fail, ok, utf8Encode, type Result } from '#core/base'
 import type { Move, ShardEntry, ShardTable } from '#core/observation'
 import { checkNodes, placeGroups, type ShardNode } from './placement'
@@ -59,7 +59,7 @@ export function drawRing(groupCount: number): readonly (readonly number[])[] {
   return groups
 }
 
-/** Returns a group that has no members yet. `foundGroups` gives it some. */
+/** Returns a group without members. `placeNewGroups` assigns them. */
 export const newGroup = (id: number, slots: readonly number[]): ShardEntry => ({
   id,
   slots: rangesOf(slots),

@@ -1,6 +1,7 @@
 /**
- * The id of a client: 16 hexadecimal digits outside, eight bytes on the wire, and inside the machine a string of four
- * UTF-16 code units, which is a map key that costs no hexadecimal text per command.
+ * The three representations of a client id: 16 hexadecimal digits in the API, eight bytes on the wire, and a "packed"
+ * string of four UTF-16 code units in the state machine. The last is a map key that avoids hexadecimal formatting for
+ * each command.
  */
 import { fromHex, toHex, type ByteReader, type ByteWriter } from '#core/base'
 
@@ -20,7 +21,7 @@ export function writePackedClientId(writer: ByteWriter, packed: string): void {
   for (let i = 0; i < 4; i++) writer.byte(packed.charCodeAt(i) >> 8).byte(packed.charCodeAt(i) & 0xff)
 }
 
-/** Four zero units past the end, where the reader has failed. */
+/** If too few bytes are left, it fails the reader and returns zeros. */
 export function readPackedClientId(reader: ByteReader): string {
   const { bytes, at } = reader
   if (reader.left < CLIENT_ID_BYTES) {

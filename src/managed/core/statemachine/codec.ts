@@ -1,13 +1,11 @@
-/**
- * What the forms of commands, queries, replies and snapshots share: keys, values that may be missing, signed integers.
- */
+/** Encoding helpers for commands, queries, replies and snapshots: keys, optional values and signed integers. */
 import { assert, utf8Encode, type ByteReader, type ByteWriter } from '#core/base'
 
 export const KEY_BYTES_MAX = 1024
-/** Of the length that stands before a key. */
+/** The size of a key's length prefix. */
 const KEY_HEAD_BYTES_MAX = 2
 
-/** Throws on a key that is empty or too long: that is the caller's to check. */
+/** Throws if the key is empty or too long. Callers must validate it first. */
 export function keyBytes(key: string): Uint8Array {
   const bytes = utf8Encode(key)
   assert(bytes.length > 0 && bytes.length <= KEY_BYTES_MAX, `a key has 1 to ${KEY_BYTES_MAX} bytes`)
@@ -40,7 +38,7 @@ export function writeInteger(writer: ByteWriter, value: number): ByteWriter {
 export function readInteger(reader: ByteReader): number {
   const isNegative = reader.flag()
   const magnitude = reader.varint()
-  // One form for zero.
+  // Reject negative zero, so that the encoding is canonical.
   if (isNegative && magnitude === 0) reader.fail()
   return isNegative ? -magnitude : magnitude
 }

@@ -1,4 +1,4 @@
-/** What is put into the log for the state machine, and its binary form. Decoding is total. */
+/** The state machine's commands, which are the payloads of log entries, and their encoding. Decoding never throws. */
 import { assert, ByteReader, ByteWriter, unreachable } from '#core/base'
 import { isClientId, readPackedClientId, writeClientId } from './client-id'
 import { readOperation, writeOperation, type Operation, type SingleOperation } from './operations'
@@ -6,23 +6,22 @@ import { encodeQuery, type Query } from './queries'
 
 export type Command =
   /**
-   * Opens the session of a client, or finds it open. A client id serves one session: once it has ended, it cannot be
-   * opened again, however late this command arrives. Ended ids are remembered for long and not for ever, so the client
-   * says `after` which end its session begins: 0 at first, and what the reply `open-after` names where that is
-   * forgotten. Without `after` (earlier versions, and whoever renews a session) it opens one only as long as no client
-   * of this state ever gave one.
+   * Opens a client's session, unless it is open already. An ended session can never be reopened, however late this
+   * command arrives. Only a bounded number of ended ids is remembered, so `after` dates the command on the session
+   * clock (see sessions.ts): 0 at first, or the value from an `open-after` reply. Earlier versions and session renewals
+   * omit `after`, which opens a session only as long as no client of this state has ever supplied one.
    */
   | { readonly kind: 'open-session'; readonly clientId: string; readonly after?: number }
-  /** Ends it: its locks go to those who wait, its replies are forgotten. */
+  /** Ends the session: its locks pass to the next waiters, and its cached replies are dropped. */
   | { readonly kind: 'close-session'; readonly clientId: string }
   /**
-   * Ends it unless it was used after `lastUse` (see the query `sessions`). Time never enters the machine: whoever has a
-   * clock watches the uses, and asks for this once one has not changed for as long as sessions live.
+   * Ends the session unless it was used after `lastUse` (see the query `sessions`). The state machine has no access to
+   * time: the runtime watches `lastUse`, and proposes this once it has not changed for the session timeout.
    */
   | { readonly kind: 'expire-session'; readonly clientId: string; readonly lastUse: number }
   /**
-   * One operation, applied exactly once however often it is sent. A client numbers its operations from 1 and names the
-   * lowest one that it still waits for, so that older replies can be forgotten.
+   * One operation, applied exactly once however often it is sent. A client numbers its operations from 1, and includes
+   * the lowest number that it still awaits, so that older cached replies can be dropped.
    */
   | {
       readonly kind: 'operate'
@@ -32,28 +31,24 @@ export type Command =
       readonly operation: Operation
     }
   /**
-   * The only operation of a client, applied exactly once however often it is sent, without a session before or after
-   * it. The machine keeps the reply with the client id, as it remembers the ids of ended sessions. `after` is the
-   * answer to the query `place`, asked before the command is first sent: the machine refuses the command once it may
-   * have forgotten ids from after that place.
+   * A client's only operation, applied exactly once without a session. The reply is cached under the client id, which
+   * is remembered like that of an ended session. `after` is the session clock, read with the query `place` before the
+   * command is first sent. The command is rejected once ids that ended after that value may have been evicted.
    */
   | { readonly kind: 'once'; readonly clientId: string; readonly after: number; readonly operation: SingleOperation }
-  /** A query that is answered at its place in the order of commands; it changes nothing and needs no session. */
+  /** A query ordered through the log. It changes nothing and needs no session. */
   | { readonly kind: 'ask'; readonly query: Query }
 
-/** As the machine sees it: client ids are packed (see client-id.ts), a query stays in its bytes. */
+/** A command as the state machine uses it: client ids are packed (see client-id.ts), and a query stays encoded. */
 export type DecodedCommand =
   | Exclude<Command, { kind: 'ask' | 'open-session' }>
   | { readonly kind: 'open-session'; readonly clientId: string; readonly after: number | null }
   | { readonly kind: 'ask'; readonly query: Uint8Array }
 
-/** These numbers are the format. */
+/** These codes are part of the wire and disk formats. */
 const CODES = { openSession: 1, operate: 2, closeSession: 3, expireSession: 4, ask: 5, openAfter: 6, once: 7 } as const
 
-/**
- * Throws on a client id that is not 16 hexadecimal digits or a key that is empty or too long: these are the caller's to
- * check.
- */
+/** Throws if the client id is not 16 hexadecimal digits, or a key is empty or too long. Callers must validate both. */
 export function encodeCommand(command: Command): Uint8Array {
   switch (command.kind) {
     case 'open-session':
@@ -83,7 +78,7 @@ function begin(code: number, { clientId }: { readonly clientId: string }): ByteW
   return writeClientId(new ByteWriter().byte(code), clientId)
 }
 
-/** Null where the bytes are no command. Values are views. */
+/** Returns null if the bytes are malformed. Values are views of the input. */
 export function decodeCommand(bytes: Uint8Array): DecodedCommand | null {
   const reader = new ByteReader(bytes)
   const code = reader.byte()

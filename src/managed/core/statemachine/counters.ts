@@ -1,4 +1,4 @@
-/** Counters by name. One that stands at 0 is not kept: it is what every name has before anything was added. */
+/** The state machine's named counters. Every counter starts at 0, so one at 0 is not stored. */
 import type { ByteReader } from '#core/base'
 import { readInteger, writeInteger } from './codec'
 import { FingerprintSum } from './fingerprint-sum'

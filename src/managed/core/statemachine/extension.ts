@@ -1,6 +1,6 @@
 /**
- * What a group of a sharded cluster adds to the machine. Each state has an extension of its own, so a restore replaces
- * both together.
+ * The hooks with which a sharded cluster's groups extend the state machine. An extension instance belongs to one state,
+ * so restoring a snapshot replaces both.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { Counters } from './counters'
@@ -23,19 +23,19 @@ export type Write = PairOperation | QueueOperation | CounterOperation | SetOpera
 
 export interface Extension {
   /**
-   * Returns the reply to an operation that must not be carried out here, or null. The session was asked before, and
-   * keeps this reply.
+   * Returns a rejection if the operation must not execute in this group, or null. It runs after the session's duplicate
+   * check, and the session caches the rejection.
    */
   refuse(operation: Operation): Uint8Array | null
-  /** Surrounds every write, those of transactions included. It must call `carryOut` once, and return its reply. */
+  /** Wraps every write, including those of transactions. It must call `execute` once, and return its reply. */
   track?(write: Write, carryOut: () => Uint8Array): Uint8Array
-  /** Returns a reply in place of the machine's own, or null. */
+  /** Intercepts a query: returns a reply that overrides the state machine's, or null. */
   answer(query: Query): Uint8Array | null
-  /** Both get the bytes that the machine cannot read. */
+  /** `apply` and `query` receive whatever the base state machine cannot decode. */
   apply(command: Uint8Array): Uint8Array
   query(query: Uint8Array): Uint8Array
   save(out: ByteWriter): void
-  /** The objects are loaded before. */
+  /** Called after the objects are loaded. */
   load(reader: ByteReader): void
   addTo(print: Fingerprint): void
 }

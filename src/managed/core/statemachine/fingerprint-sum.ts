@@ -1,12 +1,15 @@
 import type { Fingerprint } from './hash'
 
-/** The lanes of a finished fingerprint. */
+/** The two 32-bit lanes of a finished `Fingerprint`. */
 export interface Print {
   readonly a: number
   readonly b: number
 }
 
-/** A sum of fingerprints: equal for equal contents, in whatever order they came; a change costs only itself. */
+/**
+ * An incremental hash of a collection: the sum of its items' digests. It is independent of order, and each update is
+ * O(1).
+ */
 export class FingerprintSum {
   #a = 0
   #b = 0

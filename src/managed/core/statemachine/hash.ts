@@ -1,6 +1,6 @@
 /**
- * A 64-bit fingerprint in two 32-bit lanes, after MurmurHash3's mixing. Tells states apart; no protection against an
- * attacker.
+ * A 64-bit hash in two 32-bit lanes, based on MurmurHash3's mixing. It detects diverged states, and is not
+ * cryptographic.
  */
 export class Fingerprint {
   a = 0x9747b28c

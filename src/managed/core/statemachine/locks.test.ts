@@ -13,7 +13,7 @@ const FREE = { kind: 'lock', holder: null, token: 0, waiting: [] }
 const QUESTION = { kind: 'lock', key: 'l' } as const
 
 describe('a lock', () => {
-  it('has one holder, and goes to those who wait in the order in which they came, with a greater token each time', () => {
+  it('has one holder, and passes to waiters in FIFO order with increasing tokens', () => {
     const it = three()
     expect(it.operate(acquire())).toEqual(granted(1))
     expect(it.operate(acquire(), THIRD)).toEqual({ kind: 'waiting', position: 1 })
@@ -29,14 +29,14 @@ describe('a lock', () => {
     expect(it.operate(acquire())).toEqual(granted(4))
   })
 
-  it('is tried without waiting', () => {
+  it('can be tried without waiting', () => {
     const it = three()
     it.operate(acquire())
     expect(it.operate(acquire('l', false), SECOND).kind).toBe('held')
     expect(it.ask(QUESTION)).toEqual(lock(CLIENT, 1))
   })
 
-  it('is not released by a client of the past', () => {
+  it('is not released with a stale token or by a former holder', () => {
     const it = three()
     it.operate(acquire())
     it.operate(release(1))
@@ -48,7 +48,7 @@ describe('a lock', () => {
     expect(it.ask(QUESTION)).toEqual(lock(CLIENT, 3))
   })
 
-  it('is no longer waited for by a client that gives up', () => {
+  it('drops a waiter that gives up', () => {
     const it = three()
     it.operate(acquire())
     it.operate(acquire(), SECOND)
@@ -73,7 +73,7 @@ describe('a lock', () => {
     expect(it.ask({ kind: 'lock', key: 'm' })).toEqual(FREE)
   })
 
-  it('loses those who wait with their sessions', () => {
+  it('drops a waiter whose session ends', () => {
     const it = three()
     it.operate(acquire())
     it.operate(acquire(), SECOND)
@@ -89,7 +89,7 @@ describe('a lock', () => {
     expect(it.restored().operate(acquire(), SECOND)).toEqual(granted(2))
   })
 
-  it('is one of so many that a session may have', () => {
+  it('counts towards a limit per session', () => {
     const it = three()
     for (let i = 0; i < LOCKS_PER_SESSION_MAX; i++) it.operate(acquire(`l${i}`))
     expect(it.operate(acquire('one more')).kind).toBe('limit-reached')

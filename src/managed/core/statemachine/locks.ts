@@ -1,9 +1,8 @@
 /**
- * Locks by name, held by client sessions. Every grant has a fencing token greater than all before it, so that whoever
- * guards a resource can turn away a holder of the past (Kleppmann, "How to do distributed locking", 2016; the
- * sequencers of Burrows' Chubby, OSDI 2006, section 2.4). Who must wait does so first come, first served. A lock is
- * free again when its holder releases it or when the session of the holder ends, which only a command in the log can
- * bring about.
+ * Named locks, held by client sessions. Every grant has a fencing token greater than all earlier ones, so that a
+ * resource can reject a former holder (Kleppmann, "How to do distributed locking", 2016; the sequencers of Burrows'
+ * Chubby, OSDI 2006, section 2.4). Waiters are served in FIFO order. A lock is freed when its holder releases it or the
+ * holder's session ends, both of which take a command in the log.
  */
 import type { ByteReader } from '#core/base'
 import { readPackedClientId, unpackClientId } from './client-id'
@@ -20,7 +19,7 @@ interface Lock {
   /** A packed client id. */
   holder: string
   token: number
-  /** Tickets by client, in the order in which they came. */
+  /** The waiting clients and their ticket numbers, in arrival order. */
   readonly waiting: Map<string, number>
 }
 
@@ -48,7 +47,7 @@ export class Locks {
     }
   }
 
-  /** In the order of the names, so that the tokens of the new grants are the same on every replica. */
+  /** Releases a client's locks in key order, so that the new grants get the same tokens on every replica. */
   endSession(client: string): void {
     for (const key of [...(this.#ofClient.get(client) ?? [])].sort()) this.#release(client, key, null)
   }
@@ -170,6 +169,6 @@ function positionOf(lock: Lock, client: string): number {
 
 const holderPrint = (key: string, lock: Lock): Fingerprint =>
   new Fingerprint().text(key).text(lock.holder).number(lock.token).finish()
-/** Told from a holder by a byte that no length begins with. */
+/** The leading byte, which no length begins with, distinguishes a waiter from a holder. */
 const waiterPrint = (key: string, client: string, ticket: number): Fingerprint =>
   new Fingerprint().byte(0xff).text(key).text(client).number(ticket).finish()

@@ -1,4 +1,4 @@
-/** A machine as the tests talk to it. */
+/** Test helpers that send typed commands and queries to a state machine. */
 import { utf8Encode } from '#core/base'
 import {
   decodeReply,

@@ -9,7 +9,7 @@ import { decodeQuery, encodeQuery, type Query } from './queries'
 import { decodeReply, encodeReply, type Reply } from './replies'
 
 const isSingle = (each: Operation): each is SingleOperation => each.kind !== 'acquire' && each.kind !== 'release'
-// Few names, so that operations meet.
+// Few distinct keys, so that operations collide.
 const key = fc.oneof(
   { weight: 4, arbitrary: fc.constantFrom('a', 'ab', 'b') },
   fc.string({ minLength: 1, maxLength: 6, unit: 'grapheme' }),
@@ -97,7 +97,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   },
 )
 
-/** Commands of clients that have their sessions open, as most have. */
+/** Command sequences that start by opening the sessions of most clients. */
 const commands = fc
   .array(command, { maxLength: 80 })
   .map((drawn) => [...CLIENTS.slice(0, 3).map((each): Command => ({ kind: 'open-session', clientId: each })), ...drawn])
@@ -106,7 +106,7 @@ const LIMITS = { sessionsMax: 3, outstandingMax: 3, endedMax: 2 }
 const RUNS = { numRuns: 300 }
 const machine = (): ReplicatedMachine => new ReplicatedMachine(LIMITS)
 
-/** The parts of a snapshot with the checksum that they should have. */
+/** Appends a valid checksum to a snapshot's body. */
 function sealed(parts: Uint8Array): Uint8Array {
   const print = new Fingerprint().bytes(parts).finish()
   const whole = new Uint8Array(parts.length + 8)
@@ -125,7 +125,7 @@ describe('two replicas', () => {
         for (const each of drawn) {
           const bytes = encodeCommand(each)
           expect(one.apply(bytes)).toEqual(other.apply(bytes))
-          // Asked for at one of them only: asking changes nothing.
+          // Hash only one replica, to show that hashing has no side effects.
           one.hash()
         }
         expect(one.hash()).toBe(other.hash())
@@ -135,7 +135,7 @@ describe('two replicas', () => {
     )
   })
 
-  it('one of which is restored from a snapshot at any point cannot be told apart from then on', () => {
+  it('stay identical after one is restored from a snapshot at any point', () => {
     fc.assert(
       fc.property(commands, fc.nat(80), fc.array(command, { maxLength: 20 }), (drawn, at, past) => {
         const one = machine()
@@ -157,7 +157,7 @@ describe('two replicas', () => {
     )
   })
 
-  it('have different hashes where one command more changes what can be seen', () => {
+  it('have different hashes if one applies an extra command', () => {
     fc.assert(
       fc.property(commands, operation, (drawn, last) => {
         const it = new Conversation(LIMITS)
@@ -172,7 +172,7 @@ describe('two replicas', () => {
     )
   })
 
-  it('have the same hash for the same contents, whatever the way to them', () => {
+  it('have the same hash for the same contents, regardless of write order', () => {
     const [one, other] = [new Conversation(), new Conversation()]
     for (const each of [one, other]) each.open(CLIENT)
     one.operate(put('a', '1'))
@@ -213,7 +213,7 @@ describe('a snapshot', () => {
     expect(it.machine.restore(good).ok).toBe(true)
   })
 
-  it('with a right checksum over anything is refused, or is the very snapshot of what it restores', () => {
+  it('with a corrupt body and a valid checksum is either rejected or round-trips exactly', () => {
     let accepted = 0
     let refused = 0
     fc.assert(
@@ -242,7 +242,7 @@ describe('a snapshot', () => {
     expect(Math.min(accepted, refused)).toBeGreaterThan(100)
   })
 
-  it('holds nothing of the bytes it was restored from', () => {
+  it('is copied on restore, not referenced', () => {
     const it = busy()
     const bytes = it.machine.snapshot()
     const other = new Conversation()
@@ -252,7 +252,7 @@ describe('a snapshot', () => {
     expect(other.machine.hash()).toBe(it.machine.hash())
   })
 
-  it('of more sessions than fit is refused', () => {
+  it('with more sessions than the limit is rejected', () => {
     const it = new Conversation({ sessionsMax: 3 })
     it.open('0000000000000001', '0000000000000002', '0000000000000003')
     expect(new ReplicatedMachine({ sessionsMax: 2 }).restore(it.machine.snapshot()).ok).toBe(false)
@@ -292,7 +292,7 @@ describe('a lock', () => {
 })
 
 describe('a query in the log', () => {
-  it('is answered at its place, without a session, and changes nothing', () => {
+  it('is evaluated in log order, without a session, and changes nothing', () => {
     const it = new Conversation()
     it.open(CLIENT)
     it.operate(put('a', '1'))
@@ -301,7 +301,7 @@ describe('a query in the log', () => {
     expect(it.machine.hash()).toBe(before)
   })
 
-  it('gives what the query itself gives', () => {
+  it('returns the same as a direct query', () => {
     fc.assert(
       fc.property(commands, query, (drawn, asked) => {
         const it = new Conversation(LIMITS)
@@ -315,7 +315,7 @@ describe('a query in the log', () => {
 })
 
 describe('bytes', () => {
-  it('that are no command, query, reply or snapshot change nothing and never throw', () => {
+  it('that are not a valid command, query, reply or snapshot change nothing and never throw', () => {
     const it = new Conversation()
     it.open(CLIENT)
     fc.assert(
@@ -333,7 +333,7 @@ describe('bytes', () => {
     )
   })
 
-  it('of a command with one changed are another command or none, never an error', () => {
+  it('of a corrupted command decode as another command or as malformed, and never throw', () => {
     fc.assert(
       fc.property(commands, fc.nat(), fc.integer({ min: 1, max: 255 }), (drawn, where, mask) => {
         const it = machine()
@@ -349,7 +349,7 @@ describe('bytes', () => {
     )
   })
 
-  it('of a command are not kept', () => {
+  it('of a command are not referenced after it is applied', () => {
     const it = new Conversation()
     it.open(CLIENT)
     for (const [sequence, each] of [
@@ -376,7 +376,7 @@ describe('bytes', () => {
     }
   })
 
-  it('give back every reply and every query that was encoded', () => {
+  it('round-trip every reply and query', () => {
     const id = fc.constantFrom('00000000deadbeef', 'ffffffffffffffff')
     const reply: fc.Arbitrary<Reply> = fc.oneof(
       fc.constantFrom<Reply>(

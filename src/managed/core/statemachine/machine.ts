@@ -1,6 +1,6 @@
 /**
- * What Quorate's nodes replicate: key-value pairs, locks, queues, counters and sets behind client sessions. The same
- * for every protocol: it sees nothing of the log but the order of its commands.
+ * The replicated state machine: key-value pairs, locks, queues, counters and sets, with client sessions for
+ * exactly-once semantics. It is independent of the protocol, and sees only the sequence of commands.
  */
 import { fail, ok, present, type Result } from '#core/base'
 import { decodeCommand, type DecodedCommand } from './commands'
@@ -20,9 +20,9 @@ import { holdsSets, openSnapshot, SnapshotWriter } from './snapshot'
 import type { Transaction } from './transactions'
 import type { StateMachine } from './types'
 
-/** Bytes of keys and values in the answer to one list or scan; one pair always fits. */
+/** The limit on key and value bytes in the reply to a list or scan. One pair always fits. */
 export const LIST_BYTES_MAX = 256 * 1024
-/** A snapshot is taken to be at most so many times as large as the one before it; a larger one costs copies. */
+/** A snapshot's buffer is preallocated at this multiple of the previous size. Exceeding it costs copies. */
 const SNAPSHOT_GROWTH = 1.25
 
 class State {
@@ -48,7 +48,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   readonly #extend: (objects: Objects, machine: ReplicatedMachine) => Added | null
   #state: State
   #extension: Added | null
-  /** The next one is about as large. */
+  /** The size of the last snapshot, as an estimate for the next. */
   #snapshotBytes = 0
 
   constructor(
@@ -61,12 +61,12 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     this.#extension = extend(this.#state, this)
   }
 
-  /** Another one after each restore. */
+  /** Each restore replaces the instance. */
   protected get extension(): Added {
     return present(this.#extension, 'the machine was made with an extension')
   }
 
-  /** Key-value pairs. */
+  /** The number of key-value pairs. */
   get size(): number {
     return this.#state.pairs.size
   }
@@ -152,12 +152,12 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     }
   }
 
-  /** Returns what `transact` would answer now, and changes nothing. */
+  /** Returns what `transact` would return now, without changing anything. */
   rehearse(transaction: Transaction): Rehearsal {
     return rehearse(transaction, this.#state)
   }
 
-  /** Makes all writes or none, outside any session. */
+  /** Applies all writes or none, outside any session. */
   transact(transaction: Transaction): Rehearsal {
     const reply = this.rehearse(transaction)
     if (reply.kind === 'transacted') for (const write of transaction.write) this.#carryOut('', write)

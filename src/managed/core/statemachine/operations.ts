@@ -1,4 +1,4 @@
-/** What a client may change, by kind of object. Keys of different kinds are different name spaces. */
+/** The write operations of each object type, and their encoding. Each type has its own key namespace. */
 import { unreachable, type ByteReader, type ByteWriter } from '#core/base'
 import {
   keyBytes,
@@ -22,18 +22,16 @@ export type PairOperation =
       readonly expected: Uint8Array | null
       readonly value: Uint8Array | null
     }
-  /** Puts `value` behind what the key holds; a key that holds nothing holds `value` then. */
+  /** Appends `value` to the key's value. A missing key counts as empty. */
   | { readonly kind: 'append'; readonly key: string; readonly value: Uint8Array }
 
 export type LockOperation =
   /**
-   * For the client that asks: `granted` with the fencing token if the lock is free or already its own. If another
-   * client has it: `held`, or with `wait` a place in the queue, which is asked about by asking again (or by the query).
+   * Replies `granted` with the fencing token if the lock is free or this client holds it. Otherwise it replies `held`,
+   * or with `wait` queues the client, which then polls with another `acquire` or the query `lock`.
    */
   | { readonly kind: 'acquire'; readonly key: string; readonly wait: boolean }
-  /**
-   * Gives up the grant that `token` names; null: whatever the client has of the lock, a grant or a place in the queue.
-   */
+  /** Releases the grant with this `token`. Null releases the client's grant or removes it from the wait queue. */
   | { readonly kind: 'release'; readonly key: string; readonly token: number | null }
 
 export type QueueOperation =
@@ -47,9 +45,7 @@ export interface CounterOperation {
   readonly delta: number
 }
 
-/**
- * `value` is the element. Where members take writes without agreeing, an add wins over a removal that had not seen it.
- */
+/** `value` is the element. In a leaderless group, an add wins over a concurrent removal. */
 export interface SetOperation {
   readonly kind: 'set-add' | 'set-remove'
   readonly key: string
@@ -57,8 +53,8 @@ export interface SetOperation {
 }
 
 /**
- * Writes `value` (null deletes) in place of exactly the versions that were shown with `context`; if that is null, in
- * place of all that the asked member holds. In a cluster that keeps siblings a `put` replaces nothing.
+ * Writes `value` (null deletes) over exactly the versions that were read with `context`. A null context replaces all
+ * versions at the receiving member. By contrast, a `put` replaces nothing in a cluster that keeps siblings.
  */
 export interface ReplaceOperation {
   readonly kind: 'replace'
@@ -81,10 +77,10 @@ export type Operation =
   | SetOperation
   | ReplaceOperation
   | TransactOperation
-/** What makes sense without a session: a lock is held by one. */
+/** The operations that can run without a session: all but locks, which a session holds. */
 export type SingleOperation = Exclude<Operation, LockOperation>
 
-/** These numbers are the format. */
+/** These codes are part of the wire and disk formats. */
 const CODES = {
   put: 1,
   delete: 2,
@@ -132,7 +128,7 @@ export function writeOperation(writer: ByteWriter, operation: Operation): ByteWr
   }
 }
 
-/** Null where the bytes are none. Values are views. */
+/** Returns null if the bytes are malformed. Values are views of the input. */
 export function readOperation(reader: ByteReader): Operation | null {
   const code = reader.byte()
   if (code === CODES.transact) return { kind: 'transact', transaction: readTransaction(reader) }

@@ -34,7 +34,7 @@ export class OrderedKeys {
     if (chunk.length === 0 && this.#chunks.length > 1) this.#chunks.splice(at, 1)
   }
 
-  /** Keys in order, the first being `from` or the next after it. */
+  /** Iterates over the keys >= `from`, in order. */
   *from(from: string): Generator<string> {
     for (let at = this.#chunkOf(from); at < this.#chunks.length; at++) {
       const chunk = this.#chunks[at] as string[]

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ByteWriter, seededRandom } from '#core/base'
 import { Pages } from './pages'
 
-test('pages hold what a map holds while they split, shrink and go, and save it pair by pair', () => {
+test('pages behave like a map as they split, shrink and disappear, and serialize as a plain list of pairs', () => {
   const random = seededRandom(1)
   const pages = new Pages()
   const map = new Map<string, Uint8Array>()

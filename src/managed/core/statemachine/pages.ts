@@ -1,7 +1,7 @@
 /**
- * Pairs in the order of their keys, packed into pages in the form that they have in a snapshot. So a snapshot copies
- * pages, and a pair costs no object but its key. A member says nothing while it takes a snapshot: written pair by pair,
- * that of a million pairs outlasts an election timeout.
+ * A sorted map whose pairs are packed into pages in their snapshot encoding. A snapshot therefore just copies pages,
+ * and a pair allocates no object except its key. This matters because a snapshot blocks the member: encoding a million
+ * pairs one by one takes longer than an election timeout.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 
@@ -29,7 +29,7 @@ class Page {
     return this.#room.subarray(0, this.size)
   }
 
-  /** The place of `key`, or of the next after it. */
+  /** Returns the index of the first key >= `key`. */
   placeOf(key: string): number {
     let low = 0
     let high = this.keys.length
@@ -100,9 +100,9 @@ class Page {
   }
 }
 
-/** Values are copied in. Those that come out are views, good until the next change. */
+/** Values are copied on write. Returned values are views, valid until the next change. */
 export class Pages {
-  /** Only a single page may be empty. */
+  /** A page may be empty only if it is the only one. */
   readonly #pages = [new Page()]
   #size = 0
 
@@ -143,7 +143,7 @@ export class Pages {
     if (page.size === 0 && this.#pages.length > 1) this.#pages.splice(at, 1)
   }
 
-  /** Pairs in order, the first being that of `key` or the next after it. */
+  /** Iterates over the pairs with keys >= `key`, in order. */
   *from(key: string): Generator<readonly [string, Uint8Array]> {
     for (let { at, place } = this.#find(key); at < this.#pages.length; at++, place = 0) {
       const page = this.#pages[at] as Page
@@ -151,7 +151,7 @@ export class Pages {
     }
   }
 
-  /** Their count, then each key and value under its length. */
+  /** Writes the count, then each key and value with a length prefix. */
   save(out: ByteWriter): void {
     out.reserve(Math.ceil(GROWTH * this.#pages.reduce((sum, page) => sum + page.size, 0))).varint(this.#size)
     for (const page of this.#pages) out.raw(page.bytes)

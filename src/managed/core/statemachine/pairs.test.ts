@@ -53,7 +53,7 @@ describe('the pairs', () => {
     expect(listed.kind === 'pairs' && [listed.pairs.length, listed.more]).toEqual([SCAN_PAIRS_MAX, true])
   })
 
-  it('are listed from a key on, within limits, and it is said when there is more', () => {
+  it('are listed from a start key, up to a limit, with a flag if there are more', () => {
     const it = new Conversation()
     it.open(CLIENT)
     for (let i = 0; i < 1500; i++) it.operate(put(String(i).padStart(5, '0'), 'x'))
@@ -93,7 +93,7 @@ describe('the pairs', () => {
     )
   })
 
-  it('grow by appending up to a limit, behind which nothing changes', () => {
+  it('grow by appending up to a limit, beyond which appends are rejected', () => {
     const it = new Conversation()
     it.open(CLIENT)
     const part = new Uint8Array(VALUE_BYTES_MAX / 2)

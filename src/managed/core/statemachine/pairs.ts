@@ -7,12 +7,12 @@ import { Pages } from './pages'
 import type { Pair } from './replies'
 import { readSorted, type SnapshotWriter } from './snapshot'
 
-/** Bytes that appending may make of one value: it must fit into one reply. */
+/** The size to which appends may grow a value, which must fit in one reply. */
 export const VALUE_BYTES_MAX = 256 * 1024
 
 /**
- * The most pairs that one scan returns. Tiny pairs cost far more time than their bytes say, and a member does nothing
- * else meanwhile.
+ * The most pairs that one scan returns. Tiny pairs take far more time than their size suggests, and a scan blocks the
+ * member.
  */
 export const SCAN_PAIRS_MAX = 4_096
 
@@ -33,7 +33,7 @@ export class Pairs {
     return this.#pairs.size
   }
 
-  /** A view, good until the next change. */
+  /** Returns a view, valid until the next change. */
   get(key: string): Uint8Array | undefined {
     return this.#pairs.get(key)
   }
@@ -87,7 +87,10 @@ export class Pairs {
     return true
   }
 
-  /** Pairs of the range in order, up to both limits and `SCAN_PAIRS_MAX`, but at least one where there is one. */
+  /**
+   * Returns the range's pairs in order, up to `limit`, `bytesMax` and `SCAN_PAIRS_MAX`. The first pair may exceed
+   * `bytesMax`.
+   */
   scan(
     range: Range,
     limit: number,

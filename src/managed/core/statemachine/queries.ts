@@ -1,4 +1,4 @@
-/** What a client may ask without changing anything, and its binary form. Decoding is total. */
+/** The state machine's read-only queries and their encoding. Decoding never throws. */
 import { ByteWriter, readWhole, unreachable, type ByteReader } from '#core/base'
 import { keyBytes, readKey, readOptionalText, writeOptionalText } from './codec'
 
@@ -14,31 +14,30 @@ export type Query =
       readonly to: string | null
       readonly limit: number
     }
-  /** Who holds a lock, by which fencing token, and who waits. */
+  /** A lock's holder, fencing token and waiters. */
   | { readonly kind: 'lock'; readonly key: string }
-  /** The head of a queue, which stays there. */
+  /** The head of a queue, without removing it. */
   | { readonly kind: 'peek'; readonly key: string }
   | { readonly kind: 'length'; readonly key: string }
-  /** A counter; 0 where nothing was added. */
+  /** A counter's value, 0 by default. */
   | { readonly kind: 'count'; readonly key: string }
   /** The open sessions in the order of their last use, the oldest first. */
   | { readonly kind: 'sessions' }
-  /** Where the machine is in the order of uses and ends of sessions, roughly; see the command `once`. */
+  /** The session clock, rounded down. It counts uses and ends of sessions; see the command `once`. */
   | { readonly kind: 'place' }
   /** The elements of a set in the order of their bytes. */
   | { readonly kind: 'elements'; readonly key: string }
   /**
-   * What a key holds, with who wrote it and the context that replaces it. A cluster with one order of writes answers as
-   * to `get`.
+   * A key's versions, with their writers and the causal context that replaces them. A cluster with totally ordered
+   * writes treats it as `get`.
    */
   | { readonly kind: 'versions'; readonly key: string }
   /**
-   * The conflicts that the asked member knows, of keys that begin with `prefix`: at most `limit` open ones, and as many
-   * settled ones.
+   * The conflicts known to the receiving member, for keys with `prefix`: at most `limit` open and `limit` settled ones.
    */
   | { readonly kind: 'conflicts'; readonly prefix: string; readonly limit: number }
 
-/** These numbers are the format. */
+/** These codes are part of the wire and disk formats. */
 const CODES = {
   get: 1,
   list: 2,
@@ -79,7 +78,7 @@ export function encodeQuery(query: Query): Uint8Array {
   }
 }
 
-/** Null where the bytes are no query. */
+/** Returns null if the bytes are malformed. */
 export const decodeQuery = (bytes: Uint8Array): Query | null => readWhole(bytes, readQuery)
 
 function readQuery(reader: ByteReader): Query | null {

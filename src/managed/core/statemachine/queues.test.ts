@@ -9,7 +9,7 @@ const opened = (): Conversation => {
 }
 
 describe('a queue', () => {
-  it('equals a plain array, over restores too', () => {
+  it('behaves like an array, also across restores', () => {
     const step = fc.oneof(fc.constant('take' as const), fc.constant('restore' as const), fc.nat(99).map(String))
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
@@ -35,7 +35,7 @@ describe('a queue', () => {
     )
   })
 
-  it('gives back what was taken from a long one', () => {
+  it('stays correct while a long one is drained and compacted', () => {
     const it = opened()
     for (let i = 0; i < 5000; i++) it.operate(enqueue(String(i)))
     for (let i = 0; i < 4999; i++) expect(it.operate(dequeue)).toEqual({ kind: 'value', value: text(String(i)) })
@@ -47,7 +47,7 @@ describe('a queue', () => {
 })
 
 describe('a counter', () => {
-  it('adds within the safe integers and says where that ends', () => {
+  it('adds within the safe integers and rejects an overflow', () => {
     const it = opened()
     const most = Number.MAX_SAFE_INTEGER
     expect([add(3), add(-5), add(most), add(2), add(1), add(-most)].map((each) => it.operate(each))).toEqual([

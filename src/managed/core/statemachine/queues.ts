@@ -1,4 +1,4 @@
-/** First-in, first-out queues by name. One that is empty is not kept. */
+/** The state machine's named FIFO queues. An empty queue is not stored. */
 import type { ByteReader } from '#core/base'
 import { FingerprintSum, type Print } from './fingerprint-sum'
 import { Fingerprint } from './hash'
@@ -6,16 +6,16 @@ import type { QueueOperation } from './operations'
 import type { Reply } from './replies'
 import { readSorted, type SnapshotWriter } from './snapshot'
 
-/** Items of one queue. */
+/** The maximum length of a queue. */
 export const QUEUE_ITEMS_MAX = 1_000_000
-/** The taken head of a queue is given back when it is at least this long and half of the array. */
+/** The dequeued prefix of the array is freed once it has this many items and is at least half of the array. */
 const TAKEN_ITEMS_MAX = 1024
 
 interface Item extends Print {
   readonly value: Uint8Array
 }
 
-/** Items are numbered as they come, from `taken` + 1. */
+/** Items are numbered consecutively. The head has number `dequeued` + 1. */
 class Queue {
   #items: (Item | null)[] = []
   #head = 0
@@ -65,7 +65,7 @@ export class Queues {
     return this.#queues.keys()
   }
 
-  /** Returns the number before that of the head. */
+  /** Returns the head's item number minus one. */
   taken(key: string): number {
     return this.#queues.get(key)?.taken ?? this.numberedAfter
   }
@@ -130,7 +130,7 @@ export class Queues {
     readSorted(reader, (key) => {
       const queue = new Queue(reader.varint())
       const length = reader.varint()
-      // Each item has a byte at least: a count that cannot be true costs nothing.
+      // Each item takes at least one byte, so an impossible count is rejected before any work.
       if (
         length === 0 ||
         length > Math.min(QUEUE_ITEMS_MAX, reader.left) ||

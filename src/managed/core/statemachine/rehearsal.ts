@@ -1,4 +1,4 @@
-/** Finds out what a transaction would answer, before any of its writes is made. */
+/** The dry run of a transaction: checks its expectations and limits and performs its reads, without writing. */
 import type { Counters } from './counters'
 import { isSame, VALUE_BYTES_MAX, type Pairs } from './pairs'
 import type { Reply } from './replies'

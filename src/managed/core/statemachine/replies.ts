@@ -1,4 +1,4 @@
-/** What the machine answers, and its binary form. Decoding is total. */
+/** The state machine's replies and their encoding. Decoding never throws. */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { CLIENT_ID_BYTES, readClientId, writeClientId } from './client-id'
 import { readInteger, readOptional, writeInteger, writeOptional } from './codec'
@@ -11,7 +11,7 @@ export interface Pair {
 
 export interface SessionUse {
   readonly clientId: string
-  /** Rises with every command of any session; names this use of this session and no other. */
+  /** The session clock at its last use. Every command of any session advances that clock, so the value is unique. */
   readonly lastUse: number
 }
 
@@ -24,27 +24,27 @@ export type BareReply =
    */
   | { readonly kind: 'mismatch' }
   /**
-   * The session is not open (any more): open one under a new id; whether earlier unanswered operations took effect is
+   * The session is not open. The client must open one under a new id. The outcome of its unanswered operations is
    * unknown.
    */
   | { readonly kind: 'session-expired' }
-  /** The operation was applied before, and its reply was discarded when the client said it no longer waits for it. */
+  /** The operation was applied earlier, and its reply was discarded because the client no longer awaited it. */
   | { readonly kind: 'already-answered' }
   /** More operations, or bytes of replies, outstanding than a session may have; nothing was changed. */
   | { readonly kind: 'too-many-outstanding' }
   | { readonly kind: 'malformed' }
   /** Another client has the lock. */
   | { readonly kind: 'held' }
-  /** The client does not have the lock by this token. */
+  /** The client does not hold the lock with this token. */
   | { readonly kind: 'not-held' }
-  /** A named limit of the object would be passed; nothing was changed. */
+  /** A limit of the object would be exceeded; nothing was changed. */
   | { readonly kind: 'limit-reached' }
   /**
-   * Locks, queues, transactions, compare-and-swap and append need one order of writes, which this cluster does not
-   * keep; nothing was changed.
+   * Locks, queues, transactions, compare-and-swap and append need totally ordered writes, which this cluster does not
+   * provide; nothing was changed.
    */
   | { readonly kind: 'needs-agreement' }
-  /** No read of this key in this cluster gave the context; nothing was changed. */
+  /** The context does not come from a read of this key in this cluster; nothing was changed. */
   | { readonly kind: 'bad-context' }
 
 export type Reply =
@@ -56,7 +56,7 @@ export type Reply =
   /** The client waits for the lock; 1 is next. */
   | { readonly kind: 'waiting'; readonly position: number }
   | { readonly kind: 'number'; readonly value: number }
-  /** `holder` is null, and `token` 0, where the lock is free. `waiting` in the order in which they will get it. */
+  /** For a free lock, `holder` is null and `token` is 0. `waiting` is in FIFO order. */
   | {
       readonly kind: 'lock'
       readonly holder: string | null
@@ -64,7 +64,10 @@ export type Reply =
       readonly waiting: readonly string[]
     }
   | { readonly kind: 'sessions'; readonly sessions: readonly SessionUse[] }
-  /** No session was opened: which ids ended before `place` is forgotten. Ask again with `after` that place. */
+  /**
+   * No session was opened, because ids that ended before `place` on the session clock are evicted. Retry with `after`
+   * set to `place`.
+   */
   | { readonly kind: 'open-after'; readonly place: number }
   | { readonly kind: 'elements'; readonly elements: readonly Uint8Array[] }
   /**
@@ -86,19 +89,17 @@ export type Reply =
     }
   /** The transaction took effect. `values` are those of its `read`, in that order; null if the key held nothing. */
   | { readonly kind: 'transacted'; readonly values: readonly (Uint8Array | null)[] }
-  /**
-   * The transaction changed nothing: `key` holds something else than expected, or its write or read would pass a limit.
-   */
+  /** The transaction changed nothing: `key` failed its expectation, or its write or read would exceed a limit. */
   | { readonly kind: 'unmet'; readonly why: 'mismatch' | 'limit-reached'; readonly key: string }
   /**
-   * This group does not own the slot; nothing was changed. Ask `group` next, or read the table if it is 0. `version` is
-   * the id of the move behind this hint, or 0.
+   * This group does not own the slot; nothing was changed. Retry at `group`, or read the shard table if that is 0.
+   * `version` is the id of the move that caused this redirect, or 0.
    */
   | { readonly kind: 'moved'; readonly group: number; readonly version: number }
   /** A prepared transaction holds the key; nothing was changed. */
   | { readonly kind: 'locked'; readonly transaction: string }
 
-/** The order is the format: only ever append. */
+/** Encoded by index: only append. */
 const KINDS: readonly Reply['kind'][] = [
   'done',
   'not-found',
@@ -131,7 +132,7 @@ const KINDS: readonly Reply['kind'][] = [
 
 const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexOf(kind))
 
-/** Replies that carry nothing are encoded once. They are never written to. */
+/** Replies without a payload, encoded once and shared. They must not be modified. */
 export const BARE = {
   done: bare('done'),
   'not-found': bare('not-found'),
@@ -149,7 +150,7 @@ export const BARE = {
 
 const BARE_BY_CODE = new Map(Object.values(BARE).map((bytes) => [bytes[0], bytes]))
 
-/** The same bytes, shared where they carry nothing, and a copy otherwise. */
+/** Returns bytes that are safe to retain: the shared encoding of a reply without payload, or else a copy. */
 export const keptReply = (bytes: Uint8Array): Uint8Array =>
   (bytes.length === 1 ? BARE_BY_CODE.get(bytes[0]) : undefined) ?? bytes.slice()
 
@@ -203,7 +204,7 @@ export function encodeReply(reply: Reply): Uint8Array {
   }
 }
 
-/** Null where the bytes are no reply. Values are views. */
+/** Returns null if the bytes are malformed. Values are views of the input. */
 export const decodeReply = (bytes: Uint8Array): Reply | null =>
   readWhole(bytes, (reader) => {
     const kind = KINDS[reader.byte()]

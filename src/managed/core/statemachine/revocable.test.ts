@@ -52,8 +52,8 @@ afterEach(() => {
   plant(null)
 })
 
-describe('a state machine that can take commands back', () => {
-  it('is at every time as one that was given what is decided alone', () => {
+describe('a state machine with rollback', () => {
+  it('always equals one that applied only the committed commands', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
         const plain = new ReplicatedMachine(LIMITS)
@@ -83,7 +83,7 @@ describe('a state machine that can take commands back', () => {
     )
   })
 
-  it('answers an operation that was taken back anew, once', () => {
+  it('executes a rolled-back operation again, exactly once', () => {
     const machine = new Revocable(new ReplicatedMachine())
     const [clientId] = CLIENTS
     machine.apply(encodeCommand({ kind: 'open-session', clientId }))
@@ -94,7 +94,7 @@ describe('a state machine that can take commands back', () => {
     expect(machine.apply(one)).toEqual(first)
   })
 
-  it('makes no snapshot of what may be taken back, and applies nothing behind it', () => {
+  it('refuses snapshots and committed commands while commands are tentative', () => {
     const machine = new Revocable(new ReplicatedMachine())
     machine.tentative.apply(open[0] as Uint8Array)
     expect(() => machine.snapshot()).toThrow('may be taken back')
@@ -104,7 +104,7 @@ describe('a state machine that can take commands back', () => {
     expect(machine.snapshot()).toEqual(new ReplicatedMachine().snapshot())
   })
 
-  it('keeps no more commands than the state is large', () => {
+  it('retains no more command bytes than the size of the state', () => {
     let snapshots = 0
     class Watched extends ReplicatedMachine {
       override snapshot(): Uint8Array {
@@ -125,7 +125,7 @@ describe('a state machine that can take commands back', () => {
     expect(snapshots).toBeLessThan(9)
   })
 
-  it('is told from one that does not', () => {
+  it('diverges with the planted bug that skips the rollback', () => {
     plant('pbft/tentative-not-rolled-back')
     const machine = new Revocable(new ReplicatedMachine())
     machine.tentative.apply(open[0] as Uint8Array)

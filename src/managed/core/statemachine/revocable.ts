@@ -1,23 +1,23 @@
 /**
- * A state machine that can take its latest commands back: it keeps the last snapshot and the commands since, and makes
- * the state anew from both. So taking back costs a whole state, which is for whoever seldom does; not taking back costs
- * a copy of each command and, beside the state, a snapshot of it in memory.
+ * Adds tentative execution, as in PBFT, to any state machine. It retains the last snapshot and the commands committed
+ * since, and rolls back by restoring and replaying them. So a rollback rebuilds the whole state and should be rare. The
+ * normal case costs a copy of each command, and one snapshot in memory.
  */
 import { assert, type Result } from '#core/base'
 import type { StateMachine, TentativeExecution } from './types'
 
-/** The snapshot is made anew where the commands since are as large as it is, and this large at least, in bytes. */
+/** A new base snapshot is taken once the commands since are as large as the snapshot, and at least this many bytes. */
 const COMMAND_BYTES_MIN = 1024 * 1024
 
 export class Revocable implements StateMachine {
   readonly tentative: TentativeExecution
   readonly #inner: StateMachine
   #base: Uint8Array
-  /** Applied for good since then. */
+  /** The commands committed since `#base`. */
   #commands: Uint8Array[] = []
   #commandBytes = 0
   #ahead: Uint8Array[] = []
-  /** Of the state without them; null where there are none. */
+  /** The state hash before the tentative commands. Null if there are none. */
   #hash: string | null = null
 
   constructor(inner: StateMachine) {

@@ -11,7 +11,7 @@ const opened = (limits?: ConstructorParameters<typeof Conversation>[0]): Convers
 }
 
 describe('a client session', () => {
-  it('applies an operation once and gives its reply again', () => {
+  it('applies an operation once and returns the cached reply to a retry', () => {
     const it = opened()
     expect([it.again(1, swap), it.again(1, swap), it.again(2, swap)].map(({ kind }) => kind)).toEqual([
       'done',
@@ -24,7 +24,7 @@ describe('a client session', () => {
     ])
   })
 
-  it('gives the reply again on a machine that was restored in between', () => {
+  it('returns the cached reply after a restore', () => {
     const it = opened()
     it.again(1, enqueue('first'))
     it.again(2, enqueue('second'))
@@ -55,7 +55,7 @@ describe('a client session', () => {
     expect(other.again(4, dequeue).kind).toBe('value')
   })
 
-  it('is evicted when it is the oldest-used of too many, and its client is told so', () => {
+  it('is evicted in LRU order beyond the limit, and its client gets session-expired', () => {
     const it = new Conversation({ sessionsMax: 2 })
     expect(it.again(1, swap, 1, A).kind).toBe('session-expired')
     it.open(A, B)
@@ -81,11 +81,11 @@ describe('a client session', () => {
     }
   })
 
-  it('once ended is not opened again, so that a command of its past finds nothing', () => {
+  it('cannot be reopened, so a late duplicate is not applied', () => {
     const it = opened()
     it.again(1, add(1))
     expect(it.send({ kind: 'close-session', clientId: CLIENT }).kind).toBe('done')
-    // The network kept both for long.
+    // Both commands arrive again after a long delay.
     for (const each of [it, it.restored()]) {
       expect(each.open(CLIENT)).toEqual(['session-expired'])
       expect(each.again(1, add(1)).kind).toBe('session-expired')
@@ -115,20 +115,20 @@ describe('a client session', () => {
     }
   })
 
-  it('of a log of an earlier version is what it was, until the first client comes that knows better', () => {
+  it('behaves as in earlier versions until the first client supplies `after`', () => {
     const it = new Conversation({ endedMax: 2 })
     for (const clientId of [A, B, C]) {
       it.open(clientId)
       it.send({ kind: 'close-session', clientId })
     }
-    // As the earlier version did: so what it answered stays true when its log is read again.
+    // Earlier versions accepted this, and replaying their logs must give the same replies.
     expect(it.open(D)).toEqual(['done'])
     expect(it.restored({ endedMax: 2 }).machine.hash()).toBe(it.machine.hash())
     expect(it.send({ kind: 'open-session', clientId: SECOND, after: 0 }).kind).toBe('open-after')
     expect(it.open(A, D)).toEqual(['session-expired', 'done'])
   })
 
-  it('remembers so many ended ones and no more', () => {
+  it('remembers only a bounded number of ended ids', () => {
     const it = new Conversation({ endedMax: 2 })
     for (const clientId of [A, B, C]) {
       it.open(clientId)
@@ -137,7 +137,7 @@ describe('a client session', () => {
     expect(it.open(A, B, C)).toEqual(['done', 'session-expired', 'session-expired'])
   })
 
-  it('expires only if it was not used since it was looked at', () => {
+  it('expires only if it was not used since `lastUse` was read', () => {
     const it = opened()
     it.open(SECOND, THIRD)
     const lastUseOf = (clientId: string): number => {
@@ -161,7 +161,7 @@ describe('a single operation', () => {
     return it
   }
 
-  it('is applied once without a session, and gives its reply again, on a restored machine too', () => {
+  it('is applied once without a session, and returns the cached reply, also after a restore', () => {
     const it = filled({})
     const reply = it.once(dequeue, A)
     expect(reply).toEqual({ kind: 'value', value: text('00000000') })
@@ -176,14 +176,14 @@ describe('a single operation', () => {
     expect(it.restored({}).machine.hash()).toBe(it.machine.hash())
   })
 
-  it('is known to have been applied after newer replies took the room of its own', () => {
+  it('is still known as applied after newer replies have evicted its reply', () => {
     const it = filled({ replyBytesMax: 10 })
     expect([it.once(dequeue, A).kind, it.once(dequeue, CLIENT).kind]).toEqual(['value', 'value'])
     for (const each of [it, it.restored({ replyBytesMax: 10 })])
       expect([each.once(dequeue, A).kind, each.once(dequeue, CLIENT).kind]).toEqual(['already-answered', 'value'])
   })
 
-  it('is refused after its id is forgotten, however late it arrives', () => {
+  it('is rejected after its id is evicted, however late it arrives', () => {
     const it = filled({ endedMax: 2 })
     const after = it.place()
     expect([A, CLIENT, THIRD].map((clientId) => it.once(dequeue, clientId, Math.max(after, it.place())).kind)).toEqual([

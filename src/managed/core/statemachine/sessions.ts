@@ -1,13 +1,15 @@
 /**
- * Client sessions (Ongaro's thesis, section 6.3): the reply to every operation that its client may still ask for again
- * is kept, so that an operation sent twice is applied once. Sessions are opened and ended through the log and evicted
- * oldest-used first, all part of the replicated state. The ids of those that ended are remembered for long, so that
- * commands of theirs that arrive late find no new session to be applied in. Behind those that are forgotten lies a
- * floor: what was opened before it is opened no more.
+ * Client sessions (Ongaro's thesis, section 6.3). The reply to every operation that a client may still retry is cached,
+ * so that a duplicate is not applied again. Sessions are replicated state: they are opened and closed through the log,
+ * and evicted in LRU order.
  *
- * A client with a single operation needs no session: the operation is sent with `once`, and its reply is kept with the
- * id as with an ended one. So a retry finds the reply, then (once newer replies took its room) only that there was one,
- * and finally, when the id is forgotten, is refused by the floor.
+ * The ids of ended sessions are remembered, so that late duplicates cannot reopen a session and execute in it. That
+ * list is bounded. A logical "session clock" counts uses and ends, and the "floor" is its value when the most recently
+ * evicted id ended. A request dated before the floor is rejected.
+ *
+ * A client with a single operation needs no session. It sends `once`, and its id is remembered as ended, together with
+ * the reply. A retry gets that reply at first, then `already-answered` once the reply is evicted, and is finally
+ * rejected by the floor once the id is evicted.
  */
 import type { ByteReader } from '#core/base'
 import { CLIENT_ID_BYTES, readPackedClientId, unpackClientId } from './client-id'
@@ -18,7 +20,7 @@ import type { SnapshotWriter } from './snapshot'
 
 export interface SessionLimits {
   readonly sessionsMax: number
-  /** Operations of one client whose replies may be wanted at the same time. */
+  /** The maximum number of cached replies per session. */
   readonly outstandingMax: number
   /** Bytes of those replies, and of all replies to single operations; one reply always fits. */
   readonly replyBytesMax: number
@@ -34,14 +36,14 @@ export const SESSION_LIMITS: SessionLimits = {
 }
 
 class Session {
-  /** Replies below this sequence are no longer wanted. */
+  /** The client no longer awaits replies below this sequence number. */
   lowest = 1
   lastUse = 0
   readonly replies = new Map<number, Uint8Array>()
   replyBytes = 0
-  /** What the sum holds of it. */
+  /** This session's current contribution to the state hash. */
   print: Print = { a: 0, b: 0 }
-  /** Changed since its print was made. */
+  /** Whether `digest` is out of date. */
   isChanged = false
 
   keep(sequence: number, reply: Uint8Array): void {
@@ -61,7 +63,7 @@ class Session {
 
   printWith(clientId: string): Print {
     const print = new Fingerprint().text(clientId).number(this.lowest).number(this.lastUse)
-    // Not in the order in which they were given, which means nothing.
+    // Use a sum, because the insertion order of replies must not affect the hash.
     const replies = new FingerprintSum()
     for (const [sequence, reply] of this.replies) replies.add(new Fingerprint().number(sequence).bytes(reply).finish())
     replies.addTo(print)
@@ -83,17 +85,17 @@ export class Sessions {
   readonly #onEnded: (clientId: string) => void
   /** By packed client id, in order of last use, the oldest first. */
   readonly #sessions = new Map<string, Session>()
-  /** When each ended, in that order. */
+  /** The session clock at which each id ended, oldest first. */
   readonly #ended = new Map<string, number>()
   /**
-   * When the last one ended whose id is forgotten; null until a client says after which end its session begins, for
-   * logs of earlier versions know no floor.
+   * The session clock at which the most recently evicted id ended. Null until a client supplies `after`, because logs
+   * of earlier versions have no floor.
    */
   #floor: number | null = null
   /** Replies to single operations by client id, the oldest first. Each id is in `#ended` as well. */
   readonly #single = new Map<string, Uint8Array>()
   #singleBytes = 0
-  /** Counts uses and ends. */
+  /** The session clock, which counts uses and ends of sessions. */
   #clock = 0
   readonly #sum = new FingerprintSum()
   readonly #changed = new Map<string, Session>()
@@ -103,7 +105,7 @@ export class Sessions {
     this.#onEnded = onEnded
   }
 
-  /** `after`: see the command. */
+  /** See the command `open-session` for `after`. */
   open(clientId: string, after: number | null): 'done' | 'session-expired' | Extract<Reply, { kind: 'open-after' }> {
     if (this.#ended.has(clientId)) return 'session-expired'
     if (after !== null) this.#floor ??= this.#lowestFloor()
@@ -120,7 +122,7 @@ export class Sessions {
     return 'done'
   }
 
-  /** `lastUse` other than null: only if it was not used since. */
+  /** With `lastUse`, closes the session only if it was not used since. */
   close(clientId: string, lastUse: number | null = null): 'done' | 'not-found' | 'mismatch' {
     const session = this.#sessions.get(clientId)
     if (!session) return 'not-found'
@@ -133,7 +135,7 @@ export class Sessions {
     return 'done'
   }
 
-  /** Remembers an id that is used up, and forgets the oldest where there are too many. */
+  /** Records an id as ended, and evicts the oldest beyond the limit. */
   #end(clientId: string): void {
     this.#rememberEnded(clientId, ++this.#clock)
     for (const [oldest, at] of this.#ended) {
@@ -145,12 +147,12 @@ export class Sessions {
     }
   }
 
-  /** Rounded, so that members that are a few commands apart give one answer, and far above the floor. */
+  /** The session clock, rounded down so that members a few commands apart agree. It stays far above the floor. */
   place(): number {
     return this.#clock - (this.#clock % Math.ceil(this.#limits.endedMax / 64))
   }
 
-  /** Null if the single operation of this client is to be applied now. `after`: see the command. */
+  /** Returns the reply to a duplicate or expired `once` command, or null if it must be applied now. */
   replyToOnce(clientId: string, after: number): Uint8Array | null {
     const reply = this.#single.get(clientId)
     if (reply) return reply
@@ -183,8 +185,8 @@ export class Sessions {
   }
 
   /**
-   * Where none was kept: while there is room none was forgotten, and what was forgotten ended before the oldest that is
-   * remembered.
+   * Derives a floor for a state that has none yet. If the list is not full, no id was evicted. Otherwise all evicted
+   * ids ended before the oldest one in it.
    */
   #lowestFloor(): number {
     const [oldest = 0] = this.#ended.values()
@@ -205,10 +207,7 @@ export class Sessions {
     this.#changed.set(clientId, session)
   }
 
-  /**
-   * Decides on an operation: to be applied, or the reply that it already has. The reply to a fresh one is to be kept in
-   * the session.
-   */
+  /** The duplicate check. For a `fresh` operation, the caller applies it and caches the reply in the session. */
   admit(clientId: string, sequence: number, lowestOutstanding: number): SessionAnswer {
     const session = this.#sessions.get(clientId)
     if (!session) return EXPIRED
@@ -226,7 +225,7 @@ export class Sessions {
     return Array.from(this.#sessions, ([clientId, { lastUse }]) => ({ clientId: unpackClientId(clientId), lastUse }))
   }
 
-  /** Costs what was used since the last time. */
+  /** Adds the sessions to the state hash, rehashing only those used since the last call. */
   addTo(print: Fingerprint): void {
     for (const [clientId, session] of this.#changed) {
       session.isChanged = false
@@ -256,8 +255,8 @@ export class Sessions {
   }
 
   /**
-   * What earlier versions do not know goes after all parts, and only where there is any: so a state of theirs has the
-   * same bytes in every version.
+   * Writes the fields that earlier versions lack. They come last and only if present, so a state from an earlier
+   * version has the same bytes in every version.
    */
   saveRest(out: SnapshotWriter): void {
     if (this.#floor !== null) out.varint(this.#floor)

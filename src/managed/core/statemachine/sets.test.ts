@@ -3,7 +3,7 @@ import { CLIENT, Conversation, text } from './machine.fixture'
 import { ELEMENT_BYTES_MAX } from './sets'
 import { holdsSets } from './snapshot'
 
-it('a set holds each element once, survives a snapshot, and leaves the earlier format once it is empty', () => {
+it('a set holds each element once and survives a snapshot, which returns to the earlier format once the set is empty', () => {
   const talk = new Conversation()
   talk.open(CLIENT)
   const all = (kind: 'set-add' | 'set-remove', ...elements: string[]): string[] =>

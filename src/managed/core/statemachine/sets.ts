@@ -1,4 +1,4 @@
-/** Sets by name. An empty set is not kept. */
+/** The state machine's named sets. An empty set is not stored. */
 import { fromHex, toHex, type ByteReader } from '#core/base'
 import { FingerprintSum } from './fingerprint-sum'
 import { Fingerprint } from './hash'

@@ -1,6 +1,6 @@
 /**
- * The form of a snapshot: magic, version, the parts of the state, and a checksum of all before it, 8 bytes. Equal
- * states give equal bytes: everything that has an order of its own keeps it, everything else is sorted by its key.
+ * The snapshot format: magic, version, the parts of the state, and an 8-byte checksum of all preceding bytes. Equal
+ * states give equal bytes: ordered collections keep their order, and all others are sorted by key.
  */
 import { ByteReader, ByteWriter, utf8Encode } from '#core/base'
 import { writePackedClientId } from './client-id'
@@ -9,13 +9,13 @@ import { Fingerprint } from './hash'
 
 const MAGIC = utf8Encode('QRTSTATE')
 const VERSION = 1
-/** Only a state that holds sets has this version, so earlier programs read every other one. */
+/** Used only if the state contains sets, so that earlier releases can read all other snapshots. */
 const VERSION_WITH_SETS = 2
 const HEADER_BYTES = MAGIC.length + 1
 const CHECKSUM_BYTES = 8
 const FIRST_BYTES = 4096
 
-/** `room` is a guess at the size of the whole snapshot. */
+/** `capacity` is an estimate of the snapshot's size. */
 export class SnapshotWriter extends ByteWriter {
   constructor(room: number, withSets = false) {
     super(Math.max(Math.ceil(room), FIRST_BYTES))
@@ -34,7 +34,7 @@ export class SnapshotWriter extends ByteWriter {
   }
 }
 
-/** A reader of the parts; null where the frame around them is not that of a snapshot. */
+/** Returns a reader for the body, or null if the magic, version or checksum is wrong. */
 export function openSnapshot(bytes: Uint8Array): ByteReader | null {
   const end = bytes.length - CHECKSUM_BYTES
   if (
@@ -55,7 +55,7 @@ export const holdsSets = (snapshot: Uint8Array): boolean => snapshot[MAGIC.lengt
 const checksum = (bytes: Uint8Array): Fingerprint => new Fingerprint().bytes(bytes).finish()
 
 /**
- * A count of parts that each begin with their key, in rising order of the keys; fails the reader on any other order.
+ * Reads a counted list of items that each begin with a key. Fails the reader unless the keys are strictly ascending.
  */
 export function readSorted(reader: ByteReader, read: (key: string) => void): void {
   const count = reader.varint()

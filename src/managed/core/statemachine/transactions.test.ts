@@ -13,7 +13,7 @@ function bank(): Conversation {
   return talk
 }
 
-it('makes all writes, reads what was there before them, and answers a retry the same', () => {
+it('applies all writes, reads the values from before them, and gives a retry the same reply', () => {
   const talk = bank()
   const transfer = transact({
     expect: [
@@ -70,11 +70,11 @@ it.each<[string, Partial<Transaction>]>([
   ['two writes of one key', { write: [PAY, { kind: 'delete', key: 'ann' }] }],
   ['1,001 keys', { read: Array.from({ length: 1_000 }, (_, at) => String(at)), write: [PAY] }],
   ['256 KiB', { write: [{ ...PAY, value: new Uint8Array(256 * 1024) }] }],
-])('takes a transaction with %s as malformed', (_, parts) => {
+])('rejects a transaction with %s as malformed', (_, parts) => {
   expect(bank().operate(transact(parts))).toEqual({ kind: 'malformed' })
 })
 
-it('a tentative transaction is taken back whole', () => {
+it('a tentative transaction is rolled back completely', () => {
   const machine = new Revocable(new ReplicatedMachine())
   const before = machine.snapshot()
   machine.tentative.apply(

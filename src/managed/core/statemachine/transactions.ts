@@ -1,8 +1,8 @@
-/** A transaction: expectations, reads and writes that take effect together or not at all. Decoding is total. */
+/** A transaction: expectations, reads and writes that take effect together or not at all. Decoding never throws. */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { keyBytes, readInteger, readKey, readOptional, writeInteger, writeOptional } from './codec'
 
-/** `add` changes the counter of that name, which is not the key of that name. */
+/** `add` changes a counter, which is distinct from a key of the same name. */
 export type TransactionWrite =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
   | { readonly kind: 'append'; readonly key: string; readonly value: Uint8Array }
@@ -10,7 +10,7 @@ export type TransactionWrite =
   | { readonly kind: 'add'; readonly key: string; readonly delta: number }
 
 export interface Transaction {
-  /** A null value: the key holds nothing. */
+  /** Preconditions. A null value requires the key to be absent. */
   readonly expect: readonly { readonly key: string; readonly value: Uint8Array | null }[]
   /** The reply has their values from before the writes. */
   readonly read: readonly string[]
@@ -22,11 +22,11 @@ export interface Transaction {
 const ENVELOPE_BYTES = 512
 
 export const TRANSACTION_LIMITS = {
-  /** Different keys and counters. */
+  /** Distinct keys and counters. */
   keysMax: 1_000,
-  /** Of the binary form. With its envelope a transaction fits a log entry of 256 KiB. */
+  /** The encoded size. With its envelope a transaction fits a log entry of 256 KiB. */
   bytesMax: 256 * 1024 - ENVELOPE_BYTES,
-  /** Of the values in one reply. */
+  /** The total size of the values in one reply. */
   readBytesMax: 256 * 1024,
 } as const
 
@@ -35,14 +35,11 @@ export const keysOf = ({ expect, read, write }: Transaction): string[] => [
   ...new Set([...write.map(({ key }) => key), ...expect.map(({ key }) => key), ...read]),
 ]
 
-/**
- * Returns what counts against `keysMax`. A key that is read twice is answered twice, so it counts twice among the
- * reads.
- */
+/** Returns the count that `keysMax` limits. A key that is read twice is returned twice, so it counts as two reads. */
 export const keyCountOf = (transaction: Transaction): number =>
   Math.max(keysOf(transaction).length, transaction.read.length)
 
-/** Returns the position of the first write that changes what an earlier one changes, or -1. */
+/** Returns the index of the first write to a key or counter that is already written, or -1. */
 export function secondWriteIn(write: readonly TransactionWrite[]): number {
   const [keys, counters] = [new Set<string>(), new Set<string>()]
   return write.findIndex(({ kind, key }) => {
@@ -51,7 +48,7 @@ export function secondWriteIn(write: readonly TransactionWrite[]): number {
   })
 }
 
-/** The order is the format: only ever append. */
+/** Encoded by index: only append. */
 const WRITES = ['put', 'append', 'delete', 'add'] as const
 
 export function writeTransaction(writer: ByteWriter, { expect, read, write }: Transaction): ByteWriter {
@@ -64,7 +61,7 @@ export function writeTransaction(writer: ByteWriter, { expect, read, write }: Tr
   })
 }
 
-/** Fails the reader on a transaction beyond the limits. Values are views. */
+/** Fails the reader on a transaction beyond the limits. Values are views of the input. */
 export function readTransaction(reader: ByteReader): Transaction {
   const from = reader.at
   const transaction = {

@@ -1,32 +1,30 @@
 import type { Result } from '#core/base'
 
-/** A deterministic state machine as a replicated log drives it. */
+/** A deterministic state machine driven by a replicated log. */
 export interface StateMachine {
   /**
-   * Applies one committed command and returns its reply. Equal sequences of commands give equal states and replies on
-   * every node. Total: bytes that are no command get a reply that says so. Keeps no view of `command`.
+   * Applies one committed command and returns its reply. Equal command sequences give equal states and replies on every
+   * node. It never throws: malformed bytes get an error reply. It retains no view of `command`.
    */
   apply(command: Uint8Array): Uint8Array
-  /** Answers a question without changing anything. Total. */
+  /** Evaluates a read-only query. It never throws. */
   query(query: Uint8Array): Uint8Array
   /** The whole state in bytes, sessions included: equal states give equal bytes. */
   snapshot(): Uint8Array
-  /** Replaces the whole state. Fails, and leaves the state as it was, where the bytes are no snapshot. */
+  /** Replaces the whole state. If the snapshot is invalid, it fails and changes nothing. */
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'>
-  /**
-   * Equal on two nodes that applied the same commands; 16 hexadecimal digits. What is applied tentatively is not in it.
-   */
+  /** 16 hexadecimal digits, equal on nodes that applied the same commands. Tentative commands are excluded. */
   hash(): string
-  /** For protocols that execute before a decision. Null or absent: it cannot take commands back. */
+  /** For protocols that execute commands before they commit. Null or absent if rollback is not supported. */
   readonly tentative?: TentativeExecution | null
 }
 
-/** While commands are applied tentatively the owner applies no others, asks nothing and takes no snapshot. */
+/** While commands are tentative, the caller must not apply committed ones, query, or take a snapshot. */
 export interface TentativeExecution {
   /** Like `apply`, until `confirm` or `undo`. */
   apply(command: Uint8Array): Uint8Array
-  /** They are decided, and stay. */
+  /** Makes the tentative commands permanent. */
   confirm(): void
-  /** They are taken back: the state is what it was before the first of them, sessions included. */
+  /** Rolls back all tentative commands, including their effects on sessions. */
   undo(): void
 }

@@ -1,4 +1,4 @@
-/** Versions of a key and conflicts between them, as clusters without one order of writes keep and show them. */
+/** The versions of a key and the conflicts between them in a leaderless group, with their encoding. */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { readDot, writeDot, type Dot } from '../clock'
 import { readClientId, writeClientId } from './client-id'
@@ -7,9 +7,9 @@ import { readKey, readOptional, writeOptional } from './codec'
 /** Who made a write, and when. */
 export interface Origin {
   readonly dot: Dot
-  /** The highest stamp is the last write. */
+  /** The hybrid clock's timestamp, which decides last-write-wins. */
   readonly stamp: number
-  /** Wall time of the member that took the write, in whole milliseconds. */
+  /** Wall time of the member that accepted the write, in whole milliseconds. */
   readonly atMs: number
   /** The id of the client. */
   readonly by: string
@@ -26,21 +26,21 @@ export interface Excerpt extends Version {
   readonly bytes: number
 }
 
-/** The order is the format. */
+/** Encoded by index: do not reorder. */
 const OUTCOMES = ['open', 'later-stamp', 'higher-name', 'joined'] as const
 
-/** Writes of one key of which none had seen another. */
+/** Concurrent writes to one key. */
 export interface Conflict {
   readonly key: string
   /**
-   * `open`: siblings wait for a person. `later-stamp`, `higher-name`: why the last write won. `joined`: a write
-   * replaced the siblings.
+   * `open`: the siblings are unresolved. `later-stamp`, `higher-name`: last-write-wins decided by timestamp or writer
+   * name. `joined`: a write replaced the siblings.
    */
   readonly outcome: (typeof OUTCOMES)[number]
-  /** When the versions met at the member that tells of them. */
+  /** When the reporting member detected the conflict. */
   readonly sinceMs: number
   readonly versions: readonly Excerpt[]
-  /** One of `versions`, or the write that joined them; null if the conflict is open. */
+  /** One of `versions`, or the write that replaced them. Null if the conflict is open. */
   readonly winner: Excerpt | null
 }
 

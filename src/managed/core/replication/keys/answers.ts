@@ -1,4 +1,4 @@
-/** What a client is told of one key. */
+/** Builds the reply to a client's read or write of one key in a leaderless group. */
 import { fromHex, toHex } from '#core/base'
 import { vectorOf } from '../../clock'
 import type { Query, Reply } from '../../statemachine'
@@ -22,7 +22,7 @@ export function answerOf(state: KeyState, { kind, key }: KeyQuery, rules: KeyRul
   if (kind === 'get' && all.length < 2)
     return all[0]?.value ? { kind: 'value', value: all[0].value } : { kind: 'not-found' }
   let bytes = 0
-  // At least two, so that joining what is shown always leaves fewer.
+  // Return at least two, so that a client that merges them always reduces the number of siblings.
   const versions = all.filter(({ value }, i) => (bytes += value?.length ?? 0) <= SIBLINGS_BYTES_MAX || i < 2)
   const more = versions.length < all.length
   return {

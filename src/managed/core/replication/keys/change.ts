@@ -1,6 +1,6 @@
 /**
- * What an operation does to a key. The asked member decides on the change once; applying it cannot fail, and changes
- * that had not seen each other commute.
+ * Turns a client's operation into a change of a key's state, and applies it. The member that receives the operation
+ * validates it once. Applying the change cannot fail, and concurrent changes commute.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, join, readVector, withDot, writeVector, type Vector } from '../../clock'
@@ -20,8 +20,8 @@ import { openContext } from './context'
 import { byDot, isIn, nameOf, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
 
 /**
- * A member takes no write that grows a key beyond these. Members that cannot hear each other may each fill a key this
- * far.
+ * A member rejects a write that would grow a key beyond these limits. Partitioned members may each reach them, so the
+ * merged key can be larger.
  */
 export const SIBLINGS_MAX = 32
 export const SIBLINGS_BYTES_MAX = 512 * 1024
@@ -32,7 +32,7 @@ export type StoreOperation = Extract<
 >
 
 export type Change =
-  /** Replaces the versions that `seen` covers; null: all that the writer held. */
+  /** Replaces the versions that the causal context `seen` covers, or with null all that the writer had. */
   | { readonly kind: 'write'; readonly value: Uint8Array | null; readonly seen: Vector | null }
   | { readonly kind: 'add'; readonly delta: number }
   | { readonly kind: 'set-add' | 'set-remove'; readonly value: Uint8Array }
@@ -42,7 +42,7 @@ type Refusal = 'bad-context' | 'limit-reached'
 export const nameChanged = ({ kind, key }: StoreOperation): string =>
   nameOf(kind === 'add' ? 'counter' : kind === 'set-add' || kind === 'set-remove' ? 'set' : 'register', key)
 
-/** Decides what `writer` does with an operation on a key in this state. */
+/** Validates an operation against the key's state at `writer`, and returns the change or why it is rejected. */
 export function changeOf(
   state: KeyState,
   operation: StoreOperation,
@@ -101,8 +101,8 @@ export const hasElement = ({ versions }: KeyState, element: Uint8Array): boolean
   versions.some((version) => isElement(version, element))
 
 /**
- * Applies a change. `state` has seen every earlier write of the same writer to this key. `past`: what the writer had
- * applied.
+ * Applies a change. `state` must reflect every earlier write of the same writer to this key. `past` is what the writer
+ * had applied when it made the change.
  */
 export function changed(state: KeyState, change: Change, origin: Origin, past: Vector = state.context): KeyState {
   const versions = state.versions.filter((version) => !isReplaced(version, change, origin, past))
@@ -121,7 +121,7 @@ export function changed(state: KeyState, change: Change, origin: Origin, past: V
 
 function isReplaced(version: Version, change: Change, origin: Origin, past: Vector): boolean {
   switch (change.kind) {
-    // An earlier deletion is no sibling of a new value.
+    // A tombstone that the writer had seen does not remain as a sibling of the new value.
     case 'write':
       return covers(change.seen ?? past, version.dot) || (version.value === null && covers(past, version.dot))
     case 'add':
@@ -132,7 +132,7 @@ function isReplaced(version: Version, change: Change, origin: Origin, past: Vect
   }
 }
 
-/** The name of the key tells which kinds of change are possible, so a change cannot be of the wrong kind. */
+/** The kind is not encoded. It follows from the key's namespace, so a change cannot have the wrong kind. */
 export function writeChange(writer: ByteWriter, change: Change): ByteWriter {
   if (change.kind === 'add') return writeInteger(writer, change.delta)
   if (change.kind !== 'write') return writer.byte(change.kind === 'set-add' ? 1 : 0).sized(change.value)

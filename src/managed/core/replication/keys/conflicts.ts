@@ -1,6 +1,6 @@
 /**
- * The conflicts that one member has seen: all that are open, and the latest that were settled. They are no part of the
- * replicated state.
+ * Tracks the write conflicts that one member has observed, for reporting: all open ones (keys with siblings) and the
+ * most recently resolved ("settled") ones. This is local, and not part of the replicated state.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 import { covers } from '../../clock'
@@ -21,7 +21,7 @@ import {
 } from '../../statemachine'
 import { lastWrite, shown, type ConflictPolicy, type KeyState } from './key-state'
 
-/** How many settled conflicts are kept; of each key only the latest. */
+/** How many settled conflicts are retained, at most one per key. */
 export const SETTLED_MAX = 200
 const EXCERPT_BYTES_MAX = 256
 
@@ -41,7 +41,7 @@ export class Conflicts {
     this.#policy = policy
   }
 
-  /** Takes note of a change of a register. */
+  /** Records whether a change of a register opened or settled a conflict. */
   note(key: string, before: KeyState, after: KeyState, nowMs: number): void {
     const { versions } = after
     const open = this.open.get(key)
@@ -120,7 +120,7 @@ export class Conflicts {
     })
   }
 
-  /** The keys are loaded first: they tell what is open, and this tells since when. */
+  /** Load the keys first: they determine which conflicts are open. This restores since when. */
   load(reader: ByteReader): void {
     for (const { key, sinceMs } of reader.list(() => ({ key: reader.text(), sinceMs: reader.varint() }))) {
       const open = this.open.get(key)

@@ -1,7 +1,8 @@
 /**
- * The context that a read gives to a client: a seal, then the vector, as in `3fa2c1d0e5b6a7c8,n1:412,n3:97`. The seal
- * binds the vector to its key and cluster, since any other vector would replace writes that nobody has seen. It stops
- * mistakes; a client that forges one could delete the key as well.
+ * The causal context that a read returns and a later write passes back, as in Dynamo. It is a checksum followed by the
+ * version vector: `3fa2c1d0e5b6a7c8,n1:412,n3:97`. The checksum binds the vector to its key and cluster, because any
+ * other vector would overwrite writes that the client has not seen. It guards against mistakes only: a client that
+ * forges a context could just as well delete the key.
  */
 import { ByteWriter, readWhole } from '#core/base'
 import { readVector, vectorText, writeVector, type Vector } from '../../clock'
@@ -13,12 +14,12 @@ export function sealContext(vector: Vector, key: string, lineage: string): strin
   return text === '' ? seal : `${seal},${text}`
 }
 
-/** Returns null if no read of this key in this cluster gave the context. */
+/** Returns the vector, or null if the context does not come from a read of this key in this cluster. */
 export function openContext(context: string, key: string, lineage: string): Vector | null {
   const vector = new Map(
     Array.from(context.matchAll(/,([\w.+-]+):(\d{1,16})/g), ([, writer = '', number]) => [writer, Number(number)]),
   )
-  // Even a forged context holds only what other members can read.
+  // Encode and decode it, so that even a forged context yields only a vector that other members can decode.
   return sealContext(vector, key, lineage) === context
     ? readWhole(writeVector(new ByteWriter(), vector).bytes, readVector)
     : null

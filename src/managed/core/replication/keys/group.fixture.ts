@@ -1,4 +1,7 @@
-/** Three members whose frames a test lets through, holds back or loses. Their disks are durable at once. */
+/**
+ * A leaderless group of three in-memory members. The test delivers, delays or drops their frames. Disk writes are
+ * durable immediately.
+ */
 import { present, seededRandom, utf8Decode, utf8Encode } from '#core/base'
 import { EMPTY_VECTOR } from '../../clock'
 import type {
@@ -39,7 +42,7 @@ export class StoreGroup<Machine extends StoreMachine> {
   readonly alarms = new Set<string>()
   readonly disks = new Map<string, LogRecord[]>()
   readonly aheadMs = new Map<string, number>()
-  /** The frames that did not pass. */
+  /** The frames that `passes` blocked. A test can deliver them late. */
   readonly held: Sent[] = []
   passes: (frame: Sent) => boolean = () => true
   readonly #open: Open<Machine>

@@ -1,7 +1,7 @@
 /**
- * The state of one key: the writes that it has seen, and those of them that still stand. In a register these are its
- * siblings, in a set the adds of its elements, in a counter the latest sum of each writer. So one merge serves all
- * three.
+ * The state of one key, a state-based CRDT: a causal context of all writes seen, and the versions that are not
+ * superseded. The versions are a register's siblings, a set's adds, or each writer's latest subtotal of a counter, so
+ * one merge function serves all three types.
  */
 import { readWhole, type ByteReader, type ByteWriter } from '#core/base'
 import { compareDots, covers, EMPTY_VECTOR, join, readVector, writeVector, type Vector } from '../../clock'
@@ -26,7 +26,7 @@ export type ConflictPolicy = 'last-write' | 'siblings'
 
 export interface KeyRules {
   readonly conflicts: ConflictPolicy
-  /** Equal at all members of a cluster, and in no other cluster. */
+  /** Identifies the cluster: equal at all of its members, and unique to it. */
   readonly lineage: string
 }
 
@@ -35,7 +35,7 @@ export const NO_STATE: KeyState = { context: EMPTY_VECTOR, versions: [] }
 const SPACES = { register: 'r', counter: 'c', set: 's' } as const
 export type Space = keyof typeof SPACES
 
-/** A name is a key with its name space. */
+/** A "name" is a key prefixed with the letter of its namespace. */
 export const nameOf = (space: Space, key: string): string => SPACES[space] + key
 export const keyOf = (name: string): string => name.slice(1)
 export const isIn = (space: Space, name: string): boolean => name.startsWith(SPACES[space])
@@ -76,21 +76,18 @@ export function lastWrite(versions: readonly Version[]): Version | undefined {
 export const highestStamp = ({ versions }: KeyState): number => lastWrite(versions)?.stamp ?? 0
 
 /**
- * Returns the versions of a register that a reader sees; none if it is deleted. The losers of `last-write` stay in the
- * state until the next write, so that the merge is the same under both policies.
+ * Returns the versions of a register that a reader sees, or none if it is deleted. Under `last-write` the losing
+ * versions stay in the state until the next write, so that both policies use the same merge.
  */
 export function shown({ versions }: KeyState, policy: ConflictPolicy): readonly Version[] {
   const standing = policy === 'last-write' && versions.length > 1 ? [lastWrite(versions) as Version] : versions
   return standing.some(({ value }) => value !== null) ? standing : []
 }
 
-/** True for a deleted register and an empty set: the state only keeps older writes from coming back. */
+/** True for a deleted register or an empty set, whose state only prevents older writes from reappearing. */
 export const isGone = (state: KeyState, policy: ConflictPolicy): boolean => shown(state, policy).length === 0
 
-/**
- * Returns the sum of versions of a counter. Adds that had not seen each other may pass the safe integers together: the
- * sum then stays at their end.
- */
+/** Returns a counter's value. Concurrent adds may together exceed the safe integers, so the sum is clamped. */
 export function sumOf(versions: readonly Version[]): number {
   return withinSafe(
     Number(versions.reduce((sum, { value }) => sum + BigInt((value && readWhole(value, readInteger)) ?? 0), 0n)),
@@ -100,7 +97,7 @@ export function sumOf(versions: readonly Version[]): number {
 export const withinSafe = (value: number): number =>
   Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value))
 
-/** Equal for states with equal versions, whatever their contexts. */
+/** Hashes a key's versions. The causal context is ignored. */
 export function printOf(name: string, { versions }: KeyState): Print {
   if (versions.length === 0) return { a: 0, b: 0 }
   const print = new Fingerprint().text(name)

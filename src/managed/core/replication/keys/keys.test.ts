@@ -77,7 +77,7 @@ it.each<[string, (seen: KeyState) => StoreOperation[]]>([
   }
 })
 
-it('a context replaces exactly what it showed, and fits no other key, cluster or vector', () => {
+it('a context replaces exactly the versions that were read, and is invalid for another key, cluster or vector', () => {
   const first = after(NO_STATE, 'n1', PUT)
   const context = contextOf(first)
   expect(
@@ -93,14 +93,14 @@ it('a context replaces exactly what it showed, and fits no other key, cluster or
   ]).toEqual([null, null, null, null])
 })
 
-it('a key takes no sibling beyond its limit, and can still be joined', () => {
+it('a key rejects siblings beyond the limit, and its siblings can still be merged', () => {
   let state = NO_STATE
   for (let i = 0; i < SIBLINGS_MAX; i++) state = after(state, 'n1', PUT)
   expect(changeOf(state, PUT, 'n1', RULES)).toBe('limit-reached')
   expect(after(state, 'n1', { kind: 'replace', key, value, context: contextOf(state) }).versions).toHaveLength(1)
 })
 
-it('a key does not outgrow its bytes by trading small siblings for large ones', () => {
+it('replacing small siblings with large ones cannot exceed the byte limit', () => {
   const first = after(NO_STATE, 'n1', PUT)
   const large = new Uint8Array(SIBLINGS_BYTES_MAX / 2 + 1)
   expect(
@@ -113,7 +113,7 @@ it('a key does not outgrow its bytes by trading small siblings for large ones', 
   ).toBe('limit-reached')
 })
 
-it('the latest settled conflicts say what won and why, also after a snapshot', () => {
+it('the latest settled conflicts report the winner and the reason, also after a snapshot', () => {
   const rules: KeyRules = { ...RULES, conflicts: 'last-write' }
   const [keys, loaded, out] = [new Keys(rules), new Keys(rules), new ByteWriter()]
   for (let i = 0; i <= SETTLED_MAX; i++)

@@ -1,5 +1,6 @@
 /**
- * All keys of one member by name, with a hash and a record of conflicts that are kept up to date as the keys change.
+ * The in-memory key table of a leaderless member, indexed by name (namespace and key). It maintains the state hash, the
+ * tombstones and the list of conflicts incrementally, and serves local queries.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import {
@@ -44,12 +45,12 @@ export class Keys {
     this.conflicts = new Conflicts(rules.conflicts)
   }
 
-  /** How many keys hold something. */
+  /** The number of keys, excluding tombstones. */
   get size(): number {
     return this.#states.size - this.#gone.size
   }
 
-  /** Names of deleted keys that are not forgotten yet, the oldest first. */
+  /** Names of the tombstones that are not purged yet, oldest first. */
   get gone(): ReadonlySet<string> {
     return this.#gone
   }
@@ -58,12 +59,12 @@ export class Keys {
     return this.#states.get(name)?.state ?? NO_STATE
   }
 
-  /** Names in order, the first being `from` or the next after it. */
+  /** Iterates over the names >= `from`, in order. */
   names(from = ''): Iterable<string> {
     return this.#names.from(from)
   }
 
-  /** `NO_STATE` forgets the key. `nowMs`, in whole milliseconds, dates a conflict that begins here. */
+  /** `NO_STATE` purges the key. `nowMs`, in whole milliseconds, is the start time of any conflict that this opens. */
   set(name: string, state: KeyState, nowMs: number): void {
     const old = this.#states.get(name)
     if (isIn('register', name)) this.conflicts.note(keyOf(name), old?.state ?? NO_STATE, state, nowMs)
@@ -81,7 +82,7 @@ export class Keys {
     if (isGone(state, this.rules.conflicts)) this.#gone.add(name)
   }
 
-  /** Answers from what this member holds. */
+  /** Evaluates a query on this member's local state. */
   answer(query: Query): Reply {
     switch (query.kind) {
       case 'get':
@@ -95,7 +96,7 @@ export class Keys {
         return this.#scan(query)
       case 'conflicts':
         return this.conflicts.list(query.prefix, query.limit)
-      // Sessions hold no locks here, so nobody has to watch them.
+      // A leaderless group has no locks, so there are no sessions to expire.
       case 'sessions':
         return { kind: 'sessions', sessions: [] }
       case 'place':
@@ -138,7 +139,7 @@ export class Keys {
     this.conflicts.save(out)
   }
 
-  /** Fills an empty table. */
+  /** Loads a snapshot. The table must be empty. */
   load(reader: ByteReader): void {
     for (const { name, state } of reader.list(() => ({ name: readName(reader), state: readKeyState(reader) })))
       this.set(name, state, lastWrite(state.versions)?.atMs ?? 0)

@@ -1,6 +1,6 @@
 /**
- * The option `conflicts` of both kinds, which differ in its default. Members keep the same versions under either rule,
- * so the rule can change.
+ * The `conflicts` option of the quorum and multi-primary protocols, each of which sets its own default. Members store
+ * the same versions under either policy, so an existing cluster can switch.
  */
 export const CONFLICTS_OPTION = {
   kind: 'choice',

@@ -1,4 +1,7 @@
-/** The requests of clients as a store reads them. A store keeps no sessions, so a client never sends a write twice. */
+/**
+ * Decodes client requests for a leaderless group, and rejects operations that need consensus. Such a group has no
+ * session table to deduplicate writes, so clients never resend a write.
+ */
 import { BARE, decodeCommand, decodeQuery, unpackClientId, type Operation, type Query } from '../../statemachine'
 import type { StoreOperation } from './change'
 

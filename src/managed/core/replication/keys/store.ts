@@ -1,4 +1,7 @@
-/** What the machines of both kinds do alike: their state as the driver sees it, and their alarms. */
+/**
+ * Code shared by the quorum and multi-primary machines: the driver's view of their state (queries, replay, snapshots,
+ * hash), the handling of session timestamps, and alarms.
+ */
 import { fail, ok, type ByteReader, type Result } from '#core/base'
 import { CLOCK_AHEAD_MS_MAX, type HybridClock } from '../../clock'
 import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
@@ -51,8 +54,9 @@ interface Clocked {
 }
 
 /**
- * Brings the clock up to the stamp of a session that wants to write. Returns false if no known wall clock explains the
- * stamp. The write must then wait: a true stamp arrives with the write that carries it, and an invented one never does.
+ * Advances the clock to a session's timestamp before a write. Returns false if the timestamp is too far ahead of every
+ * known wall clock. The write must then wait: a genuine timestamp eventually arrives with the write that carries it,
+ * and a forged one never does.
  */
 export function followSession({ config, replica: { clock }, peers }: Clocked, stamp: number): boolean {
   return (
@@ -61,7 +65,7 @@ export function followSession({ config, replica: { clock }, peers }: Clocked, st
   )
 }
 
-/** Raises an alarm if the wall time that a peer has just told is too far ahead. */
+/** Raises an alarm if the wall time that a peer has just reported is too far ahead. */
 export function warnOfClock(
   { config, out }: { readonly config: StoreConfig; readonly out: StoreOutput },
   peerId: string,

@@ -1,13 +1,14 @@
 /**
- * The applied updates that some member may still lack, of every writer: any member that holds an update can forward it.
+ * The applied updates that some peer may still lack. It holds those of all writers, so that any member can relay an
+ * update.
  */
 import { EMPTY_VECTOR, withDot } from '../../clock'
 import type { Encoded, Update } from './messages'
 
-/** `offset`: the bytes of the writer's earlier updates. */
+/** `offset` is the total size in bytes of the writer's earlier updates. */
 type Kept = Encoded & { readonly offset: number }
 
-/** The updates of one writer after `forgotten`, without a gap. */
+/** One writer's consecutive updates after sequence number `purged`. */
 class Line {
   readonly updates = new Map<number, Kept>()
   forgotten = 0
@@ -43,7 +44,7 @@ export class Backlog {
     return [...this.#lines.values()].flatMap((line) => line.updates.get(line.forgotten + 1)?.update ?? [])
   }
 
-  /** Returns the bytes of a writer's updates from this one on. */
+  /** Returns the total size of this update and its writer's later ones. */
   bytesFrom({ update, offset }: Kept): number {
     return this.#line(update.dot.writer).end - offset
   }
@@ -59,7 +60,7 @@ export class Backlog {
     this.forgotten = withDot(this.forgotten, { writer, number: upTo })
   }
 
-  /** Forgets the oldest updates beyond the limit. A member that lacks them gets the state instead. */
+  /** Drops the oldest updates beyond the size limit. A peer that lacks them needs a state transfer. */
   trim(bytesMax: number): void {
     while (this.bytes > bytesMax) {
       const [oldest] = this.firsts.sort((one, other) => one.stamp - other.stamp)

@@ -1,4 +1,4 @@
-/** What a member says of itself. */
+/** Builds the observation that a multi-primary member reports: peer lag, unreplicated writes and conflicts. */
 import { covers, coversAll, join, memberOf, missing, numberOf, EMPTY_VECTOR, type Vector } from '../../clock'
 import { unknown, type GroupObservation, type PeerObservation } from '#core/observation'
 import { hasMet } from './forgetting'
@@ -39,8 +39,8 @@ export function describe(member: Member): GroupObservation {
 }
 
 /**
- * Measures this member's own updates that a vector does not cover. `kept` is null if some of them are only in the
- * state.
+ * Measures this member's own updates that `vector` does not cover. `retained` has their age and size, or is null if
+ * some have left the backlog.
  */
 function ownBeyond({ id, replica: { applied, backlog }, config }: Member, vector: Vector) {
   const own = [...applied].filter(([writer, number]) => memberOf(writer) === id && number > numberOf(vector, writer))

@@ -1,3 +1,4 @@
+/** The traits, options and unsupported operations of multi-primary replication. */
 import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescription } from '../../machine'
 import { CONFLICTS_OPTION } from '../keys/option'
 

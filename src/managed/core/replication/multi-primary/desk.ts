@@ -1,5 +1,6 @@
 /**
- * The requests of clients. Each is answered from this member's own state, once that covers the position of its session.
+ * Serves client requests from the local replica. For the session guarantees, a request waits until the replica has
+ * applied the session's position (a version vector), for at most one election timeout.
  */
 import { coversAll, EMPTY_VECTOR, memberOf, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
@@ -9,14 +10,14 @@ import type { Member } from './member'
 import type { Have } from './messages'
 import { stageOf } from './roster'
 
-/** What a writer in a position weighs in memory. */
+/** Estimated memory of one vector entry. */
 const WRITER_BYTES = 64
 
 interface Waiting {
   readonly token: number
   readonly untilTick: number
   readonly bytes: number
-  /** Returns null if the request has to wait on. */
+  /** Returns null if the request must keep waiting. */
   readonly attempt: () => StoreOutcome | null
 }
 
@@ -62,7 +63,7 @@ export class Desk {
     this.#bytes += waiting.bytes
   }
 
-  /** Answers the waiting requests that can be answered now, or have waited too long. */
+  /** Retries the waiting requests, and responds to those that succeed or have timed out. */
   review(): void {
     if (this.#waiting.length === 0) return
     this.#waiting = this.#waiting.filter(({ token, attempt, untilTick, bytes }) => {
@@ -74,7 +75,7 @@ export class Desk {
     })
   }
 
-  /** True if the position names an update that went with a removed member. */
+  /** True if the session's position includes an update that was lost with a removed member. */
   #isLost(after: Vector): boolean {
     const {
       replica: { applied, roster },
@@ -95,7 +96,7 @@ export class Desk {
     const before = keys.get(name)
     const change = changeOf(before, operation, writer, keys.rules)
     if (typeof change === 'string') return this.#answered(BARE[change])
-    // The versions that a write replaces are among its causes.
+    // The versions that a write replaces are causal dependencies, so they must be applied first.
     if (change.kind === 'write' && change.seen && !coversAll(applied, change.seen)) return null
     if (!followSession(member, seenStamp)) return null
     return this.#answered(encodeReply(replyTo(before, change, keys.rules)), vectorOf([member.write(name, change, by)]))
@@ -111,8 +112,8 @@ export class Desk {
   }
 
   /**
-   * Each peer had no more than this member has now, at some time after it heard this member's clock. So no two clocks
-   * are compared.
+   * Returns an upper bound on the replica's staleness, or null if unknown. Heartbeats echo this member's wall time, and
+   * all that a peer had at that time is applied here. So only one clock is involved.
    */
   #ageMs(): number | null {
     const { peers, run, config } = this.#member

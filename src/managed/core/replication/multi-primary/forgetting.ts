@@ -1,11 +1,11 @@
-/** What is kept for the others, and when it goes. */
+/** Garbage collection: purges updates from the backlog, and tombstones from the keys, once no peer needs them. */
 import { covers, numberOf } from '../../clock'
 import type { Member } from './member'
 import type { Peer } from './peer'
 
 /**
- * Deleted keys that wait for a member that is gone. Beyond this the oldest go anyway: an older write of that member
- * then shows again, at every member.
+ * How many tombstones are retained for an unreachable member. Beyond this the oldest are purged anyway, so an older
+ * write of that member can reappear at every member.
  */
 const DELETIONS_KEPT_MAX = 100_000
 const DELETIONS_EACH_BEAT_MAX = 256
@@ -19,13 +19,13 @@ export function forgetUpdates({ replica, peers }: Member): void {
   }
 }
 
-/** True if the peer holds the deletion, and all that it wrote before is applied here. */
+/** True if the peer has the deletion, and everything that it wrote before receiving it is applied here. */
 export const hasMet = ({ reached }: Peer, { replica }: Member, name: string): boolean =>
   replica.keys.get(name).versions.every(({ dot }) => reached && covers(reached.vector, dot))
 
 /**
- * Forgetting a deleted key is an update, so equal vectors still mean equal states. The first member by name makes it;
- * if several do, no harm is done.
+ * Purging a tombstone is itself a replicated update, so equal vectors still imply equal states. The reachable member
+ * with the lowest id issues it. Duplicates are harmless.
  */
 export function forgetDeletions(member: Member): void {
   const { gone } = member.replica.keys

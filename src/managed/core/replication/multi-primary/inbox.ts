@@ -1,6 +1,6 @@
 /**
- * Updates that came before their causes. They wait in memory only: nobody is told that this member has them, so they
- * are sent again if need be.
+ * Causal delivery: buffers each received update until its dependencies are applied. The buffer is in memory only.
+ * Buffered updates are not acknowledged, so peers resend them if they are lost.
  */
 import { covers, coversAll, EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { Encoded } from './messages'
@@ -39,14 +39,14 @@ export class Inbox {
     }
   }
 
-  /** Looks at all waiting updates again, after a state has brought some of them. */
+  /** Rechecks all buffered updates after a state transfer, which may have covered some of them. */
   review(): void {
     const waiting = [...this.#lines.values()].flatMap(({ updates }) => [...updates.values()])
     this.#clear()
     this.take(waiting)
   }
 
-  /** `after` names the writer's previous update too. */
+  /** `after` includes the writer's previous update, so this also enforces each writer's order. */
   #isReady({ update }: Encoded): boolean {
     return coversAll(this.#replica.applied, update.after)
   }
@@ -60,7 +60,7 @@ export class Inbox {
   }
 
   #keep(each: Encoded): void {
-    // The causes of some may have been lost with a disk, so what has waited longest must be able to go.
+    // Some dependencies may have been lost with a disk and never arrive, so old updates must be evictable.
     if (this.#bytes > WAITING_BYTES_MAX || this.#lines.size > WAITING_WRITERS_MAX) this.#clear()
     const { writer, number } = each.update.dot
     const line = this.#lines.get(writer) ?? { highest: 0, updates: new Map<number, Encoded>() }

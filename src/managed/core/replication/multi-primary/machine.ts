@@ -1,4 +1,8 @@
-/** One member of a multi-primary cluster: docs/internals/protocols/multi-primary.md. */
+/**
+ * One member of a multi-primary group. Every member accepts writes locally and propagates them asynchronously, in
+ * causal order. This class dispatches ticks, requests and messages, and sends heartbeats and updates at the end of each
+ * turn. See docs/internals/protocols/multi-primary.md.
+ */
 import { covers } from '../../clock'
 import {
   frameRefused,
@@ -60,7 +64,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
       for (const peer of member.peers.values()) peer.retry(member.replica)
       this.#transfers.retry()
     }
-    // Nobody is elected on silence, so two heartbeats in each election timeout are enough.
+    // Missed heartbeats trigger no election, so two per election timeout are enough.
     if (member.ticks % Math.ceil(electionTicks / 2) !== 0) return
     for (const peer of member.peers.values()) peer.isOwedHave = true
     forgetUpdates(member)
@@ -79,7 +83,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     const { member } = this
     const message = decodeMessage(bytes)
     if (message === null) return null
-    // All members that this one knew may have been replaced while it was away.
+    // Accept the roster of an unknown sender: every known peer may have been replaced while this member was offline.
     if (
       message.kind === 'have' &&
       stageOf(member.replica.roster, from) === undefined &&
@@ -87,7 +91,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     )
       member.learn(message.roster)
     const peer = member.peers.get(from)
-    // A new member may speak, and be spoken of, before a heartbeat has introduced it.
+    // Messages from or about a new member may arrive before a heartbeat has introduced it.
     if (!peer) return 'stranger'
     const spoken = spokenOf(message)
     const refusal = refusalOf(member.replica, message, spoken)
@@ -134,9 +138,10 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     member.settle()
     this.#desk.review()
     for (const peer of peers.values()) {
-      // A heartbeat introduces its sender, so a node that nobody has added yet only answers.
+      // A heartbeat introduces its sender, so a node that has not been added yet must not send the first one.
       if (!member.isFilled && peer.said === null) continue
-      // No client waits for a confirmation, so it waits for the heartbeat unless the sender's window fills.
+      // No client waits for an acknowledgement, so it is delayed until the next heartbeat unless the sender's window
+      // fills.
       if (
         peer.isOwedHave ||
         peer.unconfirmedBytes >=

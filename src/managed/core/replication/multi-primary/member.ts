@@ -1,4 +1,7 @@
-/** What the parts of one member share: its replica, its peers, its time, and the name under which it writes. */
+/**
+ * The state shared by the components of a multi-primary member: replica, peers and ticks. It also chooses the writer
+ * name, so that no dot is reused after a restart on an empty or stale disk.
+ */
 import { covers, memberOf, numberOf, writerOf, type Dot } from '../../clock'
 import type { StoreConfig, StoreOutput } from '../../machine'
 import type { ReportedMember } from '#core/observation'
@@ -10,11 +13,11 @@ import { stageOf, type Roster } from './roster'
 
 export interface MultiPrimaryOptions {
   readonly conflicts: ConflictPolicy
-  /** This member has lost a disk. */
+  /** This member is being rebuilt after losing its disk. */
   readonly isRefill?: boolean | undefined
 }
 
-/** Each life stays in every vector. A member that has had this many goes on with its last one. */
+/** Every incarnation stays in all vectors forever. After this many, a member keeps using its last one. */
 const LIVES_MAX = 64
 /** Election timeouts after which a peer counts as silent. */
 const SILENCE_TIMEOUTS = 4
@@ -29,7 +32,7 @@ export class Member {
   readonly #isRefill: boolean
   members: readonly ReportedMember[] = []
   ticks = 0
-  /** Nobody holds an update of `replica.writer` that this member lacks. */
+  /** True once it is certain that no peer has an update of `replica.writer` that this member lacks. */
   #isSure = false
 
   constructor(config: StoreConfig, out: StoreOutput, options: MultiPrimaryOptions) {
@@ -53,7 +56,7 @@ export class Member {
     return this.ticks - peer.heardAtTick > SILENCE_TIMEOUTS * this.config.timing.electionTicks
   }
 
-  /** The peers that have spoken lately. */
+  /** The peers that have sent a heartbeat recently. */
   get heard(): Peer[] {
     return [...this.peers.values()].filter((peer) => peer.said !== null && !this.isSilent(peer))
   }
@@ -68,7 +71,7 @@ export class Member {
     this.out.tell({ kind: 'members-changed', members: this.members, index: 0 })
   }
 
-  /** Makes `members` and `peers` follow the roster. */
+  /** Updates `members` and `peers` from the roster. */
   seat(): void {
     const { roster } = this.replica
     this.members = roster
@@ -80,7 +83,10 @@ export class Member {
     }
   }
 
-  /** Finds out whether this member is filled, and whether its disk is the newest that it ever had. */
+  /**
+   * Completes startup: a new or rebuilt member gets its writer name once it has caught up, and the peers' heartbeats
+   * confirm that the local disk is not stale.
+   */
   settle(): void {
     if (this.#isSure) return
     const { replica, id, run } = this
@@ -104,14 +110,14 @@ export class Member {
     return { writer, number: numberOf(applied, writer) + 1 }
   }
 
-  /** Another member holds the next dot already. */
+  /** Called when a peer turns out to have this member's next dot already. */
   doubt(): void {
     this.#isSure = false
   }
 
   /**
-   * After a start it waits one election timeout for the word of all peers. Without it, it writes under a new name: an
-   * old dot might name two updates.
+   * Returns whether the member may write now. After a start it waits one election timeout for all peers to confirm that
+   * its next dot is unused. Failing that, it starts a new incarnation, since the dot might identify two updates.
    */
   prepareToWrite(): boolean {
     if (!this.isServing) return false

@@ -1,6 +1,6 @@
 /**
- * Adds and removes members on an operator's word. Any member that stays can do it, and the others learn it from its
- * heartbeats.
+ * Adds and removes members at an operator's request. Any remaining member can make the change, and its heartbeats
+ * spread the new roster.
  */
 import type { Control, ControlOutcome } from '../../machine'
 import type { Member } from './member'
@@ -39,7 +39,7 @@ export function changeMembers(member: Member, control: Control): ControlOutcome 
     )
   const at = (stage: Seat['stage']): Seat[] => going.map((id) => ({ id, address: '', stage }))
   member.learn([...coming, ...at('leaving')])
-  // A member that can be heard hands on its last write first.
+  // A reachable member is removed only after its last write has been replicated here.
   const busy = [...member.peers.values()].find(
     (peer) =>
       going.includes(peer.id) && !member.isSilent(peer) && stageOf(peer.reached?.roster ?? [], peer.id) !== 'leaving',

@@ -1,6 +1,6 @@
 /**
- * What members say to each other, and its binary form. Updates, parts of a state and rosters are records of the log as
- * well. Decoding is total.
+ * The messages of multi-primary replication and their encoding. Updates, state chunks and rosters are also stored as
+ * log records. Decoding never throws.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readVector, writeVector, type Vector } from '../../clock'
@@ -18,14 +18,14 @@ import {
 import { readRoster, rosterBytes, type Roster } from './roster'
 
 export interface Update extends Origin {
-  /** What its writer had applied. */
+  /** Causal dependencies: the vector that the writer had applied. */
   readonly after: Vector
   readonly name: string
-  /** Null forgets a deleted key. */
+  /** Null purges a tombstone. */
   readonly change: Change | null
 }
 
-/** An update with its binary form, which is made once and serves the log and every peer. */
+/** An update with its encoding, which is computed once for the log and all peers. */
 export interface Encoded {
   readonly update: Update
   readonly bytes: Uint8Array
@@ -36,26 +36,26 @@ export interface Entry {
   readonly state: KeyState
 }
 
-/** The heartbeat, which also confirms updates. */
+/** The heartbeat, of kind `have`. It also acknowledges updates. */
 export interface Have {
   readonly kind: 'have'
-  /** Drawn at each start of the sender. `beat` counts these messages within it. */
+  /** A random id chosen at each start of the sender. `beat` numbers the heartbeats within a run. */
   readonly run: number
   readonly beat: number
   readonly wallMs: number
-  /** `run` and `wallMs` of the last such message that the sender had from the receiver; 0 if it had none. */
+  /** Echoes `run` and `wallMs` of the last heartbeat that the sender got from the receiver, or 0. */
   readonly yourRun: number
   readonly yourWallMs: number
   /** Applied and durable at the sender. */
   readonly vector: Vector
-  /** The updates that the sender can no longer send one by one. */
+  /** The updates purged from the sender's backlog, which it can supply only by state transfer. */
   readonly forgotten: Vector
-  /** The highest updates that wait for their causes there. */
+  /** The highest updates that the sender has buffered until their dependencies arrive. */
   readonly waiting: Vector
   readonly roster: Roster
 }
 
-/** Keys of the sender's state as of `vector`, from its key number `from` on. */
+/** One chunk of a state transfer: the sender's keys as of `vector`, starting at key index `from`. */
 export interface Part {
   readonly kind: 'state'
   readonly transfer: number
@@ -74,7 +74,7 @@ export interface Want {
 
 export type Message = Have | Part | Want | { readonly kind: 'updates'; readonly updates: readonly Encoded[] }
 
-/** The order is the format. */
+/** Encoded by index: do not reorder. */
 const KINDS = ['updates', 'have', 'want', 'state'] as const
 
 export function encoded(update: Update): Encoded {

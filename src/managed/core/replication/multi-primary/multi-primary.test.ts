@@ -13,7 +13,7 @@ type Group = ReturnType<typeof groupOf>
 const change = (group: Group, id: string, ...changes: MemberChange[]) =>
   group.at(id).control({ kind: 'change-members', mode: 'auto', changes })
 
-it('hands on the updates of a member that died after it told only one', () => {
+it('relays the updates of a member that died after reaching only one peer', () => {
   const group = groupOf()
   group.cutOff('n3')
   group.put('n1', 'k', 'tea')
@@ -22,7 +22,7 @@ it('hands on the updates of a member that died after it told only one', () => {
   expect(group.get('n3', 'k')).toBe('tea')
 })
 
-it('keeps a bounded backlog for a member that is gone, then merges the state with what that member wrote meanwhile', () => {
+it('bounds the backlog for an unreachable member, which later merges a state transfer with its own writes', () => {
   const group = groupOf()
   group.put('n1', 'old', 'x')
   group.wait(2)
@@ -47,7 +47,7 @@ it('keeps a bounded backlog for a member that is gone, then merges the state wit
   expect(group.at('n1').describe().store?.kept).toEqual({ updates: 0, waitsFor: [] })
 })
 
-it.each(['older', 'empty'])('uses no dot again after it comes back, cut off, with an %s disk', (disk) => {
+it.each(['older', 'empty'])('reuses no dot after restarting in isolation with an %s disk', (disk) => {
   const group = groupOf()
   const add = (delta: number): string => group.operate('n1', { kind: 'add', key: 'n', delta })
   add(1)
@@ -61,7 +61,7 @@ it.each(['older', 'empty'])('uses no dot again after it comes back, cut off, wit
   for (const id of IDS) expect(group.query(id, { kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 111 })
 })
 
-it('keeps its name over a restart if all peers answer', () => {
+it('keeps its writer name across a restart if all peers respond', () => {
   const group = groupOf()
   group.put('n1', 'a', '1')
   group.start('n1', [], group.at('n1').snapshot())
@@ -79,7 +79,7 @@ it('raises an alarm about a clock that is an hour ahead, and gives later writes 
   expect(group.at('n1').member.replica.keys.get('rk').versions[0]?.stamp).toBeGreaterThan(3_600_000_000)
 })
 
-it('refuses what needs agreement, and answers no session from an older state', () => {
+it('rejects what needs consensus, and never serves a session from an older state', () => {
   const group = groupOf()
   expect([group.get('n1', 'k', 'strong'), group.operate('n1', { kind: 'dequeue', key: 'q' })]).toEqual([
     'level-refused',
@@ -90,7 +90,7 @@ it('refuses what needs agreement, and answers no session from an older state', (
   expect(['n2', 'n3'].map((id) => group.get(id, 'k', 'causal', new Map([['n1', 1]])))).toEqual(['tea', 'not-yet'])
 })
 
-it('lets a new member serve once it is filled', () => {
+it('lets a new member serve once it has caught up', () => {
   const group = groupOf()
   group.put('n1', 'k', 'tea')
   group.start('n4')
@@ -101,7 +101,7 @@ it('lets a new member serve once it is filled', () => {
   expect(['n1', 'n4'].map((id) => group.get(id, 'k'))).toEqual(['tea | cup', 'tea | cup'])
 })
 
-it('removes a member that can be heard only after its last write has arrived, and a silent one only if it is down', () => {
+it('removes a reachable member only after its last write has arrived, and an unreachable one only if it is down', () => {
   const group = groupOf()
   group.passes = ({ kind }) => kind !== 'updates'
   group.put('n3', 'k', 'last')
@@ -135,7 +135,7 @@ it('finds the cluster again after all members that it knew were replaced', () =>
   expect(['n3', 'n4'].map((id) => group.get(id, 'k'))).toEqual(['tea | cup', 'tea | cup'])
 })
 
-it('drops and reports frames that cannot be true', () => {
+it('drops and reports invalid frames', () => {
   const group = groupOf()
   const n1 = group.at('n1')
   const update: Update = {

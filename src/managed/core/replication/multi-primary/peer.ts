@@ -1,33 +1,33 @@
-/** Another member as this one knows it, and the updates on their way to it. */
+/** Replication progress of one peer: what its heartbeats report, and which updates are in flight to it. */
 import { coversAll, EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { MachineLimits } from '../../machine'
 import type { Encoded, Have } from './messages'
 import type { Replica } from './replica'
 
-/** The updates of one writer on their way to one peer. */
+/** Send progress of one writer's updates to this peer. */
 interface Stream {
   sent: number
   /**
-   * What the peer held when the stream began again. Until it holds more it gets one message only, so a slow link is not
-   * flooded.
+   * The peer's sequence number when retransmission began. Until the peer advances past it, only one message is sent, so
+   * that a slow link is not flooded.
    */
   readonly stalledAt: number
 }
 
 export class Peer {
   readonly id: string
-  /** Its newest word; null if it has said nothing since this member started. */
+  /** Null if no heartbeat has arrived since this member started. */
   said: Have | null = null
-  /** A recent word of it whose updates are all applied here. */
+  /** A recent heartbeat whose whole vector this member has applied. */
   reached: Have | null = null
   heardAtTick = 0
   isOwedHave = true
-  /** Bytes of its updates since this member's last word to it. */
+  /** Bytes of updates received from the peer since the last heartbeat to it. */
   unconfirmedBytes = 0
-  /** The word that is to be reached next: under load the newest one may never be. */
+  /** The next heartbeat to catch up to. It is pinned, because under load the newest may never be reached. */
   #aim: Have | null = null
   readonly #streams = new Map<string, Stream>()
-  /** What this member and the peer held at the last retry. */
+  /** The vectors of this member (`due`) and of the peer (`held`) at the last retry. */
   #before = { due: EMPTY_VECTOR, held: EMPTY_VECTOR }
 
   constructor(id: string) {
@@ -38,7 +38,7 @@ export class Peer {
     return this.said?.vector ?? EMPTY_VECTOR
   }
 
-  /** Replaces its earlier word, even by a lower one: the peer may be back with an older disk. */
+  /** Replaces the last heartbeat even if the vector went back: the peer may have restarted on a stale disk. */
   heard(have: Have, tick: number): void {
     if (have.run !== this.said?.run) {
       this.#streams.clear()
@@ -56,8 +56,8 @@ export class Peer {
   }
 
   /**
-   * Sends again what the peer should hold by now. For the updates of other writers this is the relay: their own member
-   * may be dead or cut off.
+   * Retransmits what the peer should have by now. This also relays the updates of other writers, which may be down or
+   * partitioned from the peer.
    */
   retry({ applied, writer: own }: Replica): void {
     for (const [writer, due] of this.#before.due) {
@@ -69,7 +69,7 @@ export class Peer {
     this.#before = { due: applied, held: this.vector }
   }
 
-  /** Takes the updates that may be sent now, one list for each message. */
+  /** Returns the updates that the send window allows now, one batch per message, and marks them as sent. */
   batches({ applied, backlog, writer: own }: Replica, limits: MachineLimits): Encoded[][] {
     const batches: Encoded[][] = []
     if (!this.#streams.has(own)) this.#streams.set(own, { sent: 0, stalledAt: -1 })

@@ -1,4 +1,4 @@
-/** What no correct member says. */
+/** Validates incoming multi-primary messages, and rejects those that no correct member could have sent. */
 import {
   coversAll,
   EMPTY_VECTOR,
@@ -16,12 +16,12 @@ import type { Message, Part, Update } from './messages'
 import type { Replica } from './replica'
 import { stageOf } from './roster'
 
-/** Leaves room in a vector for this member's own lives. */
+/** Leaves room in a vector for this member's own incarnations. */
 const WRITERS_HEARD_MAX = WRITERS_MAX - 128
 
 const count = (vector: Vector): number => missing(EMPTY_VECTOR, vector)
 
-/** Returns all updates that a message speaks of. */
+/** Returns a vector that covers every update that the message refers to. */
 export function spokenOf(message: Message): Vector {
   switch (message.kind) {
     case 'updates':

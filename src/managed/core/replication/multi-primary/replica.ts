@@ -1,4 +1,6 @@
-/** What a member holds across restarts. Each change is written as a record, and `replay` makes it again. */
+/**
+ * The durable state of a multi-primary member. Each change writes a log record, which `replay` applies after a restart.
+ */
 import { ByteWriter, readWhole, utf8Decode, utf8Encode, type ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, HybridClock, join, numberOf, readVector, withDot, writeVector } from '../../clock'
 import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
@@ -7,21 +9,21 @@ import { Backlog } from './backlog'
 import { decodeMessage, encodeMessage, readUpdate, type Encoded, type Part } from './messages'
 import { mergeRosters, readRoster, rosterBytes, type Roster } from './roster'
 
-/** These numbers are the format. Every record begins with the wall time at which it was written. */
+/** Record types of the disk format. Every record begins with the wall time at which it was written. */
 export const RECORDS = { update: 1, part: 2, roster: 3, writer: 4 } as const
 
 export class Replica {
   readonly keys: Keys
   readonly clock = new HybridClock()
-  /** Snapshots leave it out: a member that is behind a snapshot gets the state. */
+  /** Not included in snapshots: a peer that is behind a snapshot gets a state transfer. */
   readonly backlog = new Backlog()
   applied = EMPTY_VECTOR
   roster: Roster
-  /** The name under which this member writes; empty until it is filled. */
+  /** The writer name in this member's dots. Empty until the member is initialized. */
   writer = ''
   readonly #config: StoreConfig
   readonly #out: StoreOutput
-  /** Parts found in the log count once their last one is found. */
+  /** State chunks read during replay. They are merged only if the last chunk is in the log too. */
   #replayed: Part[] = []
 
   constructor(config: StoreConfig, out: StoreOutput, conflicts: ConflictPolicy) {
@@ -35,7 +37,7 @@ export class Replica {
     this.#out.write({ type, payload: new ByteWriter().varint(this.#config.wallMs()).raw(bytes).bytes })
   }
 
-  /** All that the update comes after is applied. */
+  /** Logs and applies an update. Its causal dependencies must be applied already. */
   apply(update: Encoded): void {
     this.#write(RECORDS.update, update.bytes)
     this.#apply(update, this.#config.wallMs())
@@ -58,7 +60,7 @@ export class Replica {
     this.backlog.trim(this.#config.limits.logWindowBytesMax)
   }
 
-  /** A key without versions needs no context: `applied` keeps its old writes from coming back. */
+  /** A key without versions needs no context: `applied` prevents its old writes from reappearing. */
   #set(name: string, state: KeyState, nowMs: number): void {
     this.keys.set(name, state.versions.length === 0 ? NO_STATE : state, nowMs)
   }
@@ -88,7 +90,7 @@ export class Replica {
     this.clock.see(stamp)
   }
 
-  /** Returns false if the roster brings nothing new. */
+  /** Merges and persists a roster. Returns false if nothing changed. */
   learn(roster: Roster): boolean {
     const merged = mergeRosters(this.roster, roster)
     if (merged === this.roster) return false

@@ -1,12 +1,12 @@
 /**
- * Who belongs. A name is never given twice and its stage only moves on, so rosters merge in any order and need no
- * agreement.
+ * The membership list, a CRDT. Ids are never reused and a member's stage only advances, so rosters merge in any order
+ * without consensus.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 
-/** A member that is `leaving` takes no writes, and still hands on those that it took. The order is the format. */
+/** A `leaving` member accepts no writes, but still replicates its earlier ones. Stages are encoded by index. */
 const STAGES = ['member', 'leaving', 'removed'] as const
-/** How many names a cluster may use in its life. */
+/** How many member ids a cluster may use over its lifetime. */
 export const NAMES_MAX = 256
 const NAME = /^[\w.-]{1,64}$/
 const ADDRESS = /^[ -~]{0,300}$/
@@ -34,7 +34,7 @@ export function mergeRosters(roster: Roster, other: Roster): Roster {
   }, roster)
 }
 
-/** Every heartbeat carries the roster, which rarely changes. */
+/** Caches the encoding: every heartbeat carries the roster, which rarely changes. */
 const ENCODED = new WeakMap<Roster, Uint8Array>()
 
 export function rosterBytes(roster: Roster): Uint8Array {

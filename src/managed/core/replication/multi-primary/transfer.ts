@@ -1,6 +1,6 @@
 /**
- * The whole state, for a member that lacks updates which all others have discarded. That member asks one peer, part by
- * part, and merges once it has all.
+ * State transfer, for a member that lacks updates which all peers have purged. It pulls one peer's keys chunk by chunk,
+ * and merges them into its own once it has all chunks.
  */
 import { ByteWriter } from '#core/base'
 import { covers, coversAll, numberOf } from '../../clock'
@@ -8,10 +8,10 @@ import type { Member } from './member'
 import { writeEntry, type Part, type Want } from './messages'
 import type { Peer } from './peer'
 
-/** Election timeouts without a part after which either side gives a transfer up. */
+/** Either side abandons a transfer after this many election timeouts without a chunk. */
 const PATIENCE_TIMEOUTS = 8
 
-/** The state as it was when a peer first asked. States of keys never change, so it shares them with the replica. */
+/** The state as of the peer's first request. Key states are immutable, so they are shared with the replica. */
 type Image = Pick<Part, 'transfer' | 'vector' | 'stamp' | 'entries'> & { idle: number }
 
 interface Incoming {
@@ -47,7 +47,7 @@ export class Transfers {
     if (this.#incoming) this.#ask(this.#incoming)
   }
 
-  /** Returns the peers whose state holds an update that this member needs next and that no peer can send. */
+  /** Returns the peers whose state includes an update that this member needs next and that is in no backlog. */
   #sources(): Peer[] {
     const { heard, replica } = this.#member
     return heard.filter(({ said }) =>
@@ -71,7 +71,7 @@ export class Transfers {
       config,
     } = this.#member
     const earlier = this.#images.get(peer)
-    // An image walks all keys, so a peer gets at most one in each election timeout.
+    // A snapshot visits every key, so each peer gets at most one per election timeout.
     if (from === 0 && earlier?.transfer !== transfer && earlier?.idle !== 0) {
       this.#images.set(peer, {
         transfer,
@@ -99,13 +99,13 @@ export class Transfers {
     })
   }
 
-  /** Returns true if the part has completed a state, which is now merged. */
+  /** Returns true if this chunk completed the transfer, and the state is now merged. */
   take(peer: Peer, part: Part, bytes: number): boolean {
     const { replica, config } = this.#member
     const incoming = this.#incoming
     if (incoming?.peer !== peer || incoming.transfer !== part.transfer || incoming.from !== part.from) return false
     const [first = part] = incoming.parts
-    // A very late request for the first part makes a second image under the same number.
+    // A very late request for the first chunk creates a second snapshot with the same transfer id. Do not mix them.
     if (first.stamp !== part.stamp || !coversAll(first.vector, part.vector) || !coversAll(part.vector, first.vector))
       return false
     incoming.parts.push(part)

@@ -1,4 +1,7 @@
-/** Who belongs to a group, as the configuration group holds it. */
+/**
+ * The configuration of a primary-backup or chain group, and its encoding. The configuration group, a separate Raft
+ * group in the role of Vertical Paxos's master, stores it and changes it by compare-and-swap.
+ */
 import { ByteWriter, readWhole } from '#core/base'
 import type { ReportedMember } from '#core/observation'
 
@@ -7,19 +10,19 @@ export const ROSTER_MAX = 16
 
 export interface Seat {
   readonly id: string
-  /** The number that the member drew when it started. After a restart it has another one, and so needs a new epoch. */
+  /** The incarnation: a random number chosen at process start. So a restarted member needs a new epoch. */
   readonly life: number
 }
 
 export interface Configuration {
   /**
-   * Rises by one with each change. Nobody works in epoch 0: it names the founders, and the configuration group holds
-   * nothing yet.
+   * Incremented by each change. Epoch 0 is never active: it lists the initial members before the configuration group
+   * has stored anything.
    */
   readonly epoch: number
-  /** The members that hold all that is committed, in order. The first takes writes. */
+  /** The in-sync members, which have every committed entry, in order. The first is the primary or head. */
   readonly members: readonly Seat[]
-  /** Everybody whom the operator wants. Those that are not in `members` join by themselves. */
+  /** All members that the operator has configured. Those not in `members` catch up and join automatically. */
   readonly roster: readonly { readonly id: string; readonly address: string }[]
   /** An index that was committed before this epoch. A member with a shorter log has lost data. */
   readonly committed: number
@@ -35,7 +38,7 @@ export function foundingConfiguration(claims: readonly ReportedMember[]): Config
   }
 }
 
-/** Lists the members in their order as voters, then those that are left out. */
+/** Lists the in-sync members in order, as voters, followed by the rest of the roster. */
 export function claimsOf({ members, roster }: Configuration): readonly ReportedMember[] {
   const order = [...new Set([...members, ...roster].map(({ id }) => id))]
   return order.map((id, place) => ({
@@ -55,7 +58,7 @@ export function encodeConfiguration({ epoch, members, roster, committed }: Confi
     .varint(committed).bytes
 }
 
-/** Returns null for a configuration that no group can have. */
+/** Returns null for an invalid configuration. */
 export const decodeConfiguration = (bytes: Uint8Array): Configuration | null =>
   readWhole(bytes, (reader) => {
     const epoch = reader.varint()

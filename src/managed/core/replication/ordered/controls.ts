@@ -1,5 +1,6 @@
 /**
- * What an operator asks of the first member: another roster, or another first member. Either is one new configuration.
+ * Operator requests to the primary or head: membership changes and leadership transfer. Each is validated here, and
+ * stays pending until one new configuration fulfils it.
  */
 import type { Control, ControlOutcome, MemberChange } from '../../machine'
 import { ROSTER_MAX, type Configuration } from './configuration'
@@ -12,7 +13,9 @@ const refused = (code: Extract<ControlOutcome, { kind: 'refused' }>['code'], mes
   message,
 })
 
-/** A member that is added comes on the roster only: it joins by itself. */
+/**
+ * Returns the configuration after the request. A new member enters only the roster, and joins once it has caught up.
+ */
 export function withControl(configuration: Configuration, control: Control): Configuration {
   const { members } = configuration
   if (control.kind === 'transfer-leadership')

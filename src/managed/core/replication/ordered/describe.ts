@@ -1,4 +1,4 @@
-/** This member's own word on its group. */
+/** Builds the observation that a primary-backup or chain member reports: role, epoch, log positions and lag. */
 import { unknown, type GroupObservation, type PeerObservation, type Position } from '#core/observation'
 import type { Receiver } from './epoch'
 import type { OrderedState } from './state'
@@ -34,7 +34,7 @@ export function describe(state: OrderedState): GroupObservation {
   }
 }
 
-/** The lag is that of this one link, not of all behind it. */
+/** The lag is that of this link alone, excluding members further down the chain. */
 function describeReceiver(state: OrderedState, { id, own, snapshot, counts }: Receiver): PeerObservation {
   const {
     log,

@@ -1,3 +1,4 @@
+/** The traits, options and unsupported operations of primary-backup and chain replication. */
 import { LEADER_OPTIONS, type ProtocolDescription } from '../../machine'
 
 const { snapshotAfterEntries, inflightBytesMax } = LEADER_OPTIONS

@@ -1,6 +1,6 @@
 /**
- * A member's part in one epoch. All of it is made anew with each configuration, so nothing that was said in an earlier
- * epoch counts.
+ * A member's role and replication progress within one epoch. It is rebuilt for every configuration, so no
+ * acknowledgement from an earlier epoch counts. The route `star` is primary-backup, and `line` is chain.
  */
 import { Inflights } from '#core/base'
 import { ReadRounds } from '../../log'
@@ -8,18 +8,18 @@ import type { MachineConfig, MachineLimits, SnapshotHead } from '../../machine'
 import type { ReportedMember, ReplicationRoute } from '#core/observation'
 import { claimsOf, type Configuration, type Seat } from './configuration'
 
-/** What a member knows of one to whom it sends entries. */
+/** Replication progress of a member that this one sends entries to. */
 export class Receiver {
   readonly id: string
   readonly inflights: Inflights
   next: number
   attempt = 0
-  /** Durable there and at all behind it. */
+  /** The last index that is durable at the receiver and at all its successors. */
   stored = 0
-  /** Durable there; null before its first answer. */
+  /** The last index that is durable at the receiver itself. Null before its first response. */
   own: number | null = null
   committedSent = 0
-  /** Commits and reads wait for it. False only for a joiner that still catches up. */
+  /** Whether commits and reads wait for it. False only for a joiner that is still catching up. */
   counts = true
   snapshot: { readonly head: SnapshotHead; next: number; sentAtTick: number } | null = null
 
@@ -39,7 +39,7 @@ export class Receiver {
 
 export interface Joiner extends Seat {
   readonly receiver: Receiver
-  /** A joiner catches up in laps: to what was committed when the lap began. */
+  /** A joiner catches up in rounds, each to the commit index at the start of the round. */
   lap: { readonly target: number; readonly startedAtTick: number }
 }
 
@@ -48,31 +48,33 @@ export class Epoch {
   readonly number: number
   readonly claims: readonly ReportedMember[]
   readonly first: string | null
-  /** The member that learns first what is committed. It gives reads their index, and feeds the joiners. */
+  /**
+   * The primary or the tail, which learns first what is committed. It provides read indexes and replicates to joiners.
+   */
   readonly reader: string | null
-  /** The member whose entries this one takes; null for the first. */
+  /** The member that sends entries to this one. Null for the primary or head. */
   readonly sender: string | null
   /** The other members of the configuration. */
   readonly others: readonly string[]
-  /** The others without whom this member cannot do its part. */
+  /** The members that this one depends on directly. */
   readonly partners: readonly string[]
   readonly isMember: boolean
   readonly isOnRoster: boolean
   /**
-   * A member that has not restarted since the configuration was made. After a restart it no longer knows what it sent
-   * or asked for.
+   * The configuration lists this very incarnation. A restarted member is inactive, because it no longer knows which
+   * entries and reconfiguration requests it sent.
    */
   readonly isSeated: boolean
   readonly leads: boolean
   readonly reads: boolean
-  /** Those of the joiners come last. */
+  /** Joiners come last. */
   readonly receivers: Receiver[]
   readonly joiners = new Map<string, Joiner>()
-  /** The one joiner that counts. */
+  /** The one joiner that commits and reads wait for. */
   joiner: Joiner | null = null
-  /** The log is that of the first member up to here. */
+  /** The local log matches that of the primary or head up to this index. */
   matched: number
-  /** The last `stored` that was sent; null if the sender waits for one. */
+  /** The last acknowledgement (`stored`) sent. Null if another is due. */
   reported: { readonly index: number; readonly own: number } | null = null
   readonly rounds = new ReadRounds()
   /** The newest round that each member has confirmed. */
@@ -109,7 +111,7 @@ export class Epoch {
     this.matched = committed
   }
 
-  /** True if the member works in this epoch: in its seat, or to join. */
+  /** True if the member participates in this epoch, as an active member or as a joiner. */
   get takesPart(): boolean {
     return this.isMember ? this.isSeated : this.isOnRoster
   }

@@ -1,13 +1,13 @@
 /**
- * A member that was left out comes back: the reader feeds it, then commits wait for it, and only then is the
- * configuration asked to take it in.
+ * Brings a new or excluded member into the configuration, in three steps: the primary or tail catches it up, then
+ * commits start waiting for it, and only then is a configuration that includes it proposed.
  */
 import { Receiver, type Joiner } from './epoch'
 import { answers } from './presence'
 import { probe } from './replication'
 import type { OrderedState } from './state'
 
-/** A joiner must be in touch with every member, or its joining would push another one out. */
+/** Returns the peer's incarnation if it may join. It must reach every member, or its joining would evict another. */
 function lifeIfFit(state: OrderedState, id: string): number | null {
   const alive = state.peers.get(id)?.alive
   return alive?.epoch === state.epoch.number && alive.isInTouch === 1 && answers(state, id) ? alive.life : null
@@ -17,17 +17,17 @@ export const isGone = (state: OrderedState, joiner: Joiner): boolean => lifeIfFi
 
 export const isReady = ({ log }: OrderedState, { receiver }: Joiner): boolean => receiver.stored >= log.committed
 
-/** All joiners catch up at once. One of them is taken in with each epoch. */
+/** Joiners catch up concurrently, but each epoch admits only one. */
 export function tickJoining(state: OrderedState): void {
   const { epoch, log, ticks } = state
-  // Once a joiner counts, it counts until the epoch ends: the request to take it in may take effect at any time.
+  // A required joiner stays required until the epoch ends: the proposal to admit it may take effect at any time.
   if (!epoch.reads || !state.knowsCommitted || epoch.joiner !== null) return
   for (const joiner of epoch.joiners.values()) {
     if (isGone(state, joiner)) {
       epoch.receivers.splice(epoch.receivers.indexOf(joiner.receiver), 1)
       epoch.joiners.delete(joiner.id)
     } else if (epoch.joiner === null && joiner.receiver.stored >= joiner.lap.target) {
-      // Under load a joiner is never level. After a short lap it is so near that commits can wait for it.
+      // Under load a joiner never fully catches up. After a short round it is close enough for commits to wait for it.
       joiner.receiver.counts = ticks - joiner.lap.startedAtTick <= state.config.timing.electionTicks
       joiner.lap = { target: log.committed, startedAtTick: ticks }
       if (joiner.receiver.counts) epoch.joiner = joiner

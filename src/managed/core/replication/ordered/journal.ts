@@ -1,4 +1,7 @@
-/** The log of a member together with its writes: what is still to be written, and what a finished write proves. */
+/**
+ * A member's log with its disk writes: batches what must be persisted, and advances the durable index as writes
+ * complete.
+ */
 import { present } from '#core/base'
 import { EntryLog, runsOf, type RecordMark } from '../../log'
 import type { Persist } from '../../machine'
@@ -6,7 +9,7 @@ import type { Configuration } from './configuration'
 import { encodeRecord, type Written } from './records'
 
 export interface Write {
-  /** The log is durable up to here after this write. A later cut lowers the index. */
+  /** The log is durable up to here once this write completes. A later truncation lowers it. */
   index: number
   readonly configuration: Configuration | null
   readonly startedAtTick: number
@@ -14,13 +17,12 @@ export interface Write {
 }
 
 export class Journal extends EntryLog {
-  /** The writes under way, oldest first. */
+  /** The writes in flight, oldest first. */
   readonly writes: Write[] = []
   #configuration: Configuration | null = null
   #isCut = false
   /**
-   * The commit index on disk. It is only a hint: it saves work after a restart, and shows up a member that has lost
-   * data.
+   * The commit index on disk. It is only a hint, which saves work after a restart and exposes a member that lost data.
    */
   #hint = { index: this.committed, atTick: 0, isDue: false }
 
@@ -28,7 +30,7 @@ export class Journal extends EntryLog {
     return this.hasUnpersisted || this.#isCut || this.#hint.isDue || this.#configuration !== null
   }
 
-  /** Has the commit index written by itself if no write has carried it since `tick`. */
+  /** Schedules a write of just the commit index, if no write has included it since `tick`. */
   hintIfIdleSince(tick: number): void {
     this.#hint.isDue = this.#hint.index < this.committed && this.#hint.atTick < tick
   }
@@ -66,7 +68,7 @@ export class Journal extends EntryLog {
     return { records: all.map(encodeRecord), thenSend: [], completion: write }
   }
 
-  /** The oldest write is durable. Returns the configuration in it, or null. */
+  /** Completes the oldest write. Returns the configuration that it made durable, or null. */
   written(): Configuration | null {
     const { index, configuration } = present(this.writes.shift(), 'a write that ends was begun')
     this.persistedTo(index, this.term(index) ?? 0)

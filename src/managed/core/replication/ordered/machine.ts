@@ -1,6 +1,7 @@
 /**
- * Primary-backup and chain behind the contract of all protocols. Inputs change the state; `drain` draws the
- * consequences, once for the whole turn.
+ * Primary-backup and chain replication as a `ProtocolMachine`. They differ only in the route of entries: a star around
+ * the primary, or a line from head to tail. Inputs update the state, and `drain` produces the effects once per turn.
+ * See docs/internals/protocols/primary-backup.md.
  */
 import { ok, present } from '#core/base'
 import { entryBytes, EntryLocations, type Entry } from '../../log'
@@ -68,7 +69,7 @@ export class OrderedMachine implements ProtocolMachine {
       this.#input().out.events.push({ kind: 'members-changed', members: this.members, index: state.log.committed })
   }
 
-  /** What checks of invariants look at. */
+  /** Internal state, exposed for invariant checks. */
   get inspect(): Readonly<Pick<OrderedState, 'epoch' | 'log' | 'route'>> {
     return this.#state
   }
@@ -121,7 +122,8 @@ export class OrderedMachine implements ProtocolMachine {
 
   told(configuration: Uint8Array): void {
     told(this.#input(), configuration)
-    // The configuration group may have lost its leader with the same process. It tells again as soon as it has another.
+    // The process that exited may also have led the configuration group. That group delivers the configuration again
+    // when it has a new leader, so retry now.
     askIfEnded(this.#state)
   }
 

@@ -1,27 +1,33 @@
 /**
- * What members say to each other, and its bytes: the kind, the sender's epoch, the numbers, then what else the kind
- * carries.
+ * The messages of primary-backup and chain replication. Each is encoded as its kind, the sender's epoch, its numeric
+ * fields and any payload.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readEntries, writeEntries, type Entry } from '../../log'
 import type { SnapshotHead } from '../../machine'
 
-/** The numbers of each kind. Both orders are the wire format: only ever append a kind. */
+/** The numeric fields of each kind. The order of kinds and of fields is the wire format: only append kinds. */
 const NUMBERS = {
-  /** To everybody, with each heartbeat. `hearsYou`, and `isInTouch` with all members in both directions, are 0 or 1. */
+  /**
+   * The heartbeat, sent to all peers. `life` is the sender's incarnation. Two flags are 0 or 1: `hearsYou` if it
+   * receives the recipient's messages, and `isInTouch` if it has two-way contact with all members.
+   */
   alive: ['life', 'lastIndex', 'lastEpoch', 'committed', 'hearsYou', 'isInTouch'],
-  /** `attempt` rises each time the sender goes back. */
+  /** Like Raft's AppendEntries. `attempt` increases whenever the sender resets its next index. */
   entries: ['attempt', 'previous', 'previousEpoch', 'committed'],
-  /** Durable and matched in this epoch: up to `own` here, and up to `index` at all behind this member too. */
+  /**
+   * Acknowledges entries as durable and matched in this epoch: up to `own` here, and up to `index` at all successors
+   * too.
+   */
   stored: ['index', 'own'],
-  /** The entries of `attempt` do not fit: go on after `index`. */
+  /** Rejects the entries of `attempt`, which do not match the log: resume after `index`. */
   behind: ['attempt', 'index'],
   confirm: ['round'],
   confirmed: ['round'],
   'read-request': ['id'],
   'read-response': ['id', 'index'],
   'snapshot-chunk': ['chunk'],
-  /** Of the snapshot at `index`, chunk `next` is wanted. */
+  /** Requests chunk `next` of the snapshot at `index`. */
   'snapshot-response': ['index', 'next'],
 } as const
 
@@ -42,7 +48,7 @@ const KINDS = Object.keys(NUMBERS) as readonly Kind[]
 
 export const encodeNumber = (value: number): Uint8Array => new ByteWriter().varint(value).bytes
 export const decodeNumber = (bytes: Uint8Array): number | null => readWhole(bytes, (reader) => reader.varint())
-/** Returns the epoch of the last entry in a snapshot; 0 if the head does not say. */
+/** Returns the epoch of a snapshot's last entry, or 0 if its metadata is unreadable. */
 export const epochOf = (head: SnapshotHead): number => decodeNumber(head.meta) ?? 0
 
 export function encodeMessage(message: Message): Uint8Array {

@@ -1,6 +1,6 @@
 /**
- * Who answers. Everybody on the roster sends heartbeats to everybody else, so that any member can name a configuration
- * that works.
+ * Failure detection. All members on the roster exchange heartbeats, so that any of them can propose a working
+ * configuration.
  */
 import type { Message } from './messages'
 import type { OrderedState, Peer } from './state'
@@ -8,12 +8,15 @@ import type { OrderedState, Peer } from './state'
 const isHeard = ({ ticks, config }: OrderedState, peer: Peer): boolean =>
   peer.alive !== null && ticks - peer.heardAtTick <= config.timing.electionTicks
 
-/** False after an election timeout of silence, and for a peer that stays deaf or in another epoch. */
+/**
+ * False after an election timeout without messages, and for a peer that for too long does not receive this member's
+ * messages or is in another epoch.
+ */
 export function answers(state: OrderedState, id: string): boolean {
   const peer = state.peers.get(id)
   if (peer === undefined) return id === state.config.nodeId
   if (peer.hasEnded) return false
-  // Members start one after the other: the first word may take longer.
+  // Members start at different times, so the first heartbeat gets the longer timeout.
   return (peer.alive === null || isHeard(state, peer)) && state.ticks - peer.agreedAtTick <= state.patienceTicks
 }
 
@@ -36,17 +39,17 @@ export function sendHeartbeats(state: OrderedState): void {
   for (const [id, peer] of state.peers) state.send(id, ownHeartbeat(state, isHeard(state, peer)))
 }
 
-/** A member whose disk hangs holds up every write. It falls silent, so that the others leave it out. */
+/** A stalled disk blocks every write. The member then stops sending heartbeats, so that the others exclude it. */
 export const isDiskStuck = ({ log, ticks, patienceTicks }: OrderedState): boolean =>
   ticks - (log.writes[0]?.startedAtTick ?? ticks) > patienceTicks
 
-/** The others may share the disk, so their silence meanwhile is not held against them. */
+/** Peers may share the stalled disk, so they are not suspected in the meantime. */
 export function tickStuck(state: OrderedState): void {
   state.brokenTicks++
   for (const peer of state.peers.values()) peer.heardAtTick = peer.agreedAtTick = state.ticks
 }
 
-/** Keeps a peer for everybody on the roster, and gives each time to adopt the epoch. */
+/** Updates `peers` from the roster, and gives each one time to adopt the epoch. */
 export function meetPeers(state: OrderedState): void {
   const { ticks, peers, epoch, config } = state
   const others = epoch.isOnRoster ? epoch.configuration.roster.filter(({ id }) => id !== config.nodeId) : []

@@ -1,6 +1,7 @@
 /**
- * Linearizable reads. The reader notes what is committed, and then has every other member confirm the epoch: a later
- * epoch can commit only after one of them has left this one. Any other member asks the reader for the index.
+ * Linearizable reads, like Raft's ReadIndex. The reader (primary or tail) records its commit index, then has every
+ * other member confirm the epoch. That suffices because a later epoch can commit only after one of them has left this
+ * one. Other members request the read index from the reader.
  */
 import type { ReadAnswer } from '../../machine'
 import type { Epoch } from './epoch'
@@ -10,7 +11,7 @@ import type { OrderedState } from './state'
 const isFull = (state: OrderedState): boolean =>
   state.epoch.rounds.waiting + state.remoteReads.waiting >= state.config.limits.readsWaitingMax
 
-/** A joiner that counts confirms too: it may be a member already, and even the only one. */
+/** A required joiner must confirm too: in a later epoch it may already be a member, even the only one. */
 const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner !== null ? [...others, joiner.id] : others)
 
 export function read(state: OrderedState, token: number, here: boolean): ReadAnswer {
@@ -23,7 +24,7 @@ export function read(state: OrderedState, token: number, here: boolean): ReadAns
   return { kind: 'waiting' }
 }
 
-/** All reads of a turn share one round, or one question to the reader. */
+/** All reads of a turn share one confirmation round, or one request to the reader. */
 export function serveReads(state: OrderedState): void {
   const { epoch, remoteReads } = state
   const { rounds } = epoch
@@ -78,7 +79,7 @@ export function tickReads(state: OrderedState, isHeartbeat: boolean): void {
 export function dropReads({ epoch: { rounds }, remoteReads, out }: OrderedState): void {
   const { newest } = rounds
   out.droppedReads.push(...rounds.drop())
-  // The numbers go on: a late answer must not confirm a later round.
+  // Round numbers keep increasing, so that a late response cannot confirm a later round.
   rounds.newest = newest
   remoteReads.drop(out.droppedReads)
 }

@@ -1,6 +1,6 @@
 /**
- * A message comes in. What no correct member can say is refused and counted; what is of another epoch only shows that
- * its sender lives.
+ * Validates and dispatches incoming messages. One that no correct member could send is rejected and reported. One from
+ * another epoch only shows that its sender is alive.
  */
 import { EPOCHS_RISE, frameRefused, type FrameRefusal } from '../../machine'
 import { epochOf, type Message } from './messages'
@@ -49,7 +49,7 @@ function handle(state: OrderedState, from: string, message: Exclude<Message, { k
 const unless = (isPossible: boolean, refusal: FrameRefusal = 'contradiction'): FrameRefusal | null =>
   isPossible ? null : refusal
 
-/** Returns what is wrong with a message of any epoch; null if nothing is. */
+/** The checks that apply to messages of any epoch. Returns the reason for rejection, or null. */
 function flawOf(state: OrderedState, message: Message): FrameRefusal | null {
   const { epoch } = message
   if (epoch > state.epoch.number + EPOCHS_RISE.atOnce) return 'epoch-out-of-reach'
@@ -113,7 +113,9 @@ function refusalInEpoch(state: OrderedState, from: string, message: Message): Fr
   }
 }
 
-/** A sender never takes back what is matched. The last entry that both speak of stands for all before it. */
+/**
+ * A sender never overwrites matched entries. By log matching, it is enough to compare the last entry in the overlap.
+ */
 function agreesWithMatched(
   { epoch: { matched }, log }: OrderedState,
   { previous, previousEpoch, entries }: Message<'entries'>,

@@ -1,6 +1,6 @@
 /**
- * When a member asks for a new configuration, which one it asks for, and how it adopts what the configuration group has
- * decided.
+ * Reconfiguration: when a member proposes a new configuration, which members it lists, and how it adopts the
+ * configuration group's decision.
  */
 import { decodeConfiguration, encodeConfiguration, type Configuration, type Seat } from './configuration'
 import { settleWish, withControl } from './controls'
@@ -12,7 +12,7 @@ import type { OrderedState } from './state'
 
 const NO_DATA = new Uint8Array(0)
 
-/** True if this epoch cannot commit: a member has restarted, or somebody who is waited for is silent. */
+/** True if this epoch cannot commit: a member has restarted, or a required peer is unresponsive. */
 function isBroken(state: OrderedState): boolean {
   const { isSeated, partners, joiner, configuration, number } = state.epoch
   const hasRestarted = ({ id, life }: Seat): boolean => {
@@ -28,8 +28,8 @@ function isBroken(state: OrderedState): boolean {
 }
 
 /**
- * Asks again with every heartbeat while there is a reason. Only members ask: no other is known to hold what is
- * committed.
+ * Repeats the proposal every heartbeat interval while one is needed. Only in-sync members propose, because only they
+ * are known to have all committed entries.
  */
 export function tickReconfiguration(state: OrderedState): void {
   if (state.told.epoch > state.epoch.number) return
@@ -37,7 +37,7 @@ export function tickReconfiguration(state: OrderedState): void {
   if (state.ticks - state.askedAtTick >= state.config.timing.heartbeatTicks) ask(state, state.brokenTicks > 0)
 }
 
-/** Asks without waiting for a heartbeat, if the process of a partner has just ended. */
+/** Proposes immediately if the process of a member that this one depends on has exited. */
 export function askIfEnded(state: OrderedState): void {
   const { epoch, peers, isStranded } = state
   if (
@@ -71,8 +71,8 @@ function ask(state: OrderedState, cannotCommit: boolean): void {
 }
 
 /**
- * Returns the members that answer and have lost nothing, in their new order; none while a member may still say its
- * first word.
+ * Returns the responsive members that have lost no data, in their new order. Returns none while a member's first
+ * heartbeat is still awaited.
  */
 function survivors(state: OrderedState): readonly Seat[] {
   const {
@@ -98,15 +98,17 @@ function survivors(state: OrderedState): readonly Seat[] {
     return []
   }
   if (front.isSeated) return whole
-  // More may be committed than anybody knows. So a member that has restarted stays in front only if no log is newer
-  // than its own.
+  // More may be committed than any member knows. So a restarted member stays first only if no log is more up to date.
   const first = whole.reduce((best, each) =>
     (each.lastEpoch - best.lastEpoch || each.lastIndex - best.lastIndex) > 0 ? each : best,
   )
   return [first, ...whole.filter((each) => each !== first)]
 }
 
-/** The member goes on in its epoch until the new configuration is durable, as if it had been told later. */
+/**
+ * Handles a decision of the configuration group. The member stays in its epoch until the new configuration is durable,
+ * as if the decision had arrived later.
+ */
 export function told(state: OrderedState, bytes: Uint8Array): void {
   const configuration = decodeConfiguration(bytes)
   if (configuration === null || configuration.epoch <= state.told.epoch) return
@@ -129,7 +131,8 @@ export function adopt(state: OrderedState): void {
   state.brokenTicks = 0
   state.askedAtTick = -Infinity
   if (epoch.isMember) state.incoming = null
-  // After a restart the commit index is only a hint. Such a log stays until the reader's entries replace it.
+  // An excluded member drops its uncommitted entries. After a restart the commit index is only a hint, so the log stays
+  // until the reader's entries overwrite it.
   else if (before.isSeated && knowsCommitted) log.truncate(log.committed + 1)
   if (epoch.leads) log.append({ index: log.lastIndex + 1, term, kind: 'no-op', data: NO_DATA })
   else state.loseProposals()

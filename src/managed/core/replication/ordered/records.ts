@@ -1,4 +1,4 @@
-/** What a member writes to its disk, and how it finds its log again. */
+/** The disk records of a primary-backup or chain member, and the recovery of its log from them. */
 import { ByteWriter, fail, ok, readWhole, type Result } from '#core/base'
 import {
   ENTRIES_RECORD,
@@ -19,7 +19,7 @@ export type Written =
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
   /** The entries replace all from `index` on. */
   | { readonly kind: 'entries'; readonly index: number; readonly entries: readonly Entry[] }
-  /** The log ends at `index`, or is committed at least that far. */
+  /** `cut` truncates the log after `index`. `committed` is a lower bound on the commit index. */
   | { readonly kind: 'cut' | 'committed'; readonly index: number }
 
 export function encodeRecord(written: Written): LogRecord {
@@ -81,7 +81,7 @@ export class Recovery {
     return ok()
   }
 
-  /** A snapshot of another member always lies beyond the end of the log: what conflicts with it was cut first. */
+  /** A snapshot from another member always lies beyond the end of the log: conflicting entries were truncated first. */
   snapshot(head: SnapshotHead): Result<undefined, 'corrupt'> {
     this.#snapshot = { index: head.index, term: epochOf(head) }
     if (this.#last < head.index) this.#endAt(head.index)
@@ -102,7 +102,7 @@ export class Recovery {
     return ok({ ...begin, configuration: this.#configuration, lastIndex: this.#last, committed, appliedIndex: index })
   }
 
-  /** Old records were given back, so the log may go on anywhere. `finish` checks that a snapshot covers the gap. */
+  /** After compaction the log may resume at any index. `finish` checks that a snapshot covers the gap. */
   #endAt(index: number): void {
     if (index > this.#last || index < this.#first) {
       this.#first = index + 1

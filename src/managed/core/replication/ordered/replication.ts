@@ -1,4 +1,7 @@
-/** How entries travel from the first member to all others, and how word of them comes back. */
+/**
+ * Log replication: entries flow from the primary or head to the other members, and acknowledgements flow back. An entry
+ * commits once every member has persisted it.
+ */
 import { present } from '#core/base'
 import { entryBytes, type Entry } from '../../log'
 import type { Receiver } from './epoch'
@@ -22,7 +25,10 @@ export function propose(state: OrderedState, data: Uint8Array, token: number): v
   }
 }
 
-/** Sends each receiver what it lacks. A star sends while its own disk works; a line passes on only what is durable. */
+/**
+ * Sends each receiver the entries it lacks. A primary (`star`) sends in parallel with its own disk write. A chain
+ * member (`line`) forwards only durable entries.
+ */
 export function passOn(state: OrderedState): void {
   const { log } = state
   const last = state.route === 'star' ? log.lastIndex : state.held
@@ -66,7 +72,8 @@ function send(state: OrderedState, receiver: Receiver, { message, bytes }: Batch
 }
 
 /**
- * Sends no entries: the receiver learns what is committed and says where it stands. That makes up for any lost message.
+ * Sends an empty append, which carries the commit index and makes the receiver report its position. This recovers from
+ * any lost message.
  */
 export function probe(state: OrderedState, receiver: Receiver): void {
   if (receiver.snapshot === null && receiver.next >= state.log.firstIndex)
@@ -78,7 +85,7 @@ export function tickReplication(state: OrderedState, isHeartbeat: boolean): void
   for (const receiver of epoch.receivers) {
     const mayHaveLost =
       receiver.stored < receiver.next - 1 || (state.peers.get(receiver.id)?.alive?.committed ?? 0) < log.committed
-    // In a line, word of a commit comes from behind.
+    // In a chain, members learn of commits from their successors, so only the reader announces them.
     const hasNews = epoch.reads && receiver.committedSent < log.committed
     if (hasNews || (isHeartbeat && mayHaveLost)) probe(state, receiver)
     tickSnapshot(state, receiver)
@@ -98,7 +105,7 @@ export function receiveEntries(
   const last = previous + entries.length
   for (const entry of entries) {
     if (entry.index <= epoch.matched || log.term(entry.index) === entry.term) continue
-    // Only where epochs differ: a message that is late or short cuts nothing.
+    // Truncate only on an epoch conflict: a delayed or short message must not remove entries.
     log.truncate(entry.index)
     log.append(entry)
   }
@@ -108,7 +115,7 @@ export function receiveEntries(
 }
 
 export function receiveStored(state: OrderedState, receiver: Receiver, { index, own }: Message<'stored'>): void {
-  // A member that adopts the epoch later than this one has dropped what it was sent until then.
+  // A member that adopted the epoch later than this one has dropped the entries sent before then.
   if (receiver.own === null && own < receiver.next - 1) probe(state, receiver)
   receiver.stored = Math.max(receiver.stored, index)
   receiver.own = Math.max(receiver.own ?? 0, own)
@@ -121,7 +128,8 @@ export function receiveBehind(receiver: Receiver, { attempt, index }: Message<'b
 }
 
 /**
- * Commits what all hold, and tells the sender. In a line every member can tell, since all before it hold what it holds.
+ * Commits what all members have persisted, and acknowledges it to the sender. In a chain every member can commit,
+ * because its predecessors have everything that it has.
  */
 export function commitAndReport(state: OrderedState): void {
   const { log, epoch, held } = state

@@ -1,6 +1,6 @@
 /**
- * The newest snapshot, for a receiver that lacks what the log no longer holds. One chunk is under way at a time, and
- * each answer names the next.
+ * Snapshot transfer to a receiver that needs compacted entries. One chunk is in flight at a time, and each response
+ * requests the next.
  */
 import { present } from '#core/base'
 import type { SnapshotHead } from '../../machine'

@@ -1,6 +1,6 @@
 /**
- * All that a member knows, and the effects that it has collected in this turn. The rules are in the files beside this
- * one.
+ * The state of a primary-backup or chain member, and the effects collected in the current turn. The other files in this
+ * folder implement the protocol as functions over it.
  */
 import { LogAges, RemoteReads, type LogReader } from '../../log'
 import {
@@ -25,14 +25,14 @@ import { encodeMessage, type Message } from './messages'
 import type { Found } from './records'
 
 const LIVES = 2 ** 32
-/** How many election timeouts a member waits for what takes a disk or the configuration group. */
+/** The timeout, in election timeouts, for anything that involves a disk or the configuration group. */
 const PATIENCE_TIMEOUTS = 3
 
 export interface Peer {
   heardAtTick: number
-  /** When it last said in this epoch that it hears this member, or when the epoch began. */
+  /** When it last confirmed in this epoch that it receives this member's messages, or when the epoch began. */
   agreedAtTick: number
-  /** Its process is said to have ended, and it has not spoken since. */
+  /** Its process was reported to have exited, and it has sent nothing since. */
   hasEnded: boolean
   /** Its last heartbeat; null before the first. */
   alive: Message<'alive'> | null
@@ -58,16 +58,16 @@ export class OrderedState {
   readonly ages = new LogAges()
   readonly indexes: Reach
   readonly remoteReads: RemoteReads
-  /** Everybody else on the roster. */
+  /** The other members on the roster. */
   peers = new Map<string, Peer>()
-  /** The newest configuration that was told, the newest that is durable, and the one that the member works in. */
+  /** The newest configuration received, the newest that is durable, and the epoch that the member is in. */
   told: Configuration
   durable: Configuration
   epoch: Epoch
   /** The tokens of this member's proposals by their index, and the bytes of their entries. */
   readonly proposals = new Map<number, number>()
   proposedBytes = 0
-  /** What an operator has asked for, until a configuration fulfils it. */
+  /** The operator's request, until a configuration fulfils it. */
   wish: { readonly token: number; readonly control: Control; readonly untilTick: number } | null = null
   /** Ticks for which this epoch has been unable to commit. */
   brokenTicks = 0
@@ -95,7 +95,7 @@ export class OrderedState {
     this.epoch = new Epoch(this.durable, this, this.log.committed)
   }
 
-  /** Durable here, and matched in this epoch. */
+  /** The last index that is both durable here and matched in this epoch. */
   get held(): number {
     return this.epoch.leads ? this.log.persisted : Math.min(this.epoch.matched, this.log.persisted)
   }
@@ -105,7 +105,7 @@ export class OrderedState {
     return this.log.term(this.log.committed) === this.epoch.number
   }
 
-  /** The epoch is broken and no new one comes: clients had better ask another member. */
+  /** The epoch cannot commit and no new one has arrived, so clients should try another member. */
   get isStranded(): boolean {
     return this.brokenTicks >= this.config.timing.electionTicks
   }
@@ -114,7 +114,7 @@ export class OrderedState {
     return this.epoch.leads && !this.isStranded
   }
 
-  /** Whom clients should ask; null if this member knows nobody. */
+  /** The member to redirect clients to, or null if unknown. */
   get leaderId(): string | null {
     const { first, leads, number } = this.epoch
     return number === 0 || this.isStranded || (first === this.config.nodeId && !leads) ? null : first
@@ -130,13 +130,13 @@ export class OrderedState {
     this.out.send.push({ to, kind: message.kind, bytes })
   }
 
-  /** Tells the operator, once, that this member lacks committed entries and no other member can fill it. */
+  /** Reports, once, that this member lacks committed entries and no other member can supply them. */
   tellLoss(committed: number): void {
     if (!this.#hasToldLoss) this.out.events.push({ kind: 'forgot', index: committed, lastIndex: this.log.lastIndex })
     this.#hasToldLoss = true
   }
 
-  /** Gives up the proposals that wait: their entries may or may not be committed. */
+  /** Fails the pending proposals with an unknown outcome: their entries may or may not commit. */
   loseProposals(): void {
     for (const token of this.proposals.values())
       this.out.refused.push({ token, refusal: { kind: 'unknown', why: 'leadership-lost' } })

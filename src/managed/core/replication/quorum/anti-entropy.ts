@@ -1,6 +1,6 @@
 /**
- * Anti-entropy: a member pulls from one peer after the other, and goes down the hash tree wherever their sums differ.
- * At the end of a pass it holds all that the peer held at its beginning.
+ * Anti-entropy with Merkle trees, as in Dynamo. A member pulls from each peer, descending the hash tree wherever their
+ * digests differ. After a pass it has everything that the peer had when the pass began.
  */
 import { coversAll, EMPTY_VECTOR, type Vector } from '../../clock'
 import { childrenOf, DEPTH } from './hash-tree'
@@ -10,9 +10,9 @@ import { bytesOf } from './replica'
 
 /** Election timeouts between two passes with one peer, unless this member is behind it. */
 const PASS_EVERY_TIMEOUTS = 8
-/** How many questions of one pass may be open. */
+/** The maximum number of requests in flight per pass. */
 const QUESTIONS_MAX = 8
-/** A place with at most this many keys is sent whole. */
+/** A subtree with at most this many keys is sent whole. */
 const FEW_KEYS = 4
 
 type Question = Pick<Message<'digest'>, 'place' | 'from'>
@@ -26,7 +26,7 @@ class Pass {
 export class AntiEntropy {
   readonly #member: Member
   readonly #passes = new WeakMap<Peer, Pass>()
-  /** What each peer held at the last look. Writes that were merely on their way have arrived since. */
+  /** Each peer's vector at the previous check. Writes that were merely in flight then have arrived by now. */
   readonly #heldBefore = new WeakMap<Peer, Vector>()
 
   constructor(member: Member) {

@@ -1,7 +1,7 @@
 /**
- * Carries out the requests that this member was asked, each in up to two rounds: ask R members, then store at W. The
- * coordinator merges every answer into its own replica and counts itself in both rounds: nothing that it says leaves
- * before its own disk holds it.
+ * Coordinates a client request, as in Dynamo, in up to two rounds: read from R members, then write to W. The
+ * coordinator merges every response into its own replica. It counts itself in both rounds, which is safe because none
+ * of its messages is sent before its own records are durable.
  */
 import { coversAll, EMPTY_VECTOR, join, numberOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
@@ -26,11 +26,11 @@ import type { Entry, Message, Range } from './messages'
 import { bytesOf, printOf } from './replica'
 
 /**
- * How long a round may take: this many milliseconds, and at least this many election timeouts. A write waits longer,
- * since it cannot be retried.
+ * A round times out once both `ms` and `timeouts` election timeouts have passed. A write waits longer, since it cannot
+ * be retried.
  */
 const PATIENCE = { read: { ms: 1_000, timeouts: 2 }, store: { ms: 3_000, timeouts: 3 } } as const
-/** Bytes that the open rounds may hold. */
+/** The memory limit for rounds in flight. */
 const ROUNDS_BYTES_MAX = 64 * 1024 * 1024
 
 type Scan = Extract<Query, { kind: 'scan' }>
@@ -39,7 +39,7 @@ type Answers = ReadonlyMap<string, Message<'has'>>
 interface Round {
   readonly request: StoreRequest
   readonly question: Message<'read' | 'store'>
-  /** The peers that count. */
+  /** The peers that count towards the quorum. */
   readonly heard: Set<string>
   readonly answers: Map<string, Message<'has'>>
   readonly isEnough: (members: number) => boolean
@@ -85,7 +85,7 @@ export class Coordinator {
     else this.#end(request, { kind: 'not-yet' })
   }
 
-  /** The states of an answer are merged already. */
+  /** Counts a response towards its round. The caller has already merged its entries. */
   heard(from: string, answer: Message<'has' | 'stored'>): void {
     const round = this.#rounds.get(answer.request)
     if (round?.question.kind !== (answer.kind === 'has' ? 'read' : 'store')) return
@@ -133,8 +133,8 @@ export class Coordinator {
   }
 
   /**
-   * Shows keys only as far as the pages of all who answered reach. Each key is read as by `get`; together they are of
-   * no single moment.
+   * Returns keys only as far as every responder's page reaches. Each key is read as by `get`, but the result is not a
+   * snapshot.
    */
   #scan(request: StoreRequest, scan: Scan, limit = Math.min(scan.limit, 2 ** 20) + 1): void {
     const range = {
@@ -152,7 +152,7 @@ export class Coordinator {
       const reply = this.#member.replica.keys.answer({ ...scan, to: cut ?? scan.to })
       if (cut === undefined || reply.kind !== 'pairs') this.#show(request, own.entries, answers, reply)
       else if (reply.pairs.length > 0 || reply.more) this.#show(request, own.entries, answers, { ...reply, more: true })
-      // Only deleted keys so far.
+      // The page held only tombstones, so continue with a larger one.
       else
         this.#repair(request, own.entries, answers, () => {
           this.#scan(request, { ...scan, from: cut }, Math.min(2 * limit, 2 ** 20))
@@ -172,8 +172,8 @@ export class Coordinator {
   }
 
   /**
-   * Brings members up to what was read: at the strong levels W of them before `done`, else those who answered, without
-   * waiting.
+   * Read repair. At `causal` and `strong` it writes the result back to W members before `done`. At weaker levels it
+   * updates the stale responders without waiting.
    */
   #repair(request: StoreRequest, entries: readonly Entry[], answers: Answers, done: () => void): void {
     if (entries.length === 0) return done()
@@ -191,8 +191,8 @@ export class Coordinator {
   }
 
   /**
-   * A write must follow what its level promises, and its context is believed only as far as members know of those
-   * writes.
+   * Runs a read round before the write where needed: to order the write after those that its consistency level
+   * requires, and because the client's context is trusted only once members know the writes in it.
    */
   #prepare(request: StoreRequest, write: Write): void {
     const { operation } = write
@@ -223,7 +223,7 @@ export class Coordinator {
       name,
       state: changed(before, change, { dot: { writer: id, number }, stamp: replica.clock.next(atMs), atMs, by }),
     }
-    // The number first: if a crash keeps only one of the two records, a number is skipped and none is used twice.
+    // Persist the sequence number first: a crash between the two records then skips a number, and never reuses one.
     replica.hold(position)
     replica.put(entry, atMs)
     this.#hints.add(number, name)
@@ -239,7 +239,7 @@ export class Coordinator {
     )
   }
 
-  /** Returns the writes that the keys of the range reflect here, after these answers. */
+  /** Returns the vector of writes that the local keys in the range reflect, after merging these responses. */
   #known({ from, limit }: Range, answers: Answers): Vector {
     const { holds, keys } = this.#member.replica
     return [...answers.values()].reduce(
@@ -249,8 +249,8 @@ export class Coordinator {
   }
 
   /**
-   * Asks R members, and more until the range reflects `seen` and the session. If the sets meet, R members know all that
-   * a session wrote.
+   * Reads from R members, and from more until the range reflects `seen` and the session's position. If R + W > N, any R
+   * members already have all of the session's writes.
    */
   #ask(request: StoreRequest, range: Range, seen: Vector, done: (answers: Answers) => void): void {
     const needed = this.#setsMeet ? seen : join(seen, request.after)
@@ -290,7 +290,7 @@ export class Coordinator {
   #open(round: Round): void {
     const { question } = round
     const isEnough = round.isEnough(1 + round.heard.size)
-    // A new write goes to all, however few have to confirm it.
+    // A new write is sent to all members, however small W is.
     if (!isEnough || (question.kind === 'store' && question.upTo > 0)) this.#send(round)
     if (isEnough) return round.done()
     const bytes = (question.kind === 'store' ? question.entries : []).reduce(
@@ -301,7 +301,7 @@ export class Coordinator {
     this.#rounds.set(question.request, { ...round, sinceTick: this.#member.ticks, bytes })
   }
 
-  /** A read asks those who have answered again: they may have caught up with the session. */
+  /** A read is resent even to members that have responded, since they may have caught up with the session. */
   #send({ question, heard }: Round): void {
     this.#member.send(
       [...this.#member.peers.keys()].filter((id) => question.kind === 'read' || !heard.has(id)),

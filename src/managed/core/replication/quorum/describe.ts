@@ -1,4 +1,4 @@
-/** What a member says of itself. */
+/** Builds the observation that a quorum member reports: peer lag, unreplicated writes, conflicts and tombstones. */
 import { coversAll } from '../../clock'
 import { unknown, type GroupObservation, type PeerObservation, type LeaderlessObservation } from '#core/observation'
 import type { Hints } from './hints'

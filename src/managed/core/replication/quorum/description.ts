@@ -1,3 +1,4 @@
+/** The traits and options of quorum replication, and the rules for its quorum sizes R and W. */
 import { LEADER_OPTIONS, withDefaults, type Level, type OptionValue, type ProtocolDescription } from '../../machine'
 import { CONFLICTS_OPTION } from '../keys/option'
 

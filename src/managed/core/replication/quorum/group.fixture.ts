@@ -1,3 +1,4 @@
+/** An in-memory quorum group for tests, by default with majority quorums and last-write-wins. */
 import { StoreGroup } from '../keys/group.fixture'
 import { QuorumMachine } from './machine'
 import type { QuorumOptions } from './member'

@@ -1,12 +1,13 @@
 /**
- * A hash tree over the names of keys. A place is a string of hexadecimal digits: the root has none, and a slot has
- * `DEPTH`.
+ * The Merkle tree for anti-entropy. A node is addressed by a hexadecimal prefix of the hash of a key's name: empty for
+ * the root, `DEPTH` digits for a leaf. It stores the number of keys below it and the sum of their digests, so a change
+ * updates only one path.
  */
 import { Fingerprint, OrderedKeys } from '../../statemachine'
 
 export const DEPTH = 4
 export const FAN_OUT = 16
-/** Sums and prints have 48 bits, so they add up exactly. */
+/** Digests and their sums have 48 bits, so addition is exact. */
 const SUM_END = 2 ** 48
 
 export const childrenOf = (place: string): string[] =>
@@ -15,7 +16,7 @@ const slotOf = (name: string): string => new Fingerprint().text(name).finish().t
 
 export class HashTree {
   readonly #places = new Map<string, { sum: number; keys: number }>()
-  /** Each name behind its slot. */
+  /** Each name prefixed with its leaf, so that a subtree is a contiguous range. */
   readonly #names = new OrderedKeys()
 
   sum(place: string): number {
@@ -26,7 +27,7 @@ export class HashTree {
     return this.#places.get(place)?.keys ?? 0
   }
 
-  /** Replaces the print of a key; 0 stands for no key. */
+  /** Replaces a key's digest. 0 means that the key is absent. */
   change(name: string, before: number, after: number): void {
     if (before === after) return
     const slot = slotOf(name)
@@ -41,7 +42,7 @@ export class HashTree {
     }
   }
 
-  /** The names below a place. In a slot they begin at `from`. */
+  /** Iterates over the names under a prefix. For a leaf, it starts at `from`. */
   *names(place: string, from = ''): Generator<string> {
     for (const placed of this.#names.from(place + from)) {
       if (!placed.startsWith(place)) return

@@ -1,19 +1,19 @@
 /**
- * Hinted handoff: the coordinator remembers the key of each of its writes until every peer holds it, and sends a peer
- * that is back what it missed. Hints are in memory only and never count towards W. Anti-entropy brings what they no
+ * Hinted handoff: the coordinator remembers the key of each of its writes until every peer has it, and sends a
+ * returning peer what it missed. Hints are in memory only and never count towards W. Anti-entropy repairs what they no
  * longer cover.
  */
 import type { Member, Peer } from './member'
 
 const HINTS_MAX = 65_536
-/** How many hints one message hands over. */
+/** The maximum number of hints per message. */
 const HANDOFF_HINTS_MAX = 1024
 
 export class Hints {
   readonly #member: Member
-  /** By the number of the write, in rising order. */
+  /** By the write's sequence number, ascending. */
   readonly #hints = new Map<number, { readonly name: string; readonly atTick: number }>()
-  /** The handoff to each peer that is under way. */
+  /** The handoff in flight to each peer. */
   readonly #sent = new WeakMap<Peer, { readonly upTo: number; readonly atTick: number }>()
 
   constructor(member: Member) {

@@ -1,18 +1,19 @@
 /**
- * How a member begins, and how it begins again after it lost its disk. Each disk is one life of its member, and every
- * frame names the life of its sender.
+ * First start of a quorum member, and its rebuild after losing its disk. Each disk is one incarnation of the member,
+ * and every frame carries its sender's incarnation.
  *
- * A `new` member serves once a majority knows its life. If a peer remembers another life of it, or more of its writes,
- * it has lost data and begins a later life. It is `filling` then. First every peer has to know the new life: from then
- * on each drops the frames of the old one and forgets no deletion. Then it pulls from every peer. So it holds again all
- * that it had confirmed, and knows the highest of its numbers that anybody can ever see.
+ * A `new` member serves once a majority knows its incarnation. If a peer remembers a different incarnation, or more of
+ * the member's writes, the member has lost data. It then starts a later incarnation in the stage `filling`
+ * (rebuilding). First every peer must learn the new incarnation, after which it drops frames of the old one and purges
+ * no tombstones. Then the member pulls from every peer. That restores all that it had acknowledged, and gives it the
+ * highest of its sequence numbers that any member can ever see.
  */
 import { EMPTY_VECTOR, join, numberOf } from '../../clock'
 import type { Member } from './member'
 
-/** A life is its generation times this, plus a drawn part. */
+/** An incarnation is its generation times this, plus a random part. */
 const GENERATION = 2 ** 24
-/** How many generations a life may be ahead of the one that is known. */
+/** How many generations an incarnation may be ahead of the known one. */
 const GENERATIONS_RISE_MAX = 1024
 
 const generationOf = (life: number): number => Math.floor(life / GENERATION)
@@ -32,18 +33,18 @@ export function beginAgain(member: Member, after = member.life): void {
   beginLife(member, generationOf(after) + 1)
 }
 
-/** Returns false for a life that is over. */
+/** Records a peer's incarnation. Returns false if it is superseded. */
 export function acceptLife(member: Member, id: string, life: number): boolean {
   const known = numberOf(member.replica.lives, id)
   if (life === known) return true
   if (known !== 0 && generationOf(life) <= generationOf(known)) return false
   member.replica.setLife(id, life)
-  // What is pulled counts only if no frame of an old life can arrive anywhere afterwards.
+  // A rebuild starts over: a pull counts only if no frame of an old incarnation can be accepted anywhere afterwards.
   for (const each of member.replica.stage === 'filling' ? member.peers.keys() : [id]) member.meet(each)
   return true
 }
 
-/** True if a peer that remembers this life of the member will never accept its present one. */
+/** True if a peer that remembers this incarnation of the member will never accept its current one. */
 export const isInTheWay = (member: Member, life: number): boolean =>
   life !== 0 && life !== member.life && generationOf(life) >= generationOf(member.life)
 

@@ -1,4 +1,7 @@
-/** One member of a quorum cluster: docs/internals/protocols/quorum.md. */
+/**
+ * One member of a Dynamo-style quorum group. It dispatches requests and messages to the coordinator, hinted handoff and
+ * anti-entropy, serves as a replica, and exchanges heartbeats. See docs/internals/protocols/quorum.md.
+ */
 import { coversAll, numberOf, type Vector } from '../../clock'
 import {
   frameRefused,
@@ -92,7 +95,7 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     if (message.kind === 'have') return this.#heard(peer, message)
     if (message.kind === 'digest') return this.#antiEntropy.compare(peer, message)
     if (message.kind === 'differs') return this.#antiEntropy.heard(peer, message)
-    // Until it is filled, a member counts for no read and no write.
+    // A new or rebuilding member counts towards no quorum.
     if (!member.isServing) return
     if ('entries' in message) replica.merge(message.entries, config.wallMs())
     switch (message.kind) {
@@ -117,7 +120,7 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
   #beat(): void {
     const { member } = this
     const { holds, floor, clock, lives } = member.replica
-    // A member that is being filled confirms nothing, so no floor rises meanwhile.
+    // A rebuilding member acknowledges nothing above its floor, so no peer purges tombstones meanwhile.
     const said = {
       kind: 'have',
       request: 0,
@@ -134,8 +137,8 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     warnOfClock(this.member, peer.id, have.wallMs)
     if (have.yourLife !== life) return
     if (this.member.isServing && !coversAll(replica.holds, have.floor)) return beginAgain(this.member)
-    // A write that the peer made before it held a deletion may lose to that deletion: the two have to meet before one
-    // is forgotten.
+    // A write that the peer made before it had a deletion may lose to that deletion. The two must be merged before the
+    // tombstone is purged.
     for (const { holds } of [peer.said ?? have, have])
       if (numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)) peer.settled = holds
     peer.said = have

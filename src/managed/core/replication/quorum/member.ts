@@ -1,4 +1,4 @@
-/** What the parts of one member share: its replica, what it has heard of its peers, its time and its way out. */
+/** The state shared by the components of a quorum member: replica, peers, ticks and output. */
 import { EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { StoreConfig, StoreOutput } from '../../machine'
 import type { ConflictPolicy } from '../keys'
@@ -12,18 +12,21 @@ export interface QuorumOptions extends Quorums {
   readonly isRefill?: boolean | undefined
 }
 
-/** What this member has heard from one life of another. In memory only. */
+/** What this member knows about one incarnation of a peer. In memory only. */
 export class Peer {
   readonly id: string
-  /** Null if it has said nothing yet. */
+  /** Null before its first message. */
   heardAtTick: number | null = null
-  /** Its latest heartbeat; null until one shows that it knows the present life of this member. */
+  /** Null until a heartbeat shows that the peer knows this member's current incarnation. */
   said: Message<'have'> | null = null
-  /** What it held at a time up to which this member holds all that it wrote. */
+  /**
+   * A vector that the peer reported, such that this member has all of the peer's own writes in it. Only tombstones that
+   * it covers may be purged.
+   */
   settled: Vector = EMPTY_VECTOR
   /** It holds all writes of this member up to this number. */
   upTo = 0
-  /** A pass of anti-entropy has brought all that it held. */
+  /** An anti-entropy pass with this peer has completed. */
   isPulled = false
 
   constructor(id: string) {
@@ -38,7 +41,7 @@ export class Member {
   readonly quorums: Quorums
   readonly replica: Replica
   readonly peers = new Map<string, Peer>()
-  /** Ticks until a question without an answer is asked again. */
+  /** Ticks until an unanswered request is resent. */
   readonly retryTicks: number
   ticks = 0
   #request: number
@@ -61,12 +64,12 @@ export class Member {
       },
     )
     this.retryTicks = Math.ceil(config.timing.electionTicks / 2)
-    // Drawn, so that an answer from before a restart fits no question.
+    // Start at a random id, so that a response from before a restart matches no request.
     this.#request = config.random.integer(0, 2 ** 24) * 2 ** 24
     for (const { id } of config.members) if (id !== this.id) this.meet(id)
   }
 
-  /** The number of this member's last write. */
+  /** The sequence number of this member's last write. */
   get number(): number {
     return numberOf(this.replica.holds, this.id)
   }
@@ -79,7 +82,7 @@ export class Member {
     return this.replica.stage === 'serving'
   }
 
-  /** Forgets all that was heard from a peer. */
+  /** Discards everything known about a peer. */
   meet(id: string): void {
     this.peers.set(id, new Peer(id))
   }

@@ -1,4 +1,8 @@
-/** What members say to each other, and its binary form. Decoding is total. */
+/**
+ * The messages of quorum replication and their encoding. The request/response pairs are `read`/`has`, `store`/`stored`,
+ * and `digest`/`differs` for anti-entropy. `holds` is the version vector of the writes that the sender has. Decoding
+ * never throws.
+ */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readVector, writeVector, type Vector } from '../../clock'
 import { readKeyState, readName, writeKeyState, writeName, type KeyState } from '../keys'
@@ -23,7 +27,7 @@ export interface Page {
 }
 
 interface Bodies {
-  /** The heartbeat. `yourLife`: the life of the receiver that the sender knows; 0 for none. */
+  /** The heartbeat. `yourIncarnation` is the receiver's incarnation as the sender knows it, or 0. */
   have: { holds: Vector; floor: Vector; stamp: number; wallMs: number; yourLife: number }
   read: Range
   has: Page & { holds: Vector }
@@ -31,18 +35,21 @@ interface Bodies {
   store: { entries: readonly Entry[]; after: number; upTo: number }
   /** The sender holds all writes of the receiver up to `upTo`. */
   stored: { upTo: number }
-  /** The sums of the children of a place. For a slot there are none: its keys are asked for, from `from` on. */
+  /**
+   * The digest sums of a hash tree node's children. For a leaf there are none, and this requests its keys from `from`
+   * on.
+   */
   digest: { place: string; sums: readonly number[]; from: string }
-  /** The children that differ: the keys of the small ones, and the places of the others. */
+  /** The children that differ: the entries of small subtrees, and the prefixes of the others. */
   differs: Page & { places: readonly string[]; holds: Vector }
 }
 
-/** An answer repeats the `request` of its question; 0 if nobody waits for it. */
+/** `request` is the request id, which the response echoes. It is 0 if no response is awaited. */
 export type Message<Kind extends keyof Bodies = keyof Bodies> = {
   [Each in Kind]: Readonly<{ kind: Each; request: number } & Bodies[Each]>
 }[Kind]
 
-/** The order is the format. */
+/** Encoded by index: do not reorder. */
 const KINDS = ['have', 'read', 'has', 'store', 'stored', 'digest', 'differs'] as const
 
 export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter =>
@@ -74,7 +81,7 @@ export function encodeMessage(life: number, message: Message): Uint8Array {
   }
 }
 
-/** Returns the message with the life of its sender; null if the bytes are none. */
+/** Returns the message and its sender's incarnation, or null if the bytes are malformed. */
 export const decodeMessage = (bytes: Uint8Array): { readonly life: number; readonly message: Message } | null =>
   readWhole(bytes, (reader) => {
     const kind = KINDS[reader.byte()]

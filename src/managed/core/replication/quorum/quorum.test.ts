@@ -7,7 +7,7 @@ const ALONE = { read: 1, write: 1 }
 const keptAt = (group: Group, id: string) => group.at(id).describe().store?.kept
 
 describe('requests', () => {
-  test('a write that reached too few is unknown; once a strong read has shown it, every later one does', () => {
+  test('a write that misses its quorum is unknown; once a strong read returns it, every later one does', () => {
     const group = new Group()
     group.cutOff('n1')
     expect(group.put('n1', 'k', 'never', 'strong')).toBe('not-yet')
@@ -18,7 +18,7 @@ describe('requests', () => {
     expect(group.get('n3', 'k', 'strong')).toBe('new')
   })
 
-  test('a weak read repairs the member that answered with less', () => {
+  test('a weak read repairs a stale responder', () => {
     const group = new Group()
     group.cutOff('n3')
     group.put('n1', 'k', 'v')
@@ -87,7 +87,7 @@ describe('requests', () => {
   })
 })
 
-describe('a member that was away', () => {
+describe('a member that was offline', () => {
   test.each([
     ['hints', 'digest'],
     ['anti-entropy', 'hint'],
@@ -106,7 +106,7 @@ describe('a member that was away', () => {
     ).toEqual([0n, 0n])
   })
 
-  test('holds up the forgetting of a deletion; afterwards no late frame brings the value back, not after a snapshot either', () => {
+  test('delays the purge of a tombstone; afterwards no late frame resurrects the value, even after a snapshot', () => {
     const group = new Group()
     group.cutOff('n3')
     group.put('n1', 'k', 'old')
@@ -121,7 +121,7 @@ describe('a member that was away', () => {
     expect(group.get('n3', 'k')).toBe('not-found')
   })
 
-  test('keeps a deletion from being forgotten until its own earlier write has met it', () => {
+  test('delays the purge of a tombstone until its own earlier write is merged with it', () => {
     const group = new Group(ALONE)
     group.passes = ({ from, kind }) => from !== 'n3' || kind === 'have'
     group.put('n3', 'k', 'earlier')
@@ -136,7 +136,7 @@ describe('a member that was away', () => {
 })
 
 describe('a member that lost its disk', () => {
-  test('finds that out, counts for nothing until all others have filled it, and goes on after its last number', () => {
+  test('detects the loss, joins no quorum until it has pulled from all peers, and resumes after its last sequence number', () => {
     const group = new Group()
     group.cutOff('n3')
     group.put('n1', 'k', 'acknowledged')
@@ -150,7 +150,7 @@ describe('a member that lost its disk', () => {
     expect([group.get('n1', 'k'), group.at('n1').member.number]).toEqual(['acknowledged', 2])
   })
 
-  test('waits for the one whole holder, though a second member that is being filled has answered', () => {
+  test('waits for the only intact replica, although another rebuilding member has responded', () => {
     const group = new Group({ read: 1, write: 3 })
     group.put('n1', 'k', 'acknowledged')
     group.cutOff('n3')
@@ -176,7 +176,7 @@ describe('a member that lost its disk', () => {
     expect([group.isConverged, group.get('n2', 'k'), group.alarms.has('number-reused')]).toEqual([true, 'second', true])
   })
 
-  test('is not haunted by a late frame of its old life', () => {
+  test('has late frames of its old incarnation ignored', () => {
     const group = new Group()
     group.cutOff('n1')
     group.put('n1', 'k', 'ghost')
@@ -186,7 +186,7 @@ describe('a member that lost its disk', () => {
     expect(group.get('n2', 'k')).toBe('not-found')
   })
 
-  test('takes over the floor and the clock of deletions that are forgotten', () => {
+  test('adopts the floor and the clock of purged tombstones', () => {
     const group = new Group()
     group.aheadMs.set('n1', 3_600_000)
     group.cutOff('n3')
@@ -203,7 +203,7 @@ describe('a member that lost its disk', () => {
   })
 })
 
-describe('an impossible frame', () => {
+describe('an invalid frame', () => {
   const store = (writer: string, number: number, stamp = 1, bytes = 1): Message => ({
     kind: 'store',
     request: 0,
@@ -225,7 +225,7 @@ describe('an impossible frame', () => {
     ['index-out-of-reach', store('n2', 2 ** 52)],
     ['epoch-out-of-reach', store('n2', 1, 2 ** 53 - 1)],
     ['contradiction', store('n2', 1, 1, 7e6)],
-  ])('is refused as %s and leaves nothing behind', (refusal, message) => {
+  ])('is rejected as %s and changes no state', (refusal, message) => {
     const group = new Group()
     const before = group.at('n1').snapshot()
     group.at('n1').receive('n2', encodeMessage(group.at('n2').member.life, message))
@@ -234,7 +234,7 @@ describe('an impossible frame', () => {
     expect(group.alarms.has('unknown-member')).toBe(refusal === 'unknown-member')
   })
 
-  test('is not what a member says whose clock is beyond the last year that counts', () => {
+  test('is not sent by a member whose wall clock is beyond the cap', () => {
     const group = new Group()
     group.aheadMs.set('n1', 8e12)
     group.cutOff('n1')
@@ -244,7 +244,7 @@ describe('an impossible frame', () => {
     expect([group.get('n2', 'k'), group.events]).toEqual(['second', []])
   })
 
-  test('that invents writes of a third member does not swallow its later ones', () => {
+  test('that invents writes of a third member does not mask its later ones', () => {
     const group = new Group()
     group.at('n1').receive('n2', encodeMessage(group.at('n2').member.life, store('n3', 1_000)))
     group.wait(100)

@@ -1,4 +1,4 @@
-/** What no correct member says. */
+/** Validates incoming quorum messages, and rejects those that no correct member could have sent. */
 import { coversAll, HybridClock, numberOf, type Vector } from '../../clock'
 import { INDEXES_RISE, type FrameRefusal } from '../../machine'
 import { highestStamp, merge } from '../keys'
@@ -7,12 +7,12 @@ import type { Member } from './member'
 import type { Message } from './messages'
 import { bytesOf } from './replica'
 
-/** More than seven members can fill one key with, and less than a record or a frame holds. */
+/** Larger than seven members can make one key, and smaller than the limit of a record or frame. */
 const STATE_BYTES_MAX = 6 * 1024 * 1024
-/** How far a stamp may be ahead of the last wall time that counts, or of this member's clock. */
+/** How far a timestamp may exceed the cap on wall time, or this member's clock. */
 const STAMPS_RISE_MAX = 2 ** 32
 
-/** Returns every claim of a message about the numbers of writes. */
+/** Returns all sequence numbers that a message mentions, as vectors. */
 export function vectorsOf(message: Message, from: string, to: string): readonly Vector[] {
   const vectors = 'entries' in message ? message.entries.map(({ state }) => state.context) : []
   if ('holds' in message) vectors.push(message.holds)

@@ -1,6 +1,6 @@
 /**
- * What one member keeps on its disk. Every change writes its record here, and a record is replayed by the code that
- * made the change.
+ * The durable state of a quorum member. Every change writes a log record, which is replayed by the same code that made
+ * the change.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 import {
@@ -20,23 +20,23 @@ import { highestStamp, isIn, Keys, merge, NO_STATE, readName, writeName, type Ke
 import { HashTree } from './hash-tree'
 import { readEntry, writeEntry, type Entry, type Page, type Range } from './messages'
 
-/** These numbers are the format. */
+/** Record types of the disk format. `forgotten` purges tombstones, and `lives` stores the incarnations. */
 export const RECORDS = { state: 1, holds: 2, forgotten: 3, lives: 4 } as const
-/** The order is the format. `new` and `filling` members answer no request: see lives.ts. */
+/** Encoded by index. `new` and `filling` (rebuilding) members serve no requests: see incarnations.ts. */
 const STAGES = ['new', 'filling', 'serving'] as const
 export type Stage = (typeof STAGES)[number]
 
-/** How many deleted keys are looked at in one step of forgetting. */
+/** The maximum number of tombstones purged at a time. */
 const FORGET_KEYS_MAX = 1024
-/** What a version weighs beside its value, at most. */
+/** An upper bound on the size of a version without its value. */
 const VERSION_BYTES = 128
 
 export const bytesOf = ({ name, state }: Entry): number =>
   state.versions.reduce((sum, { value }) => sum + VERSION_BYTES + (value?.length ?? 0), VERSION_BYTES + name.length)
 
 /**
- * Equal for states that reflect the same writes; 0 for no state. A removal from a set leaves no version, so the context
- * of a set counts too.
+ * A key's 48-bit digest for the hash tree: equal for states that reflect the same writes, and 0 for no state. Removing
+ * a set element leaves no version, so a set's context is hashed too.
  */
 export function printOf(name: string, state: KeyState): number {
   if (state === NO_STATE) return 0
@@ -50,17 +50,17 @@ export class Replica {
   readonly keys: Keys
   readonly tree = new HashTree()
   /**
-   * Above every stamp that was ever here, so a new write also wins over a deletion that is forgotten here and not
+   * Has observed every timestamp ever stored here, so a new write also beats a tombstone that is purged here but not
    * elsewhere.
    */
   readonly clock = new HybridClock()
   /** The keys reflect every write that this vector covers. */
   holds = EMPTY_VECTOR
-  /** The highest number of each writer in any state that was here. */
+  /** The highest sequence number of each writer in any state ever stored here. */
   highest = EMPTY_VECTOR
-  /** Covers the forgotten keys. Every member holds all that it covers. */
+  /** The causal context that replaces all purged tombstones. Every member has the writes that it covers. */
   floor = EMPTY_VECTOR
-  /** The life of each member, this one included. */
+  /** The incarnation of each member, including this one. */
   lives = EMPTY_VECTOR
   stage: Stage = 'new'
   readonly #onReused: (writer: string) => void
@@ -73,8 +73,8 @@ export class Replica {
   }
 
   /**
-   * Returns the state that a change builds on. A key that is not here has seen all below the floor, so a late message
-   * cannot bring it back.
+   * Returns the state that a change builds on. An absent key has the floor as its context, so a late message cannot
+   * resurrect it.
    */
   base(name: string): KeyState {
     const state = this.keys.get(name)
@@ -90,8 +90,8 @@ export class Replica {
   }
 
   /**
-   * A member that was started on an old copy of its folder may have given one dot to two writes. All keep the later
-   * one, so they converge.
+   * A member started on a stale copy of its directory may have used one dot for two writes. Every member picks the
+   * later one, so that they converge.
    */
   #withLaterTwins(own: KeyState, other: KeyState): KeyState {
     const others = new Map(other.versions.map((version) => [dotText(version.dot), version]))
@@ -114,7 +114,7 @@ export class Replica {
     this.#write({ type: RECORDS.holds, payload: writeVector(new ByteWriter(), vector).bytes })
   }
 
-  /** Forgets the oldest deleted keys, as far as `stable` covers them. */
+  /** Purges the oldest tombstones, as far as `stable` covers them. */
   forget(stable: Vector): void {
     const names: string[] = []
     for (const name of this.keys.gone) {
@@ -178,7 +178,7 @@ export class Replica {
     this.keys.save(this.#writeLives(out, this.lives, this.stage))
   }
 
-  /** Fills an empty replica. */
+  /** Loads a snapshot. The replica must be empty. */
   load(reader: ByteReader): void {
     this.holds = readVector(reader)
     this.highest = readVector(reader)

@@ -1,6 +1,6 @@
 /**
- * Where a client takes the slots to be: the newest table that it has seen, and what groups have said since. Both may be
- * wrong; only the owner answers.
+ * A client's routing cache: the newest shard table that it has seen, and the redirects received since. Stale entries
+ * are safe, because only a slot's owner serves it.
  */
 import type { ShardTable } from '#core/observation'
 import { ask, CONFIGURATION_GROUP, pause, type Procedure, type Reach } from '../procedure'
@@ -9,7 +9,7 @@ import { decodeTable, TABLE_QUERY } from '../table-codec'
 import { failed, NONSENSE, ROUTER_LIMITS, type Failed } from './types'
 
 export class Directory {
-  /** Null until a member has answered. */
+  /** Null until the first successful fetch. */
   table: ShardTable | null = null
   readonly #reach: Reach
   readonly #hints = new Map<number, number>()
@@ -31,7 +31,7 @@ export class Directory {
     return this.table
   }
 
-  /** Asks any member, so it needs no majority of the configuration group. */
+  /** Reads from any member, so it works without a majority of the configuration group. */
   *refresh(withinMs: number = ROUTER_LIMITS.refreshMs): Procedure<void> {
     yield* this.#look(withinMs)
   }
@@ -41,8 +41,8 @@ export class Directory {
   }
 
   /**
-   * Notes where a group sent the client. Null: the group was silent. The table decides unless the hint names a group
-   * that may exist.
+   * Follows a redirect to the group `hint`. If there was no response (null), or that group cannot exist, it refreshes
+   * the table and uses that instead.
    */
   *follow(slot: number, hint: number | null): Procedure<void> {
     const { table } = this

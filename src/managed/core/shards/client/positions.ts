@@ -1,11 +1,11 @@
 /**
- * The position of a session in a sharded cluster: a vector with an index for each group, and a mark for each slot and
- * group in which the session wrote.
+ * A session's position in a sharded cluster, for read-your-writes: a vector with a log index for each group, and a
+ * marker for each slot and group that the session wrote to.
  *
- * A replica that has reached the session's index and owns a slot holds all that the session wrote to it in that group.
- * It may still lack what the session wrote in another group: it may not have heard yet that the slot left, or that it
- * left and came back. So a slot that the session wrote elsewhere is read as strong. This needs no table, so an old
- * table cannot mislead it.
+ * A replica that has reached the session's index and owns a slot has all of the session's writes to it in that group.
+ * It may still lack writes made in another group, if it has not yet learned that the slot moved away, or moved away and
+ * back. So a slot that the session wrote elsewhere is read at the level `strong`. This does not use the shard table, so
+ * a stale table cannot break it.
  */
 import type { Demand, Position, Standing } from '../../machine'
 import { CONFIGURATION_GROUP } from '../procedure'
@@ -19,8 +19,8 @@ const namesOf = (position: Position | null): ReadonlyMap<string, number> =>
 const markOf = (slot: number, group: number): [string, number] => [`slot ${slot} in ${group}`, 1]
 
 /**
- * Returns the position in each group. Of two lineages it keeps the first, so that the group goes on refusing the
- * session.
+ * Returns the position in each group. If a group appears with two lineages (histories), the first wins, so that the
+ * group keeps rejecting the session.
  */
 export function groupPositions(position: Position | null): ReadonlyMap<number, Position> {
   const positions = new Map<number, Position>()
@@ -31,7 +31,7 @@ export function groupPositions(position: Position | null): ReadonlyMap<number, P
   return positions
 }
 
-/** Returns the slots that `group` must not answer for at the level of `demand`. */
+/** Returns the slots that the session wrote in other groups, which `group` must not serve at read-your-writes. */
 export function writtenElsewhere(demand: Demand | undefined, group: number): ReadonlySet<number> {
   const slots = new Set<number>()
   if (demand?.level !== 'read-your-writes') return slots
@@ -43,14 +43,14 @@ export function writtenElsewhere(demand: Demand | undefined, group: number): Rea
 }
 
 /**
- * Returns what to demand of one group. `causal` becomes `strong`: a position in one group says nothing about the
- * others.
+ * Returns the consistency requirement for one group. `causal` becomes `strong`, because a position in one group implies
+ * nothing about the others.
  */
 export function demandAt({ level, after }: Demand, group: number, isStrong: boolean): Demand {
   return { level: isStrong || level === 'causal' ? 'strong' : level, after: groupPositions(after).get(group) ?? null }
 }
 
-/** Joins what groups said of their states. `written`: the slot that the request wrote. */
+/** Combines the positions and staleness that groups reported. `written` is the slot that the request wrote. */
 export function standingOf(
   parts: readonly { readonly group: number; readonly standing?: Standing | undefined }[],
   written: number | null = null,

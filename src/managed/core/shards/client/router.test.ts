@@ -14,10 +14,10 @@ import type { Routed, Wish } from './types'
 
 const KEYS = Array.from({ length: 40 }, (_, at) => `k${String(at).padStart(2, '0')}`)
 
-/** A cluster whose groups tell their positions, may have a follower that is stuck, and may lose answers. */
+/** A router and a cluster whose groups report their positions, and may have a stalled follower or lose responses. */
 class Shop {
   readonly cluster: MemoryCluster
-  /** What happens to a request instead of the usual. */
+  /** Intercepts each request. By default it is sent unchanged. */
   meddle: (ask: Ask, send: (done: (answer: Answer) => void) => void, done: (answer: Answer) => void) => void = (
     _,
     send,
@@ -88,7 +88,7 @@ class Shop {
     this.#followers.set(group, { machine, index: this.#indexOf(group) })
   }
 
-  /** Moves the slot of the key at once, beside whatever else runs. */
+  /** Starts moving the key's slot in the background. */
   startMove(key: string, to: number): readonly unknown[] {
     expect(
       this.cluster.change({ kind: 'move', after: this.cluster.table.plan.id, slots: String(slotOf(key)), to }),
@@ -120,7 +120,7 @@ class Shop {
     return routed
   }
 
-  /** Returns the text, or what came in its place. */
+  /** Returns the value, or else the error code or the kind of the reply. */
   get(key: string, level?: Level, session = new SessionPositions()): string | null {
     const routed = this.finish(
       this.router.query({ kind: 'get', key }, this.wish({ demand: level && session.demand(level) })),
@@ -146,7 +146,7 @@ const keysIn = (routed: Routed): readonly string[] =>
 const isWrite = ({ payload }: Ask): boolean => ['operate', 'once'].includes(decodeCommand(payload)?.kind ?? '')
 
 describe('a write', () => {
-  it.each(['operate', 'once'] as const)('whose answer is lost while its slot moves is applied once (%s)', (way) => {
+  it.each(['operate', 'once'] as const)('whose response is lost while its slot moves is applied once (%s)', (way) => {
     const shop = new Shop()
     const key = shop.keyIn(1)
     shop.meddle = (ask, send, done) => {
@@ -185,7 +185,7 @@ describe('a write', () => {
     expect(shop.cluster.groupOfKey(key)).toBe(3)
   })
 
-  it('stays unknown if its group never answers, and goes nowhere else', () => {
+  it('stays unknown if its group never responds, and is not sent to another group', () => {
     const shop = new Shop()
     const key = shop.keyIn(1)
     shop.put(key, 'old')
@@ -210,7 +210,7 @@ describe('a write', () => {
   })
 })
 
-it('a lost group costs its own keys, and a lost configuration group only the locks', () => {
+it('losing a group affects only its keys, and losing the configuration group only the locks', () => {
   const shop = new Shop()
   shop.cluster.down.add(0).add(2)
   expect(shop.put(shop.keyIn(1), 'a')).toMatchObject({ reply: { kind: 'done' } })
@@ -228,7 +228,7 @@ it('a lost group costs its own keys, and a lost configuration group only the loc
   })
 })
 
-it('a key of a transaction in doubt is waited for, and then told as locked with its id', () => {
+it('a request waits for a key of an in-doubt transaction, then fails as locked with its id', () => {
   const shop = new Shop()
   const keys = [shop.keyIn(1), shop.keyIn(2)] as const
   shop.meddle = (ask, send, done) => {
@@ -266,7 +266,7 @@ it('transactions that need a lost group lock the keys of the others only once', 
   expect(transfer().kind).toBe('committed')
 })
 
-it('an outcome leaves with the next request to its group, or alone if none follows', () => {
+it('a decision is sent with the next request to its group, or alone if none follows', () => {
   const shop = new Shop()
   const both = transaction({ write: [put(shop.keyIn(1), 'x'), put(shop.keyIn(2), 'x')] })
   const moments = new Map<number, string[]>()
@@ -382,7 +382,7 @@ describe('a scan', () => {
     prepare(0)
     prepare(1)
     expect(shop.scan()).toMatchObject({ code: 'locked', transaction: '1-0-0' })
-    // Whenever the group has answered, one transaction ends and another begins: it is never without a lock.
+    // After each request one transaction ends and another begins, so the group always holds a lock.
     let ended = 0
     shop.cluster.onAsked = ({ group }) => {
       if (group !== 2) return

@@ -1,4 +1,7 @@
-/** The client of a sharded cluster. Any number of its procedures may run at once. */
+/**
+ * The client of a sharded cluster. It routes each request to the group that owns the key's slot, follows redirects, and
+ * retries with backoff. Any number of its procedures may run concurrently.
+ */
 import type { ShardTable } from '#core/observation'
 import { encodeQuery, keysOf, type Query, type SingleOperation, type Transaction } from '../../statemachine'
 import { backoff } from '#core/base'
@@ -49,7 +52,7 @@ export class Router {
     return this.#directory.current(untilMs)
   }
 
-  /** Reads the table again, if a member answers soon. */
+  /** Refetches the table, with a short timeout. */
   refresh(): Procedure<void> {
     return this.#directory.refresh()
   }
@@ -78,13 +81,13 @@ export class Router {
     )
   }
 
-  /** All or nothing, over any groups. */
+  /** Runs an atomic transaction across any number of groups. */
   *transact(transaction: Transaction, untilMs: number): Procedure<TransactionOutcome> {
     const table = yield* this.#directory.current(untilMs)
     return 'kind' in table ? table : yield* transactAcross(transaction, this.#routes(table), untilMs)
   }
 
-  /** Begins the saga once, and waits for its end. */
+  /** Starts the saga once, and waits until it finishes. */
   *saga(saga: Saga, untilMs: number, onProgress?: (progress: SagaProgress) => void): Procedure<SagaOutcome> {
     const table = yield* this.#directory.current(untilMs)
     return 'kind' in table ? table : yield* runSaga(saga, this.#routes(table), untilMs, onProgress)
@@ -108,7 +111,7 @@ export class Router {
     }
   }
 
-  /** Tries one group until it answers, or no longer owns the first key. */
+  /** Retries at one group until it responds, or no longer owns the first key. */
   *#onceAt(group: number, operation: SingleOperation, untilMs: number): Procedure<Routed> {
     const [directory, reach] = [this.#directory, this.#reach]
     const slot = slotOf(operation.kind === 'transact' ? (keysOf(operation.transaction)[0] ?? '') : operation.key)
@@ -127,8 +130,8 @@ export class Router {
   }
 
   /**
-   * Sends attempts until the owner of the slot answers. Another attempt follows only one that certainly had no effect.
-   * Slot null: the configuration group.
+   * Retries until the slot's owner responds, but only after attempts that certainly had no effect. A null slot
+   * addresses the configuration group.
    */
   *#route(
     slot: number | null,
@@ -137,7 +140,7 @@ export class Router {
     send: (attempt: Attempt) => Procedure<Routed>,
   ): Procedure<Routed> {
     const [directory, reach] = [this.#directory, this.#reach]
-    // A try that is cut short after `moved` or `locked` would end as unknown.
+    // Extended after `moved` or `locked`: a retry that the deadline cut short would have an unknown outcome.
     let { untilMs } = wish
     for (let tries = 0, silences = 0; ; tries++) {
       const table = yield* directory.current(untilMs)

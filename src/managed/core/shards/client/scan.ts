@@ -1,6 +1,6 @@
 /**
- * A scan over all groups. Each group answers at a moment of its own, and says which slots it owned then. Every slot is
- * taken from exactly one answer, so a slot that moves meanwhile is neither lost nor doubled.
+ * A scatter-gather scan over all groups. Each group responds at a different time, and reports which slots it owned
+ * then. Every slot is taken from exactly one response, so a slot that moves meanwhile is neither missed nor duplicated.
  */
 import type { ShardTable } from '#core/observation'
 import type { Pair, Query } from '../../statemachine'
@@ -27,7 +27,7 @@ import { askOf, attemptOf, notHeld, type Attempt } from './writes'
 
 type ScanQuery = Extract<Query, { kind: 'scan' }>
 
-/** What one group answered. */
+/** One group's response. */
 interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
   readonly group: number
   readonly slots: readonly number[]
@@ -37,9 +37,9 @@ interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
 }
 
 /**
- * By group and level: the transactions that were prepared there when the group first answered `locked`. The scan waits
- * only for these, or else a steady load would keep it waiting for ever. One that the group prepares later was not
- * committed when the scan began.
+ * By group and consistency level: the transactions that were prepared when the group first replied `locked`. The scan
+ * waits only for these, or a steady load would starve it. A transaction prepared later was not committed when the scan
+ * began.
  */
 type Awaited = Map<string, readonly string[]>
 
@@ -90,7 +90,7 @@ function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: bool
   return [...new Set([...[...slots].map((slot) => ownerOf(table, slot)), ...moving.map(({ to }) => to)])]
 }
 
-/** Asks until every slot is answered for, or the time is over. */
+/** Queries groups until every slot is covered, or the deadline passes. */
 function* gather(
   query: ScanQuery,
   wish: Wish,
@@ -170,7 +170,7 @@ export function* scanAll(query: ScanQuery, wish: Wish, directory: Directory, rea
         by: [...new Set(parts.flatMap(({ by }) => by))],
         standing: standingOf(parts),
       }
-    // A whole page was of slots that another answer covers.
+    // The whole page belonged to slots that another response covers, so fetch the next.
     from = `${until}\0`
   }
 }

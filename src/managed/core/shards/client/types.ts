@@ -1,18 +1,20 @@
+/** The shard router's limits, request options and results. */
 import type { Demand, Standing } from '../../machine'
 import type { Reply } from '../../statemachine'
 import { backoff } from '#core/base'
 
 export const ROUTER_LIMITS = {
   /**
-   * How long a group may be silent before the table is read again: the group may have ended. It doubles with each try.
+   * The timeout of one attempt, after which the table is refetched in case the group was removed. It doubles with each
+   * retry.
    */
   tryMs: 1_000,
   /** A table of this age is read again before it is used. A request waits for that at most `refreshMs`. */
   tableAgeMsMax: 1_000,
   refreshMs: 50,
   /**
-   * The pause before a request is sent again doubles from the first of these. A hand-over takes two commits, a lock may
-   * stay for long.
+   * The retry backoff doubles from `pauseMsMin`. Its cap is lower after `moved`: a handover takes two commits, while a
+   * lock may be held for long.
    */
   pauseMsMin: 2,
   movedPauseMsMax: 20,
@@ -21,17 +23,20 @@ export const ROUTER_LIMITS = {
   quickTriesMax: 20,
   /** A session that was idle for longer is left to expire. Members end sessions after twice this time. */
   sessionIdleMsMax: 15_000,
-  /** How often a session is opened again because the group named a later place to begin at. */
+  /** The maximum number of attempts to open a session when the group replies `open-after`. */
   opensMax: 3,
 } as const
 
-/** How a client wants one request to be carried out. */
+/** The options of one routed request. */
 export interface Wish {
-  /** By the clock of the reach. A try that follows `moved` or `locked` may end up to `tryMs` later. */
+  /** The deadline, on the environment's clock. A retry after `moved` or `locked` may end up to `tryMs` later. */
   readonly untilMs: number
-  /** Its position is one that the router gave out. Left out: strong, and the answer has no standing. */
+  /**
+   * The consistency level, and a session position that the router returned. If omitted, the level is strong and the
+   * response has no position.
+   */
   readonly demand?: Demand | undefined
-  /** The only member to ask. */
+  /** Sends the request to this member only. */
   readonly member?: string | undefined
 }
 
@@ -51,7 +56,7 @@ export interface Failed {
   readonly message: string
   /** With the code `locked`: the transaction that holds the key. */
   readonly transaction?: string
-  /** Of a scan: what the other groups hold, and the groups that did not answer. */
+  /** For a scan: the results of the groups that responded, and the groups that did not. */
   readonly partial?: { readonly page: Extract<Reply, { kind: 'pairs' }>; readonly silent: readonly number[] }
 }
 
@@ -64,7 +69,7 @@ export const locked = (transaction: string): Failed => ({
   transaction,
 })
 
-/** Refusals that another try would get again. */
+/** Errors that a retry would not fix. */
 const FINAL = new Set(['too-large', 'closed', 'refused', 'malformed', 'other-lineage', 'level-refused'])
 export const isFinal = ({ code }: Failed, { member }: Wish): boolean =>
   FINAL.has(code) || (member !== undefined && (code === 'not-leader' || code === 'no-data'))

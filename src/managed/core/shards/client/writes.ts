@@ -1,7 +1,7 @@
 /**
- * One attempt of a write at one group, which takes effect at most once there. An attempt that went unanswered is
- * repeated at the same group until the end: only that group's own answer, `moved` included, proves that it did not
- * apply the write.
+ * Sends a write to one group, where it takes effect at most once, and pools the sessions for that. An unanswered write
+ * is retried at the same group until the deadline: only that group's own reply, which may be `moved`, can prove that it
+ * did not apply the write.
  */
 import type { ShardTable } from '#core/observation'
 import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
@@ -12,12 +12,12 @@ import { failed, NONSENSE, ROUTER_LIMITS, type Failed, type Routed, type Wish } 
 
 /** Where one attempt goes, and how long it may take. */
 export interface Attempt extends Pick<Ask, 'group' | 'demand' | 'member'> {
-  /** How long to wait for a group that has certainly not got the request. */
+  /** The timeout while the group has certainly not received the request. */
   readonly withinMs: number
   readonly untilMs: number
 }
 
-/** It carries one write at a time. */
+/** A pooled session. It has at most one write in flight. */
 interface Session {
   readonly clientId: string
   sequence: number
@@ -26,7 +26,7 @@ interface Session {
 
 const PLACE = encodeQuery({ kind: 'place' })
 
-/** Adds what the client wishes. `isStrong`: the group is asked at `strong`, whatever the level. */
+/** Adds the request's options to an attempt. `isStrong` overrides the level with `strong`. */
 export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: boolean): Attempt {
   if (demand === undefined && member === undefined) return attempt
   return {
@@ -42,14 +42,14 @@ export function askOf({ group, demand, member }: Attempt, kind: Ask['kind'], pay
     : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
 }
 
-/** Refuses a request for one member that has no replica of the group. */
+/** Fails a request that is pinned to a member without a replica of the group. */
 export function notHeld(table: ShardTable, group: number, { member }: Wish): Failed | null {
   const entry = member === undefined ? undefined : groupOf(table, group)
   if (member === undefined || entry === undefined || membersOf(entry).includes(member)) return null
   return failed('no-data', `${member} is no member of group ${group}. Its members are ${entry.members.join(', ')}.`)
 }
 
-/** Returns the outcome of a request that changes no data. */
+/** Decodes the response to a request that changes no data, for which an unknown outcome is a plain failure. */
 export function harmless(answer: Answer, group: number): Exclude<Routed, { kind: 'unknown' }> {
   if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
   const reply = decodeReply(answer.reply)
@@ -78,7 +78,7 @@ export function* openSessionAt(group: number, clientId: string, withinMs: number
 
 export class Writes {
   readonly #reach: Reach
-  /** The idle sessions of each group, the one that was used last at the end. */
+  /** The idle sessions of each group, most recently used last. */
   readonly #idle = new Map<number, Session[]>()
   #sweptMs = 0
 

@@ -1,4 +1,4 @@
-/** How the procedures of a move speak to groups. Each call is one attempt, and gives null if the group stays silent. */
+/** The remote calls of a slot move. Each makes one attempt, and returns null if the group does not respond. */
 import type { Move, ShardTable } from '#core/observation'
 import { ask, CONFIGURATION_GROUP, type Ask, type Procedure } from '../procedure'
 import { covers } from '#core/observation/slots'
@@ -50,13 +50,13 @@ export class Calls {
     return reply && decodeStatus(reply)
   }
 
-  /** Also gives null if the group does not send that move. */
+  /** Also returns null if the group is not the source of that move. */
   *page(group: number, request: PageRequest): Procedure<Page | null> {
     const reply = yield* this.#ask(group, 'read', encodePageRequest(request))
     return reply && decodePage(reply)
   }
 
-  /** Returns the status of the group after it has taken up what the table says of it. */
+  /** Makes the group adopt the table's slot assignment if that is newer, and returns its status. */
   *settle(group: number, table: ShardTable): Procedure<ShardStatus | null> {
     const entry = groupOf(table, group)
     const status = yield* this.status(group)
@@ -65,14 +65,14 @@ export class Calls {
       : status
   }
 
-  /** Makes the group forget its leftovers, piece by piece. */
+  /** Makes the group delete, in batches, the entries of slots that it does not own. */
   *forget(group: number, known: ShardStatus | null): Procedure<ShardStatus | null> {
     let status = known
     while (status?.hasLeftovers === true) status = yield* this.step(group, { kind: 'forget' })
     return status
   }
 
-  /** Reports a group that is ahead of the table. Returns whether it is. */
+  /** Notifies the configuration group if this group's version is ahead of the table. Returns whether it is. */
   *reportIfAhead(group: number, { version, slots, lastMoveId }: ShardStatus, table: ShardTable): Procedure<boolean> {
     if (version <= (groupOf(table, group)?.version ?? Infinity)) return false
     yield* this.change({ kind: 'ahead', group, groupVersion: version, slots, lastMoveId })
@@ -80,15 +80,15 @@ export class Calls {
   }
 
   /**
-   * The target refuses first: a source that thawed before could find that the target owns the slots too. Null while the
-   * outcome is open.
+   * Rolls a move back. The target must refuse the slots before the source thaws, or both could own them. Returns
+   * `arrived` if the target owns them already, `taken-back` after a rollback, and null if undecided.
    */
   *takeBack({ id, slots, from, to }: Route): Procedure<'arrived' | 'taken-back' | null> {
     const target = yield* this.step(to, { kind: 'refuse', id })
     if (target && covers(target.slots, slots)) return 'arrived'
     const source = yield* this.step(from, { kind: 'thaw', id, isRefused: target !== null })
     yield* this.forget(to, target)
-    // A silent target cannot own what its source has never frozen, and now never will.
+    // An unreachable target cannot own slots that the source never froze, and now never will.
     return target !== null || (source !== null && covers(source.slots, slots)) ? 'taken-back' : null
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The objects of a group by slot: the names of their entries in order, with count, size and sum of fingerprints. A
- * write costs only itself.
+ * Indexes a group's data by slot, for moves. Each slot has its sorted entry names (see names.ts), their count and size,
+ * and the sum of their digests. Every write updates the index incrementally.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import {
@@ -17,7 +17,7 @@ import type { SlotSize } from '../shard-queries'
 import { slotOf, SLOTS } from '#core/observation/slots'
 import { addressOf, nameOf, type Address } from './names'
 
-/** Two groups hold the same in some slots if their totals are equal. */
+/** A checksum of some slots. Two groups have the same data in them if their totals are equal. */
 export interface Total extends Print {
   readonly count: number
 }
@@ -43,7 +43,7 @@ export class Holdings {
   readonly #objects: Objects
   readonly #onChanged: (slot: number, name: string) => void
   readonly #slots = new Array<Slot | undefined>(SLOTS).fill(undefined)
-  /** The highest number of any item so far. A new queue begins above it, so a name never means two items. */
+  /** The highest queue item number so far. A new queue starts above it, so an entry name is never reused. */
   #lastItem = 0
 
   constructor(objects: Objects, onChanged: (slot: number, name: string) => void) {
@@ -51,7 +51,7 @@ export class Holdings {
     this.#onChanged = onChanged
   }
 
-  /** Returns a view, good until the next change. Null if there is no such entry. */
+  /** Returns a view, valid until the next change, or null if there is no such entry. */
   read(address: Address): Uint8Array | null {
     const { pairs, counters, queues, sets } = this.#objects
     const { key } = address
@@ -114,7 +114,7 @@ export class Holdings {
     if (slot.count === 0) this.#slots[at] = undefined
   }
 
-  /** Makes the entry hold `value`. Null removes it. */
+  /** Sets the entry to `value`. Null removes it. */
   put(address: Address, value: Uint8Array | null): void {
     const { pairs, counters, sets } = this.#objects
     const { key } = address
@@ -133,8 +133,8 @@ export class Holdings {
   }
 
   /**
-   * Items come in the order of their numbers. So a missing item, or a gap before this one, means that all earlier ones
-   * were taken.
+   * Queue items arrive in order. So a removed item, or a gap before this one, means that all earlier ones were
+   * dequeued.
    */
   #putItem(key: string, number: number, value: Uint8Array | null): void {
     const { queues } = this.#objects
@@ -190,7 +190,7 @@ export class Holdings {
     out.varint(this.#lastItem)
   }
 
-  /** The slots are not saved: they follow from the objects. */
+  /** Rebuilds the index from the objects. It is not part of the snapshot. */
   load(reader: ByteReader): void {
     this.#lastItem = reader.varint()
     const { pairs, counters, queues, sets } = this.#objects

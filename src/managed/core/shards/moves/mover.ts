@@ -1,5 +1,7 @@
 /**
- * One move, from whatever state the table and the two groups are in. It keeps nothing that the next leader would need.
+ * Drives one live move of slots between groups: copy them, catch up with concurrent writes, freeze the source, and hand
+ * over. It runs on the leader of the configuration group. All progress is in the table and the two groups, so a new
+ * leader can resume at any point. See docs/internals/protocols/shards.md.
  */
 import type { Move, MoveFailure, MoveProgress, ShardTable } from '#core/observation'
 import { nextBackoff } from '#core/base'
@@ -15,10 +17,10 @@ export const MOVE_LIMITS = {
   /** How long the slots stay closed to new transactions at first. The time doubles with each attempt. */
   closedMsMin: 100,
   closedMsMax: 800,
-  /** Between two looks at a transaction that holds keys: while the slots are closed, and while it is in doubt. */
+  /** Poll intervals for a transaction that blocks the freeze: while the slots are closed, and while it is in doubt. */
   closedPauseMs: 5,
   inDoubtPauseMs: 200,
-  /** The target's disks and the notes of the source are checked after this much was copied. */
+  /** The target's disk space and the source's dirty set are checked each time this much was copied. */
   spaceCheckBytes: 1024 * 1024,
 }
 export type MoveLimits = Readonly<typeof MOVE_LIMITS>
@@ -26,7 +28,7 @@ export type MoveLimits = Readonly<typeof MOVE_LIMITS>
 export interface MoveHost {
   /** The table in this member's own state. */
   table(): ShardTable
-  /** Null if no move is under way. */
+  /** Reports progress, or null if no move is running. */
   report(progress: MoveProgress | null): void
   /** Returns false if a member of the group is known to lack disk space for `bytes` more. */
   hasSpace(group: number, bytes: number): Procedure<boolean>
@@ -34,7 +36,8 @@ export interface MoveHost {
 }
 
 /**
- * `arrived`: the target owns the slots. Null: a group was silent or the table has changed, so the attempt begins again.
+ * `arrived`: the target owns the slots. Null: a group did not respond or the table changed, so the attempt restarts.
+ * Methods that also return `open` mean that the move can proceed.
  */
 type Ending = 'arrived' | MoveFailure | null
 
@@ -52,11 +55,11 @@ export class Mover {
   readonly #silent = new Set<number>()
   #progress: MoveProgress
   #holder: string | null = null
-  /** The target's part, as it last answered. */
+  /** The target's last reported status of the move. */
   #copy: MoveStatus | null = null
   #isFrozen = false
   readonly #size: PageSize
-  /** It outlasts an attempt: under heavy writes some calls go unanswered. */
+  /** Retained across attempts, because some calls time out under heavy writes. */
   #chase: Chase
   #uncheckedBytes = 0
 
@@ -201,8 +204,8 @@ export class Mover {
   }
 
   /**
-   * A transaction that outlasts the closing is in doubt. The slots then stay open until it has ended, and the copy
-   * keeps up.
+   * Catches up and freezes the source. While a prepared transaction holds keys, the slots are only closed to new
+   * transactions. One that outlasts that period is in doubt: the slots reopen until it ends, and copying continues.
    */
   *#copyAndFreeze(): Procedure<Ending> {
     const { id, from } = this.move
@@ -228,7 +231,7 @@ export class Mover {
       closedMs = nextBackoff(closedMs, this.#limits.closedMsMax)
       const reopened = yield* this.#calls.step(from, { kind: 'reopen', id })
       if (reopened === null) return null
-      // If the holder is another one by now, they only end slowly: the next closing is longer.
+      // A different holder means that transactions are slow but not stuck, so close again for longer.
       this.#holder = reopened.move?.holder === holder ? holder : null
     }
   }
@@ -261,7 +264,7 @@ export class Mover {
       size.unanswered()
       return null
     }
-    // The source has lost changes that the target holds: it was forced to go on from an older state.
+    // The source has lost changes that the target has: a forced recovery reset it to an older state.
     if (page.readAt < copy.readAt) return 'group-lost'
 
     const sentAtMs = yield* now()

@@ -16,7 +16,7 @@ const tell = (story: Story, request: LedgerRequest): unknown =>
   decodeLedgerReply(story.shard(1).apply(encodeLedgerRequest(request)))
 const commit = (story: Story, id: string): unknown => tell(story, { kind: 'decide', id, outcome: 'commit' })
 
-/** Returns the id of a transaction that holds the key, if the source lets it. */
+/** Tries to prepare a transaction on the key at the source, and returns its id. */
 function prepare(story: Story, key: string, nonce: number): string {
   const { id } = tell(story, { kind: 'begin', key: story.keys[4] ?? '', groups: [1, 2], nonce, floor: 0 }) as {
     id: string
@@ -31,7 +31,7 @@ function prepare(story: Story, key: string, nonce: number): string {
 }
 
 describe('a move', () => {
-  it('fills a new group with its share, and the undo ends that group', () => {
+  it('gives a new group its share, and undoing it removes that group', () => {
     const cluster = new MemoryCluster(3)
     const keys = Array.from({ length: 300 }, (_, at) => `user/${at}`)
     for (const key of keys) cluster.operate(cluster.groupOfKey(key), { kind: 'put', key, value })
@@ -87,7 +87,7 @@ describe('a move', () => {
     }
   })
 
-  it('carries the largest value and a long queue in commands that fit the log', () => {
+  it('copies the largest value and a long queue in commands that fit the log', () => {
     const story = new Story()
     story.write({ kind: 'put', key: story.key, value: new Uint8Array(256 * 1024).fill(7) })
     for (let count = 0; count < 2_100; count++) story.operate(1, { kind: 'enqueue', key: `{${story.key}}queue`, value })
@@ -100,7 +100,7 @@ describe('a move', () => {
     expect(story.asked.filter((ask) => stepOf(ask) === 'forget')).toHaveLength(9)
   })
 
-  it('carries a queue that grows while the copy is in another queue of its slot', () => {
+  it('copies a queue that grows while another queue of its slot is being copied', () => {
     const story = new Story()
     const [long, short] = [`{${story.key}}long`, `{${story.key}}short`]
     const enqueue = (key: string, count: number): void => {
@@ -117,7 +117,7 @@ describe('a move', () => {
     ])
   })
 
-  it('lets the source answer a retry of what it applied, and keeps `moved` as the answer of its sequence', () => {
+  it('lets the source reply to a retry of what it applied, and caches `moved` like any other reply', () => {
     const story = new Story()
     const clientId = '00000000000000aa'
     const operation: Operation = { kind: 'add', key: `{${story.key}}n`, delta: 1 }
@@ -138,7 +138,7 @@ describe('a move', () => {
     expect([send(1), send(2), send(3)]).toEqual([...answers, { kind: 'number', value: 2 }])
   })
 
-  it('shows no key of frozen slots, and each group says where to ask', () => {
+  it('serves no key of frozen slots, and each group redirects', () => {
     const story = new Story()
     for (const key of story.keys) story.write({ kind: 'put', key, value })
     story.runUntil('freeze')
@@ -154,7 +154,7 @@ describe('a move', () => {
     ])
   })
 
-  it('waits for a transaction in doubt and says so, and other transactions may run meanwhile', () => {
+  it('waits for an in-doubt transaction and reports it, while other transactions may run', () => {
     const story = new Story()
     const key = `{${story.key}}held`
     const id = prepare(story, key, 1)
@@ -172,7 +172,7 @@ describe('a move', () => {
     )
   })
 
-  it.each([30, 250])('gets its turn although transactions of %i ms overlap without end', (ms) => {
+  it.each([30, 250])('is not starved by continuously overlapping transactions of %i ms', (ms) => {
     const story = new Story()
     const ended = story.start(story.plan())
     for (let nonce = 1; nonce < 200 && ended.length === 0; nonce++) {
@@ -183,7 +183,7 @@ describe('a move', () => {
     expect(story.outcome).toBe('done')
   })
 
-  it('takes damaged steps without an exception, and its state can still be saved', () => {
+  it('handles corrupted steps without throwing, and its state can still be saved', () => {
     const whole = new Story()
     whole.finish(whole.plan(SMALL))
     const random = seededRandom(7)
@@ -200,7 +200,7 @@ describe('a move', () => {
   })
 })
 
-describe('a move is taken back', () => {
+describe('a move is rolled back', () => {
   it('if the target has no space, and can be continued later', () => {
     const story = new Story()
     story.full.add(2)
@@ -274,7 +274,7 @@ describe('a move is taken back', () => {
   it.each([
     ['load', [1]],
     ['freeze', []],
-  ])('with a silent target after `%s`: a frozen source must wait for it', (step, owners) => {
+  ])('with an unreachable target after `%s`: a frozen source must wait for it', (step, owners) => {
     const story = new Story()
     story.runUntil(step)
     story.down.add(2)
@@ -310,7 +310,7 @@ describe('the leader of a group', () => {
   })
 
   it.each(['freeze', 'forget'])(
-    'takes its slots back from a group that the recovered table does not know (lost after `%s`)',
+    'reclaims its slots from a group that the recovered table does not know (lost after `%s`)',
     (step) => {
       const story = new Story()
       story.change({ kind: 'cancel', after: 1 })
@@ -341,7 +341,7 @@ describe('the leader of a group', () => {
     expect([story.table, story.shard(1).status().move?.phase]).toEqual([table, 'frozen'])
   })
 
-  it.each([0, 1])('leaves each slot one owner after group %i was forced back to before a move', (group) => {
+  it.each([0, 1])('leaves each slot one owner after a forced recovery resets group %i to before a move', (group) => {
     const story = new Story()
     const before = story.machine(group).snapshot()
     story.finish(story.plan())

@@ -1,6 +1,6 @@
 /**
- * A move copies entries: a pair, a counter, one item of a queue, one element of a set. Each has a name, and the items
- * of a queue sort by their numbers.
+ * A slot move copies entries: a pair, a counter, one queue item or one set element. This file converts between an
+ * entry's address and its name, a sortable string in which queue items are ordered by number.
  */
 import { fromHex, toHex, utf8Encode } from '#core/base'
 import { ELEMENT_BYTES_MAX, KEY_BYTES_MAX } from '../../statemachine'

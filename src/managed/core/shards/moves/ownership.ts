@@ -1,4 +1,7 @@
-/** Which slots a group owns, and its part in at most one move. A step that does not fit the state changes nothing. */
+/**
+ * The replicated record of which slots a group owns, and of its role in at most one move. It applies the steps of
+ * steps.ts. A step that does not match the current state is ignored, so late and duplicate steps are safe.
+ */
 import { ByteWriter, type ByteReader } from '#core/base'
 import type { ShardObservation, SlotRanges } from '#core/observation'
 import type { Fingerprint, Reply } from '../../statemachine'
@@ -19,7 +22,7 @@ import {
   type Step,
 } from './steps'
 
-/** Of one step. All writes of the process wait while it is applied. */
+/** Limits of one `forget` step, which blocks all writes of the process while it is applied. */
 const FORGOTTEN_ENTRIES_MAX = 250
 const FORGOTTEN_BYTES_MAX = 1024 * 1024
 
@@ -38,9 +41,9 @@ export class Ownership {
   #lastMoveId = 0
   #owned: ReadonlySet<number>
   #ranges: SlotRanges
-  /** Where to ask for a slot that is not owned here. */
+  /** Redirects for slots that this group does not own. */
   readonly #hints = new Map<number, { readonly group: number; readonly version: number }>()
-  /** The slots and the hints as they are saved and hashed. Null after a change. */
+  /** The cached encoding of slots and hints, for snapshots and the hash. Null after a change. */
   #bytes: Uint8Array | null = null
   #move: Part | null = null
 
@@ -73,7 +76,7 @@ export class Ownership {
     return this.#owned.has(slot)
   }
 
-  /** A freeze waits for the transactions that hold keys of this slot, so no other may take any. */
+  /** True while a freeze waits for this slot's prepared transactions. No new transaction may lock its keys. */
   isClosing(slot: number): boolean {
     return this.#move?.side.phase === 'closing' && this.#move.slots.has(slot)
   }
@@ -166,7 +169,7 @@ export class Ownership {
     this.#end(id, move?.side instanceof Sending)
   }
 
-  /** Remembers the id even if the move never began here: its first step may still be on its way. */
+  /** Records the id even if the move never began here, because its first step may still be in flight. */
   #end(id: number, isUnderWay: boolean): void {
     this.#lastMoveId = Math.max(this.#lastMoveId, id)
     if (isUnderWay) this.#move = null

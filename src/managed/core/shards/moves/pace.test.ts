@@ -29,7 +29,7 @@ function filled(count: number): { story: Story; change: (changes: number) => voi
 
 const loadsIn = (story: Story): readonly Ask[] => story.asked.filter((ask) => stepOf(ask) === 'load')
 
-/** The answer comes after `msFor` its bytes and those of the request, or never if that is too late. */
+/** Delays each response by `msFor` the bytes of request and response, or times out if that is too long. */
 const slowed = ({ reach }: Story, msFor: (bytes: number) => number): Reach => ({
   ...reach,
   ask: (ask, withinMs, done) => {
@@ -42,7 +42,7 @@ const slowed = ({ reach }: Story, msFor: (bytes: number) => number): Reach => ({
   },
 })
 
-it('a move whose keys are overwritten faster than they are copied is taken back before it has copied them all', () => {
+it('a move whose keys are overwritten faster than they are copied is rolled back before one full copy', () => {
   const { story, change, copies } = filled(200)
   story.onAsked = (ask) => {
     if (stepOf(ask) === 'load') change(40)
@@ -52,7 +52,7 @@ it('a move whose keys are overwritten faster than they are copied is taken back 
   expect([story.outcome, copies() < 1]).toEqual(['too-fast', true])
 })
 
-it('one burst of writes does not take a move back', () => {
+it('one burst of writes does not roll a move back', () => {
   const { story, change } = filled(200)
   story.onAsked = (ask) => {
     if (stepOf(ask) === 'load') change(loadsIn(story).length === 3 ? 400 : 1)
@@ -61,7 +61,7 @@ it('one burst of writes does not take a move back', () => {
   expect(story.outcome).toBe('done')
 })
 
-it('rounds that shrink ever less are no progress', () => {
+it('rounds that barely shrink do not count as progress', () => {
   const { story, change, copies } = filled(150)
   story.onAsked = (ask) => {
     if (stepOf(ask) === 'load') change(Math.round((1.3 * ask.payload.length) / VALUE_BYTES))
@@ -71,7 +71,7 @@ it('rounds that shrink ever less are no progress', () => {
   expect(copies()).toBeLessThan(3.5)
 })
 
-it('an answer that is late now and then does not make the move forget that it falls behind', () => {
+it('occasional timeouts do not reset the detection of a move that falls behind', () => {
   const { story, change } = filled(20)
   story.onAsked = (ask) => {
     if (stepOf(ask) === 'load') change(20)
@@ -99,7 +99,7 @@ it('pages stay large if other writes make all commits slow, and become small on 
   expect(pagesAt((bytes) => bytes / 5)).toBeGreaterThan(35)
 })
 
-it('slots that are frozen arrive over a link that cannot carry their last changes in one call', () => {
+it('frozen slots are handed over on a link too slow to carry their last changes in one call', () => {
   const { story } = filled(20)
   story.runUntil('send')
   story.shard(1).apply(encodeStep({ kind: 'freeze', id: 1 }))

@@ -1,4 +1,7 @@
-/** How large the pages of a move are, and whether its copy gains on the writes. */
+/**
+ * Flow control for a slot move: adapts the page size to latency, and detects whether the copy is catching up with
+ * concurrent writes.
+ */
 import { SLOTS } from '#core/observation/slots'
 import { changeAt } from './sending'
 import { PAGE_BYTES_MAX, type Page } from './steps'
@@ -17,11 +20,11 @@ export const PACE_LIMITS = {
    */
   fewBytes: 128 * 1024,
   /**
-   * The move is taken back after this many rounds that do not shrink by a tenth. A round far above `fewBytes` counts
+   * The move is rolled back after this many rounds that do not shrink by a tenth. A round far above `fewBytes` counts
    * twice.
    */
   stalledRoundsMax: 6,
-  /** It is also taken back if the writes are ahead of the copy in this many checks in a row. */
+  /** It is also rolled back if writes outpace the copy in this many consecutive checks. */
   losingChecksMax: 6,
 }
 type PaceLimits = Readonly<typeof PACE_LIMITS>
@@ -59,7 +62,7 @@ export class PageSize {
     else if (tookMs < this.stepMs + pageDelayMs / 2) this.bytes = Math.min(2 * this.bytes, pageBytesMax)
   }
 
-  /** A narrow link may never carry a page of this size in time. */
+  /** Halves the page sizes after a timeout: a slow link may never carry the current size in time. */
   unanswered(): void {
     this.bytes = this.#halfOf(this.bytes)
     this.#urgentBytes = this.#halfOf(this.#urgentBytes)
@@ -71,8 +74,8 @@ export class PageSize {
 }
 
 /**
- * One attempt to catch up with the source. The first round copies the slots. Each later one ends with the last change
- * that was noted when it began.
+ * Tracks one attempt to catch up with the source. The first round copies the slots. Each later round copies the entries
+ * that were dirty when it began.
  */
 export class Chase {
   readonly #limits: PaceLimits
@@ -81,9 +84,9 @@ export class Chase {
   /** Stalled rounds count from zero again after a round of half this size. */
   #markBytes = Infinity
   #stalledRounds = 0
-  /** The source as it was when the copy last kept up, and what was copied since. */
+  /** The source's dirty bytes when the copy last kept up, and the bytes copied since. */
   #since: { readonly notedBytes: number; copiedBytes: number } | null = null
-  /** Changes less copied entries, since the last check. */
+  /** Changes at the source minus entries copied, since the last check. */
   #surplus = 0
   #readAt: number | null = null
   #losingChecks = 0
@@ -105,9 +108,9 @@ export class Chase {
   }
 
   /**
-   * A round of large slots takes minutes, so a lost chase must show before its end. The writes are ahead if the notes
-   * have grown by more than was copied. Notes stop growing once all entries have changed, so from then on the number of
-   * changes says whether the writes go on.
+   * Detects falling behind within a round, which can take minutes for large slots. Writes are ahead if the dirty set
+   * grew by more than was copied. It stops growing once every entry is dirty, so from then on the number of changes
+   * shows whether writes continue.
    */
   check(notedBytes: number): void {
     const isLosing =
@@ -117,7 +120,7 @@ export class Chase {
     if (!isLosing) this.#since = { notedBytes, copiedBytes: 0 }
   }
 
-  /** Returns true if few enough changes are left to freeze the source. */
+  /** Accounts for a copied page. Returns true if few enough changes are left to freeze the source. */
   copied(page: Page, pageBytes: number): boolean {
     const { fewBytes } = this.#limits
     const { until } = this.#round

@@ -1,6 +1,6 @@
 /**
- * Works through the moves of the table, one at a time and in the order of their ids. Then it ends the groups that
- * leave.
+ * Executes the shard table's rebalancing plan: runs its moves one at a time in id order, then drops the groups that are
+ * being removed.
  */
 import { pause, type Procedure } from '../procedure'
 import { isPlanRunning } from '../table'
@@ -8,9 +8,9 @@ import { isUnfinished } from '#core/observation/slots'
 import { Calls } from './calls'
 import { Mover, type MoveHost } from './mover'
 
-/** After an attempt that left the table as it was. */
+/** The pause after an attempt that did not change the table. */
 const RETRY_MS = 100
-/** A group without slots lives this much longer, so that clients can still fetch the answers that they missed. */
+/** A group without slots is kept this much longer, so that clients can still retry for replies that they missed. */
 const LINGER_MS = 1_000
 
 /** The leader of the configuration group runs it. It returns once the plan is over. */

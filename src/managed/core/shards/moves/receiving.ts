@@ -1,4 +1,7 @@
-/** The target of a move. It takes each page once and in order, so a page that comes late or twice changes nothing. */
+/**
+ * The target's side of a slot move. It applies each page once and in order, ignoring late and duplicate ones, and
+ * finally verifies the copy against the source's checksum.
+ */
 import { ByteWriter, type ByteReader } from '#core/base'
 import { VALUE_BYTES_MAX, type Fingerprint } from '../../statemachine'
 import { slotOf } from '#core/observation/slots'
@@ -26,7 +29,7 @@ export class Receiving {
     this.#holdings = holdings
   }
 
-  /** Returns whether the copy is now complete, and equal to its frozen source. */
+  /** Applies a page. Returns true if the copy is now complete and matches the frozen source. */
   take(page: Page): boolean {
     if (this.phase !== 'receiving' || !isSameCursor(page.from, this.cursor) || page.readAt < this.readAt) return false
     const earlier = page.isContinued ? this.#pieces : NOTHING

@@ -1,6 +1,6 @@
 /**
- * The source of a move. It notes which entries of the slots change, and reads pages: first the slots, then the noted
- * entries.
+ * The source's side of a slot move. It tracks which entries change during the copy (the dirty set), and produces pages:
+ * first the unchanged entries, then the dirty ones in order of their last change.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { Fingerprint, FingerprintSum, OrderedKeys } from '../../statemachine'
@@ -9,23 +9,23 @@ import type { Holdings } from './holdings'
 import { addressOf, digitsOf, isName, NUMBER_DIGITS } from './names'
 import { ENTRIES_MAX, PAGE_BYTES_MAX, type Cursor, type Entry, type Page } from './steps'
 
-/** A source notes at most this many entries more than its slots held at the beginning. */
+/** The dirty set may exceed the slots' initial entry count by this much. Beyond that the move is `overrun`. */
 const EXTRA_NOTES_MAX = 100_000
 
-/** Returns the number of the last change that a cursor in the notes has reached. */
+/** Returns the number of the last change that a cursor in the dirty set has reached. */
 export const changeAt = ({ place }: Cursor): number => parseInt(place.slice(0, NUMBER_DIGITS), 36) || 0
 
 const printOf = (note: string): Fingerprint => new Fingerprint().text(note).finish()
 
 export class Sending {
   phase: 'sending' | 'closing' | 'frozen' | 'overrun' = 'sending'
-  /** Of the names and the values of the noted entries. */
+  /** The total size of the dirty entries' names and values. */
   notedBytes = 0
   readonly #slots: ReadonlySet<number>
   readonly #holdings: Holdings
-  /** The number of the last change of each entry and its size, by its name. */
+  /** By name: each dirty entry's last change number and size. */
   readonly #changes = new Map<string, { readonly change: number; readonly bytes: number }>()
-  /** A note is that number and the name, so notes sort by their last change. */
+  /** Each dirty key is the change number followed by the name, so they sort by last change. */
   #notes = new OrderedKeys()
   #sum = new FingerprintSum()
   #lastChange = 0
@@ -64,8 +64,8 @@ export class Sending {
   }
 
   /**
-   * A noted entry comes only with its note. Else a new item of a queue could come before an earlier one that the cursor
-   * had passed.
+   * A dirty entry is sent only from the dirty set. Otherwise a new queue item could overtake an earlier one that the
+   * cursor had already passed.
    */
   *#entriesFrom(from: Cursor): Generator<{ readonly slot: number; readonly place: string; readonly name: string }> {
     const placeIn = (slot: number): string => (slot === from.slot ? from.place : '')
@@ -79,8 +79,8 @@ export class Sending {
   }
 
   /**
-   * A value that is larger than a page goes in pieces. If it changes between them, its note comes later and replaces
-   * it.
+   * Reads the next page. A value larger than a page is sent in pieces. If it changes in between, it is dirty and is
+   * sent again later.
    */
   page(from: Cursor, bytesWanted: number): Page {
     const bytesMax = Math.max(1, Math.min(bytesWanted, PAGE_BYTES_MAX))

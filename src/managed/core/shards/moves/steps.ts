@@ -1,6 +1,6 @@
 /**
- * The steps of a move, which are commands of its two groups, and what those answer. Any step may come late or twice.
- * Decoding is total.
+ * The steps of a slot move, which are commands in the logs of its source and target groups, with their replies and
+ * encoding. Any step may arrive late or twice. Decoding never throws.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import type { SlotRanges } from '#core/observation'
@@ -9,18 +9,18 @@ import { CODES, readChoice, readRanges, readSerial } from '../codes'
 import type { Total } from './holdings'
 import { isName } from './names'
 
-/** With its head and one name more, a page still fits a log entry of 256 KiB. */
+/** With its header and one extra name, a page still fits a log entry of 256 KiB. */
 export const PAGE_BYTES_MAX = 224 * 1024
-/** Bounds the work of one command: a page, or a piece of forgetting. */
+/** The maximum number of entries in a page, which bounds the work of one command. */
 export const ENTRIES_MAX = 1_000
 
 /**
- * How far a copy has come. It goes through the slots, and then, as slot 1,024, through the notes of what has changed
+ * The progress of a copy. It walks the slots and then, as pseudo-slot 1,024, the dirty set: the entries changed
  * meanwhile.
  */
 export interface Cursor {
   readonly slot: number
-  /** The next entry is the first whose name or note does not come before this. */
+  /** The next entry is the first whose name, or key in the dirty set, is >= this. */
   readonly place: string
   /** Bytes of that entry that earlier pages carried. */
   readonly offset: number
@@ -36,18 +36,21 @@ export interface Page {
   readonly from: Cursor
   /** If its offset is not 0, the page holds only a piece of one large value. */
   readonly to: Cursor
-  /** How many changes the source had noted when it read the page. */
+  /** The source's change counter when it read the page. */
   readonly readAt: number
   /** The first value continues the pieces before it. */
   readonly isContinued: boolean
   readonly entries: readonly Entry[]
   /** Nothing more was left to copy at that moment. */
   readonly isLast: boolean
-  /** What the source holds in the slots. Null unless this is the last page of a frozen source. */
+  /** The source's checksum of the slots. Null unless this is the last page of a frozen source. */
   readonly total: Total | null
 }
 
-/** `version` is that of the group that takes the step. `peer` is the other group. */
+/**
+ * Starts a move at the target (`receive`) or source (`send`). `version` must match that group's. `peer` is the other
+ * group.
+ */
 export interface Beginning {
   readonly kind: 'receive' | 'send'
   readonly id: number
@@ -58,21 +61,21 @@ export interface Beginning {
 
 export type Step =
   | Beginning
-  /** The target takes a page. With the last page of a frozen source it owns the slots. */
+  /** The target applies a page. After the last page of a frozen source it owns the slots. */
   | { readonly kind: 'load'; readonly id: number; readonly page: Page }
   /**
-   * `freeze`: the source gives the slots up, or only closes them to new transactions while one holds keys. `reopen`
-   * ends that. `refuse`: the target will never own them.
+   * `freeze`: the source gives up the slots, or only closes them to new transactions while one holds keys. `reopen`
+   * undoes the closing. `refuse`: the target promises never to own them through this move.
    */
   | { readonly kind: 'freeze' | 'reopen' | 'refuse'; readonly id: number }
-  /** The source ends the move and keeps the slots. If it is frozen, it does so only after the target has refused. */
+  /** The source aborts the move and keeps the slots. If it is frozen, it does so only after the target has refused. */
   | { readonly kind: 'thaw'; readonly id: number; readonly isRefused: boolean }
-  /** What the table says of the group. A group of a lower version takes it, and ends any move. */
+  /** The group's slots according to the table. A group with a lower version adopts them, and ends any move. */
   | { readonly kind: 'settle'; readonly version: number; readonly slots: SlotRanges }
   /** Removes some entries of slots that the group no longer owns or moves. */
   | { readonly kind: 'forget' }
 
-/** The orders are the format: only ever append. */
+/** Encoded by index: only append. */
 const STEPS: readonly Step['kind'][] = [
   'receive',
   'send',
@@ -84,7 +87,7 @@ const STEPS: readonly Step['kind'][] = [
   'settle',
   'forget',
 ]
-/** `overrun`: more entries changed than the source may note. `differs`: the totals were not equal. */
+/** `overrun`: the source's dirty set exceeded its limit. `differs`: the target's checksum did not match. */
 export const PHASES = ['sending', 'closing', 'frozen', 'overrun', 'receiving', 'differs'] as const
 export type Phase = (typeof PHASES)[number]
 
@@ -93,14 +96,14 @@ export interface MoveStatus {
   readonly phase: Phase
   readonly slots: SlotRanges
   readonly peer: number
-  /** What the group holds in those slots. */
+  /** The size of the group's data in those slots. */
   readonly bytes: number
-  /** Of a target: how far its copy has come, and `readAt` of its last page. */
+  /** Target only: the progress of its copy, and `readAt` of its last page. */
   readonly cursor: Cursor
   readonly readAt: number
-  /** Of a source: a transaction that holds keys of the slots, or null. */
+  /** Source only: a transaction that holds keys of the slots, or null. */
   readonly holder: string | null
-  /** Of a source: the size of the entries that have changed since the move began. */
+  /** Source only: the size of the entries that have changed since the move began. */
   readonly notedBytes: number
 }
 
@@ -108,12 +111,12 @@ export interface MoveStatus {
 export interface ShardStatus {
   readonly version: number
   readonly slots: SlotRanges
-  /** The group takes up no move with this id or a lower one. */
+  /** The group starts no move with this id or a lower one. */
   readonly lastMoveId: number
   readonly move: MoveStatus | null
-  /** Entries are left to forget. */
+  /** The group still stores entries for `forget` to delete. */
   readonly hasLeftovers: boolean
-  /** Transactions or sagas still need the group, so it must not end. */
+  /** Transactions or sagas still need the group, so it must not be dropped. */
   readonly isBusy: boolean
 }
 
@@ -145,7 +148,7 @@ function writePage(writer: ByteWriter, { from, to, readAt, isContinued, entries,
   return total ? writer.varint(total.count).varint(total.a).varint(total.b) : writer
 }
 
-/** Values are views. */
+/** Values are views of the input. */
 function readPage(reader: ByteReader): Page {
   const page: Page = {
     from: readCursor(reader),

@@ -1,6 +1,6 @@
 /**
- * Two groups, and clients that write to the slots which move from the first to the second. One plain machine gets the
- * same writes, as the truth.
+ * A test scenario with two groups, and clients that write to slots moving from the first to the second. An unsharded
+ * state machine gets the same writes, as the reference model.
  */
 import { assert, seededRandom, utf8Encode } from '#core/base'
 import {
@@ -81,7 +81,7 @@ export class Story extends MemoryCluster {
     this.write({ kind, key, value, delta: draw(3) - 1 })
   }
 
-  /** Runs the plan until a group has taken a step of that kind. Its leader then dies. */
+  /** Runs the plan until a group has applied a step of that kind, then kills the leader that drives the plan. */
   runUntil(step: string): void {
     this.runWhile(() => this.asked.every((ask) => stepOf(ask) !== step))
   }
@@ -100,7 +100,7 @@ export class Story extends MemoryCluster {
     return ended.length > 0
   }
 
-  /** Replaces the state of both groups by their snapshots. */
+  /** Restores every group from its own snapshot. */
   restart(): void {
     for (const machine of [this.configuration, this.shard(1), this.shard(2)]) {
       const [snapshot, hash] = [machine.snapshot(), machine.hash()]
@@ -108,7 +108,7 @@ export class Story extends MemoryCluster {
     }
   }
 
-  /** Each key is with the owner that the table names, holds what it should, and is nowhere else. */
+  /** Asserts that each key is only at the owner that the table names, and matches the reference model. */
   expectSound(): void {
     for (const key of this.keys) {
       same(this.owners(key), [this.groupOfKey(key)], `the owners of ${key}`)

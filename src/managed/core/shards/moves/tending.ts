@@ -1,6 +1,6 @@
 /**
- * What the leader of a group does for its own slots, so that they depend neither on the configuration group nor on
- * having seen every step.
+ * A data group's leader reconciles its slots with the shard table, and completes stalled moves. So the slots recover
+ * even if the configuration group is down or this group missed a step.
  */
 import type { ShardTable } from '#core/observation'
 import { pause, type Procedure } from '../procedure'
@@ -20,7 +20,8 @@ interface Tended {
 }
 
 /**
- * Returns a group that has got slots which the table still gives to this one, if the table knows none of those groups.
+ * Returns a group that received slots which the table still assigns to this one, if the table lists none of the
+ * receivers. A forced recovery of the configuration group can cause that.
  */
 function unknownPeer(shard: Tended, status: ShardStatus, table: ShardTable): number | undefined {
   const entry = groupOf(table, shard.group)
@@ -43,7 +44,7 @@ export function needsTending(shard: Tended, table: ShardTable): boolean {
   )
 }
 
-/** Returns once the group needs no more tending. */
+/** Runs until `needsReconciling` is false. */
 export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<void> {
   const { group } = shard
   const calls = new Calls()
@@ -64,7 +65,7 @@ export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<vo
       yield* finishHandOver(calls, { id: move.id, slots: move.slots, from: group, to: move.peer })
     yield* calls.forget(group, status)
     yield* calls.reportIfAhead(group, status, table())
-    // The table here may only be old, so the configuration group decides.
+    // The local table may just be stale, so the configuration group decides.
     const peer = unknownPeer(shard, status, table())
     if (peer !== undefined) yield* calls.change({ kind: 'reclaim', group, groupVersion: status.version, peer })
   }

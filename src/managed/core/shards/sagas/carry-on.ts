@@ -1,4 +1,7 @@
-/** How the leader of a saga's group carries it on: open an attempt, ask until its answer is known, log the answer. */
+/**
+ * Drives a saga, on the leader of its coordinating group. For each step or compensation it logs an attempt, sends it
+ * until the result is known, and logs the result.
+ */
 import type { SagaSummary } from '#core/observation'
 import type { Transaction } from '../../statemachine'
 import { backoff } from '#core/base'
@@ -10,8 +13,8 @@ import { nextOf, toldKeys, type Running } from './log'
 import { slotOfStep } from './saga'
 
 /**
- * How an attempt ended. If it had no effect, `movedTo` and `floor` say what the next one must do better; 0 says
- * nothing.
+ * The result of an attempt. If it had no effect, `movedTo` and `floor` are the group and the minimum serial for the
+ * next one, or 0 if unknown.
  */
 interface Ending {
   readonly isDone: boolean
@@ -22,7 +25,7 @@ interface Ending {
 
 const NO_EFFECT: Ending = { isDone: false, failure: null, movedTo: 0, floor: 0 }
 
-/** Runs until the saga has ended. An `undo` that does not go through is tried for ever. */
+/** Runs until the saga has finished. A failing compensation (`undo`) is retried forever. */
 export function* carryOn(id: string, leader: LedgerLeader): Procedure<void> {
   const { random } = yield* currentReach()
   const { times, group: home } = leader.watch
@@ -65,7 +68,7 @@ export function* carryOn(id: string, leader: LedgerLeader): Procedure<void> {
   }
 }
 
-/** Null while the attempt is open: it may have taken effect, or still may. */
+/** Returns null while the attempt is unresolved: it may have taken effect, or still may. */
 function endingOf(heard: Heard, isUndo: boolean): Ending | null {
   if (heard.kind === 'silent') return null
   if (heard.kind === 'too-late') return { ...NO_EFFECT, floor: heard.floor }

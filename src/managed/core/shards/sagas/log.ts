@@ -10,7 +10,7 @@ import { SAGA_STEPS_MAX, slotOfStep, type Saga } from './saga'
 export interface Running extends Pick<SagaSummary, 'done' | 'failure'> {
   readonly serial: number
   readonly saga: Saga
-  /** The attempt of the next `do` or `undo`, whose answer is not logged yet. Null between two attempts. */
+  /** The current attempt of a `do` or `undo`, whose result is not logged yet. Null between attempts. */
   readonly attempt: { readonly id: string; readonly group: number } | null
 }
 
@@ -19,11 +19,11 @@ export function nextOf({ saga: { steps }, done, failure }: Running): Transaction
   return (failure === null ? steps[done]?.do : steps[done - 1]?.undo) ?? null
 }
 
-/** A cut never leaves half of a character. */
+/** Truncates a key without splitting a surrogate pair. */
 export const startOfKey = (key: string, charactersMax: number): string =>
   key.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')
 
-/** Returns the start of the first keys. */
+/** Limits the number and length of keys for an observation. */
 export const toldKeys = (keys: readonly string[]): string[] =>
   keys
     .slice(0, REPORTED_TRANSACTION_LIMITS.keysMax)
@@ -58,8 +58,7 @@ export class SagaLog {
   )
   readonly #nextSerial = new Mark()
   /**
-   * A `saga-begin` that was first sent before this place may be a copy of one that was refused, or whose saga is
-   * forgotten.
+   * A `saga-begin` whose `after` is below this serial may duplicate one that was rejected, or whose saga was evicted.
    */
   readonly #floor = new Mark()
   readonly saved = [this.running, this.finished, this.#nextSerial, this.#floor]
@@ -79,8 +78,8 @@ export class SagaLog {
   }
 
   /**
-   * `refusal`: why the group begins no saga now. A refusal holds for every later copy too, so the client may begin
-   * again under a new id.
+   * Starts a saga, unless the caller passes a `refusal`. A rejection also applies to all later duplicates, so the
+   * client can safely retry under a new id.
    */
   begin(id: string, after: number, saga: Saga, refusal: LedgerReply | null): LedgerReply {
     if (this.summary(id) !== null) return { kind: 'done' }
@@ -96,7 +95,7 @@ export class SagaLog {
     return { kind: 'done' }
   }
 
-  /** Returns false, and changes nothing, unless this attempt is the open one. */
+  /** Logs an attempt's result. Returns false, and changes nothing, unless it is the current attempt. */
   note(id: string, attempt: string, isDone: boolean, failure: StepFailure | null): boolean {
     const before = this.running.get(id)
     if (before?.attempt?.id !== attempt) return false

@@ -1,4 +1,4 @@
-/** Reads a saga from the JSON that a person wrote. Every error names the line and what was expected. */
+/** Parses a saga from user-written JSON. Every error names the line and what was expected. */
 import { ByteWriter, type Result } from '#core/base'
 import { keysOf, type Transaction } from '../../statemachine'
 import { slotOf } from '#core/observation/slots'

@@ -1,4 +1,7 @@
-/** A client's saga: the client begins it once, and waits for its end. The saga goes on without the client. */
+/**
+ * The client's side of a saga: it starts the saga once, and polls until it finishes. The saga does not depend on the
+ * client.
+ */
 import { keysOf } from '../../statemachine'
 import { nextBackoff } from '#core/base'
 import { currentReach, pause, type Procedure } from '../procedure'
@@ -12,7 +15,7 @@ export type SagaOutcome =
   | { readonly kind: 'done'; readonly id: string }
   /** `step` failed, counted from 0, and all steps before it were undone. */
   | ({ readonly kind: 'undone'; readonly id: string; readonly step: number } & StepFailure)
-  /** It was begun, and had not ended when the client last heard of it. */
+  /** The saga started, and had not finished at the last poll. */
   | { readonly kind: 'running'; readonly id: string }
   | { readonly kind: 'unknown'; readonly id: string; readonly message: string }
   | Failed
@@ -20,8 +23,8 @@ export type SagaOutcome =
 type OnProgress = (progress: SagaProgress) => void
 
 /**
- * `untilMs` is a time of the reach's clock. `onProgress` hears of the saga when it is first seen, and after each change
- * that the client sees.
+ * `untilMs` is the deadline on the environment's clock. `onProgress` is called for the first status and for each
+ * observed change.
  */
 export const runSaga = (saga: Saga, routes: Routes, untilMs: number, onProgress?: OnProgress): Procedure<SagaOutcome> =>
   untilSettled(() => attempt(saga, routes, untilMs, onProgress), routes.times, untilMs)

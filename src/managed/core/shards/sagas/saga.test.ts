@@ -20,14 +20,14 @@ const running = (shop: Shop, saga: Saga = TRIP): Procedure<SagaOutcome> =>
 const bookedIn = (shop: Shop): unknown[] => [FLIGHT, HOTEL, CAR].map((key) => shop.get(key))
 const statesIn = (shop: Shop): unknown => shop.observe(1).sagas[0]?.steps.map(({ state }) => state)
 
-it('does all steps', () => {
+it('executes all steps', () => {
   const shop = new Shop()
   shop.operate(3, put(CAR, 'free'))
   expect(shop.finish(running(shop)).kind).toBe('done')
   expect([shop.settles(), ...bookedIn(shop)]).toEqual([true, '+', '+a+b', 'taken'])
 })
 
-it('turns back at the step that fails, and the page shows it', () => {
+it('compensates when a step fails, and reports it in the observation', () => {
   const shop = new Shop()
   expect(shop.finish(running(shop))).toMatchObject({ kind: 'undone', step: 3, why: 'mismatch', key: CAR })
   expect(bookedIn(shop)).toEqual(TURNED_BACK)
@@ -67,7 +67,7 @@ it.each(['in place', 'while its slot moves'])(
   },
 )
 
-it('asks for an unknown outcome until it is known, and undoes nothing meanwhile', () => {
+it('retries a step with an unknown outcome, and undoes nothing meanwhile', () => {
   const shop = new Shop()
   shop.stop(3)
   expect(shop.finish(running(shop)).kind).toBe('running')
@@ -80,7 +80,7 @@ it('asks for an unknown outcome until it is known, and undoes nothing meanwhile'
   expect([shop.settles(), ...bookedIn(shop)]).toEqual([true, ...TURNED_BACK])
 })
 
-it('tries an undo for ever, and shows the key that it waits for', () => {
+it('retries an undo forever, and reports the key that blocks it', () => {
   const shop = new Shop()
   const picky = {
     ...booking(HOTEL),
@@ -111,7 +111,7 @@ it('a group is removed only after its saga has ended', () => {
   expect([shop.table.groups.map(({ id }) => id), shop.get(FLIGHT)]).toEqual([[2, 3], '++new-'])
 })
 
-it('a copy of the beginning that comes after the saga is forgotten begins nothing', () => {
+it('a duplicate saga-begin after the saga was evicted starts nothing', () => {
   const shop = new Shop()
   shop.finish(running(shop))
   const begin = shop.asked.filter((ask) => stepOf(ask) === 'saga-begin')

@@ -32,7 +32,7 @@ export const writeSaga = (writer: ByteWriter, { steps }: Saga): ByteWriter =>
     if (step.undo !== null) writeTransaction(writer, step.undo)
   })
 
-/** Fails the reader on a saga that breaks a rule. Values are views. */
+/** Fails the reader on a saga that breaks a rule. Values are views of the input. */
 export function readSaga(reader: ByteReader): Saga {
   const steps = reader.list(() => ({
     do: readTransaction(reader),

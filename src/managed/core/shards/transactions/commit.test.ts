@@ -28,7 +28,7 @@ function inDoubt(shop = new Shop(), parts: Parameters<Shop['transact']>[0] = MAR
 }
 
 describe('two-phase commit', () => {
-  it('tells the client after three rounds, and then the leaders fall silent', () => {
+  it('replies to the client after three round trips, and then the leaders go idle', () => {
     const shop = new Shop()
     expect(shop.transact({ write: [put(ANN, '100')] })).toEqual({
       kind: 'committed',
@@ -75,7 +75,7 @@ describe('two-phase commit', () => {
       const seen = new Set<string>()
       for (let last = 1; last <= 12; last++) {
         const shop = new Shop(commit)
-        // The client's requests after the last one are lost with it.
+        // The client dies here, so its later requests are never sent.
         let sent = 0
         const reach = reachWhile(
           {
@@ -158,7 +158,7 @@ describe('two-phase commit', () => {
     expect(marksIn(shop)).toEqual(['x', 'x', 'x'])
   })
 
-  it('a silent participant is no yes, and its aborts do not pile up at the coordinator', () => {
+  it('an unreachable participant does not count as a yes, and its aborts do not pile up at the coordinator', () => {
     const shop = new Shop()
     shop.stop(3)
     expect(shop.transact(MARK_ALL)).toMatchObject({
@@ -169,7 +169,7 @@ describe('two-phase commit', () => {
     expect(marksIn(shop)).toEqual(NOTHING)
   })
 
-  it('a commit is kept for a participant that is away for long', () => {
+  it('a commit decision is retained for a participant that is down for long', () => {
     const shop = new Shop()
     shop.afterStep = (ask) => {
       if (stepOf(ask) === 'decide') shop.stop(3)
@@ -200,7 +200,7 @@ describe('two-phase commit', () => {
     expect(shop.asked.map(stepOf).filter((step) => step === 'forget').length).toBeOneOf([2, 3, 4])
   })
 
-  it('steps that come after their outcome is forgotten lock nothing, and a coordinator that lost its log counts on', () => {
+  it('steps that arrive after their outcome was evicted lock nothing, and a coordinator that lost its log skips used serials', () => {
     const shop = new Shop()
     const empty = shop.shard(1).snapshot()
     shop.transact(MARK_ALL)
@@ -218,7 +218,7 @@ describe('two-phase commit', () => {
     expect(shop.transact(MARK_ALL, 100).kind).toBe('committed')
   })
 
-  it('after a forced recovery the coordinator does not know the id, and the others let go', () => {
+  it('after a forced recovery the coordinator does not know the id, and the participants abort', () => {
     const shop = new Shop()
     const empty = shop.shard(1).snapshot()
     inDoubt(shop)
@@ -227,7 +227,7 @@ describe('two-phase commit', () => {
     expect(marksIn(shop)).toEqual(NOTHING)
   })
 
-  it('a prepare whose coordinator does not exist is let go', () => {
+  it('a prepare whose coordinator does not exist is aborted', () => {
     const shop = new Shop()
     shop.stop(77)
     take(shop, 2, { kind: 'prepare', id: '77-0-0', groups: [2, 77], part: transaction({ write: [put(BEN, '1')] }) })
@@ -237,7 +237,7 @@ describe('two-phase commit', () => {
 })
 
 describe('moves', () => {
-  it('a move waits for a transaction in doubt, and says so', () => {
+  it('a move waits for an in-doubt transaction, and reports it', () => {
     const { shop, id } = inDoubt()
     shop.move(BEN, 3)
     shop.advance(10_000)
@@ -247,7 +247,7 @@ describe('moves', () => {
     expect(shop.groupOfKey(BEN)).toBe(3)
   })
 
-  it('the sum of a bank stays, also in what is read, while clients compete and slots move', () => {
+  it('every read sees the same bank total while clients compete and slots move', () => {
     const shop = new Shop()
     const accounts = [ANN, BEN, CAT, shop.key(1, 1), shop.key(2, 1)]
     const random = seededRandom(7)
@@ -297,7 +297,7 @@ describe('three-phase commit', () => {
     expect(marksIn(shop)).toEqual(['x', 'x', 'x'])
   })
 
-  it('a group that ends a transaction passes its pre-commit on first, so it may crash afterwards', () => {
+  it('a group that terminates a transaction forwards its pre-commit first, so it may crash afterwards', () => {
     const shop = new Shop('three-phase')
     for (const [group, key] of [
       [2, BEN],
@@ -330,7 +330,7 @@ describe('three-phase commit', () => {
 })
 
 describe('hostile requests', () => {
-  it('damaged steps end no group, and a snapshot keeps what they left', () => {
+  it('corrupted steps crash no group, and the resulting state survives a snapshot', () => {
     const shop = new Shop()
     shop.transact(MARK_ALL)
     shop.settles()
@@ -358,7 +358,7 @@ describe('hostile requests', () => {
     expect(shop.finish(listUnfinished(2, 100))?.prepared).toHaveLength(LEDGER_LIMITS.preparedMax)
   })
 
-  it('a client cannot pass off a step of members as its own', () => {
+  it('a client cannot disguise a members-only step as a client request', () => {
     const forget = encodeLedgerRequest({ kind: 'forget', ids: [] })
     const disguised = forget.with(0, encodeLedgerRequest({ kind: 'saga-place' })[0] ?? 0)
     expect([isForMembersOnly(forget), decodeLedgerReply(new Shop().shard(1).apply(disguised))]).toEqual([

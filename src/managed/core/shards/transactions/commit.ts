@@ -1,5 +1,7 @@
 /**
- * A client's transaction: one log entry if one group owns all its keys, and otherwise two-phase or three-phase commit.
+ * The client's side of a transaction. If one group owns all keys, it is one log entry. Otherwise the client drives
+ * two-phase or three-phase commit: begin at the coordinator group, prepare at all participants, then log the decision
+ * at the coordinator. See docs/internals/protocols/transactions.md.
  */
 import { keysOf, type Reply, type Transaction } from '../../statemachine'
 import { all, currentReach, type Procedure, type Reach } from '../procedure'
@@ -16,7 +18,7 @@ export type TransactionOutcome =
       readonly groups: readonly number[]
     }
   | Extract<Reply, { kind: 'unmet' }>
-  /** The transaction `id` held one of the keys until the time was over. Nothing was changed. */
+  /** Transaction `id` held one of the keys until the deadline. Nothing was changed. */
   | { readonly kind: 'locked'; readonly id: string }
   | Failed
   | { readonly kind: 'unknown'; readonly id: string | null; readonly message: string }
@@ -29,7 +31,7 @@ interface Part {
   readonly keys: readonly [string, ...string[]]
 }
 
-/** `untilMs` is a time of the reach's clock. */
+/** `untilMs` is the deadline on the environment's clock. */
 export function* transactAcross(
   transaction: Transaction,
   routes: Routes,
@@ -39,7 +41,7 @@ export function* transactAcross(
   return yield* untilSettled(() => commit.attempt(), routes.times, untilMs)
 }
 
-/** Returns the part of each owner. The first is the coordinator's: it has the first key that is written. */
+/** Splits a transaction by owning group. The first part has the first written key, and its group coordinates. */
 function split(whole: Transaction, routes: Routes): Part[] {
   const owners = new Map(keysOf(whole).map((key) => [key, routes.groupOf(key)]))
   return [...new Set(owners.values())].map((group) => {
@@ -63,7 +65,8 @@ class Commit {
   readonly #reach: Reach
   readonly #times: CommitTimes
   /**
-   * By coordinator: the lowest serial that all groups take. After a forced recovery a coordinator counts from below it.
+   * By coordinator: the lowest serial that all participants accept. A forced recovery can reset a coordinator's counter
+   * below it.
    */
   readonly #floors = new Map<number, number>()
 
@@ -126,8 +129,8 @@ class Commit {
   }
 
   /**
-   * Returns null once all of them answer again. Without this, each attempt would lock the keys of the other groups
-   * until its deadline.
+   * Probes the groups that left an earlier prepare unanswered, and returns null if all respond. Without this, each
+   * attempt would lock the other groups' keys until its deadline.
    */
   *#askSilentGroups(parts: readonly Part[]): Procedure<Failed | null> {
     for (const {
@@ -161,10 +164,10 @@ class Commit {
     return { kind: 'failed', code: 'refused', message: `Group ${part.group} answered ${reply.kind}.` }
   }
 
-  /** Returns the outcome that stands, or null if the coordinator did not say. */
+  /** Proposes a decision. Returns the one that the coordinator logged first, or null if that is unknown. */
   *#decide(id: string, coordinator: number, groups: readonly number[], wanted: Outcome): Procedure<Outcome | null> {
     const outcome = stageIn(yield* send(coordinator, { kind: 'decide', id, outcome: wanted }, this.#leftMs()))
-    // Only this client may commit, so a transaction that it gave up and the coordinator has forgotten was aborted.
+    // Only this client can commit, so if it wants to abort and the coordinator has no record, the outcome was abort.
     if (outcome === 'forgotten' && wanted === 'abort') return wanted
     if (outcome !== 'commit' && outcome !== 'abort') return null
     for (const group of groups) if (group !== coordinator) this.#routes.resolves.add(group, { id, outcome })

@@ -1,4 +1,7 @@
-/** A group as it coordinates transactions, and the attempts of its sagas' steps. */
+/**
+ * The coordinator's replicated state in two-phase commit: it allocates transaction ids and records decisions. Attempts
+ * of saga steps use the same records.
+ */
 import { fields, FLAG, orNull } from './form'
 import type { LedgerLimits } from './limits'
 import { Mark, Records } from './records'
@@ -8,7 +11,7 @@ export interface Coordinated {
   readonly groups: readonly number[]
   /** Null until it is decided. */
   readonly outcome: Outcome | null
-  /** An attempt of a saga's step has no deadline. It is decided when the saga's log has its answer. */
+  /** True for an attempt of a saga step. It has no deadline, and is decided when the saga's log has its result. */
   readonly isStep: boolean
 }
 
@@ -17,7 +20,7 @@ const SERIAL_JUMP_MAX = 2 ** 24
 
 export class Coordinator {
   readonly records = new Records(fields<Coordinated>({ groups: GROUPS, outcome: orNull(OUTCOME), isStep: FLAG }))
-  /** For a client whose `decide` is answered only after the transaction was forgotten. */
+  /** Recent outcomes, for a client whose `decide` is handled after the record was dropped. */
   readonly #ended = new Records(OUTCOME)
   readonly #nextSerial = new Mark()
   readonly saved = [this.records, this.#ended, this.#nextSerial]
@@ -30,8 +33,8 @@ export class Coordinator {
   }
 
   /**
-   * Returns the id, or null if there is no room. A second copy gets an id of its own, which nobody prepares, and is
-   * aborted at its deadline.
+   * Returns a new id, or null at the limit. A duplicate request gets its own id, which is never prepared and is aborted
+   * at its deadline.
    */
   begin(groups: readonly number[], nonce: number, floor: number, isStep: boolean): string | null {
     const next = this.#nextSerial.value
@@ -43,7 +46,7 @@ export class Coordinator {
     return id
   }
 
-  /** The first decision stands. */
+  /** The first decision is final. */
   decide(id: string, outcome: Outcome): void {
     const record = this.records.get(id)
     if (record !== undefined && record.outcome === null) this.records.set(id, { ...record, outcome })

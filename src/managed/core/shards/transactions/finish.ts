@@ -1,6 +1,7 @@
 /**
- * What the leader of a data group does for transactions and sagas that nobody else ends. It begins none, and a new
- * leader starts from the replicated state.
+ * Background work of a data group's leader: it aborts overdue transactions, delivers decisions to participants,
+ * resolves in-doubt transactions, and drives sagas. It starts no transactions, and a new leader resumes from the
+ * replicated state.
  */
 import { all, currentReach, pause, run, type Procedure, type Reach } from '../procedure'
 import { carryOn } from '../sagas/carry-on'
@@ -9,10 +10,10 @@ import type { CommitTimes } from './limits'
 import { BATCH_MAX, coordinatorOf, send, stageIn, type Outcome, type Resolution, type Stage } from './requests'
 import { Ages } from './watch'
 
-/** How many overdue transactions are ended side by side. */
+/** How many overdue transactions are terminated concurrently. */
 const ENDING_MAX = 64
 
-/** Runs until the ledger has no work. Nobody is asked anything after that. */
+/** Runs until the ledger has no work, so an idle leader sends no requests. */
 export function* finishWork(leader: LedgerLeader): Procedure<undefined> {
   const reach = yield* currentReach()
   const finisher = new Finisher(leader, reach)
@@ -44,7 +45,7 @@ class Finisher {
   readonly #held = new Ages()
   /** By decided transaction: the groups that no longer need its outcome. */
   readonly #told = new Map<string, Set<number>>()
-  /** The names of the tasks under way. Each group has tasks of its own, so a silent one delays no other. */
+  /** The names of the tasks in flight. Tasks are per group, so an unreachable group delays no other. */
   readonly #tasks = new Set<string>()
 
   constructor(leader: LedgerLeader, reach: Reach) {
@@ -109,8 +110,8 @@ class Finisher {
   }
 
   /**
-   * A silent group is not told of aborts again: it asks later, and a forgotten id means abort. So a lost group does not
-   * fill the coordinator.
+   * Delivers decisions to a participant. Aborts are not resent: the participant asks later, and an unknown id means
+   * abort (presumed abort). So a lost group cannot fill up the coordinator.
    */
   *#tell(group: number, untold: readonly Resolution[]): Procedure<void> {
     const resolutions = untold.slice(0, BATCH_MAX)
@@ -143,8 +144,8 @@ class Finisher {
   }
 
   /**
-   * A prepared group never decides. A coordinator forgets a commit only after every group has resolved it, so what it
-   * does not know is let go.
+   * A prepared participant never decides alone. The coordinator drops a commit only after every participant has
+   * resolved it, so an id that it does not know is aborted.
    */
   *#askCoordinator(coordinator: number, ids: readonly string[]): Procedure<void> {
     const heard = yield* send(coordinator, { kind: 'outcomes', ids }, this.#times.askMs)
@@ -164,8 +165,9 @@ class Finisher {
   }
 
   /**
-   * The termination protocol of three-phase commit (Skeen 1981). Silent groups count as dead: this is why it never
-   * blocks, and why the two sides of a partition can differ. Returns null if this group itself does not answer.
+   * The termination protocol of three-phase commit (Skeen 1981). Unresponsive groups are presumed dead, which is why it
+   * never blocks, and why the two sides of a partition can disagree. Returns null if this group itself does not
+   * respond.
    */
   *#poll(id: string, groups: readonly number[]): Procedure<Outcome | null> {
     const asked = [...new Set([this.#group, ...groups])]
@@ -173,7 +175,7 @@ class Finisher {
     if (stages[0] === null) return null
     if (stages.includes('commit')) return 'commit'
     if (stages.includes('abort') || !stages.includes('pre-committed')) return 'abort'
-    // Every living group pre-commits first. Otherwise they would abort if this group crashed right after its commit.
+    // Every live group pre-commits first. Otherwise they would abort if this group crashed right after its commit.
     return (yield* this.#stagesAfter(
       'pass-on',
       id,

@@ -1,5 +1,6 @@
 /**
- * Binary forms that are put together from smaller ones, so that writing and reading cannot differ. Reading is total.
+ * Combinators for binary codecs. One definition gives both encoder and decoder, so they cannot disagree. Decoding never
+ * throws.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readKey, readTransaction, writeTransaction, type Transaction } from '../../statemachine'
@@ -46,7 +47,7 @@ export const orNull = <Value>(form: Form<Value>): Form<Value | null> => ({
   read: (reader) => (reader.flag() ? form.read(reader) : null),
 })
 
-/** The order of the words is the format. */
+/** An enumeration, encoded by index: do not reorder the choices. */
 export const oneOf = <const Word>(first: Word, ...rest: readonly Word[]): Form<Word> => {
   const words = [first, ...rest]
   return {
@@ -59,7 +60,7 @@ export const oneOf = <const Word>(first: Word, ...rest: readonly Word[]): Form<W
   }
 }
 
-/** The order of the fields is the format. */
+/** A struct, encoded in field order: do not reorder the fields. */
 export function fields<Value>(forms: Forms<Value>): Form<Value> {
   const names = Object.keys(forms) as (keyof Value)[]
   return {
@@ -74,7 +75,7 @@ export function fields<Value>(forms: Forms<Value>): Form<Value> {
   }
 }
 
-/** The order of the kinds is the format. */
+/** A tagged union whose `kind` is encoded by index: do not reorder the kinds. */
 export function kinds<Value extends { readonly kind: string }>(forms: {
   readonly [Each in Value as Each['kind']]: Forms<Omit<Each, 'kind'>>
 }): Form<Value> {
@@ -97,6 +98,6 @@ export function encode<Value>(form: Form<Value>, value: Value, writer = new Byte
   return writer.bytes
 }
 
-/** Null if the bytes are not of this form. The value keeps no view of `bytes`. */
+/** Returns null if the bytes are malformed. The value retains no view of `bytes`. */
 export const decode = <Value>(form: Form<Value>, bytes: Uint8Array): Value | null =>
   readWhole(new Uint8Array(bytes), form.read)

@@ -1,6 +1,6 @@
 /**
- * JSON whose values know their line, so that an error can name it. `JSON.parse` gives neither lines nor the same
- * message on every platform.
+ * A JSON parser that records each value's line, for error messages. `JSON.parse` reports no lines, and its messages
+ * differ between platforms.
  */
 import { fail, ok, type Failure, type Result } from '#core/base'
 
@@ -16,7 +16,7 @@ const PLAIN = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y
 const JSON_HINT = 'Correct the JSON at that line.'
 
-/** Leaves the reading of a text at its first error. `readJson` turns it into a failure. */
+/** Thrown at the first parse error. `readJson` turns it into a failure. */
 export class BadLine extends Error {
   readonly failure: Failure<'invalid-input'>
 
@@ -54,7 +54,7 @@ class Scanner {
     return value
   }
 
-  /** Passes over white space, and returns the next character. */
+  /** Skips white space, and returns the next character. */
   #peek(): string | undefined {
     for (; ; this.#at++) {
       const next = this.#text[this.#at]
@@ -132,7 +132,7 @@ class Scanner {
   }
 }
 
-/** `read` throws `BadLine` at what it does not accept. */
+/** Parses the text and converts it with `read`, which throws `BadLine` for invalid content. */
 export function readJson<Value>(text: string, read: (json: Json) => Value): Result<Value, 'invalid-input'> {
   try {
     return ok(read(new Scanner(text).whole()))

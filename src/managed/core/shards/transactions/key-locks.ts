@@ -1,10 +1,10 @@
 /**
- * The locks of prepared transactions: exclusive for what they write, shared for what they read or expect. They follow
- * from the prepared records.
+ * The lock table of prepared transactions: exclusive locks for writes, shared locks for reads and expectations. It is
+ * derived from the prepared records.
  */
 import type { Operation, Query, Transaction } from '../../statemachine'
 
-/** A counter and a key of one name are different things. */
+/** Namespace prefixes: a counter and a key with the same name are locked separately. */
 const PAIR = 'p'
 const COUNTER = 'c'
 
@@ -43,7 +43,7 @@ export class KeyLocks {
     return this.#writers.get(name) ?? reader
   }
 
-  /** Returns the id of a transaction that is in the way, or null. */
+  /** Returns the id of a transaction that holds a conflicting lock, or null. */
   holderOfTransaction(transaction: Transaction): string | null {
     const holders = [
       ...writtenBy(transaction).map((name) => this.#blocksWrite(name)),

@@ -1,4 +1,4 @@
-/** What the procedures of a data group's leader share. */
+/** The context of the background procedures with which a data group's leader finishes transactions and sagas. */
 import type { ShardTable } from '#core/observation'
 import { ask, CONFIGURATION_GROUP, type Procedure } from '../procedure'
 import { groupOf } from '../table'
@@ -7,7 +7,7 @@ import type { Ledger } from './ledger'
 import type { TransactionWatch } from './watch'
 
 export interface LedgerLeader {
-  /** The state of this member. A snapshot may replace it. */
+  /** This member's current ledger. Restoring a snapshot replaces it. */
   ledger(): Ledger
   readonly watch: TransactionWatch
   /** The latest table that this process knows. */

@@ -1,6 +1,6 @@
 /**
- * The part of a data group's state that takes the steps of transactions and sagas. It is deterministic, and time never
- * enters it.
+ * The ledger is the part of a data group's replicated state that handles transactions and sagas. It dispatches their
+ * steps to the coordinator, the participant and the saga log. It is deterministic, and has no access to time.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { keysOf, type Fingerprint } from '../../statemachine'
@@ -58,7 +58,7 @@ export class Ledger implements Saved {
     this.#saved = [...this.coordinator.saved, ...this.participant.saved, ...this.sagas.saved]
   }
 
-  /** While this holds the leader runs `finishWork`, and the group must not end. */
+  /** While this is true the leader runs `finishWork`, and the group must not be dropped. */
   get hasWork(): boolean {
     return (
       this.coordinator.records.size +
@@ -131,7 +131,7 @@ export class Ledger implements Saved {
     }
   }
 
-  /** A group coordinates only what begins with a key of its own, so a group without slots takes no new work. */
+  /** A group coordinates only work whose first key it owns, so a group without slots accepts no new work. */
   #moved(keys: readonly string[]): LedgerReply | null {
     const reply = this.#host.refusal(keys)
     return reply && { kind: 'vote', reply }
@@ -207,7 +207,7 @@ export class Ledger implements Saved {
     for (const each of this.#saved) each.save(out)
   }
 
-  /** The ledger must be new. */
+  /** Loads a snapshot. The ledger must be empty. */
   load(reader: ByteReader): void {
     for (const each of this.#saved) each.load(reader)
     for (const [id, { part }] of this.participant.prepared.all()) this.participant.locks.lock(id, part)

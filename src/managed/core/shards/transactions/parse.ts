@@ -1,4 +1,4 @@
-/** Reads a transaction from the JSON that a person wrote. Every error names the line and what was expected. */
+/** Parses a transaction from user-written JSON. Every error names the line and what was expected. */
 import { ByteWriter, fail, utf8Decode, utf8Encode, type Result } from '#core/base'
 import {
   KEY_BYTES_MAX,

@@ -1,4 +1,7 @@
-/** A group as it takes part in transactions and carries out steps of sagas. */
+/**
+ * The participant's replicated state in two-phase and three-phase commit: it votes, holds locks while prepared, and
+ * applies the decision. It also executes saga steps.
+ */
 import type { ShardTable } from '#core/observation'
 import { keysOf, type Rehearsal, type Reply, type Transaction } from '../../statemachine'
 import { slotOf } from '#core/observation/slots'
@@ -8,22 +11,22 @@ import type { LedgerLimits } from './limits'
 import { Records } from './records'
 import { coordinatorOf, GROUPS, OUTCOME, REPLY, serialOf, type LedgerReply, type Outcome, type Stage } from './requests'
 
-/** The data of the group. */
+/** The ledger's access to its group's data. */
 export interface LedgerHost {
   readonly commit: ShardTable['commit']
   rehearse(transaction: Transaction): Rehearsal
-  /** Asks neither who owns the keys nor who holds them. */
+  /** Executes without checking ownership or locks. */
   transact(transaction: Transaction): Rehearsal
   /** Returns `moved` if the group does not own one of the keys, or null. */
   refusal(keys: readonly string[]): Reply | null
-  /** A move waits for the prepared transactions of this slot to end. */
+  /** True while a move waits for this slot's prepared transactions to end. */
   isClosing(slot: number): boolean
 }
 
 export interface Prepared {
   readonly groups: readonly number[]
   readonly part: Transaction
-  /** Both are of three-phase commit. */
+  /** Both flags are for three-phase commit. Sealed means that the termination protocol has begun. */
   readonly isPreCommitted: boolean
   readonly isSealed: boolean
 }
@@ -35,12 +38,14 @@ export class Participant {
     fields<Prepared>({ groups: GROUPS, part: TRANSACTION, isPreCommitted: FLAG, isSealed: FLAG }),
   )
   /**
-   * The final answers to attempts of saga steps. They stay here when their slot moves, until the coordinator has logged
+   * The final results of saga step attempts. They stay here, even if the slot moves, until the coordinator has logged
    * them.
    */
   readonly receipts = new Records(REPLY)
   readonly #resolved = new Records(OUTCOME)
-  /** By coordinator: every commit that `#resolved` has dropped has a lower serial, so lower serials are refused. */
+  /**
+   * By coordinator: the lowest serial accepted. It is above every commit evicted from `#resolved`, so none can repeat.
+   */
   readonly #floors = new Records(NUMBER)
   readonly saved = [this.prepared, this.receipts, this.#resolved, this.#floors]
   readonly locks = new KeyLocks()
@@ -67,13 +72,13 @@ export class Participant {
     return vote(reply)
   }
 
-  /** Applies or drops what the group holds under this id. */
+  /** Applies a decision: commits or discards the prepared writes and unlocks, or drops a saga step's receipt. */
   resolve(id: string, outcome: Outcome): void {
     const held = this.prepared.get(id)
     if (held) {
       this.prepared.delete(id)
       this.locks.unlock(id, held.part)
-      // Only a forced recovery takes a slot from under a prepared transaction.
+      // Only a forced recovery can remove a slot while a transaction is prepared on it.
       const write = held.part.write.filter(({ key }) => this.#host.refusal([key]) === null)
       if (outcome === 'commit') this.#host.transact({ expect: [], read: [], write })
       this.#remember(id, outcome)
@@ -88,7 +93,10 @@ export class Participant {
     return this.stageOf(id)
   }
 
-  /** A group that has not voted yet aborts. */
+  /**
+   * Reports the stage to the termination protocol, and blocks the client's pre-commit. A group that has not voted
+   * aborts.
+   */
   seal(id: string): Stage {
     const held = this.prepared.get(id)
     if (held) this.prepared.set(id, { ...held, isSealed: true })
@@ -103,7 +111,7 @@ export class Participant {
   }
 
   /**
-   * Carries out an attempt of a saga's step at most once. An answer that is not kept leaves the attempt open, and it is
+   * Executes an attempt of a saga step at most once. A result that is not final gets no receipt, and the attempt is
    * sent again.
    */
   step(attempt: string, transaction: Transaction, isUndo: boolean): LedgerReply {
@@ -140,7 +148,7 @@ export class Participant {
   #remember(id: string, outcome: Outcome): void {
     this.#resolved.set(id, outcome)
     for (const [dropped, was] of this.#resolved.trim(this.#limits.outcomesMax)) {
-      // A late prepare of an aborted transaction cannot commit: the leader asks the coordinator, and lets go.
+      // A late prepare of an aborted transaction cannot commit: the leader queries the coordinator, and aborts it.
       if (was === 'abort') continue
       const [coordinator, floor] = [
         String(coordinatorOf(dropped)),

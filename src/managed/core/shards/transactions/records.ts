@@ -1,9 +1,12 @@
-/** Replicated records by id, the oldest first, with their size and their hash kept up to date. */
+/**
+ * Containers for the ledger's replicated state. `Records` is a map by id, in insertion order, that maintains its
+ * encoded size and its hash incrementally.
+ */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { Fingerprint, FingerprintSum, type Print } from '../../statemachine'
 import { decode, encode, type Form } from './form'
 
-/** A piece of a group's state. */
+/** A part of a group's state that is included in snapshots and in the state hash. */
 export interface Saved {
   save(out: ByteWriter): void
   /** Fails the reader on bytes that `save` did not write. */
@@ -33,7 +36,7 @@ export class Records<Value> implements Saved {
     return this.#records.get(id)?.value
   }
 
-  /** A record that is replaced keeps its place. */
+  /** A replaced record keeps its position in the order. */
   set(id: string, value: Value): void {
     const encoded = encode(this.#form, value)
     const print = new Fingerprint().text(id).bytes(encoded).finish()
@@ -92,7 +95,7 @@ export class Records<Value> implements Saved {
   }
 }
 
-/** A replicated number that only rises. */
+/** A replicated number that never decreases. */
 export class Mark implements Saved {
   #value = 0
 

@@ -1,6 +1,6 @@
 /**
- * The steps of transactions and sagas, the questions about them, and the replies. Every step may arrive late or twice.
- * Decoding is total.
+ * The commands, queries and replies of transactions and sagas, and their encoding. Every command may arrive late or
+ * twice. Decoding never throws.
  */
 import { ByteWriter, type Random } from '#core/base'
 import { decodeReply, encodeReply, TRANSACTION_LIMITS, type Reply, type Transaction } from '../../statemachine'
@@ -67,14 +67,16 @@ export type LedgerRequest =
     }
   | { readonly kind: 'prepare'; readonly id: string; readonly groups: readonly number[]; readonly part: Transaction }
   | { readonly kind: 'pre-commit'; readonly id: string }
-  /** Three-phase commit: the group says how far it is, and takes no `prepare` or `pre-commit` of this id afterwards. */
+  /**
+   * Three-phase termination: the group reports its stage, and rejects any later `prepare` or `pre-commit` of this id.
+   */
   | { readonly kind: 'seal'; readonly id: string }
-  /** Three-phase commit: a `pre-commit` from a group that ends the transaction. It is taken also after `seal`. */
+  /** Three-phase termination: a `pre-commit` forwarded by the terminating group. It is accepted even after `seal`. */
   | { readonly kind: 'pass-on'; readonly id: string }
   | { readonly kind: 'decide'; readonly id: string; readonly outcome: Outcome }
   | { readonly kind: 'resolve'; readonly resolutions: readonly Resolution[] }
   | { readonly kind: 'forget'; readonly ids: readonly string[] }
-  /** `after` is the answer to `saga-place`, asked before the first copy is sent. */
+  /** `after` is the group's next saga serial, read with `saga-place` before this is first sent. */
   | { readonly kind: 'saga-begin'; readonly id: string; readonly after: number; readonly saga: Saga }
   /** Opens an attempt of the saga's next `do` or `undo` at `group`, unless one is open. */
   | {
@@ -90,7 +92,7 @@ export type LedgerRequest =
       readonly transaction: Transaction
       readonly isUndo: boolean
     }
-  /** Logs how the attempt ended. Neither done nor failed: it had no effect and never will. */
+  /** Logs the attempt's result. If it is neither done nor failed, it had no effect and never will. */
   | {
       readonly kind: 'saga-note'
       readonly id: string
@@ -100,7 +102,9 @@ export type LedgerRequest =
     }
   // The rest are queries.
   | { readonly kind: 'outcomes'; readonly ids: readonly string[] }
-  /** Where the group takes these keys to be. A `moved` does not say which key of a transaction it means. */
+  /**
+   * The owners of these keys as far as the group knows. `moved` alone does not say which key of a transaction moved.
+   */
   | { readonly kind: 'owners'; readonly keys: readonly string[] }
   | { readonly kind: 'saga-place' }
   | { readonly kind: 'saga'; readonly id: string }
@@ -112,10 +116,13 @@ export type LedgerReply =
   | { readonly kind: 'done' }
   /** A limit is reached, or the slot is about to move. Nothing was changed. */
   | { readonly kind: 'busy' }
-  /** The group has ended this id, or cannot rule that out. It takes serials from `floor` on. */
+  /** The group has already resolved this id, or cannot rule that out. It accepts serials >= `floor`. */
   | { readonly kind: 'too-late'; readonly floor: number }
   | { readonly kind: 'begun'; readonly id: string }
-  /** What the store says. To a `prepare`, `transacted` is the yes, and `unmet`, `moved` and `locked` are a no. */
+  /**
+   * The state machine's reply. For a `prepare`, `transacted` is a yes vote, and `unmet`, `moved` and `locked` are no
+   * votes.
+   */
   | { readonly kind: 'vote'; readonly reply: Reply }
   | { readonly kind: 'stages'; readonly stages: readonly Stage[] }
   /** 0 for a key whose owner the group does not know. */
@@ -131,7 +138,7 @@ export type LedgerReply =
       readonly next: string | null
     }
 
-/** How many ids one request or page names at most. */
+/** The maximum number of ids in one request or page. */
 export const BATCH_MAX = 512
 
 /** An id is `coordinator-serial-nonce`. The nonce tells apart equal serials from before and after a forced recovery. */
@@ -168,7 +175,7 @@ export const REPLY: Form<Reply> = {
   },
 }
 
-/** The order is the format: only ever append. */
+/** Encoded by index: only append. */
 const REQUEST = kinds<LedgerRequest>({
   begin: { key: KEY, groups: GROUPS, nonce: NONCE, floor: NUMBER },
   prepare: { id: ID, groups: GROUPS, part: TRANSACTION },
@@ -189,7 +196,10 @@ const REQUEST = kinds<LedgerRequest>({
   'pass-on': { id: ID },
 })
 
-/** The order is the format. `CODES.ledger` stands before it, so that no reply of the store passes for one. */
+/**
+ * Kinds are encoded by index, after the byte `CODES.ledger`, which distinguishes these from the state machine's
+ * replies.
+ */
 const LEDGER_REPLY = kinds<LedgerReply>({
   malformed: {},
   done: {},
@@ -234,10 +244,10 @@ export interface Silence {
   readonly message: string
 }
 
-/** `mayHaveActed`: a copy whose reply was not heard may have taken effect. */
+/** `mayHaveActed`: a copy of the request whose reply was lost may have taken effect. */
 export type Heard = (LedgerReply | Silence) & { readonly mayHaveActed: boolean }
 
-/** Proposes a step, or reads a query strongly unless `how` says otherwise. */
+/** Sends a ledger request. By default a command is proposed, and a query is a linearizable read. */
 export function* send(
   group: number,
   request: LedgerRequest,
@@ -260,5 +270,5 @@ export function* send(
   return { ...reply, mayHaveActed: answer.repeated }
 }
 
-/** Null if the group named no stage. */
+/** Returns the first stage in the response, or null if it has none. */
 export const stageIn = (heard: Heard): Stage | null => (heard.kind === 'stages' ? (heard.stages[0] ?? null) : null)

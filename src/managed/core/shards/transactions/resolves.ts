@@ -1,7 +1,7 @@
 /**
- * The outcomes that a client has yet to tell the groups. They only shorten the locks: the coordinator's leader sends
- * them too. An outcome leaves with the client's next request to its group if that follows at once, so that both share
- * one flush of the group's log.
+ * Queues the decisions that a client has yet to send to participants. This only releases locks sooner, since the
+ * coordinator's leader sends them too. If the client's next request to a group follows immediately, the decision is
+ * sent with it, so that both share one log flush.
  */
 import { run, type Procedure, type Reach } from '../procedure'
 import type { CommitTimes } from './limits'
@@ -34,7 +34,7 @@ export class Resolves {
     })
   }
 
-  /** Call it before any other request to the group. */
+  /** Sends the queued decisions. Call it before any other request to the group. */
   send(group: number): void {
     const resolutions = this.#untold.get(group)
     if (resolutions === undefined) return
@@ -42,7 +42,7 @@ export class Resolves {
     run(send(group, { kind: 'resolve', resolutions }, this.#times.askMs), this.#reach, () => undefined)
   }
 
-  /** Keeps the outcomes for these groups until `begin` has ended and the prepares leave. */
+  /** Delays the decisions for these groups until `begin` completes, so that they are sent with the prepares. */
   *holdDuring<Value>(groups: readonly number[], begin: Procedure<Value>): Procedure<Value> {
     this.#beginning.add(groups)
     const value = yield* begin

@@ -1,4 +1,4 @@
-/** What a client's transactions and sagas need of its router, and how they try again. */
+/** The router interface that a client's transactions and sagas use, and their retry loop. */
 import type { ShardTable } from '#core/observation'
 import type { Reply, SingleOperation } from '../../statemachine'
 import { nextBackoff } from '#core/base'
@@ -17,7 +17,10 @@ export interface Failed {
 export interface Routes {
   table(): ShardTable
   groupOf(key: string): number
-  /** Learns that the key is elsewhere. A null reply: its group is silent, so the table may be old. */
+  /**
+   * Updates the route of a key after a redirect. A null reply means that its group did not respond, so the table may be
+   * stale.
+   */
   moved(key: string, reply: Extract<Reply, { kind: 'moved' }> | null): Procedure<unknown>
   /** One exactly-once attempt at that group. `moved` and `locked` come back as replies. */
   operate(
@@ -35,7 +38,7 @@ export interface Routes {
   readonly times: CommitTimes
 }
 
-/** An attempt had no effect. `outcome` is what the client is told if there is no time for another. */
+/** An attempt had no effect and can be retried. `outcome` is returned if no time is left for that. */
 export interface Again<Outcome> {
   readonly kind: 'again'
   readonly outcome: Outcome
@@ -43,7 +46,10 @@ export interface Again<Outcome> {
 
 export const again = <Outcome>(outcome: Outcome): Again<Outcome> => ({ kind: 'again', outcome })
 
-/** Repeats the attempt after random pauses. A lock that was met says more than a last attempt that ran out of time. */
+/**
+ * Retries with randomized backoff. At the deadline, a lock conflict in the previous attempt is reported in preference
+ * to the last attempt's timeout.
+ */
 export function* untilSettled<Outcome extends { readonly kind: string }>(
   attempt: () => Procedure<Outcome | Again<Outcome>>,
   times: CommitTimes,
@@ -69,7 +75,7 @@ export const busy = (group: number): Failed => ({
   message: `Group ${group} is moving these keys, or has too many transactions.`,
 })
 
-/** Says why a group refused a request or did not answer, and corrects the routes if they may be the cause. */
+/** Turns a rejection or a missing response into a failure, and updates the routes if they may be the cause. */
 export function* setback(heard: Heard, group: number, key: string, routes: Routes): Procedure<Failed> {
   if (heard.kind === 'silent') {
     yield* routes.moved(key, null)

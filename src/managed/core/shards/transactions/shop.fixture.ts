@@ -1,4 +1,4 @@
-/** A cluster in memory whose leaders finish transactions and sagas, with a client. */
+/** An in-memory sharded cluster for tests, with a client and with leaders that finish transactions and sagas. */
 import { utf8Decode, utf8Encode } from '#core/base'
 import type { ShardTable } from '#core/observation'
 import type { Transaction, TransactionWrite } from '../../statemachine'
@@ -25,7 +25,7 @@ export const transaction = (parts: Partial<Transaction>): Transaction => ({ expe
 export const stepOf = ({ payload }: Ask): string => decodeLedgerRequest(payload)?.kind ?? 'other'
 
 export class Shop extends MemoryCluster {
-  /** What happens after a group has taken a request, before its leader looks for work. */
+  /** Runs after a group has handled a request, before its leader looks for work. */
   afterStep: (ask: Ask) => void = () => undefined
   readonly #watches = new Map<number, TransactionWatch>()
   /** By group: the leader that runs `finishWork`. */
@@ -110,7 +110,7 @@ export class Shop extends MemoryCluster {
     this.#leaders.delete(group)
   }
 
-  /** Another member leads the group. It has a snapshot and nothing else. */
+  /** Simulates a new leader that has only a snapshot. */
   restart(group: number, snapshot = this.shard(group).snapshot()): void {
     if (!this.shard(group).restore(snapshot).ok) throw new Error('the snapshot was refused')
     this.down.delete(group)
@@ -118,7 +118,7 @@ export class Shop extends MemoryCluster {
     this.#lead(group)
   }
 
-  /** Lets time pass until no group has work, and returns whether that happened. */
+  /** Advances time until no group has work, and returns whether that happened. */
   settles(): boolean {
     const isIdle = (): boolean => this.table.groups.every(({ id }) => !this.shard(id).ledger.hasWork)
     this.advance(2)
@@ -126,7 +126,7 @@ export class Shop extends MemoryCluster {
     return isIdle()
   }
 
-  /** Copies of these requests arrive, and nobody waits for their answers. */
+  /** Delivers duplicates of these requests, and discards the responses. */
   replay(asks: readonly Ask[]): void {
     for (const ask of asks) {
       this.answer(ask)

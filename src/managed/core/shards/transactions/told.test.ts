@@ -33,7 +33,7 @@ it.each(['k', '\x01', '键'])(
   },
 )
 
-it('the oldest transaction in doubt and the oldest saga are named, however large all are', () => {
+it('the oldest in-doubt transaction and the oldest saga are always reported, however large', () => {
   const shop = new Shop()
   run(shop, sagaOver([ANN]))
   shop.stop(2)
@@ -54,7 +54,7 @@ it('the oldest transaction in doubt and the oldest saga are named, however large
   })
 })
 
-it('large finished sagas cut no key of an unfinished one', () => {
+it('large finished sagas do not cause the keys of an unfinished one to be truncated', () => {
   const shop = new Shop()
   run(shop, longSaga(ANN))
   shop.stop(2)

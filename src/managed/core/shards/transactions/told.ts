@@ -1,6 +1,6 @@
 /**
- * Which transactions and sagas of a group an observation has room for. Clients choose the keys, and JSON takes up to
- * six bytes for a character.
+ * Fits the summaries of a group's transactions and sagas into the size limit of an observation. The size must be
+ * measured, because clients choose the keys and JSON takes up to six bytes per character.
  */
 import { utf8Encode } from '#core/base'
 import { REPORTED_TRANSACTION_LIMITS, type PreparedTransactionSummary, type SagaSummary } from '#core/observation'
@@ -18,7 +18,7 @@ const shortened = (brief: Brief): Brief =>
     ? { ...brief, steps: brief.steps.map((step) => ({ ...step, keys: shortKeys(step.keys) })) }
     : { ...brief, keys: shortKeys(brief.keys) }
 
-/** Returns as many of the first briefs as fit into `roomBytes`, each as `form` makes it, and the room that is left. */
+/** Returns the leading summaries that fit in `budgetBytes` after `transform`, and the remaining budget. */
 function firstOf(
   briefs: readonly Brief[],
   roomBytes: number,
@@ -36,15 +36,15 @@ function firstOf(
   return { taken, leftBytes }
 }
 
-/** Cuts keys before it leaves a brief out. */
+/** Truncates keys before it omits a summary. */
 function fitted(briefs: readonly Brief[], roomBytes: number): ReturnType<typeof firstOf> {
   const whole = firstOf(briefs, roomBytes)
   return whole.taken.length === briefs.length ? whole : firstOf(briefs, roomBytes, shortened)
 }
 
 /**
- * Returns the first of each list. Transactions and running sagas take turns, so that the oldest of both are named.
- * Finished sagas get what room is left.
+ * Returns a prefix of each list. Transactions and running sagas alternate, so that the oldest of both are included.
+ * Finished sagas get the remaining space.
  */
 export function toldOf(
   prepared: readonly PreparedTransactionSummary[],

@@ -1,4 +1,4 @@
-/** Lists what a group has prepared, with all keys, and the sagas that it has not finished. */
+/** Lists a group's prepared transactions, with all their keys, and its unfinished sagas. */
 import type { Procedure } from '../procedure'
 import { send, type PreparedKeys, type SagaSummary } from './requests'
 
@@ -10,7 +10,10 @@ export interface Unfinished {
   readonly sagas: readonly SagaSummary[]
 }
 
-/** Null if the group does not answer. `look` is answered without a majority too. `withinMs` counts for each page. */
+/**
+ * Returns null if the group does not respond. `look` is a local read that needs no majority. `withinMs` applies to each
+ * page.
+ */
 export function* listUnfinished(
   group: number,
   withinMs: number,

@@ -1,4 +1,7 @@
-/** What one member has seen of a group's transactions and sagas, by its monotonic clock. None of it is replicated. */
+/**
+ * Tracks how long a group's transactions and sagas have been pending, on one member's monotonic clock, and reports them
+ * in its observation. None of this is replicated.
+ */
 import {
   REPORTED_TRANSACTION_LIMITS,
   type SagaSummary as SagaBrief,
@@ -13,11 +16,11 @@ import { toldOf } from './told'
 
 const FINISHED_SAGAS_TOLD = 8
 
-/** Since when each id has been seen. */
+/** When each id was first seen. */
 export class Ages {
   #since = new Map<string, number>()
 
-  /** Takes the ids that exist now, and returns the ages of those that are gone. */
+  /** Updates the set of current ids, and returns the final ages of those that disappeared. */
   see(ids: readonly string[], nowMs: number): Map<string, number> {
     const before = this.#since
     this.#since = new Map(ids.map((id) => [id, before.get(id) ?? nowMs]))
@@ -53,7 +56,7 @@ export const describeSaga = (saga: SagaSummary, groupOfSlot: (slot: number) => n
 export class TransactionWatch {
   readonly group: number
   readonly times: CommitTimes
-  /** By saga: what its step at hand waits for. Only the leader knows, and `finishWork` keeps it. */
+  /** By saga: what blocks its current step. `finishWork` maintains it, so only the leader has it. */
   readonly waits = new Map<string, SagaBrief['waitsFor']>()
   readonly #prepared = new Ages()
   readonly #sagas = new Ages()
@@ -67,7 +70,7 @@ export class TransactionWatch {
     this.times = { ...COMMIT_TIMES, ...times }
   }
 
-  /** Notes what is new and what has ended. The more often it is called, the more exact are the durations. */
+  /** Records what has started and ended. More frequent calls give more exact durations. */
   note({ participant, sagas }: Ledger, nowMs: number): void {
     const prepared = participant.prepared.ids()
     const ended = this.#prepared.see(prepared, nowMs)
