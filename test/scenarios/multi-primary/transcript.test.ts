@@ -9,7 +9,7 @@ import { dotText, vectorText } from '#managed/core/clock'
 import { IDS, StoreGroup } from '#managed/core/replication/keys/group.fixture'
 import { decodeMessage, MultiPrimaryMachine } from '#managed/core/replication/multi-primary'
 
-function story(): (line: string) => string[] {
+function createRunner(): (line: string) => string[] {
   const group = new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'siblings' }))
   const contexts = new Map<string, string>()
   const sent: string[] = []
@@ -66,11 +66,11 @@ function story(): (line: string) => string[] {
 
 it('a partition heals with a conflict', () => {
   const file = new URL('partition-heals.txt', import.meta.url)
-  const run = story()
+  const run = createRunner()
   const lines = readFileSync(file, 'utf8')
     .split('\n')
     .filter((line) => !line.startsWith(' '))
-  const told = lines.map((line) => (/^\w/.test(line) ? [line, ...run(line)].join('\n  ') : line)).join('\n')
-  if (process.env['REWRITE'] === '1') writeFileSync(file, told)
-  expect(told).toBe(readFileSync(file, 'utf8'))
+  const actual = lines.map((line) => (/^\w/.test(line) ? [line, ...run(line)].join('\n  ') : line)).join('\n')
+  if (process.env['REWRITE'] === '1') writeFileSync(file, actual)
+  expect(actual).toBe(readFileSync(file, 'utf8'))
 })

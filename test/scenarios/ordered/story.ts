@@ -15,17 +15,17 @@ import { Group, type GroupOptions, type Outcome } from '../../group/group'
 export class Story {
   readonly group: Group<OrderedMachine>
   /** Members that do not reach the configuration group. */
-  readonly apart = new Set<string>()
+  readonly isolated = new Set<string>()
   /** Proposed configurations that await a decision. `group.run` advances time without deciding. */
   readonly requests: Uint8Array[] = []
-  #held: Uint8Array | null = null
+  #decided: Uint8Array | null = null
 
   constructor(name: OrderedName, options: Partial<GroupOptions<OrderedMachine>> = {}) {
     this.group = new Group({
       protocol: () => orderedProtocol(name),
       ids: ['n1', 'n2', 'n3'],
       onReconfigure: (id, { next }) => {
-        if (!this.apart.has(id)) this.requests.push(next)
+        if (!this.isolated.has(id)) this.requests.push(next)
       },
       ...options,
     })
@@ -33,7 +33,7 @@ export class Story {
   }
 
   get configuration(): Configuration {
-    return present(this.#held && decodeConfiguration(this.#held), 'there is a configuration')
+    return present(this.#decided && decodeConfiguration(this.#decided), 'there is a configuration')
   }
 
   get order(): string {
@@ -44,21 +44,22 @@ export class Story {
     for (let i = 0; i < ticks; i++) {
       this.group.run()
       for (const next of this.requests.splice(0))
-        if (this.#held === null || decodeConfiguration(next)?.epoch === this.configuration.epoch + 1) this.#held = next
+        if (this.#decided === null || decodeConfiguration(next)?.epoch === this.configuration.epoch + 1)
+          this.#decided = next
       for (const { id, isUp, driver } of this.group.all)
-        if (this.#held !== null && isUp && !this.apart.has(id)) driver.told(this.#held)
+        if (this.#decided !== null && isUp && !this.isolated.has(id)) driver.told(this.#decided)
       this.group.settle()
     }
   }
 
   isolate(id: string): void {
     this.group.isolate(id)
-    this.apart.add(id)
+    this.isolated.add(id)
   }
 
   heal(): void {
     this.group.heal()
-    this.apart.clear()
+    this.isolated.clear()
   }
 
   /** Returns undefined while the client still waits. */

@@ -11,7 +11,7 @@ const FILE = path.join(import.meta.dirname, 'former-head-returns.txt')
 const entryText = (index: number, epoch: number, data: Uint8Array | null): string =>
   `${index}@${epoch}${data?.length ? `:${utf8Decode(data)}` : ''}`
 
-function said({ bytes }: Packet): string | null {
+function describePacket({ bytes }: Packet): string | null {
   const message = decodeMessage(bytes)
   if (message?.kind === 'stored') return `stored ${message.index}`
   if (message?.kind !== 'entries') return message === null || message.kind === 'alive' ? null : message.kind
@@ -22,15 +22,16 @@ function said({ bytes }: Packet): string | null {
 
 it('a former head rejoins, matching the transcript', () => {
   const happened = new Set<string>()
-  const story = new Story('chain', {
+  const scenario = new Story('chain', {
     onArrival: (packet, isLost) => {
-      if (said(packet) !== null) happened.add(`${packet.from}->${packet.to} ${said(packet)}${isLost ? ' (lost)' : ''}`)
+      if (describePacket(packet) !== null)
+        happened.add(`${packet.from}->${packet.to} ${describePacket(packet)}${isLost ? ' (lost)' : ''}`)
     },
     onEvent: (id, event) => {
       if (event.kind === 'term-changed') happened.add(`${id} adopts epoch ${event.term}`)
     },
   })
-  const { group } = story
+  const { group } = scenario
   const lines = [
     '# An old head returns. 2@1:x=1 is entry 2, of epoch 1, with the command x=1. Heartbeats and repetitions are left out.',
   ]
@@ -38,7 +39,7 @@ it('a former head rejoins, matching the transcript', () => {
     happened.clear()
     act()
     group.settle()
-    const told = [...group.outcomes].map(([request, { kind }]) => `client ${request} is told: ${kind}`)
+    const replies = [...group.outcomes].map(([request, { kind }]) => `client ${request} is told: ${kind}`)
     const logs = group.all.map(
       ({ id, machine }) =>
         `${id} holds ${machine
@@ -50,22 +51,22 @@ it('a former head rejoins, matching the transcript', () => {
     lines.push(
       '',
       sentence,
-      ...[...happened, ...told, `the chain is ${story.order}`, ...logs].map((line) => `  ${line}`),
+      ...[...happened, ...replies, `the chain is ${scenario.order}`, ...logs].map((line) => `  ${line}`),
     )
   }
   step('Client 1 writes. The entry goes down the chain, and word of it comes back.', () => group.propose('n1', 'x=1'))
-  story.isolate('n1')
+  scenario.isolate('n1')
   step('The head is cut off. It takes the write of client 2, and cannot commit it.', () => group.propose('n1', 'x=2'))
   step('The others leave it out. The old head gives up on its client.', () => {
-    story.run(25)
+    scenario.run(25)
   })
   step('Client 3 writes at the new head.', () => group.propose('n2', 'x=3'))
-  story.heal()
+  scenario.heal()
   step('The old head returns, learns that it is out, and drops x=2.', () => {
-    story.run(1)
+    scenario.run(1)
   })
   step('The tail feeds it, and has it taken in as the new tail.', () => {
-    story.run()
+    scenario.run()
   })
   step('Client 4 reads there, after both others have confirmed the epoch.', () => group.read('n1'))
   const text = `${lines.join('\n')}\n`

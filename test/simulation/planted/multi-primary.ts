@@ -36,9 +36,9 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [
       {
         file: REPLICA,
-        text: 'changed(state, change, update, after)',
+        text: 'applyChange(state, change, update, after)',
         instead:
-          "changed(change.kind === 'write' && this.keys.rules.conflicts === 'last-write' ? { ...state, versions: state.versions.filter(({ stamp }) => stamp !== update.stamp) } : state, change, update, after)",
+          "applyChange(change.kind === 'write' && this.keys.rules.conflicts === 'last-write' ? { ...state, versions: state.versions.filter(({ stamp }) => stamp !== update.stamp) } : state, change, update, after)",
       },
     ],
   },
@@ -49,11 +49,11 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [
       {
         file: inFolder('machine'),
-        text: 'this.member.seat()',
-        run: 'this.member.seat(); this.member.replica.clock.last = 0',
+        text: 'this.member.syncPeers()',
+        run: 'this.member.syncPeers(); this.member.replica.clock.last = 0',
       },
       // Otherwise peers would first reject a state transfer whose versions are newer than its timestamp.
-      { file: inFolder('refusal'), text: 'version.stamp <= stamp', instead: 'true' },
+      { file: inFolder('validate'), text: 'version.stamp <= stamp', instead: 'true' },
     ],
   },
   {
@@ -62,32 +62,32 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     violates: 'Every Change Once.',
     edits: [
       {
-        file: inFolder('desk'),
+        file: inFolder('client-requests'),
         text: 'member.write(name, change, by)',
         instead:
-          "member.write(name, change.kind === 'add' ? { ...change, delta: replyTo(before, change, keys.rules).value } : change, by)",
+          "member.write(name, change.kind === 'add' ? { ...change, delta: replyToChange(before, change, keys.rules).value } : change, by)",
       },
     ],
   },
   {
     id: 'multi/removal-takes-unseen-add',
-    what: 'A removal from a set also takes the adds that its writer had not seen.',
+    what: 'A removal from a set also removes the adds that its writer had not seen.',
     violates: 'Add Wins.',
     edits: [
       {
         file: REPLICA,
-        text: 'changed(state, change, update, after)',
-        instead: "changed(state, change, update, change.kind === 'set-remove' ? this.applied : after)",
+        text: 'applyChange(state, change, update, after)',
+        instead: "applyChange(state, change, update, change.kind === 'set-remove' ? this.applied : after)",
       },
     ],
   },
   {
     id: 'multi/forgotten-before-all-have-it',
-    what: 'An update is forgotten once one other member has it.',
+    what: 'An update is purged once one other member has it.',
     violates: 'Kept for All, which is stronger than Convergence.',
     edits: [
       {
-        file: inFolder('forgetting'),
+        file: inFolder('purge'),
         text: 'numberOf(peer.vector, writer)',
         instead: 'Math.max(...Array.from(peers.values(), (each) => numberOf(each.vector, writer)))',
       },
@@ -95,9 +95,9 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   },
   {
     id: 'multi/deletion-forgotten-early',
-    what: 'A deleted key is forgotten before every member holds the deletion.',
+    what: 'A deleted key is purged before every member holds the deletion.',
     violates: 'Kept for All.',
-    edits: [{ file: inFolder('forgetting'), text: 'gone.size > DELETIONS_KEPT_MAX', instead: 'true' }],
+    edits: [{ file: inFolder('purge'), text: 'tombstones.size > TOMBSTONES_MAX', instead: 'true' }],
   },
   {
     id: 'multi/state-laid-over',
@@ -118,7 +118,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     id: 'multi/position-not-awaited',
     what: 'A member answers before it has reached the position of the session.',
     violates: 'Read your writes.',
-    edits: [{ file: inFolder('desk'), text: 'coversAll(replica.applied, after)', instead: 'true' }],
+    edits: [{ file: inFolder('client-requests'), text: 'coversAll(replica.applied, after)', instead: 'true' }],
   },
 ]
 

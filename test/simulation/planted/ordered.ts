@@ -1,28 +1,28 @@
 /** Planted bugs of primary-backup and chain replication. Each runs under the protocol in which it does harm. */
 const file = (name: string): string => `src/managed/core/replication/ordered/${name}.ts`
 const LEAST_STORED =
-  'for (const receiver of epoch.receivers) if (receiver.counts) stored = Math.min(stored, receiver.stored)'
-const IS_SEATED = 'configuration.members[place]?.life === self.life'
-const HAS_RESTARTED = 'alive.life !== life'
+  'for (const receiver of epoch.receivers) if (receiver.isRequired) stored = Math.min(stored, receiver.stored)'
+const IS_ACTIVE = 'configuration.members[position]?.incarnation === self.incarnation'
+const HAS_RESTARTED = 'alive.incarnation !== incarnation'
 
 export const PLANTED_ORDERED_BUGS = [
   {
     id: 'ordered/commit-by-majority',
     protocol: 'primary-backup',
-    what: 'The first member commits what more than half of the members hold.',
+    what: 'The primary commits what more than half of the members hold.',
     violates: 'Held by All.',
     edits: [
       {
         file: file('replication'),
         text: LEAST_STORED,
-        run: 'const all = [held, ...epoch.receivers.filter((each) => each.counts).map((each) => each.stored)].sort((a, b) => b - a); stored = Math.min(held, all[all.length >> 1])',
+        run: 'const all = [durableMatch, ...epoch.receivers.filter((each) => each.isRequired).map((each) => each.stored)].sort((a, b) => b - a); stored = Math.min(durableMatch, all[all.length >> 1])',
       },
     ],
   },
   {
     id: 'ordered/joiner-too-early',
     protocol: 'chain',
-    what: 'A joiner is taken in before it holds what is committed.',
+    what: 'A joiner is admitted before it holds what is committed.',
     violates: 'Held by All; Durability.',
     edits: [{ file: file('joining'), text: 'receiver.stored >= log.committed', instead: 'true' }],
   },
@@ -35,8 +35,8 @@ export const PLANTED_ORDERED_BUGS = [
     edits: [
       {
         file: file('receive'),
-        text: 'peer.heardAtTick = state.ticks',
-        run: "peer.heardAtTick = state.ticks; if (message.kind === 'entries' && message.epoch < epoch.number && message.previous === state.log.lastIndex && message.previousEpoch === state.log.lastTerm) receiveEntries(state, from, message)",
+        text: 'peer.lastContactTick = state.ticks',
+        run: "peer.lastContactTick = state.ticks; if (message.kind === 'entries' && message.epoch < epoch.number && message.previous === state.log.lastIndex && message.previousEpoch === state.log.lastTerm) receiveEntries(state, from, message)",
       },
     ],
   },
@@ -48,8 +48,8 @@ export const PLANTED_ORDERED_BUGS = [
     edits: [
       {
         file: file('reconfiguration'),
-        text: 'state.told = configuration',
-        run: 'state.told = state.durable = configuration',
+        text: 'state.received = configuration',
+        run: 'state.received = state.durable = configuration',
       },
     ],
   },
@@ -70,10 +70,10 @@ export const PLANTED_ORDERED_BUGS = [
     id: 'ordered/restarts-in-its-epoch',
     protocol: 'primary-backup',
     profile: 'disk',
-    what: 'A primary that has restarted goes on in its epoch.',
+    what: 'A primary that has restarted continues in its epoch.',
     violates: 'One Place, One Command.',
     edits: [
-      { file: file('epoch'), text: IS_SEATED, instead: `(place === 0 && configuration.epoch > 0) || ${IS_SEATED}` },
+      { file: file('epoch'), text: IS_ACTIVE, instead: `(position === 0 && configuration.epoch > 0) || ${IS_ACTIVE}` },
       { file: file('reconfiguration'), text: HAS_RESTARTED, instead: `id !== state.epoch.first && ${HAS_RESTARTED}` },
       // Responses to its previous incarnation would expose the bug before it does harm.
       { file: file('receive'), text: 'state.out.events.push(frameRefused(from, refusal))', run: '' },
@@ -83,7 +83,7 @@ export const PLANTED_ORDERED_BUGS = [
     id: 'ordered/read-unconfirmed',
     protocol: 'primary-backup',
     profile: 'splits',
-    what: 'The reader asks nobody whether its epoch still stands.',
+    what: 'The reader does not confirm its epoch.',
     violates: 'Linearizability.',
     edits: [{ file: file('reads'), text: 'joiner !== null ? [...others, joiner.id] : others', instead: '[]' }],
   },
@@ -91,7 +91,7 @@ export const PLANTED_ORDERED_BUGS = [
     id: 'ordered/reads-before-own-entry',
     protocol: 'primary-backup',
     profile: 'splits',
-    what: 'A new first member answers reads before an entry of its epoch is committed.',
+    what: 'A new primary answers reads before an entry of its epoch is committed.',
     violates: 'Linearizability.',
     edits: [{ file: file('reads'), text: 'state.knowsCommitted', instead: 'true' }],
   },
@@ -100,18 +100,18 @@ export const PLANTED_ORDERED_BUGS = [
     protocol: 'chain',
     what: 'The client is answered as soon as the disk of the head has the entry.',
     violates: 'Held by All; Durability.',
-    edits: [{ file: file('replication'), text: LEAST_STORED, run: `if (!epoch.leads) ${LEAST_STORED}` }],
+    edits: [{ file: file('replication'), text: LEAST_STORED, run: `if (!epoch.isLeader) ${LEAST_STORED}` }],
   },
   {
     id: 'chain/passes-on-before-durable',
     protocol: 'chain',
-    what: 'A member passes entries on while its own disk still works.',
+    what: 'A member forwards entries before they are durable.',
     violates: 'Prefix.',
     edits: [
       {
         file: file('replication'),
-        text: "state.route === 'star' ? log.lastIndex : state.held",
-        instead: 'state.epoch.leads ? log.lastIndex : state.epoch.matched',
+        text: "state.route === 'star' ? log.lastIndex : state.durableMatch",
+        instead: 'state.epoch.isLeader ? log.lastIndex : state.epoch.matched',
       },
     ],
   },
@@ -119,13 +119,13 @@ export const PLANTED_ORDERED_BUGS = [
     id: 'ordered/joiner-forgotten',
     protocol: 'chain',
     profile: 'joins',
-    what: 'Commits stop waiting for a silent joiner, although the request to take it in may be under way.',
+    what: 'Commits stop waiting for a silent joiner, although the proposal to admit it may be in flight.',
     violates: 'Held by All.',
     edits: [
       {
         file: file('joining'),
         text: 'epoch.joiner !== null',
-        instead: '(epoch.joiner = epoch.joiner && isGone(state, epoch.joiner) ? null : epoch.joiner) !== null',
+        instead: '(epoch.joiner = epoch.joiner && isJoinerLost(state, epoch.joiner) ? null : epoch.joiner) !== null',
       },
     ],
   },
@@ -133,10 +133,10 @@ export const PLANTED_ORDERED_BUGS = [
     id: 'chain/tail-restarts-in-its-epoch',
     protocol: 'chain',
     profile: 'joins',
-    what: 'A tail that has restarted goes on in its epoch, without the joiner that it has asked for.',
+    what: 'A tail that has restarted continues in its epoch, without the joiner that it has proposed.',
     violates: 'Held by All.',
     edits: [
-      { file: file('epoch'), text: IS_SEATED, instead: `(place > 0 && configuration.epoch > 0) || ${IS_SEATED}` },
+      { file: file('epoch'), text: IS_ACTIVE, instead: `(position > 0 && configuration.epoch > 0) || ${IS_ACTIVE}` },
       { file: file('reconfiguration'), text: HAS_RESTARTED, instead: 'false' },
     ],
   },

@@ -5,7 +5,7 @@ const inFolder = (name: string): string => `src/managed/core/replication/quorum/
 const COORDINATOR = inFolder('coordinator')
 const MACHINE = inFolder('machine')
 const REPLICA = inFolder('replica')
-const LIVES = inFolder('lives')
+const INCARNATIONS = inFolder('incarnations')
 
 const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   {
@@ -16,7 +16,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [
       {
         file: COORDINATOR,
-        text: "if (needsMeeting(request.level)) return this.#store(request, store, holders, 'not-yet', done)",
+        text: "if (needsOverlap(request.level)) return this.#writeQuorum(request, store, holders, 'not-yet', done)",
         run: '',
       },
     ],
@@ -37,13 +37,13 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
         file: COORDINATOR,
         text: 'new Set<string>()',
         instead:
-          'new Set([...this.#member.peers.values()].filter((peer) => !this.#member.isHeard(peer)).map((peer) => peer.id))',
+          'new Set([...this.#member.peers.values()].filter((peer) => !this.#member.isReachable(peer)).map((peer) => peer.id))',
       },
     ],
   },
   {
     id: 'quorum/stamp-of-own-clock',
-    what: 'A strong write asks nobody for stamps first.',
+    what: 'A strong write skips the round that reads timestamps.',
     violates: 'Linearizability: the later write loses.',
     profile: 'reads',
     edits: [{ file: COORDINATOR, text: "request.level === 'eventual'", instead: 'true' }],
@@ -53,10 +53,10 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     what: 'The number of a write is not made durable, so a crash gives it out again.',
     violates: 'Dots Unique.',
     edits: [
-      { file: COORDINATOR, text: 'replica.hold(position)', run: 'replica.holds = join(replica.holds, position)' },
+      { file: COORDINATOR, text: 'replica.markHeld(position)', run: 'replica.holds = join(replica.holds, position)' },
       // Otherwise the member learns from its peers that it has lost data.
       { file: MACHINE, text: 'numberOf(vector, member.id) > member.number', instead: 'false' },
-      { file: MACHINE, text: '!coversAll(replica.holds, have.floor)', instead: 'false' },
+      { file: MACHINE, text: '!coversAll(replica.holds, heartbeat.floor)', instead: 'false' },
     ],
   },
   {
@@ -74,14 +74,14 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   },
   {
     id: 'quorum/deletion-forgotten-early',
-    what: 'A deletion is forgotten although a member that is away does not hold it.',
+    what: 'A tombstone is purged although a member that is away does not hold it.',
     violates: 'Forgotten Only When Held by All, which Convergence rests on.',
     edits: [
       {
         file: MACHINE,
         text: '[...peers.values()].map(({ settled }) => numberOf(settled, id))',
         instead:
-          '[...peers.values()].filter((peer) => this.member.isHeard(peer)).map(({ settled }) => numberOf(settled, id))',
+          '[...peers.values()].filter((peer) => this.member.isReachable(peer)).map(({ settled }) => numberOf(settled, id))',
       },
     ],
   },
@@ -93,21 +93,21 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [
       {
         file: COORDINATOR,
-        text: 'this.#rounds.get(answer.request)',
+        text: 'this.#rounds.get(response.request)',
         instead:
-          "this.#rounds.get(answer.request) ?? [...this.#rounds.values()].find(({ question, request }) => question.kind === 'read' && request.level === 'strong')",
+          "this.#rounds.get(response.request) ?? [...this.#rounds.values()].find(({ message, request }) => message.kind === 'read' && request.level === 'strong')",
       },
     ],
   },
   {
     id: 'quorum/forgotten-without-a-floor',
-    what: 'Nothing is left of a forgotten deletion, so a late message brings the value back.',
+    what: 'Nothing is left of a purged tombstone, so a late message brings the value back.',
     violates: 'Convergence, or No Gaps before it.',
     edits: [{ file: REPLICA, text: '{ context: this.floor, versions: [] }', instead: 'NO_STATE' }],
   },
   {
     id: 'quorum/forgotten-before-its-rivals',
-    what: 'A deletion is forgotten while a write that loses to it is still on its way.',
+    what: 'A tombstone is purged while a write that loses to it is still in flight.',
     violates: 'Forgotten Only When Held by All.',
     profile: 'conflicts',
     edits: [{ file: MACHINE, text: 'numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)', instead: 'true' }],
@@ -125,14 +125,14 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [
       {
         file: inFolder('anti-entropy'),
-        text: 'pass.open.size > 0',
-        instead: 'pass.holds.size === 0 && pass.open.size > 0',
+        text: 'pass.inFlight.size > 0',
+        instead: 'pass.holds.size === 0 && pass.inFlight.size > 0',
       },
     ],
   },
   {
     id: 'quorum/session-ignored',
-    what: 'R answers do, whatever the session has written.',
+    what: 'R responses suffice, whatever the session has written.',
     violates: 'Read Your Writes.',
     profile: 'reads',
     edits: [{ file: COORDINATOR, text: 'join(seen, request.after)', instead: 'seen' }],
@@ -141,7 +141,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     id: 'quorum/stamps-not-seen',
     what: 'The clock ignores the stamps of other members.',
     violates: 'Seen Loses.',
-    edits: [{ file: REPLICA, text: 'this.clock.see(highestStamp(state))', run: '' }],
+    edits: [{ file: REPLICA, text: 'this.clock.observe(highestStamp(state))', run: '' }],
   },
   {
     id: 'quorum/filled-by-one',
@@ -150,7 +150,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     profile: 'transfers',
     edits: [
       {
-        file: LIVES,
+        file: INCARNATIONS,
         text: 'peers.every(({ isPulled }) => isPulled)',
         instead: 'peers.some(({ isPulled }) => isPulled)',
       },
@@ -158,7 +158,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   },
   {
     id: 'store/speaks-before-durable',
-    what: 'Frames of a store leave before its records are durable.',
+    what: 'Frames of a leaderless member are sent before its records are durable.',
     violates: 'Nothing Lost, Dots Unique.',
     edits: [
       {
@@ -170,7 +170,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   },
   {
     id: 'store/answers-before-durable',
-    what: 'A store answers its client before its own disk holds the write.',
+    what: 'A leaderless member answers its client before its own disk holds the write.',
     violates: 'Nothing Lost.',
     edits: [
       {

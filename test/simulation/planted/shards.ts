@@ -1,18 +1,18 @@
 /** Planted bugs of moves, commits and sagas. `violates` begins with the invariant that catches the bug. */
 const MOVES = 'src/managed/core/shards/moves'
 const COMMITS = 'src/managed/core/shards/transactions'
-const CARRY_ON = 'src/managed/core/shards/sagas/carry-on.ts'
+const SAGA_DRIVER = 'src/managed/core/shards/sagas/drive.ts'
 const OF_MOVES = { protocol: 'raft', profile: 'shards' } as const
 const OF_COMMITS = { protocol: 'raft', profile: 'transactions' } as const
 
 const DELETION_NOT_CARRIED = {
-  file: `${MOVES}/holdings.ts`,
+  file: `${MOVES}/slot-index.ts`,
   text: 'this.#onChanged(slot, name)',
   run: 'if (after) this.#onChanged(slot, name)',
 }
 const ADMIT = 'this.#state.sessions.admit(clientId, sequence, lowestOutstanding)'
 const REFUSE = "yield* this.step(to, { kind: 'refuse', id })"
-const SILENT_STEP = "if (heard.kind === 'silent') return null"
+const SILENT_STEP = "if (response.kind === 'silent') return null"
 
 export const PLANTED_SHARD_BUGS = [
   {
@@ -25,25 +25,25 @@ export const PLANTED_SHARD_BUGS = [
       {
         file: 'src/managed/core/statemachine/machine.ts',
         text: ADMIT,
-        instead: `((reply) => (reply ? { kind: 'answered', reply } : ${ADMIT}))(this.#extension?.refuse(operation))`,
+        instead: `((reply) => (reply ? { kind: 'answered', reply } : ${ADMIT}))(this.#extension?.interceptOperation(operation))`,
       },
     ],
   },
   {
     ...OF_MOVES,
     id: 'shard/deletion-not-carried',
-    what: 'The source does not note that a key was deleted.',
-    violates: 'Progress: count and sum do not agree, and the move is taken back.',
+    what: 'The source does not record that a key was deleted.',
+    violates: 'Progress: count and sum do not agree, and the move is rolled back.',
     edits: [DELETION_NOT_CARRIED],
   },
   {
     ...OF_MOVES,
     id: 'shard/deletion-not-carried-unchecked',
-    what: 'The source does not note a deletion, and the target does not compare count and sum.',
+    what: 'The source does not record a deletion, and the target does not compare count and sum.',
     violates: 'Nothing Back: the deleted key is there again.',
     edits: [
       DELETION_NOT_CARRIED,
-      { file: `${MOVES}/receiving.ts`, text: 'agree(page.total, this.#holdings.total(this.#slots))', instead: 'true' },
+      { file: `${MOVES}/target.ts`, text: 'totalsMatch(page.total, this.#index.total(this.#slots))', instead: 'true' },
     ],
   },
   {
@@ -66,9 +66,9 @@ export const PLANTED_SHARD_BUGS = [
     violates: 'Nothing Lost: the last writes of the source are missing.',
     edits: [
       {
-        file: `${MOVES}/receiving.ts`,
-        text: 'this.#holdings.put(address, value)',
-        run: 'if (page.total !== null) return true; this.#holdings.put(address, value)',
+        file: `${MOVES}/target.ts`,
+        text: 'this.#index.put(address, value)',
+        run: 'if (page.total !== null) return true; this.#index.put(address, value)',
       },
     ],
   },
@@ -77,18 +77,18 @@ export const PLANTED_SHARD_BUGS = [
     id: 'shard/bound-ignored',
     what: 'The ring gives each slot to the next point, however full its group is.',
     violates: 'Bounded Load: one group owns too many slots.',
-    edits: [{ file: 'src/managed/core/shards/table.ts', text: 'slots.length < room', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/shards/table.ts', text: 'slots.length < capacity', instead: 'true' }],
   },
   {
     ...OF_MOVES,
     id: 'shard/table-drawn-anew',
-    what: 'A new group gets its slots from a table that is drawn again, not from the table as it is.',
+    what: 'A new group gets its slots from a table that is recomputed, not from the table as it is.',
     violates: 'Least Moves: slots move between the old groups too.',
     edits: [
       {
         file: 'src/managed/core/shards/table-changes.ts',
         text: 'evenOut(grown.groups, (id, mean) => (id === added ? Math.floor(mean) : 0))',
-        instead: `grown.groups.flatMap(({ id }, at, all) => gather(all, [...Array(SLOTS).keys()].filter((slot) => Math.floor((slot * all.length) / SLOTS) === at), id))
+        instead: `grown.groups.flatMap(({ id }, at, all) => transfersTo(all, [...Array(SLOTS).keys()].filter((slot) => Math.floor((slot * all.length) / SLOTS) === at), id))
         .filter(({ from, to }) => from !== to)`,
       },
     ],
@@ -96,13 +96,13 @@ export const PLANTED_SHARD_BUGS = [
   {
     ...OF_COMMITS,
     id: 'commit/told-before-decided',
-    what: 'The client is told "committed" as soon as all groups have said yes.',
+    what: 'The client is told "committed" as soon as all groups have voted yes.',
     violates: 'Atomic: the decision is lost, and the coordinator aborts.',
     edits: [
       {
         file: `${COMMITS}/commit.ts`,
         text: "if (this.#routes.table().commit === 'three-phase') return yield* this.#inThreePhases(committed, coordinator)",
-        run: "plantedRun(this.#decide(id, coordinator, groups, 'commit'), this.#reach, () => undefined); return committed",
+        run: "plantedRun(this.#decide(id, coordinator, groups, 'commit'), this.#env, () => undefined); return committed",
       },
       {
         file: `${COMMITS}/commit.ts`,
@@ -134,9 +134,11 @@ export const PLANTED_SHARD_BUGS = [
   {
     ...OF_COMMITS,
     id: 'commit/aborts-alone',
-    what: 'A prepared group loses patience with a silent coordinator, and aborts.',
+    what: 'A prepared group times out on an unreachable coordinator, and aborts.',
     violates: 'Atomic: the coordinator had decided to commit.',
-    edits: [{ file: `${COMMITS}/finish.ts`, text: '(yield* isGone(coordinator, this.#leader))', instead: 'true' }],
+    edits: [
+      { file: `${COMMITS}/finish.ts`, text: '(yield* isGroupRemoved(coordinator, this.#leader))', instead: 'true' },
+    ],
   },
   {
     protocol: 'raft',
@@ -160,8 +162,8 @@ export const PLANTED_SHARD_BUGS = [
     edits: [
       {
         file: `${COMMITS}/commit.ts`,
-        text: "replyIn(heard)?.kind === 'transacted'",
-        instead: "heard.kind === 'silent' || replyIn(heard)?.kind === 'transacted'",
+        text: "replyIn(response)?.kind === 'transacted'",
+        instead: "response.kind === 'silent' || replyIn(response)?.kind === 'transacted'",
       },
     ],
   },
@@ -188,7 +190,7 @@ export const PLANTED_SHARD_BUGS = [
   {
     ...OF_COMMITS,
     id: 'commit/unlocks-at-yes',
-    what: 'A group holds no locks once it has said yes.',
+    what: 'A group holds no locks once it has voted yes.',
     violates: 'Locked Until Resolved: an update is lost.',
     edits: [{ file: `${COMMITS}/participant.ts`, text: 'this.locks.lock(id, part)', run: '' }],
   },
@@ -221,13 +223,13 @@ export const PLANTED_SHARD_BUGS = [
   {
     ...OF_COMMITS,
     id: 'saga/undo-in-doubt',
-    what: 'A saga takes a step whose outcome is unknown for failed, and turns back.',
+    what: 'A saga treats a step with an unknown outcome as failed, and compensates.',
     violates: 'All Done Or Undone: the step has taken effect, and is never undone.',
     edits: [
       {
-        file: CARRY_ON,
+        file: SAGA_DRIVER,
         text: SILENT_STEP,
-        run: "if (heard.kind === 'silent') return isUndo ? null : { ...NO_EFFECT, failure: { why: 'mismatch', key: 'unknown' } }",
+        run: "if (response.kind === 'silent') return isUndo ? null : { ...NO_EFFECT, failure: { why: 'mismatch', key: 'unknown' } }",
       },
     ],
   },

@@ -28,7 +28,7 @@ export const PLANTED_STATE_BUGS = [
     id: 'session/forgotten-opened-again',
     protocol: 'pbft',
     what: 'A session that ended is opened again once its id is forgotten.',
-    violates: 'Linearizability: a liar has old commands ordered again, and they take effect a second time.',
+    violates: 'Linearizability: a Byzantine member has old commands ordered again, and they take effect a second time.',
     edits: [
       {
         file: 'src/managed/core/statemachine/sessions.ts',
@@ -153,13 +153,13 @@ export const PLANTED_STATE_BUGS = [
     what: 'A session that ends keeps its locks.',
     violates: 'Progress: a client that waits for the lock never gets it; a lock is held by no open session.',
     edits: [
-      { file: 'src/managed/core/statemachine/locks.ts', text: 'this.#ofClient.get(client) ?? []', instead: '[]' },
+      { file: 'src/managed/core/statemachine/locks.ts', text: 'this.#keysByClient.get(client) ?? []', instead: '[]' },
     ],
   },
   {
     id: 'lock/granted-to-two',
     protocol: 'raft',
-    what: 'A lock that somebody waits for is granted to the next who asks, though it is held.',
+    what: 'A lock that somebody waits for is granted to the next requester, though it is held.',
     violates: 'Linearizability of the lock: two clients hold it at once.',
     edits: [
       {
@@ -172,7 +172,7 @@ export const PLANTED_STATE_BUGS = [
   {
     id: 'lock/token-handed-on',
     protocol: 'raft',
-    what: 'A lock that passes to the next who waits keeps its fencing token.',
+    what: 'A lock that passes to the next waiter keeps its fencing token.',
     violates: 'Fencing: two grants have the same token.',
     edits: [
       {
@@ -198,15 +198,15 @@ export const PLANTED_STATE_BUGS = [
   {
     id: 'session/earlier-taken-for-answered',
     protocol: 'raft',
-    what: 'An operation of a session says that all before it were answered, also those that are still under way.',
+    what: 'An operation of a session says that all before it were answered, also those that are still in flight.',
     violates:
       'Exactly-once: what was asked at the same time and comes later is not carried out, and its client is given no answer.',
     profile: 'options',
     edits: [
       {
         file: 'src/managed/core/statemachine/sessions.ts',
-        text: 'session.forgetBelow(lowestOutstanding)',
-        run: 'session.forgetBelow(sequence)',
+        text: 'session.discardBelow(lowestOutstanding)',
+        run: 'session.discardBelow(sequence)',
       },
     ],
   },

@@ -5,7 +5,7 @@ import { HybridClock, join, readVector, vectorText, writeVector } from './index'
 it('a timestamp follows wall time, and still increases when wall time goes back or a peer is ahead', () => {
   const clock = new HybridClock()
   expect([clock.next(5), clock.next(4), clock.next(6)]).toEqual([5_000, 5_001, 6_000])
-  clock.see(9_000)
+  clock.observe(9_000)
   expect(clock.next(7)).toBe(9_001)
 })
 

@@ -22,7 +22,7 @@ export class HybridClock {
     return stamp <= WALL_MS_MAX * STAMPS_PER_MS + writes
   }
 
-  see(stamp: number): void {
+  observe(stamp: number): void {
     if (stamp > this.last) this.last = stamp
   }
 
@@ -30,8 +30,8 @@ export class HybridClock {
    * Advances the clock to a stamp that a client may have forged; returns false if it is too far ahead. The limit is
    * based on wall time, so many small steps cannot exceed it.
    */
-  seeClaimed(stamp: number, wallMs: number): boolean {
-    if (stamp <= Math.min(wallMs + SESSION_AHEAD_MS_MAX, WALL_MS_MAX) * STAMPS_PER_MS) this.see(stamp)
+  observeUntrusted(stamp: number, wallMs: number): boolean {
+    if (stamp <= Math.min(wallMs + SESSION_AHEAD_MS_MAX, WALL_MS_MAX) * STAMPS_PER_MS) this.observe(stamp)
     return stamp <= this.last
   }
 

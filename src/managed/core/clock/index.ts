@@ -7,7 +7,7 @@ export {
   EMPTY_VECTOR,
   join,
   memberOf,
-  missing,
+  countMissing,
   numberOf,
   readDot,
   readVector,

@@ -23,7 +23,7 @@ export const WRITERS_MAX = 1024
 /** Writer names are displayed and typed into shells, so only safe characters are allowed. */
 const WRITER = /^[\w.-]{1,64}(\+\w{1,16})?$/
 
-export const writerOf = (member: string, life: string): string => `${member}+${life}`
+export const writerOf = (member: string, incarnation: string): string => `${member}+${incarnation}`
 export const memberOf = (writer: string): string =>
   writer.includes('+') ? writer.slice(0, writer.indexOf('+')) : writer
 
@@ -43,7 +43,7 @@ function copyOf(vector: Vector): Map<string, number> {
 }
 
 /** Counts the writes that `other` covers and `vector` does not. */
-export function missing(vector: Vector, other: Vector): number {
+export function countMissing(vector: Vector, other: Vector): number {
   let count = 0
   for (const [writer, number] of other) count += Math.max(0, number - numberOf(vector, writer))
   return count
@@ -86,14 +86,14 @@ export const vectorText = (vector: Vector): string =>
 export const writeDot = (out: ByteWriter, { writer, number }: Dot): ByteWriter => out.text(writer).varint(number)
 
 /** Interned writer names. A map lookup is much faster with the identical string than with an equal one. */
-const KNOWN_WRITERS = new Map<string, string>()
+const INTERNED_WRITERS = new Map<string, string>()
 
 function readWriter(reader: ByteReader): string {
   const writer = reader.text()
-  const known = KNOWN_WRITERS.get(writer)
+  const known = INTERNED_WRITERS.get(writer)
   if (known !== undefined) return known
-  if (KNOWN_WRITERS.size >= WRITERS_MAX) KNOWN_WRITERS.clear()
-  if (WRITER.test(writer)) KNOWN_WRITERS.set(writer, writer)
+  if (INTERNED_WRITERS.size >= WRITERS_MAX) INTERNED_WRITERS.clear()
+  if (WRITER.test(writer)) INTERNED_WRITERS.set(writer, writer)
   else reader.fail()
   return writer
 }

@@ -13,7 +13,7 @@ import type { TableChange } from './table-changes'
 import { decodeChanged, encodeTableChange } from './table-codec'
 
 export const NODES: readonly ShardNode[] = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({ id, zone: null }))
-const PATIENCE_MS = 600_000
+const TIMEOUT_MS = 600_000
 
 export class MemoryCluster {
   readonly first: ShardTable
@@ -23,9 +23,9 @@ export class MemoryCluster {
   /** Groups whose disks are full. */
   readonly full = new Set<number>()
   /** The requests that reached a group, in order. */
-  readonly asked: Ask[] = []
+  readonly requests: Ask[] = []
   /** Runs after a group has handled a request, and before the response arrives. */
-  onAsked: (ask: Ask) => void = () => undefined
+  onRequest: (request: Ask) => void = () => undefined
   progress: MoveProgress | null = null
   nowMs = 0
   readonly #shards = new Map<number, ShardMachine>()
@@ -33,9 +33,9 @@ export class MemoryCluster {
   #clients = 0
 
   /** A request and its response each take 1 ms. */
-  readonly reach: Reach = {
-    ask: (ask, withinMs, done) => {
-      this.#deliver(ask, this.nowMs + withinMs, done)
+  readonly env: Reach = {
+    ask: (request, withinMs, done) => {
+      this.#deliver(request, this.nowMs + withinMs, done)
     },
     after: (ms, fire) => {
       const atMs = this.nowMs + ms
@@ -65,24 +65,24 @@ export class MemoryCluster {
     return group === CONFIGURATION_GROUP ? this.configuration : this.shard(group)
   }
 
-  #deliver(ask: Ask, untilMs: number, done: (answer: Answer) => void): void {
-    this.reach.after(this.down.has(ask.group) ? 50 : 1, () => {
-      if (this.down.has(ask.group)) {
-        if (this.nowMs < untilMs) this.#deliver(ask, untilMs, done)
-        else done({ kind: 'unknown', message: `Group ${ask.group} did not answer.` })
+  #deliver(request: Ask, untilMs: number, done: (execute: Answer) => void): void {
+    this.env.after(this.down.has(request.group) ? 50 : 1, () => {
+      if (this.down.has(request.group)) {
+        if (this.nowMs < untilMs) this.#deliver(request, untilMs, done)
+        else done({ kind: 'unknown', message: `Group ${request.group} did not answer.` })
         return
       }
-      const reply = this.answer(ask)
-      this.asked.push(ask)
-      this.onAsked(ask)
-      this.reach.after(1, () => {
+      const reply = this.execute(request)
+      this.requests.push(request)
+      this.onRequest(request)
+      this.env.after(1, () => {
         done({ kind: 'answered', reply, repeated: false, by: 'n1' })
       })
     })
   }
 
   /** Executes the request at its group synchronously. */
-  answer({ group, kind, payload }: Ask): Uint8Array {
+  execute({ group, kind, payload }: Ask): Uint8Array {
     return kind === 'propose' ? this.machine(group).apply(payload) : this.machine(group).query(payload)
   }
 
@@ -133,15 +133,15 @@ export class MemoryCluster {
   }
 
   /** Starts a procedure. Its result is appended to the returned array when it finishes. */
-  start<Value>(procedure: Procedure<Value>, reach = this.reach): readonly Value[] {
+  start<Value>(procedure: Procedure<Value>, env = this.env): readonly Value[] {
     const values: Value[] = []
-    run(procedure, reach, (value) => values.push(value))
+    run(procedure, env, (value) => values.push(value))
     return values
   }
 
-  finish<Value>(procedure: Procedure<Value>, reach = this.reach): Value {
-    const values = this.start(procedure, reach)
-    this.advance(PATIENCE_MS, () => values.length > 0)
+  finish<Value>(procedure: Procedure<Value>, env = this.env): Value {
+    const values = this.start(procedure, env)
+    this.advance(TIMEOUT_MS, () => values.length > 0)
     if (values.length === 0) throw new Error('the procedure did not end')
     return values[0] as Value
   }

@@ -39,12 +39,12 @@ class Configuration implements Extension {
     return encodeReply({ kind: 'moved', group: ownerOf(this.table, slotOf(key)), version: 0 })
   }
 
-  refuse(operation: Operation): Uint8Array | null {
+  interceptOperation(operation: Operation): Uint8Array | null {
     if (operation.kind === 'acquire' || operation.kind === 'release') return null
     return this.#moved(operation.kind === 'transact' ? (keysOf(operation.transaction)[0] ?? '') : operation.key)
   }
 
-  answer(query: Query): Uint8Array | null {
+  interceptQuery(query: Query): Uint8Array | null {
     return 'key' in query && query.kind !== 'lock' ? this.#moved(query.key) : null
   }
 
@@ -68,8 +68,8 @@ class Configuration implements Extension {
     this.#set(readTable(reader))
   }
 
-  addTo(print: Fingerprint): void {
-    print.bytes(this.#bytes)
+  addTo(digest: Fingerprint): void {
+    digest.bytes(this.#bytes)
   }
 }
 

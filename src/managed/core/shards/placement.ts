@@ -29,7 +29,7 @@ export function checkNodes(nodes: readonly ShardNode[]): Result<undefined, 'bad-
     : fail('bad-nodes', 'The name of a node is empty, too long or given twice.', 'Give each node a name of its own.')
 }
 
-interface Seats {
+interface Placement {
   readonly members: string[]
   leader: string
   readonly mayChange: boolean
@@ -43,15 +43,15 @@ export function placeGroups(
 ): readonly ShardEntry[] {
   const ids = nodes.map(({ id }) => id)
   const staying = groups.filter((group) => !group.isLeaving || mayChange(group))
-  const seats = staying.map((group): Seats => ({
+  const placements = staying.map((group): Placement => ({
     members: group.wanted.filter((id) => !mayChange(group) || ids.includes(id)),
     leader: group.preferredLeader,
     mayChange: mayChange(group),
   }))
-  spreadReplicas(seats, nodes)
-  spreadLeaders(seats, ids)
+  spreadReplicas(placements, nodes)
+  spreadLeaders(placements, ids)
   return groups.map((group) => {
-    const placed = seats[staying.indexOf(group)]
+    const placed = placements[staying.indexOf(group)]
     return placed ? { ...group, wanted: placed.members, preferredLeader: placed.leader } : group
   })
 }
@@ -62,41 +62,41 @@ export function cheapest<Item>(items: readonly Item[], costOf: (item: Item) => n
   return items[costs.indexOf(Math.min(...costs))]
 }
 
-function spreadReplicas(groups: readonly Seats[], nodes: readonly ShardNode[]): void {
+function spreadReplicas(groups: readonly Placement[], nodes: readonly ShardNode[]): void {
   const zoneOf = new Map(nodes.map(({ id, zone }) => [id, zone === null ? `node ${id}` : `zone ${zone}`]))
   const loads = new Map(nodes.map(({ id }) => [id, groups.filter(({ members }) => members.includes(id)).length]))
   const count = (id: string, more: number): void => {
     loads.set(id, (loads.get(id) ?? 0) + more)
   }
   // A shared zone weighs more than any load.
-  const costBeside =
+  const costGiven =
     (others: readonly string[]) =>
     (id: string): number =>
       (others.some((other) => zoneOf.get(other) === zoneOf.get(id)) ? groups.length + 1 : 0) + (loads.get(id) ?? 0)
-  const bestBeside = (others: readonly string[]): string =>
+  const bestGiven = (others: readonly string[]): string =>
     cheapest(
       [...loads.keys()].filter((id) => !others.includes(id)),
-      costBeside(others),
+      costGiven(others),
     ) as string
 
   const changing = groups.filter(({ mayChange }) => mayChange)
   for (const { members } of changing) {
     while (members.length < REPLICAS) {
-      const id = bestBeside(members)
+      const id = bestGiven(members)
       members.push(id)
       count(id, 1)
     }
   }
-  const swapAt = (members: string[], at: number): { gain: number; make: () => void } => {
+  const swapAt = (members: string[], at: number): { gain: number; apply: () => void } => {
     const leaving = members[at] as string
     const others = members.filter((id) => id !== leaving)
-    const coming = bestBeside(others)
-    const make = (): void => {
-      members[at] = coming
+    const joining = bestGiven(others)
+    const apply = (): void => {
+      members[at] = joining
       count(leaving, -1)
-      count(coming, 1)
+      count(joining, 1)
     }
-    return { gain: costBeside(others)(leaving) - 1 - costBeside(others)(coming), make }
+    return { gain: costGiven(others)(leaving) - 1 - costGiven(others)(joining), apply }
   }
   // Each swap adds a zone to a group or lowers the sum of the squared loads, so the loop ends.
   for (;;) {
@@ -105,12 +105,12 @@ function spreadReplicas(groups: readonly Seats[], nodes: readonly ShardNode[]): 
       ({ gain }) => -gain,
     )
     if (best === undefined || best.gain <= 0) return
-    best.make()
+    best.apply()
   }
 }
 
-function spreadLeaders(groups: readonly Seats[], ids: readonly string[]): void {
-  const ledBy = (id: string): readonly Seats[] => groups.filter(({ leader }) => leader === id)
+function spreadLeaders(groups: readonly Placement[], ids: readonly string[]): void {
+  const ledBy = (id: string): readonly Placement[] => groups.filter(({ leader }) => leader === id)
   for (const group of groups) {
     if (!group.members.includes(group.leader))
       group.leader = cheapest(group.members, (id) => ledBy(id).length) as string
@@ -119,15 +119,16 @@ function spreadLeaders(groups: readonly Seats[], ids: readonly string[]): void {
    * Moves one leadership from `from` to a node that leads at most `most` groups, along a path of other leaders if
    * necessary.
    */
-  const handOn = (from: string, most: number, seen: Set<string>): boolean => {
-    const ways = ledBy(from).flatMap((group) =>
+  const shiftLeader = (from: string, most: number, seen: Set<string>): boolean => {
+    const transfers = ledBy(from).flatMap((group) =>
       group.members.filter((id) => ids.includes(id) && !seen.has(id)).map((id) => ({ group, id })),
     )
-    for (const { id } of ways) seen.add(id)
-    const way = ways.find(({ id }) => ledBy(id).length <= most) ?? ways.find(({ id }) => handOn(id, most, seen))
-    if (way) way.group.leader = way.id
-    return way !== undefined
+    for (const { id } of transfers) seen.add(id)
+    const transfer =
+      transfers.find(({ id }) => ledBy(id).length <= most) ?? transfers.find(({ id }) => shiftLeader(id, most, seen))
+    if (transfer) transfer.group.leader = transfer.id
+    return transfer !== undefined
   }
   for (let isChanging = true; isChanging;)
-    isChanging = ids.some((id) => ledBy(id).length > 1 && handOn(id, ledBy(id).length - 2, new Set([id])))
+    isChanging = ids.some((id) => ledBy(id).length > 1 && shiftLeader(id, ledBy(id).length - 2, new Set([id])))
 }

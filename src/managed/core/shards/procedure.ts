@@ -39,29 +39,29 @@ export interface Reach {
   /**
    * Finds the leader and retries until a response or the timeout. Calls `done` exactly once, and never synchronously.
    */
-  ask(ask: Ask, withinMs: number, done: (answer: Answer) => void): void
+  ask(request: Ask, withinMs: number, done: (response: Answer) => void): void
   after(ms: number, run: () => void): void
   /** A monotonic clock. Values from different environments are not comparable. */
   nowMs(): number
   readonly random: Random
 }
 
-type Wait = (reach: Reach, resume: (value: unknown) => void) => void
+type Wait = (env: Reach, resume: (value: unknown) => void) => void
 export type Procedure<Value> = Generator<Wait, Value, unknown>
 
 /** Waits until `begin` calls back, which it must not do synchronously. */
-export function* waitFor<Value>(begin: (reach: Reach, resume: (value: Value) => void) => void): Procedure<Value> {
+export function* waitFor<Value>(begin: (env: Reach, resume: (value: Value) => void) => void): Procedure<Value> {
   return (yield begin) as Value
 }
 
 export const ask = (request: Ask, withinMs: number): Procedure<Answer> =>
-  waitFor((reach, resume) => {
-    reach.ask(request, withinMs, resume)
+  waitFor((env, resume) => {
+    env.ask(request, withinMs, resume)
   })
 
 export const pause = (ms: number): Procedure<undefined> =>
-  waitFor((reach, resume) => {
-    reach.after(ms, () => {
+  waitFor((env, resume) => {
+    env.after(ms, () => {
       resume(undefined)
     })
   })
@@ -70,52 +70,52 @@ export const pause = (ms: number): Procedure<undefined> =>
  * Returns the environment that runs the procedure, for its clock and randomness. This is the only wait that resumes
  * synchronously.
  */
-export const currentReach = (): Procedure<Reach> =>
-  waitFor((reach, resume) => {
-    resume(reach)
+export const currentEnvironment = (): Procedure<Reach> =>
+  waitFor((env, resume) => {
+    resume(env)
   })
 
 /** Runs the procedures concurrently, and returns their values in the same order. */
 export const all = <Value>(procedures: readonly Procedure<Value>[]): Procedure<readonly Value[]> =>
-  waitFor((reach, resume) => {
+  waitFor((env, resume) => {
     const values: Value[] = []
     let left = procedures.length
     let isStarting = true
     for (const [at, procedure] of procedures.entries()) {
-      run(procedure, reach, (value) => {
+      run(procedure, env, (value) => {
         values[at] = value
         if (--left === 0 && !isStarting) resume(values)
       })
     }
     isStarting = false
     if (left === 0)
-      reach.after(0, () => {
+      env.after(0, () => {
         resume(values)
       })
   })
 
 /** Runs a procedure. If the environment stops calling back, it is abandoned and `done` is never called. */
-export function run<Value>(procedure: Procedure<Value>, reach: Reach, done: (value: Value) => void): void {
+export function run<Value>(procedure: Procedure<Value>, env: Reach, done: (value: Value) => void): void {
   const resume = (value: unknown): void => {
     const next = procedure.next(value)
     if (next.done === true) done(next.value)
-    else next.value(reach, resume)
+    else next.value(env, resume)
   }
   resume(undefined)
 }
 
 /** Wraps an environment so that its procedures stop, as if their process had died, once `isWanted` is false. */
-export const reachWhile = (reach: Reach, isWanted: () => boolean): Reach => ({
+export const reachWhile = (env: Reach, isWanted: () => boolean): Reach => ({
   ask: (request, withinMs, done) => {
-    reach.ask(request, withinMs, (answer) => {
-      if (isWanted()) done(answer)
+    env.ask(request, withinMs, (response) => {
+      if (isWanted()) done(response)
     })
   },
   after: (ms, then) => {
-    reach.after(ms, () => {
+    env.after(ms, () => {
       if (isWanted()) then()
     })
   },
-  nowMs: () => reach.nowMs(),
-  random: reach.random,
+  nowMs: () => env.nowMs(),
+  random: env.random,
 })

@@ -6,7 +6,7 @@ import { ByteWriter, readWhole } from '#core/base'
 import type { SlotRanges } from '#core/observation'
 import { decodeQuery, encodeQuery, type Query, type Reply } from '../statemachine'
 import { CODES, readRanges } from './codes'
-import { encode, fields, listOf, orNull, TEXT } from './transactions/form'
+import { encode, fields, listOf, orNull, TEXT } from './transactions/codec'
 import { LEDGER_LIMITS } from './transactions/limits'
 import { REPLY } from './transactions/requests'
 

@@ -20,7 +20,7 @@ import {
   type Write,
 } from '../statemachine'
 import { CODES } from './codes'
-import { Holdings } from './moves/holdings'
+import { SlotIndex } from './moves/slot-index'
 import { Ownership } from './moves/ownership'
 import { decodePageRequest, decodeStep, encodeStatus, type ShardStatus } from './moves/steps'
 import { CONFIGURATION_GROUP } from './procedure'
@@ -47,7 +47,7 @@ const locked = (transaction: string | null): Reply | null =>
 class Shard implements Extension {
   readonly ownership: Ownership
   readonly ledger: Ledger
-  readonly #holdings: Holdings
+  readonly #index: SlotIndex
   readonly objects: Objects
 
   constructor(
@@ -58,17 +58,17 @@ class Shard implements Extension {
     machine: ReplicatedMachine,
   ) {
     this.objects = objects
-    this.#holdings = new Holdings(objects, (slot, name) => {
-      this.ownership.note(slot, name)
+    this.#index = new SlotIndex(objects, (slot, name) => {
+      this.ownership.markDirty(slot, name)
     })
-    this.ownership = new Ownership(slotsIn(groupOf(first, group)?.slots ?? ''), this.#holdings, (isMoving) =>
+    this.ownership = new Ownership(slotsIn(groupOf(first, group)?.slots ?? ''), this.#index, (isMoving) =>
       this.ledger.holderOfSlots(isMoving),
     )
     this.ledger = new Ledger(
       group,
       {
         commit: first.commit,
-        rehearse: (transaction) => machine.rehearse(transaction),
+        dryRun: (transaction) => machine.dryRun(transaction),
         transact: (transaction) => machine.transact(transaction),
         refusal: (keys) => this.#moved(keys),
         isClosing: (slot) => this.ownership.isClosing(slot),
@@ -83,7 +83,7 @@ class Shard implements Extension {
     return foreign === undefined ? null : this.ownership.moved(foreign)
   }
 
-  refuse(operation: Operation): Uint8Array | null {
+  interceptOperation(operation: Operation): Uint8Array | null {
     if (operation.kind === 'acquire' || operation.kind === 'release') return LOCKS_ARE_ELSEWHERE
     const refusal =
       this.#moved(operation.kind === 'transact' ? keysOf(operation.transaction) : [operation.key]) ??
@@ -91,11 +91,11 @@ class Shard implements Extension {
     return refusal && encodeReply(refusal)
   }
 
-  track(write: Write, carryOut: () => Uint8Array): Uint8Array {
-    return this.#holdings.track(write, carryOut)
+  track(write: Write, execute: () => Uint8Array): Uint8Array {
+    return this.#index.track(write, execute)
   }
 
-  answer(query: Query): Uint8Array | null {
+  interceptQuery(query: Query): Uint8Array | null {
     if (query.kind === 'lock') return LOCKS_ARE_ELSEWHERE
     if (query.kind === 'list' || query.kind === 'scan') return encodeReply(this.#scan(query))
     const refusal =
@@ -105,8 +105,8 @@ class Shard implements Extension {
 
   #scan(query: Scan, isAwaited: (id: string) => boolean = () => true): Reply {
     const range = { prefix: '', to: null, ...query }
-    const isShown = this.ownership.holdsForeignKeys ? (key: string) => this.ownership.owns(slotOf(key)) : undefined
-    const { pairs, more } = this.objects.pairs.scan(range, query.limit, LIST_BYTES_MAX, isShown)
+    const isVisible = this.ownership.holdsForeignKeys ? (key: string) => this.ownership.owns(slotOf(key)) : undefined
+    const { pairs, more } = this.objects.pairs.scan(range, query.limit, LIST_BYTES_MAX, isVisible)
     const last = more ? pairs.at(-1)?.key : undefined
     return (
       locked(
@@ -134,14 +134,14 @@ class Shard implements Extension {
   }
 
   sizes(): readonly SlotSize[] {
-    return this.#holdings.sizes().filter(({ slot }) => this.ownership.owns(slot))
+    return this.#index.sizes().filter(({ slot }) => this.ownership.owns(slot))
   }
 
   apply(command: Uint8Array): Uint8Array {
     if (isLedgerRequest(command)) return this.ledger.apply(command)
     const step = decodeStep(command)
     if (step === null) return BARE.malformed
-    this.ownership.take(step)
+    this.ownership.apply(step)
     return encodeStatus(this.status())
   }
 
@@ -164,21 +164,21 @@ class Shard implements Extension {
   }
 
   save(out: ByteWriter): void {
-    this.#holdings.save(out)
+    this.#index.save(out)
     this.ownership.save(out)
     this.ledger.save(out)
   }
 
   load(reader: ByteReader): void {
-    this.#holdings.load(reader)
+    this.#index.load(reader)
     this.ownership.load(reader)
     this.ledger.load(reader)
   }
 
-  addTo(print: Fingerprint): void {
-    this.#holdings.addTo(print)
-    this.ownership.addTo(print)
-    this.ledger.addTo(print)
+  addTo(digest: Fingerprint): void {
+    this.#index.addTo(digest)
+    this.ownership.addTo(digest)
+    this.ledger.addTo(digest)
   }
 }
 

@@ -14,7 +14,7 @@ export type Transfer = Pick<Move, 'slots' | 'from' | 'to'>
  */
 export function evenOut(
   groups: readonly ShardEntry[],
-  leastOf: (id: number, mean: number) => number = () => 0,
+  minimumOf: (id: number, mean: number) => number = () => 0,
 ): readonly Transfer[] {
   const shares = groups.map(({ id, slots, isLeaving }) => ({
     id,
@@ -26,14 +26,15 @@ export function evenOut(
   type Share = (typeof shares)[number]
   const fullest = (): Share => cheapest(staying, ({ count }) => -count) as Share
   const emptiest = (): Share => cheapest(staying, ({ count }) => count) as Share
-  const pass = (from: Share, to: Share): void => {
+  const moveOne = (from: Share, to: Share): void => {
     from.count--
     to.count++
   }
 
   for (let free = SLOTS - staying.reduce((sum, { count }) => sum + count, 0); free > 0; free--) emptiest().count++
-  for (const share of staying) while (share.count < leastOf(share.id, SLOTS / staying.length)) pass(fullest(), share)
-  while (fullest().count > boundOf(staying.length)) pass(fullest(), emptiest())
+  for (const share of staying)
+    while (share.count < minimumOf(share.id, SLOTS / staying.length)) moveOne(fullest(), share)
+  while (fullest().count > boundOf(staying.length)) moveOne(fullest(), emptiest())
 
   const transfers: Transfer[] = []
   for (const from of shares) {
@@ -49,7 +50,7 @@ export function evenOut(
 }
 
 /** Returns one transfer for each group that owns some of the slots. */
-export function gather(groups: readonly ShardEntry[], slots: readonly number[], to: number): readonly Transfer[] {
+export function transfersTo(groups: readonly ShardEntry[], slots: readonly number[], to: number): readonly Transfer[] {
   const wanted = new Set(slots)
   return groups
     .map((group) => ({ slots: rangesOf(slotsIn(group.slots).filter((slot) => wanted.has(slot))), from: group.id, to }))

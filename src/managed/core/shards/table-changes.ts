@@ -5,9 +5,9 @@
 import { fail, ok, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, SlotRanges, TablePlan } from '#core/observation'
 import { checkNodes, placeGroups, REPLICAS, type ShardNode } from './placement'
-import { evenOut, gather, type Transfer } from './slot-plans'
+import { evenOut, transfersTo, type Transfer } from './slot-plans'
 import { covers, isUnfinished, parseSlots, rangesOf, SLOTS, slotsIn } from '#core/observation/slots'
-import { foundGroups, groupOf, GROUPS_MAX, isPlanRunning, isRemovalOpen, newGroup } from './table'
+import { placeNewGroups, groupOf, GROUPS_MAX, isPlanRunning, isRemovalOpen, newGroup } from './table'
 
 /** `after` is the id of the latest plan that the sender saw. So a change that comes late or twice is refused. */
 export type PlanChange =
@@ -71,7 +71,7 @@ export const TABLE_REFUSALS = [
   'own-group',
 ] as const
 export type TableRefusal = (typeof TABLE_REFUSALS)[number]
-type Changed = Result<ShardTable, TableRefusal>
+type ChangeResult = Result<ShardTable, TableRefusal>
 
 /** How many plans a member of the configuration group may have missed. Each adds at most one group. */
 const MISSED_PLANS_MAX = 100
@@ -91,14 +91,14 @@ const NEXT_STATES: Record<Move['state'], readonly Move['state'][]> = {
   'taken-back': [],
 }
 
-export function changeTable(table: ShardTable, change: TableChange): Changed {
+export function changeTable(table: ShardTable, change: TableChange): ChangeResult {
   const checked = 'nodes' in change ? checkNodes(change.nodes) : ok()
-  const changed = checked.ok ? changedBy(table, change) : checked
+  const changed = checked.ok ? applyChange(table, change) : checked
   return changed.ok ? ok({ ...changed.value, version: table.version + 1 }) : changed
 }
 
-function changedBy(table: ShardTable, change: TableChange): Changed {
-  if ('after' in change) return change.after === table.plan.id ? planned(table, change) : STALE
+function applyChange(table: ShardTable, change: TableChange): ChangeResult {
+  if ('after' in change) return change.after === table.plan.id ? applyPlanChange(table, change) : STALE
   if ('version' in change && change.version !== table.version) return STALE
   switch (change.kind) {
     case 'place':
@@ -134,7 +134,7 @@ function changedBy(table: ShardTable, change: TableChange): Changed {
   }
 }
 
-function planned(table: ShardTable, change: PlanChange): Changed {
+function applyPlanChange(table: ShardTable, change: PlanChange): ChangeResult {
   if (change.kind === 'cancel') return cancel(table)
   if (isPlanRunning(table))
     return fail('plan-running', 'Slots are still moving.', 'Wait for the end of that change, or cancel it.')
@@ -148,7 +148,7 @@ function planned(table: ShardTable, change: PlanChange): Changed {
     case 'balance': {
       const groups = placeGroups(table.groups, change.nodes, () => true)
       return ok(
-        begin(
+        beginPlan(
           { ...table, groups },
           { kind: 'balance' },
           evenOut(groups, (_, mean) => Math.floor(0.9 * mean)),
@@ -174,14 +174,14 @@ const withGroup = (
 const withLeaving = (table: ShardTable, id: number | null, isLeaving = true): ShardTable =>
   withGroup(table, id, () => ({ isLeaving }))
 
-const noSuchGroup = (table: ShardTable, id: number): Changed =>
+const noSuchGroup = (table: ShardTable, id: number): ChangeResult =>
   fail(
     'no-such-group',
     `There is no group ${id}.`,
     `Choose one of the groups ${rangesOf(table.groups.map((group) => group.id))}.`,
   )
 
-function begin(
+function beginPlan(
   table: ShardTable,
   plan: Pick<TablePlan, 'kind'> & Partial<TablePlan>,
   transfers: readonly Transfer[],
@@ -206,10 +206,10 @@ function begin(
 const withNewGroup = (table: ShardTable, nodes: readonly ShardNode[]): ShardTable => ({
   ...table,
   nextGroupId: table.nextGroupId + 1,
-  groups: foundGroups([...table.groups, newGroup(table.nextGroupId, [])], nodes),
+  groups: placeNewGroups([...table.groups, newGroup(table.nextGroupId, [])], nodes),
 })
 
-function add(table: ShardTable, nodes: readonly ShardNode[]): Changed {
+function add(table: ShardTable, nodes: readonly ShardNode[]): ChangeResult {
   if (table.groups.length >= GROUPS_MAX)
     return fail(
       'bad-group-count',
@@ -219,7 +219,7 @@ function add(table: ShardTable, nodes: readonly ShardNode[]): Changed {
   const added = table.nextGroupId
   const grown = withNewGroup(table, nodes)
   return ok(
-    begin(
+    beginPlan(
       grown,
       { kind: 'add', added },
       evenOut(grown.groups, (id, mean) => (id === added ? Math.floor(mean) : 0)),
@@ -227,7 +227,7 @@ function add(table: ShardTable, nodes: readonly ShardNode[]): Changed {
   )
 }
 
-function remove(table: ShardTable, removed: number): Changed {
+function remove(table: ShardTable, removed: number): ChangeResult {
   if (!groupOf(table, removed)) return noSuchGroup(table, removed)
   if (table.groups.length === 1)
     return fail(
@@ -235,10 +235,10 @@ function remove(table: ShardTable, removed: number): Changed {
       `Group ${removed} is the last group.`,
       `A cluster has 1 to ${GROUPS_MAX} groups. Add another one first.`,
     )
-  return ok(begin(table, { kind: 'remove', removed }, evenOut(withLeaving(table, removed).groups)))
+  return ok(beginPlan(table, { kind: 'remove', removed }, evenOut(withLeaving(table, removed).groups)))
 }
 
-function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): Changed {
+function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): ChangeResult {
   const slots = parseSlots(ranges)
   if (!slots.ok) return slots
   const hint = `Slots go from 0 to ${SLOTS - 1}. Name each once, as in 0-41,300.`
@@ -252,8 +252,8 @@ function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): Changed {
   }
   const target = groupOf(table, to)
   if (!target) return noSuchGroup(table, to)
-  const transfers = gather(table.groups, slots.value, to).filter(({ from }) => from !== to)
-  if (transfers.length > 0) return ok(begin(table, { kind: 'move' }, transfers))
+  const transfers = transfersTo(table.groups, slots.value, to).filter(({ from }) => from !== to)
+  if (transfers.length > 0) return ok(beginPlan(table, { kind: 'move' }, transfers))
   const others = rangesOf(table.groups.map(({ id }) => id).filter((id) => id !== to))
   return fail(
     'own-group',
@@ -263,22 +263,22 @@ function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): Changed {
 }
 
 /** A group that the plan removed comes back under a new id. */
-function undo(table: ShardTable, nodes: readonly ShardNode[]): Changed {
+function undo(table: ShardTable, nodes: readonly ShardNode[]): ChangeResult {
   const { added: removed, removed: gone } = table.plan
   const done = table.moves.filter(({ state }) => state === 'done')
   const added = gone !== null && !groupOf(table, gone) ? table.nextGroupId : null
   if (done.length === 0 && added === null && removed === null)
     return fail('nothing-to-do', 'The last change moved no slots.', 'There is nothing to undo.')
   const transfers = done.map(({ slots, from, to }) => ({ slots, from: to, to: from === gone ? (added ?? from) : from }))
-  return ok(begin(added === null ? table : withNewGroup(table, nodes), { kind: 'undo', added, removed }, transfers))
+  return ok(beginPlan(added === null ? table : withNewGroup(table, nodes), { kind: 'undo', added, removed }, transfers))
 }
 
-function resume(table: ShardTable): Changed {
+function resume(table: ShardTable): ChangeResult {
   const left = table.moves.filter(({ state }) => state === 'taken-back')
   if (left.length === 0 && !isRemovalOpen(table))
     return fail('nothing-to-do', 'No move was rolled back.', 'There is nothing to continue.')
   return ok(
-    begin(
+    beginPlan(
       table,
       table.plan,
       left,
@@ -287,7 +287,7 @@ function resume(table: ShardTable): Changed {
   )
 }
 
-function cancel(table: ShardTable): Changed {
+function cancel(table: ShardTable): ChangeResult {
   if (isPlanRunning(table) && !table.moves.some(isUnfinished)) return ok(withLeaving(table, table.plan.removed, false))
   const isOpen = table.moves.some(({ state }) => state === 'waiting' || state === 'moving')
   return isOpen
@@ -311,7 +311,7 @@ const BAD_MEMBERS = fail(
 const areReplicas = (members: readonly string[], leader: string): boolean =>
   members.includes(leader) && members.length <= REPLICAS && new Set(members).size === members.length
 
-function assign(table: ShardTable, groups: Extract<TableChange, { kind: 'assign' }>['groups']): Changed {
+function assign(table: ShardTable, groups: Extract<TableChange, { kind: 'assign' }>['groups']): ChangeResult {
   const unknown = groups.find(({ id }) => !groupOf(table, id))
   if (unknown) return noSuchGroup(table, unknown.id)
   if (!groups.every(({ wanted, preferredLeader }) => areReplicas(wanted, preferredLeader))) return BAD_MEMBERS
@@ -323,17 +323,17 @@ function assign(table: ShardTable, groups: Extract<TableChange, { kind: 'assign'
   )
 }
 
-function giveUp(table: ShardTable, id: number, members: readonly string[]): Changed {
+function giveUp(table: ShardTable, id: number, members: readonly string[]): ChangeResult {
   const lost = groupOf(table, id)
   const [preferredLeader = ''] = members
   if (!lost) return noSuchGroup(table, id)
   if (!areReplicas(members, preferredLeader)) return BAD_MEMBERS
-  const isOfLost = ({ from, to }: Move): boolean => from === id || to === id
+  const involvesLost = ({ from, to }: Move): boolean => from === id || to === id
   const stopped = table.moves
-    .filter((move) => isOfLost(move) && (move.state === 'moving' || move.state === 'taking-back'))
+    .filter((move) => involvesLost(move) && (move.state === 'moving' || move.state === 'taking-back'))
     .reduce(overrule, stop(table, 'group-lost'))
   // Its state begins at version 1 without slots, so it takes them from the table.
-  const heir = {
+  const replacement = {
     id: table.nextGroupId,
     slots: lost.slots,
     version: 2,
@@ -345,10 +345,10 @@ function giveUp(table: ShardTable, id: number, members: readonly string[]): Chan
   }
   return ok({
     ...stopped,
-    nextGroupId: heir.id + 1,
+    nextGroupId: replacement.id + 1,
     plan: { ...table.plan, added: null, removed: null },
-    moves: stopped.moves.filter((move) => !isOfLost(move)),
-    groups: [...stopped.groups.filter((group) => group.id !== id), heir].map((group) =>
+    moves: stopped.moves.filter((move) => !involvesLost(move)),
+    groups: [...stopped.groups.filter((group) => group.id !== id), replacement].map((group) =>
       group.slots === '' ? group : { ...group, isLeaving: false },
     ),
   })
@@ -357,14 +357,14 @@ function giveUp(table: ShardTable, id: number, members: readonly string[]): Chan
 function adopt(
   table: ShardTable,
   { group: id, groupVersion, slots, lastMoveId }: Extract<TableChange, { kind: 'ahead' }>,
-): Changed {
+): ChangeResult {
   const entry = groupOf(table, id)
   // A target is ahead of the table at the end of every move.
   const hasArrived = table.moves.some(
     (move) => move.to === id && (move.state === 'moving' || move.state === 'taking-back') && covers(slots, move.slots),
   )
   if (!entry || groupVersion <= entry.version || hasArrived) return STALE
-  const given = gather(table.groups, slotsIn(slots), id)
+  const given = transfersTo(table.groups, slotsIn(slots), id)
     .filter(({ from }) => from !== id)
     .reduce(handOver, table)
   return ok({
@@ -373,7 +373,10 @@ function adopt(
   })
 }
 
-function advance(table: ShardTable, { id, state, failure }: Extract<TableChange, { kind: 'move-state' }>): Changed {
+function advance(
+  table: ShardTable,
+  { id, state, failure }: Extract<TableChange, { kind: 'move-state' }>,
+): ChangeResult {
   const move = table.moves.find((each) => each.id === id)
   if (!move || !NEXT_STATES[move.state].includes(state)) return STALE
   if (state === 'taking-back') return ok(stop(table, failure ?? 'cancelled'))

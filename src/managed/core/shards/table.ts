@@ -40,20 +40,20 @@ export function ownerOf(table: ShardTable, slot: number): number {
  * Returns the slots of the groups 1, 2, ... by consistent hashing with bounded loads (Mirrokni, Thorup and
  * Zadimoghaddam 2016).
  */
-export function drawRing(groupCount: number): readonly (readonly number[])[] {
-  const room = boundOf(groupCount)
+export function assignByRing(groupCount: number): readonly (readonly number[])[] {
+  const capacity = boundOf(groupCount)
   const groups = Array.from({ length: groupCount }, (): number[] => [])
   const points = groups
     .flatMap((slots, at) =>
       Array.from({ length: POINTS_PER_GROUP }, (_, point) => ({
         slots,
-        place: murmur3(utf8Encode(`${at + 1}/${point}`)) % SLOTS,
+        position: murmur3(utf8Encode(`${at + 1}/${point}`)) % SLOTS,
       })),
     )
-    .sort((one, other) => one.place - other.place)
+    .sort((one, other) => one.position - other.position)
   for (let slot = 0; slot < SLOTS; slot++) {
-    const open = points.filter(({ slots }) => slots.length < room)
-    const next = open.find(({ place }) => place >= slot) ?? open[0]
+    const open = points.filter(({ slots }) => slots.length < capacity)
+    const next = open.find(({ position }) => position >= slot) ?? open[0]
     next?.slots.push(slot)
   }
   return groups
@@ -72,7 +72,7 @@ export const newGroup = (id: number, slots: readonly number[]): ShardEntry => ({
 })
 
 /** Places the groups that have no members yet. The others keep their members. */
-export function foundGroups(groups: readonly ShardEntry[], nodes: readonly ShardNode[]): readonly ShardEntry[] {
+export function placeNewGroups(groups: readonly ShardEntry[], nodes: readonly ShardNode[]): readonly ShardEntry[] {
   const isNew = (group: ShardEntry): boolean => group.founders.length === 0
   return placeGroups(groups, nodes, isNew).map((group) =>
     isNew(group) ? { ...group, founders: group.wanted, members: group.wanted } : group,
@@ -89,8 +89,8 @@ export function firstTable(
   }
   const checked = checkNodes(nodes)
   if (!checked.ok) return checked
-  const groups = foundGroups(
-    drawRing(groupCount).map((slots, at) => newGroup(at + 1, slots)),
+  const groups = placeNewGroups(
+    assignByRing(groupCount).map((slots, at) => newGroup(at + 1, slots)),
     nodes,
   )
   return ok({

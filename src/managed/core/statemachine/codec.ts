@@ -3,7 +3,7 @@ import { assert, utf8Encode, type ByteReader, type ByteWriter } from '#core/base
 
 export const KEY_BYTES_MAX = 1024
 /** The size of a key's length prefix. */
-const KEY_HEAD_BYTES_MAX = 2
+const KEY_PREFIX_BYTES_MAX = 2
 
 /** Throws if the key is empty or too long. Callers must validate it first. */
 export function keyBytes(key: string): Uint8Array {
@@ -15,7 +15,7 @@ export function keyBytes(key: string): Uint8Array {
 export function readKey(reader: ByteReader): string {
   const from = reader.at
   const key = reader.text()
-  if (key === '' || reader.at - from > KEY_BYTES_MAX + KEY_HEAD_BYTES_MAX) reader.fail()
+  if (key === '' || reader.at - from > KEY_BYTES_MAX + KEY_PREFIX_BYTES_MAX) reader.fail()
   return key
 }
 

@@ -30,18 +30,18 @@ export class Counters {
 
   #set(key: string, value: number): void {
     const old = this.#values.get(key)
-    if (old !== undefined) this.#sum.subtract(printOf(key, old))
+    if (old !== undefined) this.#sum.subtract(digestOf(key, old))
     if (value === 0) {
       this.#values.delete(key)
       return
     }
     this.#values.set(key, value)
-    this.#sum.add(printOf(key, value))
+    this.#sum.add(digestOf(key, value))
   }
 
-  addTo(print: Fingerprint): void {
-    this.#sum.addTo(print)
-    print.number(this.#values.size)
+  addTo(digest: Fingerprint): void {
+    this.#sum.addTo(digest)
+    digest.number(this.#values.size)
   }
 
   save(out: SnapshotWriter): void {
@@ -58,7 +58,7 @@ export class Counters {
   }
 }
 
-const printOf = (key: string, value: number): Fingerprint =>
+const digestOf = (key: string, value: number): Fingerprint =>
   new Fingerprint()
     .text(key)
     .byte(value < 0 ? 1 : 0)

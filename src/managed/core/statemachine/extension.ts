@@ -26,16 +26,16 @@ export interface Extension {
    * Returns a rejection if the operation must not execute in this group, or null. It runs after the session's duplicate
    * check, and the session caches the rejection.
    */
-  refuse(operation: Operation): Uint8Array | null
+  interceptOperation(operation: Operation): Uint8Array | null
   /** Wraps every write, including those of transactions. It must call `execute` once, and return its reply. */
-  track?(write: Write, carryOut: () => Uint8Array): Uint8Array
+  track?(write: Write, execute: () => Uint8Array): Uint8Array
   /** Intercepts a query: returns a reply that overrides the state machine's, or null. */
-  answer(query: Query): Uint8Array | null
+  interceptQuery(query: Query): Uint8Array | null
   /** `apply` and `query` receive whatever the base state machine cannot decode. */
   apply(command: Uint8Array): Uint8Array
   query(query: Uint8Array): Uint8Array
   save(out: ByteWriter): void
   /** Called after the objects are loaded. */
   load(reader: ByteReader): void
-  addTo(print: Fingerprint): void
+  addTo(digest: Fingerprint): void
 }

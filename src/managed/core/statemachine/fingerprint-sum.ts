@@ -1,7 +1,7 @@
 import type { Fingerprint } from './hash'
 
 /** The two 32-bit lanes of a finished `Fingerprint`. */
-export interface Print {
+export interface Digest {
   readonly a: number
   readonly b: number
 }
@@ -14,22 +14,22 @@ export class FingerprintSum {
   #a = 0
   #b = 0
 
-  get print(): Print {
+  get digest(): Digest {
     return { a: this.#a >>> 0, b: this.#b >>> 0 }
   }
 
-  add(print: Print): void {
-    this.#a = (this.#a + print.a) | 0
-    this.#b = (this.#b + print.b) | 0
+  add(digest: Digest): void {
+    this.#a = (this.#a + digest.a) | 0
+    this.#b = (this.#b + digest.b) | 0
   }
 
-  subtract(print: Print): void {
-    this.#a = (this.#a - print.a) | 0
-    this.#b = (this.#b - print.b) | 0
+  subtract(digest: Digest): void {
+    this.#a = (this.#a - digest.a) | 0
+    this.#b = (this.#b - digest.b) | 0
   }
 
-  addTo(print: Fingerprint): void {
-    print.number(this.#a >>> 0)
-    print.number(this.#b >>> 0)
+  addTo(digest: Fingerprint): void {
+    digest.number(this.#a >>> 0)
+    digest.number(this.#b >>> 0)
   }
 }

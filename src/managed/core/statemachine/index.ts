@@ -2,7 +2,7 @@ export { decodeCommand, encodeCommand, type Command } from './commands'
 export { unpackClientId } from './client-id'
 export { KEY_BYTES_MAX, readInteger, readKey, readOptional, writeInteger, writeOptional } from './codec'
 export type { Extension, Objects, Write } from './extension'
-export { FingerprintSum, type Print } from './fingerprint-sum'
+export { FingerprintSum, type Digest } from './fingerprint-sum'
 export { Fingerprint } from './hash'
 export { OrderedKeys } from './ordered-keys'
 export { openSessions } from './open-sessions'
@@ -14,7 +14,7 @@ export { BARE, decodeReply, encodeReply, type Pair, type Reply, type SessionUse 
 export { type SessionLimits } from './sessions'
 export { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX } from './sets'
 export { openSnapshot, SnapshotWriter } from './snapshot'
-export type { Rehearsal } from './rehearsal'
+export type { TransactionResult } from './dry-run'
 export { Revocable } from './revocable'
 export {
   keyCountOf,

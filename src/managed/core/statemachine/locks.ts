@@ -26,7 +26,7 @@ interface Lock {
 export class Locks {
   readonly #locks = new Map<string, Lock>()
   /** What each client holds or waits for. */
-  readonly #ofClient = new Map<string, Set<string>>()
+  readonly #keysByClient = new Map<string, Set<string>>()
   readonly #sum = new FingerprintSum()
   #lastToken = 0
   #lastTicket = 0
@@ -49,7 +49,7 @@ export class Locks {
 
   /** Releases a client's locks in key order, so that the new grants get the same tokens on every replica. */
   endSession(client: string): void {
-    for (const key of [...(this.#ofClient.get(client) ?? [])].sort()) this.#release(client, key, null)
+    for (const key of [...(this.#keysByClient.get(client) ?? [])].sort()) this.#release(client, key, null)
   }
 
   #acquire(client: string, key: string, wait: boolean): Reply {
@@ -57,8 +57,8 @@ export class Locks {
     if (lock?.holder === client) return { kind: 'granted', token: lock.token }
     if (lock?.waiting.has(client)) return { kind: 'waiting', position: positionOf(lock, client) }
     if (lock && !wait) return { kind: 'held' }
-    if ((this.#ofClient.get(client)?.size ?? 0) >= LOCKS_PER_SESSION_MAX) return { kind: 'limit-reached' }
-    this.#note(client, key)
+    if ((this.#keysByClient.get(client)?.size ?? 0) >= LOCKS_PER_SESSION_MAX) return { kind: 'limit-reached' }
+    this.#addToClient(client, key)
     if (!lock) {
       const fresh: Lock = { holder: client, token: 0, waiting: new Map() }
       this.#locks.set(key, fresh)
@@ -72,22 +72,22 @@ export class Locks {
     const lock = this.#locks.get(key)
     if (!lock) return false
     if (lock.holder === client && (token === null || token === lock.token)) {
-      this.#forget(client, key)
-      this.#sum.subtract(holderPrint(key, lock))
-      this.#passOn(key, lock)
+      this.#removeFromClient(client, key)
+      this.#sum.subtract(holderDigest(key, lock))
+      this.#grantToNext(key, lock)
       return true
     }
     const ticket = token === null ? lock.waiting.get(client) : undefined
     if (ticket === undefined) return false
-    this.#forget(client, key)
-    this.#sum.subtract(waiterPrint(key, client, ticket))
+    this.#removeFromClient(client, key)
+    this.#sum.subtract(waiterDigest(key, client, ticket))
     lock.waiting.delete(client)
     return true
   }
 
-  #passOn(key: string, lock: Lock): void {
+  #grantToNext(key: string, lock: Lock): void {
     for (const [client, ticket] of lock.waiting) {
-      this.#sum.subtract(waiterPrint(key, client, ticket))
+      this.#sum.subtract(waiterDigest(key, client, ticket))
       lock.waiting.delete(client)
       this.#grant(key, lock, client)
       return
@@ -98,32 +98,32 @@ export class Locks {
   #grant(key: string, lock: Lock, client: string): number {
     lock.holder = client
     lock.token = ++this.#lastToken
-    this.#sum.add(holderPrint(key, lock))
+    this.#sum.add(holderDigest(key, lock))
     return lock.token
   }
 
   #wait(key: string, lock: Lock, client: string, ticket: number): void {
     lock.waiting.set(client, ticket)
-    this.#sum.add(waiterPrint(key, client, ticket))
+    this.#sum.add(waiterDigest(key, client, ticket))
   }
 
-  #note(client: string, key: string): void {
-    const keys = this.#ofClient.get(client)
+  #addToClient(client: string, key: string): void {
+    const keys = this.#keysByClient.get(client)
     if (keys) keys.add(key)
-    else this.#ofClient.set(client, new Set([key]))
+    else this.#keysByClient.set(client, new Set([key]))
   }
 
-  #forget(client: string, key: string): void {
-    const keys = this.#ofClient.get(client)
+  #removeFromClient(client: string, key: string): void {
+    const keys = this.#keysByClient.get(client)
     keys?.delete(key)
-    if (keys?.size === 0) this.#ofClient.delete(client)
+    if (keys?.size === 0) this.#keysByClient.delete(client)
   }
 
-  addTo(print: Fingerprint): void {
-    this.#sum.addTo(print)
-    print.number(this.#locks.size)
-    print.number(this.#lastToken)
-    print.number(this.#lastTicket)
+  addTo(digest: Fingerprint): void {
+    this.#sum.addTo(digest)
+    digest.number(this.#locks.size)
+    digest.number(this.#lastToken)
+    digest.number(this.#lastTicket)
   }
 
   save(out: SnapshotWriter): void {
@@ -143,15 +143,15 @@ export class Locks {
       const count = reader.varint()
       if (lock.token === 0 || lock.token > this.#lastToken) reader.fail()
       this.#locks.set(key, lock)
-      this.#note(lock.holder, key)
-      this.#sum.add(holderPrint(key, lock))
+      this.#addToClient(lock.holder, key)
+      this.#sum.add(holderDigest(key, lock))
       for (let i = 0, last = 0; i < count && !reader.failed; i++) {
         const client = readPackedClientId(reader)
         const ticket = reader.varint()
         if (ticket <= last || ticket > this.#lastTicket || client === lock.holder || lock.waiting.has(client))
           reader.fail()
         last = ticket
-        this.#note(client, key)
+        this.#addToClient(client, key)
         this.#wait(key, lock, client, ticket)
       }
     })
@@ -167,8 +167,8 @@ function positionOf(lock: Lock, client: string): number {
   return position
 }
 
-const holderPrint = (key: string, lock: Lock): Fingerprint =>
+const holderDigest = (key: string, lock: Lock): Fingerprint =>
   new Fingerprint().text(key).text(lock.holder).number(lock.token).finish()
 /** The leading byte, which no length begins with, distinguishes a waiter from a holder. */
-const waiterPrint = (key: string, client: string, ticket: number): Fingerprint =>
+const waiterDigest = (key: string, client: string, ticket: number): Fingerprint =>
   new Fingerprint().byte(0xff).text(key).text(client).number(ticket).finish()

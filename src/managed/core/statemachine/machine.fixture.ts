@@ -24,7 +24,7 @@ export const acquire = (key = 'l', wait = true): Operation => ({ kind: 'acquire'
 export const release = (token: number | null = null, key = 'l'): Operation => ({ kind: 'release', key, token })
 
 /** Sends each operation once, in order, unless a sequence is given. */
-export class Conversation {
+export class MachineHarness {
   readonly machine: ReplicatedMachine
   readonly #sequences = new Map<string, number>()
 
@@ -46,14 +46,14 @@ export class Conversation {
   operate(operation: Operation, clientId: string = CLIENT): Reply {
     const sequence = (this.#sequences.get(clientId) ?? 0) + 1
     this.#sequences.set(clientId, sequence)
-    return this.again(sequence, operation, sequence, clientId)
+    return this.operateAt(sequence, operation, sequence, clientId)
   }
 
-  again(sequence: number, operation: Operation, lowestOutstanding = sequence, clientId: string = CLIENT): Reply {
+  operateAt(sequence: number, operation: Operation, lowestOutstanding = sequence, clientId: string = CLIENT): Reply {
     return this.send({ kind: 'operate', clientId, sequence, lowestOutstanding, operation })
   }
 
-  ask(query: Query): Reply {
+  query(query: Query): Reply {
     return decodeReply(this.machine.query(encodeQuery(query))) as Reply
   }
 
@@ -62,13 +62,13 @@ export class Conversation {
   }
 
   place(): number {
-    const reply = this.ask({ kind: 'place' })
+    const reply = this.query({ kind: 'place' })
     return reply.kind === 'number' ? reply.value : -1
   }
 
   /** Another machine, restored from a snapshot of this one. */
-  restored(limits: Partial<SessionLimits> = { sessionsMax: 3, outstandingMax: 3 }): Conversation {
-    const other = new Conversation(limits)
+  restored(limits: Partial<SessionLimits> = { sessionsMax: 3, outstandingMax: 3 }): MachineHarness {
+    const other = new MachineHarness(limits)
     if (!other.machine.restore(this.machine.snapshot()).ok) throw new Error('the snapshot was refused')
     for (const [clientId, sequence] of this.#sequences) other.#sequences.set(clientId, sequence)
     return other

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeCommand, type Command } from './commands'
-import { add, CLIENT, CLIENTS, Conversation, enqueue, put, text } from './machine.fixture'
+import { add, CLIENT, CLIENTS, MachineHarness, enqueue, put, text } from './machine.fixture'
 import { Fingerprint } from './hash'
 import { ReplicatedMachine } from './machine'
 import type { Operation, SingleOperation } from './operations'
@@ -87,12 +87,12 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     weight: 12,
     arbitrary: fc
       .record({ clientId, operation, sequence: fc.integer({ min: 1, max: 12 }), behind: fc.nat(4) })
-      .map((drawn): Command => ({
+      .map((generated): Command => ({
         kind: 'operate',
-        clientId: drawn.clientId,
-        operation: drawn.operation,
-        sequence: drawn.sequence,
-        lowestOutstanding: Math.max(1, drawn.sequence - drawn.behind),
+        clientId: generated.clientId,
+        operation: generated.operation,
+        sequence: generated.sequence,
+        lowestOutstanding: Math.max(1, generated.sequence - generated.behind),
       })),
   },
 )
@@ -100,29 +100,32 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 /** Command sequences that start by opening the sessions of most clients. */
 const commands = fc
   .array(command, { maxLength: 80 })
-  .map((drawn) => [...CLIENTS.slice(0, 3).map((each): Command => ({ kind: 'open-session', clientId: each })), ...drawn])
+  .map((generated) => [
+    ...CLIENTS.slice(0, 3).map((each): Command => ({ kind: 'open-session', clientId: each })),
+    ...generated,
+  ])
 
 const LIMITS = { sessionsMax: 3, outstandingMax: 3, endedMax: 2 }
 const RUNS = { numRuns: 300 }
 const machine = (): ReplicatedMachine => new ReplicatedMachine(LIMITS)
 
 /** Appends a valid checksum to a snapshot's body. */
-function sealed(parts: Uint8Array): Uint8Array {
-  const print = new Fingerprint().bytes(parts).finish()
+function withChecksum(parts: Uint8Array): Uint8Array {
+  const digest = new Fingerprint().bytes(parts).finish()
   const whole = new Uint8Array(parts.length + 8)
   whole.set(parts)
   const view = new DataView(whole.buffer)
-  view.setInt32(parts.length, print.a)
-  view.setInt32(parts.length + 4, print.b)
+  view.setInt32(parts.length, digest.a)
+  view.setInt32(parts.length + 4, digest.b)
   return whole
 }
 
 describe('two replicas', () => {
   it('that apply the same commands give the same replies and have the same hash and the same snapshot', () => {
     fc.assert(
-      fc.property(commands, (drawn) => {
+      fc.property(commands, (generated) => {
         const [one, other] = [machine(), machine()]
-        for (const each of drawn) {
+        for (const each of generated) {
           const bytes = encodeCommand(each)
           expect(one.apply(bytes)).toEqual(other.apply(bytes))
           // Hash only one replica, to show that hashing has no side effects.
@@ -137,18 +140,18 @@ describe('two replicas', () => {
 
   it('stay identical after one is restored from a snapshot at any point', () => {
     fc.assert(
-      fc.property(commands, fc.nat(80), fc.array(command, { maxLength: 20 }), (drawn, at, past) => {
+      fc.property(commands, fc.nat(80), fc.array(command, { maxLength: 20 }), (generated, at, past) => {
         const one = machine()
         const other = machine()
         for (const each of past) other.apply(encodeCommand(each))
-        for (const [i, each] of drawn.entries()) {
-          if (i === Math.min(at, drawn.length - 1)) {
+        for (const [i, each] of generated.entries()) {
+          if (i === Math.min(at, generated.length - 1)) {
             expect(other.restore(one.snapshot())).toEqual({ ok: true, value: undefined })
             expect(other.hash()).toBe(one.hash())
             expect(other.snapshot()).toEqual(one.snapshot())
           }
           const reply = one.apply(encodeCommand(each))
-          if (i >= Math.min(at, drawn.length - 1)) expect(other.apply(encodeCommand(each))).toEqual(reply)
+          if (i >= Math.min(at, generated.length - 1)) expect(other.apply(encodeCommand(each))).toEqual(reply)
         }
         expect(other.hash()).toBe(one.hash())
         expect(other.snapshot()).toEqual(one.snapshot())
@@ -159,12 +162,12 @@ describe('two replicas', () => {
 
   it('have different hashes if one applies an extra command', () => {
     fc.assert(
-      fc.property(commands, operation, (drawn, last) => {
-        const it = new Conversation(LIMITS)
-        for (const each of drawn) it.send(each)
+      fc.property(commands, operation, (generated, last) => {
+        const it = new MachineHarness(LIMITS)
+        for (const each of generated) it.send(each)
         it.send({ kind: 'open-session', clientId: '00000000000000aa', after: it.place() })
         const before = [it.machine.hash(), it.machine.snapshot()] as const
-        it.again(1, last, 1, '00000000000000aa')
+        it.operateAt(1, last, 1, '00000000000000aa')
         expect(it.machine.hash()).not.toBe(before[0])
         expect(it.machine.snapshot()).not.toEqual(before[1])
       }),
@@ -173,7 +176,7 @@ describe('two replicas', () => {
   })
 
   it('have the same hash for the same contents, regardless of write order', () => {
-    const [one, other] = [new Conversation(), new Conversation()]
+    const [one, other] = [new MachineHarness(), new MachineHarness()]
     for (const each of [one, other]) each.open(CLIENT)
     one.operate(put('a', '1'))
     one.operate(put('b', '2'))
@@ -186,8 +189,8 @@ describe('two replicas', () => {
 })
 
 describe('a snapshot', () => {
-  const busy = (): Conversation => {
-    const it = new Conversation()
+  const busy = (): MachineHarness => {
+    const it = new MachineHarness()
     it.open(CLIENT)
     for (const each of [put('a', '1'), enqueue('x'), add(7)]) it.operate(each)
     return it
@@ -195,7 +198,7 @@ describe('a snapshot', () => {
 
   it('is refused with any byte changed, missing or added, and the state stays as it was', () => {
     const good = busy().machine.snapshot()
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     it.operate(put('mine', '1'))
     const before = it.machine.hash()
@@ -220,17 +223,17 @@ describe('a snapshot', () => {
       fc.property(
         commands,
         fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 }),
-        (drawn, changes) => {
-          const it = new Conversation(LIMITS)
-          for (const each of drawn) it.send(each)
+        (generated, changes) => {
+          const it = new MachineHarness(LIMITS)
+          for (const each of generated) it.send(each)
           const bytes = it.machine.snapshot()
           const [from, end] = ['QRTSTATE'.length + 1, bytes.length - 8]
           for (const [where, to] of changes) bytes[from + (where % (end - from))] = to
           const other = machine()
           const before = other.hash()
-          if (other.restore(sealed(bytes.subarray(0, end))).ok) {
+          if (other.restore(withChecksum(bytes.subarray(0, end))).ok) {
             accepted++
-            expect(other.snapshot()).toEqual(sealed(bytes.subarray(0, end)))
+            expect(other.snapshot()).toEqual(withChecksum(bytes.subarray(0, end)))
           } else {
             refused++
             expect(other.hash()).toBe(before)
@@ -245,15 +248,15 @@ describe('a snapshot', () => {
   it('is copied on restore, not referenced', () => {
     const it = busy()
     const bytes = it.machine.snapshot()
-    const other = new Conversation()
+    const other = new MachineHarness()
     other.machine.restore(bytes)
     bytes.fill(0)
-    expect(other.ask({ kind: 'get', key: 'a' })).toEqual({ kind: 'value', value: text('1') })
+    expect(other.query({ kind: 'get', key: 'a' })).toEqual({ kind: 'value', value: text('1') })
     expect(other.machine.hash()).toBe(it.machine.hash())
   })
 
   it('with more sessions than the limit is rejected', () => {
-    const it = new Conversation({ sessionsMax: 3 })
+    const it = new MachineHarness({ sessionsMax: 3 })
     it.open('0000000000000001', '0000000000000002', '0000000000000003')
     expect(new ReplicatedMachine({ sessionsMax: 2 }).restore(it.machine.snapshot()).ok).toBe(false)
   })
@@ -262,17 +265,17 @@ describe('a snapshot', () => {
 describe('a lock', () => {
   it('is held by an open session or by none, and tokens rise with every grant, whatever happens', () => {
     fc.assert(
-      fc.property(commands, (drawn) => {
-        const it = new Conversation({ sessionsMax: 3 })
+      fc.property(commands, (generated) => {
+        const it = new MachineHarness({ sessionsMax: 3 })
         const tokens = new Map<number, string>()
         let greatest = 0
-        for (const each of drawn) {
+        for (const each of generated) {
           it.machine.apply(encodeCommand(each))
-          const open = it.ask({ kind: 'sessions' })
+          const open = it.query({ kind: 'sessions' })
           const clients = open.kind === 'sessions' ? open.sessions.map(({ clientId }) => clientId) : []
           let greatestNow = greatest
           for (const key of ['a', 'ab', 'b']) {
-            const state = it.ask({ kind: 'lock', key })
+            const state = it.query({ kind: 'lock', key })
             if (state.kind !== 'lock' || state.holder === null) continue
             expect(clients).toContain(state.holder)
             for (const waiting of state.waiting) expect(clients).toContain(waiting)
@@ -293,7 +296,7 @@ describe('a lock', () => {
 
 describe('a query in the log', () => {
   it('is evaluated in log order, without a session, and changes nothing', () => {
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     it.operate(put('a', '1'))
     const before = it.machine.hash()
@@ -303,11 +306,11 @@ describe('a query in the log', () => {
 
   it('returns the same as a direct query', () => {
     fc.assert(
-      fc.property(commands, query, (drawn, asked) => {
-        const it = new Conversation(LIMITS)
-        for (const each of drawn) it.send(each)
-        expect(it.machine.apply(encodeCommand({ kind: 'ask', query: asked }))).toEqual(
-          it.machine.query(encodeQuery(asked)),
+      fc.property(commands, query, (generated, request) => {
+        const it = new MachineHarness(LIMITS)
+        for (const each of generated) it.send(each)
+        expect(it.machine.apply(encodeCommand({ kind: 'ask', query: request }))).toEqual(
+          it.machine.query(encodeQuery(request)),
         )
       }),
     )
@@ -316,7 +319,7 @@ describe('a query in the log', () => {
 
 describe('bytes', () => {
   it('that are not a valid command, query, reply or snapshot change nothing and never throw', () => {
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (raw) => {
@@ -335,9 +338,9 @@ describe('bytes', () => {
 
   it('of a corrupted command decode as another command or as malformed, and never throw', () => {
     fc.assert(
-      fc.property(commands, fc.nat(), fc.integer({ min: 1, max: 255 }), (drawn, where, mask) => {
+      fc.property(commands, fc.nat(), fc.integer({ min: 1, max: 255 }), (generated, where, mask) => {
         const it = machine()
-        for (const each of drawn) {
+        for (const each of generated) {
           const bytes = encodeCommand(each)
           bytes[where % bytes.length] = (bytes[where % bytes.length] as number) ^ mask
           expect(decodeReply(it.apply(bytes))).not.toBeNull()
@@ -350,7 +353,7 @@ describe('bytes', () => {
   })
 
   it('of a command are not referenced after it is applied', () => {
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     for (const [sequence, each] of [
       put('a', 'safe'),
@@ -367,12 +370,12 @@ describe('bytes', () => {
       it.machine.apply(bytes)
       bytes.fill(0)
     }
-    for (const asked of [
+    for (const request of [
       { kind: 'get', key: 'a' },
       { kind: 'get', key: 'b' },
       { kind: 'peek', key: 'q' },
     ] as const) {
-      expect(it.ask(asked)).toEqual({ kind: 'value', value: text('safe') })
+      expect(it.query(request)).toEqual({ kind: 'value', value: text('safe') })
     }
   })
 

@@ -12,7 +12,7 @@ import type { Operation } from './operations'
 import { Pairs } from './pairs'
 import { decodeQuery } from './queries'
 import { Queues } from './queues'
-import { rehearse, type Rehearsal } from './rehearsal'
+import { dryRun, type TransactionResult } from './dry-run'
 import { BARE, encodeReply, type Reply } from './replies'
 import { SESSION_LIMITS, Sessions, type SessionLimits } from './sessions'
 import { Sets } from './sets'
@@ -102,8 +102,8 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     const answer = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
     if (answer.kind === 'answered') return answer.reply
     if (answer.kind !== 'fresh') return BARE[answer.kind]
-    const reply = this.#extension?.refuse(operation) ?? this.#carryOut(clientId, operation)
-    answer.session.keep(sequence, reply)
+    const reply = this.#extension?.interceptOperation(operation) ?? this.#execute(clientId, operation)
+    answer.session.cacheReply(sequence, reply)
     return reply
   }
 
@@ -111,12 +111,12 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     const { sessions } = this.#state
     const known = sessions.replyToOnce(clientId, after)
     if (known !== null) return known
-    const reply = this.#extension?.refuse(operation) ?? this.#carryOut(clientId, operation)
-    sessions.keepOnce(clientId, reply)
+    const reply = this.#extension?.interceptOperation(operation) ?? this.#execute(clientId, operation)
+    sessions.cacheOnceReply(clientId, reply)
     return reply
   }
 
-  #carryOut(clientId: string, operation: Operation): Uint8Array {
+  #execute(clientId: string, operation: Operation): Uint8Array {
     switch (operation.kind) {
       case 'acquire':
       case 'release':
@@ -126,7 +126,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
       case 'replace': {
         const { key, value, context } = operation
         return context === null
-          ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
+          ? this.#execute(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
           : BARE['bad-context']
       }
       default:
@@ -153,21 +153,21 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   }
 
   /** Returns what `transact` would return now, without changing anything. */
-  rehearse(transaction: Transaction): Rehearsal {
-    return rehearse(transaction, this.#state)
+  dryRun(transaction: Transaction): TransactionResult {
+    return dryRun(transaction, this.#state)
   }
 
   /** Applies all writes or none, outside any session. */
-  transact(transaction: Transaction): Rehearsal {
-    const reply = this.rehearse(transaction)
-    if (reply.kind === 'transacted') for (const write of transaction.write) this.#carryOut('', write)
+  transact(transaction: Transaction): TransactionResult {
+    const reply = this.dryRun(transaction)
+    if (reply.kind === 'transacted') for (const write of transaction.write) this.#execute('', write)
     return reply
   }
 
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
     if (query === null) return this.#extension?.query(bytes) ?? BARE.malformed
-    const answer = this.#extension?.answer(query)
+    const answer = this.#extension?.interceptQuery(query)
     if (answer) return answer
     const { pairs, locks, queues, counters, sets, sessions } = this.#state
     switch (query.kind) {
@@ -205,7 +205,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     for (const part of this.#state.parts) part.save(out)
     this.#state.sets.save(out)
     this.#extension?.save(out)
-    this.#state.sessions.saveRest(out)
+    this.#state.sessions.saveTrailer(out)
     const bytes = out.finish()
     this.#snapshotBytes = bytes.length
     return bytes
@@ -224,7 +224,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     if (holdsSets(snapshot)) state.sets.load(reader)
     const extension = this.#extend(state, this)
     extension?.load(reader)
-    state.sessions.loadRest(reader)
+    state.sessions.loadTrailer(reader)
     if (!reader.finished) return corrupt
     this.#state = state
     this.#extension = extension
@@ -233,11 +233,11 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   }
 
   hash(): string {
-    const print = new Fingerprint()
-    for (const part of this.#state.parts) part.addTo(print)
-    this.#state.sets.addTo(print)
-    this.#extension?.addTo(print)
-    return print.finish().toString()
+    const digest = new Fingerprint()
+    for (const part of this.#state.parts) part.addTo(digest)
+    this.#state.sets.addTo(digest)
+    this.#extension?.addTo(digest)
+    return digest.finish().toString()
   }
 }
 

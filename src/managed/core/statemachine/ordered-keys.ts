@@ -19,18 +19,18 @@ export class OrderedKeys {
   add(key: string): void {
     const at = this.#chunkOf(key)
     const chunk = this.#chunks[at] as string[]
-    const place = lowerBound(chunk, key)
-    if (chunk[place] === key) return
-    chunk.splice(place, 0, key)
+    const index = lowerBound(chunk, key)
+    if (chunk[index] === key) return
+    chunk.splice(index, 0, key)
     if (chunk.length > CHUNK_KEYS_MAX) this.#chunks.splice(at + 1, 0, chunk.splice(CHUNK_KEYS_MAX >> 1))
   }
 
   delete(key: string): void {
     const at = this.#chunkOf(key)
     const chunk = this.#chunks[at] as string[]
-    const place = lowerBound(chunk, key)
-    if (chunk[place] !== key) return
-    chunk.splice(place, 1)
+    const index = lowerBound(chunk, key)
+    if (chunk[index] !== key) return
+    chunk.splice(index, 1)
     if (chunk.length === 0 && this.#chunks.length > 1) this.#chunks.splice(at, 1)
   }
 
@@ -38,7 +38,7 @@ export class OrderedKeys {
   *from(from: string): Generator<string> {
     for (let at = this.#chunkOf(from); at < this.#chunks.length; at++) {
       const chunk = this.#chunks[at] as string[]
-      for (let place = lowerBound(chunk, from); place < chunk.length; place++) yield chunk[place] as string
+      for (let index = lowerBound(chunk, from); index < chunk.length; index++) yield chunk[index] as string
     }
   }
 }

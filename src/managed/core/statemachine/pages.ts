@@ -13,12 +13,12 @@ class Page {
   readonly keys: string[]
   /** Where each pair begins, and where the last one ends. */
   readonly #starts: number[]
-  #room: Uint8Array
+  #buffer: Uint8Array
 
-  constructor(keys: string[] = [], starts = [0], room = new Uint8Array(0)) {
+  constructor(keys: string[] = [], starts = [0], buffer = new Uint8Array(0)) {
     this.keys = keys
     this.#starts = starts
-    this.#room = room
+    this.#buffer = buffer
   }
 
   get size(): number {
@@ -26,11 +26,11 @@ class Page {
   }
 
   get bytes(): Uint8Array {
-    return this.#room.subarray(0, this.size)
+    return this.#buffer.subarray(0, this.size)
   }
 
   /** Returns the index of the first key >= `key`. */
-  placeOf(key: string): number {
+  lowerBound(key: string): number {
     let low = 0
     let high = this.keys.length
     while (low < high) {
@@ -41,29 +41,29 @@ class Page {
     return low
   }
 
-  value(place: number): Uint8Array {
-    const reader = new ByteReader(this.#room, this.#starts[place])
+  value(index: number): Uint8Array {
+    const reader = new ByteReader(this.#buffer, this.#starts[index])
     const keyBytes = reader.varint()
     reader.at += keyBytes
     return reader.sized()
   }
 
-  set(place: number, key: string, value: Uint8Array): void {
-    const start = this.#starts[place] as number
-    if (this.keys[place] !== key) {
-      this.keys.splice(place, 0, key)
-      this.#starts.splice(place, 0, start)
+  set(index: number, key: string, value: Uint8Array): void {
+    const start = this.#starts[index] as number
+    if (this.keys[index] !== key) {
+      this.keys.splice(index, 0, key)
+      this.#starts.splice(index, 0, start)
     }
     const head = new ByteWriter().text(key).varint(value.length).bytes
-    this.#resize(place, head.length + value.length)
-    this.#room.set(head, start)
-    this.#room.set(value, start + head.length)
+    this.#resize(index, head.length + value.length)
+    this.#buffer.set(head, start)
+    this.#buffer.set(value, start + head.length)
   }
 
-  delete(place: number): void {
-    this.#resize(place, 0)
-    this.keys.splice(place, 1)
-    this.#starts.splice(place, 1)
+  delete(index: number): void {
+    this.#resize(index, 0)
+    this.keys.splice(index, 1)
+    this.#starts.splice(index, 1)
   }
 
   /** The same pairs in pages that are not too large. */
@@ -78,25 +78,25 @@ class Page {
     return new Page(
       this.keys.slice(from, to),
       this.#starts.slice(from, to + 1).map((start) => start - first),
-      this.#room.slice(first, this.#starts[to]),
+      this.#buffer.slice(first, this.#starts[to]),
     )
   }
 
   /** Moves what follows a pair, so that the pair has `length` bytes. */
-  #resize(place: number, length: number): void {
+  #resize(index: number, length: number): void {
     const starts = this.#starts
-    const end = starts[place + 1] as number
-    const more = (starts[place] as number) + length - end
-    if (more === 0) return
-    const needed = this.size + more
-    if (needed > this.#room.length) {
+    const end = starts[index + 1] as number
+    const delta = (starts[index] as number) + length - end
+    if (delta === 0) return
+    const needed = this.size + delta
+    if (needed > this.#buffer.length) {
       const larger = new Uint8Array(Math.max(needed, Math.min(Math.ceil(needed * GROWTH), PAGE_BYTES_MAX)))
       larger.set(this.bytes)
-      this.#room = larger
+      this.#buffer = larger
     }
-    this.#room.copyWithin(end + more, end, this.size)
-    for (let i = place + 1; i < starts.length; i++) starts[i] = (starts[i] as number) + more
-    if (needed * GROWTH * GROWTH < this.#room.length) this.#room = this.#room.slice(0, needed)
+    this.#buffer.copyWithin(end + delta, end, this.size)
+    for (let i = index + 1; i < starts.length; i++) starts[i] = (starts[i] as number) + delta
+    if (needed * GROWTH * GROWTH < this.#buffer.length) this.#buffer = this.#buffer.slice(0, needed)
   }
 }
 
@@ -111,7 +111,7 @@ export class Pages {
     return this.#size
   }
 
-  #find(key: string): { readonly at: number; readonly page: Page; readonly place: number } {
+  #find(key: string): { readonly at: number; readonly page: Page; readonly index: number } {
     let at = 0
     let high = this.#pages.length
     while (high - at > 1) {
@@ -120,34 +120,34 @@ export class Pages {
       else high = middle
     }
     const page = this.#pages[at] as Page
-    return { at, page, place: page.placeOf(key) }
+    return { at, page, index: page.lowerBound(key) }
   }
 
   get(key: string): Uint8Array | undefined {
-    const { page, place } = this.#find(key)
-    return page.keys[place] === key ? page.value(place) : undefined
+    const { page, index } = this.#find(key)
+    return page.keys[index] === key ? page.value(index) : undefined
   }
 
   set(key: string, value: Uint8Array): void {
-    const { at, page, place } = this.#find(key)
-    if (page.keys[place] !== key) this.#size++
-    page.set(place, key, value)
+    const { at, page, index } = this.#find(key)
+    if (page.keys[index] !== key) this.#size++
+    page.set(index, key, value)
     if (page.size > PAGE_BYTES_MAX) this.#pages.splice(at, 1, ...page.split())
   }
 
   delete(key: string): void {
-    const { at, page, place } = this.#find(key)
-    if (page.keys[place] !== key) return
+    const { at, page, index } = this.#find(key)
+    if (page.keys[index] !== key) return
     this.#size--
-    page.delete(place)
+    page.delete(index)
     if (page.size === 0 && this.#pages.length > 1) this.#pages.splice(at, 1)
   }
 
   /** Iterates over the pairs with keys >= `key`, in order. */
   *from(key: string): Generator<readonly [string, Uint8Array]> {
-    for (let { at, place } = this.#find(key); at < this.#pages.length; at++, place = 0) {
+    for (let { at, index } = this.#find(key); at < this.#pages.length; at++, index = 0) {
       const page = this.#pages[at] as Page
-      for (; place < page.keys.length; place++) yield [page.keys[place] as string, page.value(place)]
+      for (; index < page.keys.length; index++) yield [page.keys[index] as string, page.value(index)]
     }
   }
 

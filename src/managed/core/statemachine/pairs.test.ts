@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { CLIENT, Conversation, put, text } from './machine.fixture'
+import { CLIENT, MachineHarness, put, text } from './machine.fixture'
 import type { PairOperation } from './operations'
 import { SCAN_PAIRS_MAX, VALUE_BYTES_MAX } from './pairs'
 
@@ -34,11 +34,11 @@ describe('the pairs', () => {
   it('equal a plain map, in content and order', () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
-        const it = new Conversation()
+        const it = new MachineHarness()
         it.open(CLIENT)
         const plain = new Map<string, string>()
         for (const each of operations) expect(it.operate(each).kind).toBe(model(plain, each))
-        const listed = it.ask({ kind: 'list', from: '', limit: 1000 })
+        const listed = it.query({ kind: 'list', from: '', limit: 1000 })
         const sorted = [...plain].sort(([a], [b]) => (a < b ? -1 : 1))
         expect(listed.kind === 'pairs' && listed.pairs.map((pair) => [pair.key, String(pair.value)])).toEqual(sorted)
       }),
@@ -46,26 +46,29 @@ describe('the pairs', () => {
   })
 
   it('are listed a page at a time, however tiny they are', () => {
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     for (let i = 0; i <= SCAN_PAIRS_MAX; i++) it.operate(put(String(i), ''))
-    const listed = it.ask({ kind: 'list', from: '', limit: 1e6 })
+    const listed = it.query({ kind: 'list', from: '', limit: 1e6 })
     expect(listed.kind === 'pairs' && [listed.pairs.length, listed.more]).toEqual([SCAN_PAIRS_MAX, true])
   })
 
   it('are listed from a start key, up to a limit, with a flag if there are more', () => {
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     for (let i = 0; i < 1500; i++) it.operate(put(String(i).padStart(5, '0'), 'x'))
-    expect(it.ask({ kind: 'list', from: '00700', limit: 3 })).toMatchObject({
+    expect(it.query({ kind: 'list', from: '00700', limit: 3 })).toMatchObject({
       kind: 'pairs',
       more: true,
       pairs: [{ key: '00700' }, { key: '00701' }, { key: '00702' }],
     })
-    expect(it.ask({ kind: 'list', from: '01499', limit: 3 })).toMatchObject({ more: false, pairs: [{ key: '01499' }] })
+    expect(it.query({ kind: 'list', from: '01499', limit: 3 })).toMatchObject({
+      more: false,
+      pairs: [{ key: '01499' }],
+    })
     expect(it.machine.size).toBe(1500)
-    expect(it.restored().ask({ kind: 'list', from: '00700', limit: 3 })).toEqual(
-      it.ask({ kind: 'list', from: '00700', limit: 3 }),
+    expect(it.restored().query({ kind: 'list', from: '00700', limit: 3 })).toEqual(
+      it.query({ kind: 'list', from: '00700', limit: 3 }),
     )
   })
 
@@ -79,13 +82,13 @@ describe('the pairs', () => {
         fc.option(short),
         fc.nat(4),
         (keys, prefix, from, to, limit) => {
-          const it = new Conversation()
+          const it = new MachineHarness()
           it.open(CLIENT)
           for (const each of keys) it.operate(put(each, 'x'))
           const expected = keys
             .filter((each) => each.startsWith(prefix) && each >= from && (to === null || each < to))
             .sort()
-          const found = it.ask({ kind: 'scan', prefix, from, to, limit })
+          const found = it.query({ kind: 'scan', prefix, from, to, limit })
           expect(found.kind === 'pairs' && found.pairs.map((pair) => pair.key)).toEqual(expected.slice(0, limit))
           expect(found).toMatchObject({ more: expected.length > limit })
         },
@@ -94,11 +97,11 @@ describe('the pairs', () => {
   })
 
   it('grow by appending up to a limit, beyond which appends are rejected', () => {
-    const it = new Conversation()
+    const it = new MachineHarness()
     it.open(CLIENT)
     const part = new Uint8Array(VALUE_BYTES_MAX / 2)
     const append = (bytes: Uint8Array): string => it.operate({ kind: 'append', key: 'a', value: bytes }).kind
     expect([append(part), append(part), append(text('!'))]).toEqual(['done', 'done', 'limit-reached'])
-    expect(it.ask({ kind: 'get', key: 'a' })).toMatchObject({ value: { length: VALUE_BYTES_MAX } })
+    expect(it.query({ kind: 'get', key: 'a' })).toMatchObject({ value: { length: VALUE_BYTES_MAX } })
   })
 })

@@ -1,6 +1,6 @@
 /** The key-value pairs, ordered by key, with a hash that is kept up to date as they change. */
 import type { ByteReader } from '#core/base'
-import { FingerprintSum, type Print } from './fingerprint-sum'
+import { FingerprintSum, type Digest } from './fingerprint-sum'
 import { Fingerprint } from './hash'
 import type { PairOperation } from './operations'
 import { Pages } from './pages'
@@ -16,7 +16,7 @@ export const VALUE_BYTES_MAX = 256 * 1024
  */
 export const SCAN_PAIRS_MAX = 4_096
 
-const printOf = (key: string, value: Uint8Array): Print => new Fingerprint().text(key).bytes(value).finish()
+const digestOf = (key: string, value: Uint8Array): Digest => new Fingerprint().text(key).bytes(value).finish()
 
 export interface Range {
   readonly prefix: string
@@ -73,16 +73,16 @@ export class Pairs {
 
   #put(key: string, value: Uint8Array): void {
     const old = this.#pairs.get(key)
-    if (old) this.#sum.subtract(printOf(key, old))
+    if (old) this.#sum.subtract(digestOf(key, old))
     if (old?.length === value.length) old.set(value)
     else this.#pairs.set(key, value)
-    this.#sum.add(printOf(key, value))
+    this.#sum.add(digestOf(key, value))
   }
 
   #delete(key: string): boolean {
     const old = this.#pairs.get(key)
     if (!old) return false
-    this.#sum.subtract(printOf(key, old))
+    this.#sum.subtract(digestOf(key, old))
     this.#pairs.delete(key)
     return true
   }
@@ -95,14 +95,14 @@ export class Pairs {
     range: Range,
     limit: number,
     bytesMax: number,
-    isShown?: (key: string) => boolean,
+    isVisible?: (key: string) => boolean,
   ): { readonly pairs: readonly Pair[]; readonly more: boolean } {
     const { prefix, from, to } = range
     const pairs: Pair[] = []
     let bytes = 0
     for (const [key, value] of this.#pairs.from(from < prefix ? prefix : from)) {
       if (!key.startsWith(prefix) || (to !== null && key >= to)) break
-      if (isShown?.(key) === false) continue
+      if (isVisible?.(key) === false) continue
       bytes += key.length + value.length
       if (pairs.length >= Math.min(limit, SCAN_PAIRS_MAX) || (pairs.length > 0 && bytes > bytesMax))
         return { pairs, more: true }
@@ -111,9 +111,9 @@ export class Pairs {
     return { pairs, more: false }
   }
 
-  addTo(print: Fingerprint): void {
-    this.#sum.addTo(print)
-    print.number(this.#pairs.size)
+  addTo(digest: Fingerprint): void {
+    this.#sum.addTo(digest)
+    digest.number(this.#pairs.size)
   }
 
   save(out: SnapshotWriter): void {

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { add, CLIENT, Conversation, dequeue, enqueue, text } from './machine.fixture'
+import { add, CLIENT, MachineHarness, dequeue, enqueue, text } from './machine.fixture'
 
-const opened = (): Conversation => {
-  const it = new Conversation()
+const opened = (): MachineHarness => {
+  const it = new MachineHarness()
   it.open(CLIENT)
   return it
 }
@@ -26,8 +26,8 @@ describe('a queue', () => {
             plain.push(each)
             expect(it.operate(enqueue(each)).kind).toBe('done')
           }
-          expect(it.ask({ kind: 'length', key: 'q' })).toEqual({ kind: 'number', value: plain.length })
-          expect(it.ask({ kind: 'peek', key: 'q' })).toEqual(
+          expect(it.query({ kind: 'length', key: 'q' })).toEqual({ kind: 'number', value: plain.length })
+          expect(it.query({ kind: 'peek', key: 'q' })).toEqual(
             plain[0] === undefined ? { kind: 'not-found' } : { kind: 'value', value: text(plain[0]) },
           )
         }
@@ -42,7 +42,7 @@ describe('a queue', () => {
     const other = it.restored()
     expect(other.machine.hash()).toBe(it.machine.hash())
     expect(other.operate(dequeue)).toEqual({ kind: 'value', value: text('4999') })
-    expect(other.ask({ kind: 'peek', key: 'q' }).kind).toBe('not-found')
+    expect(other.query({ kind: 'peek', key: 'q' }).kind).toBe('not-found')
   })
 })
 
@@ -58,7 +58,7 @@ describe('a counter', () => {
       { kind: 'limit-reached' },
       { kind: 'number', value: 0 },
     ])
-    expect(it.ask({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 0 })
-    expect(it.ask({ kind: 'count', key: 'other' })).toEqual({ kind: 'number', value: 0 })
+    expect(it.query({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 0 })
+    expect(it.query({ kind: 'count', key: 'other' })).toEqual({ kind: 'number', value: 0 })
   })
 })

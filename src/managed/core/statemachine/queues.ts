@@ -1,6 +1,6 @@
 /** The state machine's named FIFO queues. An empty queue is not stored. */
 import type { ByteReader } from '#core/base'
-import { FingerprintSum, type Print } from './fingerprint-sum'
+import { FingerprintSum, type Digest } from './fingerprint-sum'
 import { Fingerprint } from './hash'
 import type { QueueOperation } from './operations'
 import type { Reply } from './replies'
@@ -9,9 +9,9 @@ import { readSorted, type SnapshotWriter } from './snapshot'
 /** The maximum length of a queue. */
 export const QUEUE_ITEMS_MAX = 1_000_000
 /** The dequeued prefix of the array is freed once it has this many items and is at least half of the array. */
-const TAKEN_ITEMS_MAX = 1024
+const COMPACT_AFTER_ITEMS = 1024
 
-interface Item extends Print {
+interface Item extends Digest {
   readonly value: Uint8Array
 }
 
@@ -41,10 +41,10 @@ class Queue {
     this.#items.push(item)
   }
 
-  take(): void {
+  shift(): void {
     this.#items[this.#head++] = null
     this.taken++
-    if (this.#head < TAKEN_ITEMS_MAX || this.#head * 2 < this.#items.length) return
+    if (this.#head < COMPACT_AFTER_ITEMS || this.#head * 2 < this.#items.length) return
     this.#items = this.#items.slice(this.#head)
     this.#head = 0
   }
@@ -91,14 +91,14 @@ export class Queues {
   }
 
   #enqueue(key: string, queue: Queue, value: Uint8Array): void {
-    const print = new Fingerprint()
+    const digest = new Fingerprint()
       .text(key)
       .number(queue.taken + queue.length + 1)
       .bytes(value)
       .finish()
-    queue.push({ value: value.slice(), a: print.a, b: print.b })
+    queue.push({ value: value.slice(), a: digest.a, b: digest.b })
     this.#queues.set(key, queue)
-    this.#sum.add(print)
+    this.#sum.add(digest)
   }
 
   #dequeue(key: string): Reply {
@@ -106,14 +106,14 @@ export class Queues {
     const item = queue?.first
     if (!queue || !item) return { kind: 'not-found' }
     this.#sum.subtract(item)
-    queue.take()
+    queue.shift()
     if (queue.length === 0) this.#queues.delete(key)
     return { kind: 'value', value: item.value }
   }
 
-  addTo(print: Fingerprint): void {
-    this.#sum.addTo(print)
-    print.number(this.#queues.size)
+  addTo(digest: Fingerprint): void {
+    this.#sum.addTo(digest)
+    digest.number(this.#queues.size)
   }
 
   save(out: SnapshotWriter): void {

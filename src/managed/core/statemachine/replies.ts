@@ -151,7 +151,7 @@ export const BARE = {
 const BARE_BY_CODE = new Map(Object.values(BARE).map((bytes) => [bytes[0], bytes]))
 
 /** Returns bytes that are safe to retain: the shared encoding of a reply without payload, or else a copy. */
-export const keptReply = (bytes: Uint8Array): Uint8Array =>
+export const retainReply = (bytes: Uint8Array): Uint8Array =>
   (bytes.length === 1 ? BARE_BY_CODE.get(bytes[0]) : undefined) ?? bytes.slice()
 
 export function encodeReply(reply: Reply): Uint8Array {

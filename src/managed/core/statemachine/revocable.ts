@@ -16,6 +16,7 @@ export class Revocable implements StateMachine {
   /** The commands committed since `#base`. */
   #commands: Uint8Array[] = []
   #commandBytes = 0
+  /** The tentative commands, executed ahead of their commit. */
   #ahead: Uint8Array[] = []
   /** The state hash before the tentative commands. Null if there are none. */
   #hash: string | null = null
@@ -24,7 +25,7 @@ export class Revocable implements StateMachine {
     this.#inner = inner
     this.#base = inner.snapshot()
     this.tentative = {
-      apply: (command) => this.#applyAhead(command),
+      apply: (command) => this.#applyTentative(command),
       confirm: () => {
         this.#confirm()
       },
@@ -37,23 +38,23 @@ export class Revocable implements StateMachine {
   apply(command: Uint8Array): Uint8Array {
     assert(this.#hash === null, 'nothing is decided behind what may be taken back')
     if (this.#commandBytes >= Math.max(COMMAND_BYTES_MIN, this.#base.length)) this.snapshot()
-    this.#keep(command.slice())
+    this.#retain(command.slice())
     return this.#inner.apply(command)
   }
 
-  #keep(command: Uint8Array): void {
+  #retain(command: Uint8Array): void {
     this.#commands.push(command)
     this.#commandBytes += command.length
   }
 
-  #applyAhead(command: Uint8Array): Uint8Array {
+  #applyTentative(command: Uint8Array): Uint8Array {
     this.#hash ??= this.#inner.hash()
     this.#ahead.push(command.slice())
     return this.#inner.apply(command)
   }
 
   #confirm(): void {
-    for (const command of this.#ahead) this.#keep(command)
+    for (const command of this.#ahead) this.#retain(command)
     this.#ahead = []
     this.#hash = null
   }
@@ -75,7 +76,7 @@ export class Revocable implements StateMachine {
   snapshot(): Uint8Array {
     assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')
     const snapshot = this.#inner.snapshot()
-    this.#begin(snapshot)
+    this.#rebase(snapshot)
     return snapshot
   }
 
@@ -84,11 +85,11 @@ export class Revocable implements StateMachine {
     if (!restored.ok) return restored
     this.#ahead = []
     this.#hash = null
-    this.#begin(snapshot)
+    this.#rebase(snapshot)
     return restored
   }
 
-  #begin(snapshot: Uint8Array): void {
+  #rebase(snapshot: Uint8Array): void {
     this.#base = snapshot
     this.#commands = []
     this.#commandBytes = 0

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { acquire, add, CLIENT, Conversation, dequeue, enqueue, put, SECOND, text, THIRD } from './machine.fixture'
+import { acquire, add, CLIENT, MachineHarness, dequeue, enqueue, put, SECOND, text, THIRD } from './machine.fixture'
 import type { Operation } from './operations'
 
 const swap: Operation = { kind: 'compare-and-swap', key: 'x', expected: null, value: text('1') }
 const [A, B, C, D] = [1, 2, 3, 4].map((each) => String(each).padStart(16, '0')) as [string, string, string, string]
-const opened = (limits?: ConstructorParameters<typeof Conversation>[0]): Conversation => {
-  const it = new Conversation(limits)
+const opened = (limits?: ConstructorParameters<typeof MachineHarness>[0]): MachineHarness => {
+  const it = new MachineHarness(limits)
   it.open(CLIENT)
   return it
 }
@@ -13,12 +13,12 @@ const opened = (limits?: ConstructorParameters<typeof Conversation>[0]): Convers
 describe('a client session', () => {
   it('applies an operation once and returns the cached reply to a retry', () => {
     const it = opened()
-    expect([it.again(1, swap), it.again(1, swap), it.again(2, swap)].map(({ kind }) => kind)).toEqual([
+    expect([it.operateAt(1, swap), it.operateAt(1, swap), it.operateAt(2, swap)].map(({ kind }) => kind)).toEqual([
       'done',
       'done',
       'mismatch',
     ])
-    expect([it.again(3, add(5)), it.again(3, add(5))]).toEqual([
+    expect([it.operateAt(3, add(5)), it.operateAt(3, add(5))]).toEqual([
       { kind: 'number', value: 5 },
       { kind: 'number', value: 5 },
     ])
@@ -26,53 +26,56 @@ describe('a client session', () => {
 
   it('returns the cached reply after a restore', () => {
     const it = opened()
-    it.again(1, enqueue('first'))
-    it.again(2, enqueue('second'))
-    const reply = it.again(3, dequeue)
+    it.operateAt(1, enqueue('first'))
+    it.operateAt(2, enqueue('second'))
+    const reply = it.operateAt(3, dequeue)
     const other = it.restored()
-    expect(other.again(3, dequeue)).toEqual(reply)
-    expect(other.again(4, dequeue)).toEqual({ kind: 'value', value: text('second') })
+    expect(other.operateAt(3, dequeue)).toEqual(reply)
+    expect(other.operateAt(4, dequeue)).toEqual({ kind: 'value', value: text('second') })
   })
 
   it('forgets replies that the client no longer waits for', () => {
     const it = opened()
-    it.again(1, swap)
-    it.again(2, put('y', '1'))
-    expect(it.again(1, swap, 1).kind).toBe('already-answered')
+    it.operateAt(1, swap)
+    it.operateAt(2, put('y', '1'))
+    expect(it.operateAt(1, swap, 1).kind).toBe('already-answered')
   })
 
   it('bounds the replies it keeps, by number and by bytes', () => {
     const it = opened()
-    expect([1, 2, 3, 4].map((sequence) => it.again(sequence, put('x', '1'), 1).kind)).toEqual([
+    expect([1, 2, 3, 4].map((sequence) => it.operateAt(sequence, put('x', '1'), 1).kind)).toEqual([
       'done',
       'done',
       'done',
       'too-many-outstanding',
     ])
     const other = opened({ replyBytesMax: 10 })
-    for (const sequence of [1, 2]) other.again(sequence, enqueue('0123456789'))
-    expect([3, 4].map((sequence) => other.again(sequence, dequeue, 3).kind)).toEqual(['value', 'too-many-outstanding'])
-    expect(other.again(4, dequeue).kind).toBe('value')
+    for (const sequence of [1, 2]) other.operateAt(sequence, enqueue('0123456789'))
+    expect([3, 4].map((sequence) => other.operateAt(sequence, dequeue, 3).kind)).toEqual([
+      'value',
+      'too-many-outstanding',
+    ])
+    expect(other.operateAt(4, dequeue).kind).toBe('value')
   })
 
   it('is evicted in LRU order beyond the limit, and its client gets session-expired', () => {
-    const it = new Conversation({ sessionsMax: 2 })
-    expect(it.again(1, swap, 1, A).kind).toBe('session-expired')
+    const it = new MachineHarness({ sessionsMax: 2 })
+    expect(it.operateAt(1, swap, 1, A).kind).toBe('session-expired')
     it.open(A, B)
-    it.again(1, swap, 1, A)
+    it.operateAt(1, swap, 1, A)
     it.open(C)
-    expect(it.again(1, swap, 1, B).kind).toBe('session-expired')
-    expect(it.again(1, swap, 1, A).kind).toBe('done')
+    expect(it.operateAt(1, swap, 1, B).kind).toBe('session-expired')
+    expect(it.operateAt(1, swap, 1, A).kind).toBe('done')
   })
 
   it('is evicted in the same order after a restore', () => {
-    const it = new Conversation({ sessionsMax: 3 })
+    const it = new MachineHarness({ sessionsMax: 3 })
     it.open(C, A, B)
-    it.again(1, swap, 1, C)
+    it.operateAt(1, swap, 1, C)
     const other = it.restored()
     for (const each of [it, other]) {
       each.open(D)
-      expect([A, B, C, D].map((id) => each.again(1, swap, 1, id).kind)).toEqual([
+      expect([A, B, C, D].map((id) => each.operateAt(1, swap, 1, id).kind)).toEqual([
         'session-expired',
         'mismatch',
         'done',
@@ -83,19 +86,19 @@ describe('a client session', () => {
 
   it('cannot be reopened, so a late duplicate is not applied', () => {
     const it = opened()
-    it.again(1, add(1))
+    it.operateAt(1, add(1))
     expect(it.send({ kind: 'close-session', clientId: CLIENT }).kind).toBe('done')
     // Both commands arrive again after a long delay.
     for (const each of [it, it.restored()]) {
       expect(each.open(CLIENT)).toEqual(['session-expired'])
-      expect(each.again(1, add(1)).kind).toBe('session-expired')
-      expect(each.ask({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 1 })
+      expect(each.operateAt(1, add(1)).kind).toBe('session-expired')
+      expect(each.query({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 1 })
     }
     expect(it.send({ kind: 'close-session', clientId: CLIENT }).kind).toBe('not-found')
   })
 
   it('is never opened again, however many ended since', () => {
-    const it = new Conversation({ endedMax: 2 })
+    const it = new MachineHarness({ endedMax: 2 })
     const past = [
       { kind: 'open-session', clientId: A, after: 0 },
       { kind: 'operate', clientId: A, sequence: 1, lowestOutstanding: 1, operation: add(1) },
@@ -111,12 +114,12 @@ describe('a client session', () => {
     for (const each of [it, it.restored({ endedMax: 2 })]) {
       expect(past.map((command) => each.send(command).kind)).toEqual(['open-after', 'session-expired'])
       expect(each.open(A)).toEqual(['session-expired'])
-      expect(each.ask({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 1 })
+      expect(each.query({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 1 })
     }
   })
 
   it('behaves as in earlier versions until the first client supplies `after`', () => {
-    const it = new Conversation({ endedMax: 2 })
+    const it = new MachineHarness({ endedMax: 2 })
     for (const clientId of [A, B, C]) {
       it.open(clientId)
       it.send({ kind: 'close-session', clientId })
@@ -129,7 +132,7 @@ describe('a client session', () => {
   })
 
   it('remembers only a bounded number of ended ids', () => {
-    const it = new Conversation({ endedMax: 2 })
+    const it = new MachineHarness({ endedMax: 2 })
     for (const clientId of [A, B, C]) {
       it.open(clientId)
       it.send({ kind: 'close-session', clientId })
@@ -141,22 +144,22 @@ describe('a client session', () => {
     const it = opened()
     it.open(SECOND, THIRD)
     const lastUseOf = (clientId: string): number => {
-      const reply = it.ask({ kind: 'sessions' })
+      const reply = it.query({ kind: 'sessions' })
       return (reply.kind === 'sessions' && reply.sessions.find((each) => each.clientId === clientId)?.lastUse) || 0
     }
     const [first, second] = [lastUseOf(CLIENT), lastUseOf(SECOND)]
     it.operate(put('x', '1'))
     expect(it.send({ kind: 'expire-session', clientId: CLIENT, lastUse: first }).kind).toBe('mismatch')
     expect(it.send({ kind: 'expire-session', clientId: SECOND, lastUse: second }).kind).toBe('done')
-    expect(it.ask({ kind: 'sessions' })).toMatchObject({ sessions: [{ clientId: THIRD }, { clientId: CLIENT }] })
+    expect(it.query({ kind: 'sessions' })).toMatchObject({ sessions: [{ clientId: THIRD }, { clientId: CLIENT }] })
     expect(it.operate(put('x', '2')).kind).toBe('done')
     expect(it.operate(put('x', '2'), SECOND).kind).toBe('session-expired')
   })
 })
 
 describe('a single operation', () => {
-  const filled = (limits: ConstructorParameters<typeof Conversation>[0]): Conversation => {
-    const it = new Conversation(limits)
+  const filled = (limits: ConstructorParameters<typeof MachineHarness>[0]): MachineHarness => {
+    const it = new MachineHarness(limits)
     for (const [i, clientId] of [B, C, D].entries()) it.once(enqueue(`${i}`.repeat(8)), clientId, it.place())
     return it
   }
@@ -167,7 +170,7 @@ describe('a single operation', () => {
     expect(reply).toEqual({ kind: 'value', value: text('00000000') })
     for (const each of [it, it.restored({})]) {
       expect(each.once(dequeue, A)).toEqual(reply)
-      expect([each.ask({ kind: 'length', key: 'q' }), each.ask({ kind: 'sessions' })]).toEqual([
+      expect([each.query({ kind: 'length', key: 'q' }), each.query({ kind: 'sessions' })]).toEqual([
         { kind: 'number', value: 2 },
         { kind: 'sessions', sessions: [] },
       ])

@@ -13,9 +13,9 @@
  */
 import type { ByteReader } from '#core/base'
 import { CLIENT_ID_BYTES, readPackedClientId, unpackClientId } from './client-id'
-import { FingerprintSum, type Print } from './fingerprint-sum'
+import { FingerprintSum, type Digest } from './fingerprint-sum'
 import { Fingerprint } from './hash'
-import { BARE, keptReply, type Reply, type SessionUse } from './replies'
+import { BARE, retainReply, type Reply, type SessionUse } from './replies'
 import type { SnapshotWriter } from './snapshot'
 
 export interface SessionLimits {
@@ -42,16 +42,16 @@ class Session {
   readonly replies = new Map<number, Uint8Array>()
   replyBytes = 0
   /** This session's current contribution to the state hash. */
-  print: Print = { a: 0, b: 0 }
+  digest: Digest = { a: 0, b: 0 }
   /** Whether `digest` is out of date. */
   isChanged = false
 
-  keep(sequence: number, reply: Uint8Array): void {
+  cacheReply(sequence: number, reply: Uint8Array): void {
     this.replies.set(sequence, reply)
     this.replyBytes += reply.length
   }
 
-  forgetBelow(lowest: number): void {
+  discardBelow(lowest: number): void {
     if (lowest <= this.lowest) return
     this.lowest = lowest
     for (const [sequence, reply] of this.replies) {
@@ -61,17 +61,17 @@ class Session {
     }
   }
 
-  printWith(clientId: string): Print {
-    const print = new Fingerprint().text(clientId).number(this.lowest).number(this.lastUse)
+  computeDigest(clientId: string): Digest {
+    const digest = new Fingerprint().text(clientId).number(this.lowest).number(this.lastUse)
     // Use a sum, because the insertion order of replies must not affect the hash.
     const replies = new FingerprintSum()
     for (const [sequence, reply] of this.replies) replies.add(new Fingerprint().number(sequence).bytes(reply).finish())
-    replies.addTo(print)
-    return print.finish()
+    replies.addTo(digest)
+    return digest.finish()
   }
 }
 
-export type SessionAnswer =
+export type Admission =
   | { readonly kind: 'fresh'; readonly session: Session }
   | { readonly kind: 'answered'; readonly reply: Uint8Array }
   | { readonly kind: 'session-expired' | 'already-answered' | 'too-many-outstanding' }
@@ -93,8 +93,8 @@ export class Sessions {
    */
   #floor: number | null = null
   /** Replies to single operations by client id, the oldest first. Each id is in `#ended` as well. */
-  readonly #single = new Map<string, Uint8Array>()
-  #singleBytes = 0
+  readonly #onceReplies = new Map<string, Uint8Array>()
+  #onceReplyBytes = 0
   /** The session clock, which counts uses and ends of sessions. */
   #clock = 0
   readonly #sum = new FingerprintSum()
@@ -127,7 +127,7 @@ export class Sessions {
     const session = this.#sessions.get(clientId)
     if (!session) return 'not-found'
     if (lastUse !== null && session.lastUse !== lastUse) return 'mismatch'
-    this.#sum.subtract(session.print)
+    this.#sum.subtract(session.digest)
     this.#sessions.delete(clientId)
     this.#changed.delete(clientId)
     this.#end(clientId)
@@ -140,8 +140,8 @@ export class Sessions {
     this.#rememberEnded(clientId, ++this.#clock)
     for (const [oldest, at] of this.#ended) {
       if (this.#ended.size <= this.#limits.endedMax) break
-      this.#forgetReply(oldest)
-      this.#sum.subtract(endedPrint(oldest, at))
+      this.#evictReply(oldest)
+      this.#sum.subtract(endedDigest(oldest, at))
       this.#ended.delete(oldest)
       if (this.#floor !== null) this.#floor = at
     }
@@ -154,34 +154,34 @@ export class Sessions {
 
   /** Returns the reply to a duplicate or expired `once` command, or null if it must be applied now. */
   replyToOnce(clientId: string, after: number): Uint8Array | null {
-    const reply = this.#single.get(clientId)
+    const reply = this.#onceReplies.get(clientId)
     if (reply) return reply
     if (this.#ended.has(clientId)) return BARE['already-answered']
     this.#floor ??= this.#lowestFloor()
     return after < this.#floor || after > this.#clock || this.#sessions.has(clientId) ? BARE['session-expired'] : null
   }
 
-  keepOnce(clientId: string, reply: Uint8Array): void {
+  cacheOnceReply(clientId: string, reply: Uint8Array): void {
     this.#end(clientId)
     this.#rememberReply(clientId, reply)
-    for (const oldest of this.#single.keys()) {
-      if (this.#singleBytes <= this.#limits.replyBytesMax || this.#single.size === 1) break
-      this.#forgetReply(oldest)
+    for (const oldest of this.#onceReplies.keys()) {
+      if (this.#onceReplyBytes <= this.#limits.replyBytesMax || this.#onceReplies.size === 1) break
+      this.#evictReply(oldest)
     }
   }
 
   #rememberReply(clientId: string, reply: Uint8Array): void {
-    this.#single.set(clientId, reply)
-    this.#singleBytes += reply.length
-    this.#sum.add(replyPrint(clientId, reply))
+    this.#onceReplies.set(clientId, reply)
+    this.#onceReplyBytes += reply.length
+    this.#sum.add(replyDigest(clientId, reply))
   }
 
-  #forgetReply(clientId: string): void {
-    const reply = this.#single.get(clientId)
+  #evictReply(clientId: string): void {
+    const reply = this.#onceReplies.get(clientId)
     if (!reply) return
-    this.#single.delete(clientId)
-    this.#singleBytes -= reply.length
-    this.#sum.subtract(replyPrint(clientId, reply))
+    this.#onceReplies.delete(clientId)
+    this.#onceReplyBytes -= reply.length
+    this.#sum.subtract(replyDigest(clientId, reply))
   }
 
   /**
@@ -195,7 +195,7 @@ export class Sessions {
 
   #rememberEnded(clientId: string, at: number): void {
     this.#ended.set(clientId, at)
-    this.#sum.add(endedPrint(clientId, at))
+    this.#sum.add(endedDigest(clientId, at))
   }
 
   #touch(clientId: string, session: Session): void {
@@ -208,11 +208,11 @@ export class Sessions {
   }
 
   /** The duplicate check. For a `fresh` operation, the caller applies it and caches the reply in the session. */
-  admit(clientId: string, sequence: number, lowestOutstanding: number): SessionAnswer {
+  admit(clientId: string, sequence: number, lowestOutstanding: number): Admission {
     const session = this.#sessions.get(clientId)
     if (!session) return EXPIRED
     this.#touch(clientId, session)
-    session.forgetBelow(lowestOutstanding)
+    session.discardBelow(lowestOutstanding)
     if (sequence < session.lowest) return ALREADY
     const reply = session.replies.get(sequence)
     if (reply) return { kind: 'answered', reply }
@@ -226,19 +226,19 @@ export class Sessions {
   }
 
   /** Adds the sessions to the state hash, rehashing only those used since the last call. */
-  addTo(print: Fingerprint): void {
+  addTo(digest: Fingerprint): void {
     for (const [clientId, session] of this.#changed) {
       session.isChanged = false
-      this.#sum.subtract(session.print)
-      session.print = session.printWith(clientId)
-      this.#sum.add(session.print)
+      this.#sum.subtract(session.digest)
+      session.digest = session.computeDigest(clientId)
+      this.#sum.add(session.digest)
     }
     this.#changed.clear()
-    this.#sum.addTo(print)
-    print.number(this.#sessions.size)
-    print.number(this.#ended.size)
-    print.number(this.#clock)
-    if (this.#floor !== null) print.number(this.#floor)
+    this.#sum.addTo(digest)
+    digest.number(this.#sessions.size)
+    digest.number(this.#ended.size)
+    digest.number(this.#clock)
+    if (this.#floor !== null) digest.number(this.#floor)
   }
 
   save(out: SnapshotWriter): void {
@@ -258,14 +258,14 @@ export class Sessions {
    * Writes the fields that earlier versions lack. They come last and only if present, so a state from an earlier
    * version has the same bytes in every version.
    */
-  saveRest(out: SnapshotWriter): void {
+  saveTrailer(out: SnapshotWriter): void {
     if (this.#floor !== null) out.varint(this.#floor)
-    if (this.#single.size === 0) return
-    out.varint(this.#single.size)
-    for (const [clientId, reply] of this.#single) out.clientId(clientId).sized(reply)
+    if (this.#onceReplies.size === 0) return
+    out.varint(this.#onceReplies.size)
+    for (const [clientId, reply] of this.#onceReplies) out.clientId(clientId).sized(reply)
   }
 
-  loadRest(reader: ByteReader): void {
+  loadTrailer(reader: ByteReader): void {
     if (reader.left === 0) return
     this.#floor = reader.varint()
     if (this.#floor > this.#clock) reader.fail()
@@ -274,8 +274,8 @@ export class Sessions {
     if (count === 0) reader.fail()
     for (let i = 0; i < count && !reader.failed; i++) {
       const clientId = readPackedClientId(reader)
-      const reply = keptReply(reader.sized())
-      if (reply.length === 0 || !this.#ended.has(clientId) || this.#single.has(clientId)) reader.fail()
+      const reply = retainReply(reader.sized())
+      if (reply.length === 0 || !this.#ended.has(clientId) || this.#onceReplies.has(clientId)) reader.fail()
       this.#rememberReply(clientId, reply)
     }
   }
@@ -318,7 +318,7 @@ function readSession(reader: ByteReader): Session {
   if (session.lowest === 0) reader.fail()
   for (let i = 0, last = session.lowest - 1; i < count && !reader.failed; i++) {
     const sequence = reader.varint()
-    const reply = keptReply(reader.sized())
+    const reply = retainReply(reader.sized())
     if (sequence <= last || reply.length === 0) reader.fail()
     last = sequence
     session.replies.set(sequence, reply)
@@ -327,7 +327,7 @@ function readSession(reader: ByteReader): Session {
   return session
 }
 
-const endedPrint = (clientId: string, at: number): Fingerprint =>
+const endedDigest = (clientId: string, at: number): Fingerprint =>
   new Fingerprint().byte(0xff).text(clientId).number(at).finish()
-const replyPrint = (clientId: string, reply: Uint8Array): Fingerprint =>
+const replyDigest = (clientId: string, reply: Uint8Array): Fingerprint =>
   new Fingerprint().byte(0xfe).text(clientId).bytes(reply).finish()

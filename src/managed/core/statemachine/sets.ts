@@ -40,7 +40,7 @@ export class Sets {
     if (set.has(element)) return 'done'
     if (set.size >= SET_ELEMENTS_MAX) return 'limit-reached'
     this.#sets.set(key, set.add(element))
-    this.#sum.add(printOf(key, element))
+    this.#sum.add(digestOf(key, element))
     return 'done'
   }
 
@@ -48,13 +48,13 @@ export class Sets {
     const set = this.#sets.get(key)
     if (!set?.delete(element)) return 'not-found'
     if (set.size === 0) this.#sets.delete(key)
-    this.#sum.subtract(printOf(key, element))
+    this.#sum.subtract(digestOf(key, element))
     return 'done'
   }
 
   /** A state without sets keeps the hash that it had in earlier versions. */
-  addTo(print: Fingerprint): void {
-    if (this.size > 0) this.#sum.addTo(print)
+  addTo(digest: Fingerprint): void {
+    if (this.size > 0) this.#sum.addTo(digest)
   }
 
   save(out: SnapshotWriter): void {
@@ -73,4 +73,4 @@ export class Sets {
   }
 }
 
-const printOf = (key: string, element: string): Fingerprint => new Fingerprint().text(key).text(element).finish()
+const digestOf = (key: string, element: string): Fingerprint => new Fingerprint().text(key).text(element).finish()

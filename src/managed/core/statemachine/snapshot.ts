@@ -17,8 +17,8 @@ const FIRST_BYTES = 4096
 
 /** `capacity` is an estimate of the snapshot's size. */
 export class SnapshotWriter extends ByteWriter {
-  constructor(room: number, withSets = false) {
-    super(Math.max(Math.ceil(room), FIRST_BYTES))
+  constructor(capacity: number, withSets = false) {
+    super(Math.max(Math.ceil(capacity), FIRST_BYTES))
     this.raw(MAGIC).byte(withSets ? VERSION_WITH_SETS : VERSION)
   }
 

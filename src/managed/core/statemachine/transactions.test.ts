@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest'
 import { encodeCommand, ReplicatedMachine, Revocable, VALUE_BYTES_MAX, type Operation, type Transaction } from './index'
-import { add, CLIENT, Conversation, put, text } from './machine.fixture'
+import { add, CLIENT, MachineHarness, put, text } from './machine.fixture'
 
 const transact = (parts: Partial<Transaction>) =>
   ({ kind: 'transact', transaction: { expect: [], read: [], write: [], ...parts } }) satisfies Operation
 const PAY = { kind: 'put', key: 'ann', value: text('090') } as const
 
-function bank(): Conversation {
-  const talk = new Conversation()
-  talk.open(CLIENT)
-  talk.operate(put('ann', '100'))
-  return talk
+function bank(): MachineHarness {
+  const harness = new MachineHarness()
+  harness.open(CLIENT)
+  harness.operate(put('ann', '100'))
+  return harness
 }
 
 it('applies all writes, reads the values from before them, and gives a retry the same reply', () => {
-  const talk = bank()
+  const harness = bank()
   const transfer = transact({
     expect: [
       { key: 'ann', value: text('100') },
@@ -29,12 +29,12 @@ it('applies all writes, reads the values from before them, and gives a retry the
     ],
   })
   const reply = { kind: 'transacted', values: [text('100'), null] }
-  expect([talk.once(transfer), talk.restored().once(transfer)]).toEqual([reply, reply])
-  expect(talk.operate(transact({ read: ['ann', 'ben'] }))).toEqual({
+  expect([harness.once(transfer), harness.restored().once(transfer)]).toEqual([reply, reply])
+  expect(harness.operate(transact({ read: ['ann', 'ben'] }))).toEqual({
     kind: 'transacted',
     values: [text('090'), text('10')],
   })
-  expect(talk.ask({ kind: 'count', key: 'ann' })).toEqual({ kind: 'number', value: 1 })
+  expect(harness.query({ kind: 'count', key: 'ann' })).toEqual({ kind: 'number', value: 1 })
 })
 
 it.each<[string, Partial<Transaction>, string, string]>([
@@ -59,11 +59,11 @@ it.each<[string, Partial<Transaction>, string, string]>([
   ['a counter would be too large', { write: [PAY, { kind: 'add', key: 'n', delta: 1 }] }, 'limit-reached', 'n'],
   ['the reply would be too large', { read: ['ann', 'full'], write: [PAY] }, 'limit-reached', 'full'],
 ])('changes nothing and names the key when %s', (_, parts, why, key) => {
-  const talk = bank()
-  talk.operate({ kind: 'put', key: 'full', value: new Uint8Array(VALUE_BYTES_MAX) })
-  talk.operate(add(Number.MAX_SAFE_INTEGER))
-  expect(talk.operate(transact(parts))).toEqual({ kind: 'unmet', why, key })
-  expect(talk.ask({ kind: 'get', key: 'ann' })).toEqual({ kind: 'value', value: text('100') })
+  const harness = bank()
+  harness.operate({ kind: 'put', key: 'full', value: new Uint8Array(VALUE_BYTES_MAX) })
+  harness.operate(add(Number.MAX_SAFE_INTEGER))
+  expect(harness.operate(transact(parts))).toEqual({ kind: 'unmet', why, key })
+  expect(harness.query({ kind: 'get', key: 'ann' })).toEqual({ kind: 'value', value: text('100') })
 })
 
 it.each<[string, Partial<Transaction>]>([

@@ -16,8 +16,8 @@ import {
   type Origin,
   type Version,
 } from '../../statemachine'
-import { openContext } from './context'
-import { byDot, isIn, nameOf, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
+import { decodeContext } from './context'
+import { byDot, isIn, nameOf, sumOf, clampToSafe, type KeyRules, type KeyState } from './key-state'
 
 /**
  * A member rejects a write that would grow a key beyond these limits. Partitioned members may each reach them, so the
@@ -56,11 +56,11 @@ export function changeOf(
       return writeOf(state, null, null, rules)
     case 'replace': {
       if (operation.context === null) return writeOf(state, operation.value, null, rules)
-      const seen = openContext(operation.context, operation.key, rules.lineage)
+      const seen = decodeContext(operation.context, operation.key, rules.lineage)
       return seen === null ? 'bad-context' : writeOf(state, operation.value, seen, rules)
     }
     case 'add': {
-      const fits = [sumOf(state.versions), shareOf(state, writer)].every((sum) =>
+      const fits = [sumOf(state.versions), subtotalOf(state, writer)].every((sum) =>
         Number.isSafeInteger(sum + operation.delta),
       )
       return fits ? { kind: 'add', delta: operation.delta } : 'limit-reached'
@@ -83,17 +83,18 @@ function writeOf(
   if (seen === null) return { kind: 'write', value, seen }
   if (conflicts === 'last-write')
     return { kind: 'write', value, seen: seen.size === 0 ? null : join(state.context, seen) }
-  const beside = state.versions.filter((version) => version.value !== null && !covers(seen, version.dot))
-  const isTooMany = beside.length >= Math.max(SIBLINGS_MAX, state.versions.length)
+  const siblings = state.versions.filter((version) => version.value !== null && !covers(seen, version.dot))
+  const isTooMany = siblings.length >= Math.max(SIBLINGS_MAX, state.versions.length)
   const isTooLarge =
-    beside.length > 0 && bytesOf(beside) + (value?.length ?? 0) > Math.max(SIBLINGS_BYTES_MAX, bytesOf(state.versions))
+    siblings.length > 0 &&
+    bytesOf(siblings) + (value?.length ?? 0) > Math.max(SIBLINGS_BYTES_MAX, bytesOf(state.versions))
   return isTooMany || isTooLarge ? 'limit-reached' : { kind: 'write', value, seen }
 }
 
 const bytesOf = (versions: readonly Version[]): number =>
   versions.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
 
-const shareOf = ({ versions }: KeyState, writer: string): number =>
+const subtotalOf = ({ versions }: KeyState, writer: string): number =>
   sumOf(versions.filter(({ dot }) => dot.writer === writer))
 const isElement = ({ value }: Version, element: Uint8Array): boolean =>
   value?.length === element.length && value.every((byte, i) => byte === element[i])
@@ -104,13 +105,13 @@ export const hasElement = ({ versions }: KeyState, element: Uint8Array): boolean
  * Applies a change. `state` must reflect every earlier write of the same writer to this key. `past` is what the writer
  * had applied when it made the change.
  */
-export function changed(state: KeyState, change: Change, origin: Origin, past: Vector = state.context): KeyState {
+export function applyChange(state: KeyState, change: Change, origin: Origin, past: Vector = state.context): KeyState {
   const versions = state.versions.filter((version) => !isReplaced(version, change, origin, past))
   if (change.kind === 'add')
     versions.push(
       versionOf(
         origin,
-        writeInteger(new ByteWriter(), withinSafe(shareOf(state, origin.dot.writer) + change.delta)).bytes,
+        writeInteger(new ByteWriter(), clampToSafe(subtotalOf(state, origin.dot.writer) + change.delta)).bytes,
       ),
     )
   // A copy: the value is a view of a frame that would otherwise stay in memory.

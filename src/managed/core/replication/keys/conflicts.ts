@@ -42,7 +42,7 @@ export class Conflicts {
   }
 
   /** Records whether a change of a register opened or settled a conflict. */
-  note(key: string, before: KeyState, after: KeyState, nowMs: number): void {
+  recordChange(key: string, before: KeyState, after: KeyState, nowMs: number): void {
     const { versions } = after
     const open = this.open.get(key)
     if (!open && versions.length < 2) return
@@ -85,7 +85,7 @@ export class Conflicts {
   list(prefix: string, limit: number): Reply {
     const open = [...this.open].filter(([key]) => key.startsWith(prefix))
     const settled = [...this.settled.values()].filter(({ key }) => key.startsWith(prefix)).reverse()
-    const waiting = fitting(open, limit, ([key, { sinceMs, versions }]) => ({
+    const waiting = takePage(open, limit, ([key, { sinceMs, versions }]) => ({
       key,
       outcome: 'open',
       sinceMs,
@@ -94,7 +94,7 @@ export class Conflicts {
     }))
     return {
       kind: 'conflicts',
-      conflicts: [...waiting, ...fitting(settled, limit, (conflict) => conflict)],
+      conflicts: [...waiting, ...takePage(settled, limit, (conflict) => conflict)],
       open: open.length,
       settled: settled.length,
     }
@@ -132,7 +132,7 @@ export class Conflicts {
   }
 }
 
-function fitting<Item>(items: readonly Item[], limit: number, conflictOf: (item: Item) => Conflict): Conflict[] {
+function takePage<Item>(items: readonly Item[], limit: number, conflictOf: (item: Item) => Conflict): Conflict[] {
   const conflicts: Conflict[] = []
   const size = new ByteWriter()
   for (const item of items) {

@@ -8,19 +8,19 @@ import { ByteWriter, readWhole } from '#core/base'
 import { readVector, vectorText, writeVector, type Vector } from '../../clock'
 import { Fingerprint } from '../../statemachine'
 
-export function sealContext(vector: Vector, key: string, lineage: string): string {
+export function encodeContext(vector: Vector, key: string, lineage: string): string {
   const text = vectorText(vector)
-  const seal = new Fingerprint().text(lineage).text(key).text(text).finish().toString()
-  return text === '' ? seal : `${seal},${text}`
+  const checksum = new Fingerprint().text(lineage).text(key).text(text).finish().toString()
+  return text === '' ? checksum : `${checksum},${text}`
 }
 
 /** Returns the vector, or null if the context does not come from a read of this key in this cluster. */
-export function openContext(context: string, key: string, lineage: string): Vector | null {
+export function decodeContext(context: string, key: string, lineage: string): Vector | null {
   const vector = new Map(
     Array.from(context.matchAll(/,([\w.+-]+):(\d{1,16})/g), ([, writer = '', number]) => [writer, Number(number)]),
   )
   // Encode and decode it, so that even a forged context yields only a vector that other members can decode.
-  return sealContext(vector, key, lineage) === context
+  return encodeContext(vector, key, lineage) === context
     ? readWhole(writeVector(new ByteWriter(), vector).bytes, readVector)
     : null
 }

@@ -24,7 +24,7 @@ import {
 } from '../../statemachine'
 
 export const IDS = ['n1', 'n2', 'n3']
-type Sent = Frame & { readonly from: string }
+type SentFrame = Frame & { readonly from: string }
 type Open<Machine> = (config: StoreConfig, out: StoreOutput) => Machine
 
 const LIMITS = {
@@ -43,12 +43,12 @@ export class StoreGroup<Machine extends StoreMachine> {
   readonly disks = new Map<string, LogRecord[]>()
   readonly aheadMs = new Map<string, number>()
   /** The frames that `passes` blocked. A test can deliver them late. */
-  readonly held: Sent[] = []
-  passes: (frame: Sent) => boolean = () => true
+  readonly held: SentFrame[] = []
+  passes: (frame: SentFrame) => boolean = () => true
   readonly #open: Open<Machine>
   readonly #machines = new Map<string, Machine>()
   readonly #random = seededRandom(1)
-  readonly #frames: Sent[] = []
+  readonly #frames: SentFrame[] = []
   #outcome: StoreOutcome[] = []
   #nowMs = 0
 
@@ -95,7 +95,7 @@ export class StoreGroup<Machine extends StoreMachine> {
     this.wait()
   }
 
-  deliver(late: readonly Sent[] = []): void {
+  deliver(late: readonly SentFrame[] = []): void {
     this.#frames.push(...late)
     for (const machine of this.#machines.values()) machine.endTurn?.()
     for (const frame of this.#frames) {
@@ -114,7 +114,7 @@ export class StoreGroup<Machine extends StoreMachine> {
     }
   }
 
-  #ask(
+  #request(
     id: string,
     kind: 'command' | 'query',
     bytes: Uint8Array,
@@ -130,7 +130,7 @@ export class StoreGroup<Machine extends StoreMachine> {
   }
 
   operate(id: string, operation: SingleOperation, level: Level = 'eventual', after = EMPTY_VECTOR): string {
-    return this.#ask(
+    return this.#request(
       id,
       'command',
       encodeCommand({ kind: 'once', clientId: '0'.repeat(16), after: 0, operation }),
@@ -140,7 +140,7 @@ export class StoreGroup<Machine extends StoreMachine> {
   }
 
   query(id: string, query: Query, level: Level = 'eventual', after = EMPTY_VECTOR): Reply | StoreOutcome {
-    return this.#ask(id, 'query', encodeQuery(query), level, after)
+    return this.#request(id, 'query', encodeQuery(query), level, after)
   }
 
   put(id: string, key: string, value: string, level?: Level, after = EMPTY_VECTOR): string {

@@ -1,15 +1,15 @@
-export { answerOf, nameAsked, replyTo, type KeyQuery } from './answers'
-export { changed, changeOf, nameChanged, readChange, writeChange, type Change, type StoreOperation } from './change'
-export { openContext } from './context'
+export { replyToQuery, nameOfQuery, replyToChange, type KeyQuery } from './replies'
+export { applyChange, changeOf, nameChanged, readChange, writeChange, type Change, type StoreOperation } from './change'
+export { decodeContext } from './context'
 export {
   highestStamp,
-  isGone,
+  isTombstone,
   isIn,
   keyOf,
   merge,
   nameOf,
   NO_STATE,
-  printOf,
+  digestOf,
   readKeyState,
   readName,
   shown,
@@ -22,4 +22,4 @@ export {
 export { Keys } from './keys'
 export { CONFLICTS_OPTION } from './option'
 export { readRequest, type Write } from './requests'
-export { followSession, KeyStore, warnOfClock, warnOfStranger } from './store'
+export { observeSessionStamp, KeyStore, checkClockSkew, warnUnknownMember } from './store'

@@ -11,7 +11,7 @@ import {
   readKey,
   readVersion,
   writeVersion,
-  type Print,
+  type Digest,
   type Version,
 } from '../../statemachine'
 
@@ -32,30 +32,32 @@ export interface KeyRules {
 
 export const NO_STATE: KeyState = { context: EMPTY_VECTOR, versions: [] }
 
-const SPACES = { register: 'r', counter: 'c', set: 's' } as const
-export type Space = keyof typeof SPACES
+const NAMESPACES = { register: 'r', counter: 'c', set: 's' } as const
+export type Namespace = keyof typeof NAMESPACES
 
 /** A "name" is a key prefixed with the letter of its namespace. */
-export const nameOf = (space: Space, key: string): string => SPACES[space] + key
+export const nameOf = (space: Namespace, key: string): string => NAMESPACES[space] + key
 export const keyOf = (name: string): string => name.slice(1)
-export const isIn = (space: Space, name: string): boolean => name.startsWith(SPACES[space])
+export const isIn = (space: Namespace, name: string): boolean => name.startsWith(NAMESPACES[space])
 
 /**
  * Keeps a version that both have, or that one has and the other has not seen. Commutative, associative and idempotent.
  * Returns `state` itself if `other` brings nothing new.
  */
 export function merge(state: KeyState, other: KeyState): KeyState {
-  const kept = state.versions.filter((version) => !covers(other.context, version.dot) || holds(other.versions, version))
+  const surviving = state.versions.filter(
+    (version) => !covers(other.context, version.dot) || hasVersion(other.versions, version),
+  )
   const added = other.versions.filter(({ dot }) => !covers(state.context, dot))
   const context = join(state.context, other.context)
-  return context === state.context && kept.length === state.versions.length
+  return context === state.context && surviving.length === state.versions.length
     ? state
-    : { context, versions: [...kept, ...added].sort(byDot) }
+    : { context, versions: [...surviving, ...added].sort(byDot) }
 }
 
 export const byDot = (one: Version, other: Version): number => compareDots(one.dot, other.dot)
 
-function holds(versions: readonly Version[], version: Version): boolean {
+function hasVersion(versions: readonly Version[], version: Version): boolean {
   for (let low = 0, high = versions.length; low < high;) {
     const middle = (low + high) >> 1
     const order = byDot(versions[middle] as Version, version)
@@ -80,38 +82,38 @@ export const highestStamp = ({ versions }: KeyState): number => lastWrite(versio
  * versions stay in the state until the next write, so that both policies use the same merge.
  */
 export function shown({ versions }: KeyState, policy: ConflictPolicy): readonly Version[] {
-  const standing = policy === 'last-write' && versions.length > 1 ? [lastWrite(versions) as Version] : versions
-  return standing.some(({ value }) => value !== null) ? standing : []
+  const visible = policy === 'last-write' && versions.length > 1 ? [lastWrite(versions) as Version] : versions
+  return visible.some(({ value }) => value !== null) ? visible : []
 }
 
 /** True for a deleted register or an empty set, whose state only prevents older writes from reappearing. */
-export const isGone = (state: KeyState, policy: ConflictPolicy): boolean => shown(state, policy).length === 0
+export const isTombstone = (state: KeyState, policy: ConflictPolicy): boolean => shown(state, policy).length === 0
 
 /** Returns a counter's value. Concurrent adds may together exceed the safe integers, so the sum is clamped. */
 export function sumOf(versions: readonly Version[]): number {
-  return withinSafe(
+  return clampToSafe(
     Number(versions.reduce((sum, { value }) => sum + BigInt((value && readWhole(value, readInteger)) ?? 0), 0n)),
   )
 }
 
-export const withinSafe = (value: number): number =>
+export const clampToSafe = (value: number): number =>
   Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value))
 
 /** Hashes a key's versions. The causal context is ignored. */
-export function printOf(name: string, { versions }: KeyState): Print {
+export function digestOf(name: string, { versions }: KeyState): Digest {
   if (versions.length === 0) return { a: 0, b: 0 }
-  const print = new Fingerprint().text(name)
+  const digest = new Fingerprint().text(name)
   for (const { dot, stamp, value } of versions) {
-    print.text(dot.writer).number(dot.number).number(stamp)
-    if (value) print.bytes(value)
+    digest.text(dot.writer).number(dot.number).number(stamp)
+    if (value) digest.bytes(value)
   }
-  return print.finish()
+  return digest.finish()
 }
 
 export const writeName = (writer: ByteWriter, name: string): ByteWriter =>
   writer.byte(name.charCodeAt(0)).text(keyOf(name))
 
-const PREFIXES = Object.values<string>(SPACES)
+const PREFIXES = Object.values<string>(NAMESPACES)
 
 export function readName(reader: ByteReader): string {
   const space = String.fromCharCode(reader.byte())

@@ -5,13 +5,13 @@ import { decodeReply, encodeReply } from '../../statemachine'
 import { SIBLINGS_BYTES_MAX, SIBLINGS_MAX } from './change'
 import { SETTLED_MAX } from './conflicts'
 import {
-  answerOf,
-  changed,
+  replyToQuery,
+  applyChange,
   changeOf,
   Keys,
   merge,
   NO_STATE,
-  openContext,
+  decodeContext,
   readKeyState,
   writeKeyState,
   type KeyRules,
@@ -28,7 +28,7 @@ function after(state: KeyState, writer: string, operation: StoreOperation, stamp
   const change = changeOf(state, operation, writer, RULES)
   return typeof change === 'string'
     ? state
-    : changed(state, change, {
+    : applyChange(state, change, {
         dot: { writer, number: numberOf(state.context, writer) + 1 },
         stamp,
         atMs: 0,
@@ -37,7 +37,7 @@ function after(state: KeyState, writer: string, operation: StoreOperation, stamp
 }
 
 function contextOf(state: KeyState): string {
-  const reply = decodeReply(encodeReply(answerOf(state, { kind: 'versions', key }, RULES)))
+  const reply = decodeReply(encodeReply(replyToQuery(state, { kind: 'versions', key }, RULES)))
   return reply?.kind === 'versions' ? reply.context : ''
 }
 
@@ -86,10 +86,10 @@ it('a context replaces exactly the versions that were read, and is invalid for a
     ),
   ).toEqual([2, 3])
   expect([
-    openContext(context, 'other', 'here'),
-    openContext(context, key, 'there'),
-    openContext(`${context}0`, key, 'here'),
-    openContext('n1:1', key, 'here'),
+    decodeContext(context, 'other', 'here'),
+    decodeContext(context, key, 'there'),
+    decodeContext(`${context}0`, key, 'here'),
+    decodeContext('n1:1', key, 'here'),
   ]).toEqual([null, null, null, null])
 })
 

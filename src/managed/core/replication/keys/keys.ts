@@ -9,20 +9,20 @@ import {
   LIST_BYTES_MAX,
   OrderedKeys,
   type Pair,
-  type Print,
+  type Digest,
   type Query,
   type Reply,
 } from '../../statemachine'
-import { answerOf, nameAsked } from './answers'
+import { replyToQuery, nameOfQuery } from './replies'
 import { Conflicts } from './conflicts'
 import {
-  isGone,
+  isTombstone,
   isIn,
   keyOf,
   lastWrite,
   nameOf,
   NO_STATE,
-  printOf,
+  digestOf,
   readKeyState,
   readName,
   shown,
@@ -35,9 +35,9 @@ import {
 export class Keys {
   readonly rules: KeyRules
   readonly conflicts: Conflicts
-  readonly #states = new Map<string, { readonly state: KeyState; readonly print: Print }>()
+  readonly #states = new Map<string, { readonly state: KeyState; readonly digest: Digest }>()
   readonly #names = new OrderedKeys()
-  readonly #gone = new Set<string>()
+  readonly #tombstones = new Set<string>()
   readonly #sum = new FingerprintSum()
 
   constructor(rules: KeyRules) {
@@ -47,12 +47,12 @@ export class Keys {
 
   /** The number of keys, excluding tombstones. */
   get size(): number {
-    return this.#states.size - this.#gone.size
+    return this.#states.size - this.#tombstones.size
   }
 
   /** Names of the tombstones that are not purged yet, oldest first. */
-  get gone(): ReadonlySet<string> {
-    return this.#gone
+  get tombstones(): ReadonlySet<string> {
+    return this.#tombstones
   }
 
   get(name: string): KeyState {
@@ -67,19 +67,19 @@ export class Keys {
   /** `NO_STATE` purges the key. `nowMs`, in whole milliseconds, is the start time of any conflict that this opens. */
   set(name: string, state: KeyState, nowMs: number): void {
     const old = this.#states.get(name)
-    if (isIn('register', name)) this.conflicts.note(keyOf(name), old?.state ?? NO_STATE, state, nowMs)
-    if (old) this.#sum.subtract(old.print)
-    this.#gone.delete(name)
+    if (isIn('register', name)) this.conflicts.recordChange(keyOf(name), old?.state ?? NO_STATE, state, nowMs)
+    if (old) this.#sum.subtract(old.digest)
+    this.#tombstones.delete(name)
     if (state === NO_STATE) {
       this.#states.delete(name)
       this.#names.delete(name)
       return
     }
-    const print = printOf(name, state)
-    this.#states.set(name, { state, print })
-    this.#sum.add(print)
+    const digest = digestOf(name, state)
+    this.#states.set(name, { state, digest })
+    this.#sum.add(digest)
     if (!old) this.#names.add(name)
-    if (isGone(state, this.rules.conflicts)) this.#gone.add(name)
+    if (isTombstone(state, this.rules.conflicts)) this.#tombstones.add(name)
   }
 
   /** Evaluates a query on this member's local state. */
@@ -89,7 +89,7 @@ export class Keys {
       case 'versions':
       case 'count':
       case 'elements':
-        return answerOf(this.get(nameAsked(query)), query, this.rules)
+        return replyToQuery(this.get(nameOfQuery(query)), query, this.rules)
       case 'list':
         return this.#scan({ ...query, kind: 'scan', prefix: '', to: null })
       case 'scan':
@@ -129,9 +129,9 @@ export class Keys {
 
   /** Equal at two members that hold the same versions; 16 hexadecimal digits. */
   hash(): string {
-    const print = new Fingerprint()
-    this.#sum.addTo(print)
-    return print.finish().toString()
+    const digest = new Fingerprint()
+    this.#sum.addTo(digest)
+    return digest.finish().toString()
   }
 
   save(out: ByteWriter): void {

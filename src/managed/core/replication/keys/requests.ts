@@ -17,7 +17,7 @@ type Request =
   | { readonly kind: 'query'; readonly query: Query }
   | { readonly kind: 'reply'; readonly reply: Uint8Array }
 
-const WITHOUT_AGREEMENT = new Set<string>([
+const LEADERLESS_OPERATIONS = new Set<string>([
   'put',
   'delete',
   'replace',
@@ -25,20 +25,21 @@ const WITHOUT_AGREEMENT = new Set<string>([
   'set-add',
   'set-remove',
 ] satisfies StoreOperation['kind'][])
-const isStoreOperation = (operation: Operation): operation is StoreOperation => WITHOUT_AGREEMENT.has(operation.kind)
-const replied = (kind: keyof typeof BARE): Request => ({ kind: 'reply', reply: BARE[kind] })
+const isLeaderlessOperation = (operation: Operation): operation is StoreOperation =>
+  LEADERLESS_OPERATIONS.has(operation.kind)
+const immediateReply = (kind: keyof typeof BARE): Request => ({ kind: 'reply', reply: BARE[kind] })
 
 export function readRequest(kind: 'command' | 'query', bytes: Uint8Array): Request {
   if (kind === 'query') {
     const query = decodeQuery(bytes)
-    return query === null ? replied('malformed') : { kind, query }
+    return query === null ? immediateReply('malformed') : { kind, query }
   }
   const command = decodeCommand(bytes)
-  if (command === null) return replied('malformed')
+  if (command === null) return immediateReply('malformed')
   if (command.kind === 'ask') return readRequest('query', command.query)
-  if (command.kind !== 'operate' && command.kind !== 'once') return replied('done')
+  if (command.kind !== 'operate' && command.kind !== 'once') return immediateReply('done')
   const { clientId, operation } = command
-  return isStoreOperation(operation)
+  return isLeaderlessOperation(operation)
     ? { kind: 'write', by: unpackClientId(clientId), operation }
-    : replied('needs-agreement')
+    : immediateReply('needs-agreement')
 }

@@ -9,7 +9,7 @@ import { ALARM_CODES } from '#core/observation'
 import { BARE, decodeQuery, encodeReply, openSnapshot, SnapshotWriter } from '../../statemachine'
 import type { Keys } from './keys'
 
-interface Durable {
+interface DurableReplica {
   readonly keys: Keys
   replay(record: LogRecord): boolean
   save(out: SnapshotWriter): void
@@ -17,7 +17,7 @@ interface Durable {
 }
 
 export abstract class KeyStore {
-  abstract readonly member: { readonly replica: Durable }
+  abstract readonly member: { readonly replica: DurableReplica }
 
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
@@ -47,10 +47,10 @@ export abstract class KeyStore {
   }
 }
 
-interface Clocked {
+interface ClockedMember {
   readonly config: StoreConfig
   readonly replica: { readonly clock: HybridClock }
-  readonly peers: ReadonlyMap<string, { readonly said: { readonly wallMs: number } | null }>
+  readonly peers: ReadonlyMap<string, { readonly lastHeartbeat: { readonly wallMs: number } | null }>
 }
 
 /**
@@ -58,15 +58,18 @@ interface Clocked {
  * known wall clock. The write must then wait: a genuine timestamp eventually arrives with the write that carries it,
  * and a forged one never does.
  */
-export function followSession({ config, replica: { clock }, peers }: Clocked, stamp: number): boolean {
+export function observeSessionStamp({ config, replica: { clock }, peers }: ClockedMember, stamp: number): boolean {
   return (
     stamp <= clock.last ||
-    clock.seeClaimed(stamp, Math.max(config.wallMs(), ...Array.from(peers.values(), ({ said }) => said?.wallMs ?? 0)))
+    clock.observeUntrusted(
+      stamp,
+      Math.max(config.wallMs(), ...Array.from(peers.values(), ({ lastHeartbeat }) => lastHeartbeat?.wallMs ?? 0)),
+    )
   )
 }
 
 /** Raises an alarm if the wall time that a peer has just reported is too far ahead. */
-export function warnOfClock(
+export function checkClockSkew(
   { config, out }: { readonly config: StoreConfig; readonly out: StoreOutput },
   peerId: string,
   wallMs: number,
@@ -79,6 +82,6 @@ export function warnOfClock(
     )
 }
 
-export function warnOfStranger(out: StoreOutput, peerId: string): void {
+export function warnUnknownMember(out: StoreOutput, peerId: string): void {
   out.alarm(ALARM_CODES.unknownMember, `${peerId} spoke of a member that this cluster does not have.`)
 }

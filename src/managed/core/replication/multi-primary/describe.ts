@@ -1,7 +1,7 @@
 /** Builds the observation that a multi-primary member reports: peer lag, unreplicated writes and conflicts. */
-import { covers, coversAll, join, memberOf, missing, numberOf, EMPTY_VECTOR, type Vector } from '../../clock'
+import { covers, coversAll, join, memberOf, countMissing, numberOf, EMPTY_VECTOR, type Vector } from '../../clock'
 import { unknown, type GroupObservation, type PeerObservation } from '#core/observation'
-import { hasMet } from './forgetting'
+import { isTombstoneStableAt } from './purge'
 import type { Member } from './member'
 import type { Peer } from './peer'
 
@@ -11,11 +11,13 @@ const UNMEASURED = unknown('not-measured')
 export function describe(member: Member): GroupObservation {
   const { keys, backlog } = member.replica
   const peers = [...member.peers.values()]
-  const alone = ownBeyond(member, peers.map(({ vector }) => vector).reduce(join, EMPTY_VECTOR))
-  const isKnown = alone.updates === 0 || peers.length === 0 || peers.some(({ said }) => said !== null)
-  const [deleted = ''] = keys.gone
+  const unreplicated = ownUpdatesBeyond(member, peers.map(({ vector }) => vector).reduce(join, EMPTY_VECTOR))
+  const isKnown =
+    unreplicated.updates === 0 || peers.length === 0 || peers.some(({ lastHeartbeat }) => lastHeartbeat !== null)
+  const [deleted = ''] = keys.tombstones
   const waitsFor = peers.filter(
-    (peer) => !hasMet(peer, member, deleted) || backlog.firsts.some(({ dot }) => !covers(peer.vector, dot)),
+    (peer) =>
+      !isTombstoneStableAt(peer, member, deleted) || backlog.oldestUpdates.some(({ dot }) => !covers(peer.vector, dot)),
   )
   return {
     groupId: member.config.groupId,
@@ -28,13 +30,13 @@ export function describe(member: Member): GroupObservation {
     peers: peers.map((peer) => peerOf(member, peer)),
     store: {
       onlyHere: {
-        updates: isKnown ? alone.updates : UNMEASURED,
-        oldestForMs: isKnown && alone.kept ? alone.kept.forMs : UNMEASURED,
+        updates: isKnown ? unreplicated.updates : UNMEASURED,
+        oldestForMs: isKnown && unreplicated.retained ? unreplicated.retained.forMs : UNMEASURED,
       },
       conflicts: keys.conflicts.describe(),
-      kept: { updates: backlog.count + keys.gone.size, waitsFor: waitsFor.map(({ id }) => id) },
+      kept: { updates: backlog.count + keys.tombstones.size, waitsFor: waitsFor.map(({ id }) => id) },
     },
-    ...(member.isFilled ? {} : { refill: 'others' }),
+    ...(member.isInitialized ? {} : { refill: 'others' }),
   }
 }
 
@@ -42,19 +44,22 @@ export function describe(member: Member): GroupObservation {
  * Measures this member's own updates that `vector` does not cover. `retained` has their age and size, or is null if
  * some have left the backlog.
  */
-function ownBeyond({ id, replica: { applied, backlog }, config }: Member, vector: Vector) {
+function ownUpdatesBeyond({ id, replica: { applied, backlog }, config }: Member, vector: Vector) {
   const own = [...applied].filter(([writer, number]) => memberOf(writer) === id && number > numberOf(vector, writer))
-  const firsts = own.flatMap(([writer]) => backlog.get(writer, numberOf(vector, writer) + 1) ?? [])
-  const kept = {
-    forMs: Math.max(0, ...firsts.map(({ update }) => config.wallMs() - update.atMs)),
-    bytes: firsts.reduce((sum, first) => sum + backlog.bytesFrom(first), 0),
+  const oldestUpdates = own.flatMap(([writer]) => backlog.get(writer, numberOf(vector, writer) + 1) ?? [])
+  const retained = {
+    forMs: Math.max(0, ...oldestUpdates.map(({ update }) => config.wallMs() - update.atMs)),
+    bytes: oldestUpdates.reduce((sum, first) => sum + backlog.bytesFrom(first), 0),
   }
-  return { updates: missing(vector, new Map(own)), kept: firsts.length === own.length ? kept : null }
+  return {
+    updates: countMissing(vector, new Map(own)),
+    retained: oldestUpdates.length === own.length ? retained : null,
+  }
 }
 
-function peerOf(member: Member, { id, said, vector, heardAtTick }: Peer): PeerObservation {
-  const { updates, kept } = ownBeyond(member, vector)
-  const isKnown = said !== null || updates === 0
+function peerOf(member: Member, { id, lastHeartbeat, vector, lastHeartbeatTick }: Peer): PeerObservation {
+  const { updates, retained } = ownUpdatesBeyond(member, vector)
+  const isKnown = lastHeartbeat !== null || updates === 0
   return {
     id,
     stage: 'flushed',
@@ -62,9 +67,9 @@ function peerOf(member: Member, { id, said, vector, heardAtTick }: Peer): PeerOb
     flow: coversAll(vector, member.replica.backlog.forgotten) ? 'streaming' : 'catchup',
     lag: {
       entries: isKnown ? BigInt(updates) : UNMEASURED,
-      seconds: isKnown && kept ? kept.forMs / 1000 : UNMEASURED,
-      bytes: isKnown && kept ? BigInt(kept.bytes) : UNMEASURED,
-      silentForMs: (member.ticks - heardAtTick) * member.config.timing.tickMs,
+      seconds: isKnown && retained ? retained.forMs / 1000 : UNMEASURED,
+      bytes: isKnown && retained ? BigInt(retained.bytes) : UNMEASURED,
+      silentForMs: (member.ticks - lastHeartbeatTick) * member.config.timing.tickMs,
       basis: 'leader-progress',
     },
   }

@@ -15,20 +15,20 @@ import {
   type StoreRequest,
 } from '../../machine'
 import type { GroupObservation, ReportedMember } from '#core/observation'
-import { KeyStore, warnOfClock, warnOfStranger } from '../keys'
+import { KeyStore, checkClockSkew, warnUnknownMember } from '../keys'
 import { describe } from './describe'
-import { Desk } from './desk'
-import { forgetDeletions, forgetUpdates } from './forgetting'
+import { ClientRequests } from './client-requests'
+import { purgeTombstones, purgeUpdates } from './purge'
 import { Inbox } from './inbox'
 import { Member, type MultiPrimaryOptions } from './member'
 import { changeMembers } from './membership'
-import { decodeMessage, type Have, type Message } from './messages'
+import { decodeMessage, type Heartbeat, type Message } from './messages'
 import type { Peer } from './peer'
-import { refusalOf, spokenOf } from './refusal'
+import { validateMessage, referencedUpdates } from './validate'
 import { stageOf } from './roster'
 import { Transfers } from './transfer'
 
-const CONFIRM_AFTER_BYTES = 4096
+const ACK_AFTER_BYTES = 4096
 
 export const multiPrimaryProtocol = (options: MultiPrimaryOptions) =>
   hostStore('multi-primary', (config, out) => new MultiPrimaryMachine(config, out, options))
@@ -36,15 +36,15 @@ export const multiPrimaryProtocol = (options: MultiPrimaryOptions) =>
 export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
   readonly member: Member
   readonly #inbox: Inbox
-  readonly #desk: Desk
+  readonly #requests: ClientRequests
   readonly #transfers: Transfers
-  #beats = 0
+  #heartbeats = 0
 
   constructor(config: StoreConfig, out: StoreOutput, options: MultiPrimaryOptions) {
     super()
     this.member = new Member(config, out, options)
     this.#inbox = new Inbox(this.member.replica)
-    this.#desk = new Desk(this.member)
+    this.#requests = new ClientRequests(this.member)
     this.#transfers = new Transfers(this.member)
   }
 
@@ -53,7 +53,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
   }
 
   start(): void {
-    this.member.seat()
+    this.member.syncPeers()
     this.endTurn()
   }
 
@@ -66,13 +66,13 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     }
     // Missed heartbeats trigger no election, so two per election timeout are enough.
     if (member.ticks % Math.ceil(electionTicks / 2) !== 0) return
-    for (const peer of member.peers.values()) peer.isOwedHave = true
-    forgetUpdates(member)
-    forgetDeletions(member)
+    for (const peer of member.peers.values()) peer.isHeartbeatDue = true
+    purgeUpdates(member)
+    purgeTombstones(member)
   }
 
   request(request: StoreRequest): void {
-    this.#desk.request(request)
+    this.#requests.request(request)
   }
 
   control(control: Control): ControlOutcome {
@@ -89,26 +89,26 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
       stageOf(member.replica.roster, from) === undefined &&
       stageOf(message.roster, from) !== undefined
     )
-      member.learn(message.roster)
+      member.mergeRoster(message.roster)
     const peer = member.peers.get(from)
     // Messages from or about a new member may arrive before a heartbeat has introduced it.
     if (!peer) return 'stranger'
-    const spoken = spokenOf(message)
-    const refusal = refusalOf(member.replica, message, spoken)
+    const referenced = referencedUpdates(message)
+    const refusal = validateMessage(member.replica, message, referenced)
     if (refusal === 'unknown-member') {
       if (message.kind !== 'have') return 'stranger'
-      warnOfStranger(member.out, from)
+      warnUnknownMember(member.out, from)
     }
     if (refusal !== null) member.out.tell(frameRefused(from, refusal))
     else if (
       message.kind === 'have' &&
-      message.run === peer.said?.run &&
-      message.beat <= peer.said.beat &&
+      message.run === peer.lastHeartbeat?.run &&
+      message.beat <= peer.lastHeartbeat.beat &&
       !member.isSilent(peer)
     )
       return 'late'
     else {
-      if (covers(spoken, member.next)) member.doubt()
+      if (covers(referenced, member.next)) member.suspectStaleDisk()
       this.#handle(peer, message, bytes.length)
     }
     return message.kind
@@ -118,45 +118,44 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     const { member } = this
     switch (message.kind) {
       case 'updates':
-        peer.unconfirmedBytes += bytes
-        return this.#inbox.take(message.updates)
+        peer.unackedBytes += bytes
+        return this.#inbox.receive(message.updates)
       case 'have':
-        warnOfClock(member, peer.id, message.wallMs)
-        peer.heard(message, member.ticks)
-        return member.learn(message.roster)
+        checkClockSkew(member, peer.id, message.wallMs)
+        peer.handleHeartbeat(message, member.ticks)
+        return member.mergeRoster(message.roster)
       case 'want':
         return this.#transfers.serve(peer, message)
       case 'state':
-        if (this.#transfers.take(peer, message, bytes)) this.#inbox.review()
+        if (this.#transfers.receive(peer, message, bytes)) this.#inbox.recheck()
     }
   }
 
   endTurn(): void {
     const { member } = this
     const { replica, peers, config } = member
-    for (const peer of peers.values()) peer.reach(replica.applied)
-    member.settle()
-    this.#desk.review()
+    for (const peer of peers.values()) peer.updateCaughtUp(replica.applied)
+    member.advanceStartup()
+    this.#requests.recheck()
     for (const peer of peers.values()) {
       // A heartbeat introduces its sender, so a node that has not been added yet must not send the first one.
-      if (!member.isFilled && peer.said === null) continue
+      if (!member.isInitialized && peer.lastHeartbeat === null) continue
       // No client waits for an acknowledgement, so it is delayed until the next heartbeat unless the sender's window
       // fills.
       if (
-        peer.isOwedHave ||
-        peer.unconfirmedBytes >=
-          Math.min(CONFIRM_AFTER_BYTES, config.limits.appendBytesMax, config.limits.inflightBytesMax)
+        peer.isHeartbeatDue ||
+        peer.unackedBytes >= Math.min(ACK_AFTER_BYTES, config.limits.appendBytesMax, config.limits.inflightBytesMax)
       ) {
-        member.send(peer, this.#have(peer))
-        peer.isOwedHave = false
-        peer.unconfirmedBytes = 0
+        member.send(peer, this.#heartbeatFor(peer))
+        peer.isHeartbeatDue = false
+        peer.unackedBytes = 0
       }
-      if (peer.said === null || member.isSilent(peer) || replica.backlog.count === 0) continue
+      if (peer.lastHeartbeat === null || member.isSilent(peer) || replica.backlog.count === 0) continue
       for (const updates of peer.batches(replica, config.limits)) member.send(peer, { kind: 'updates', updates })
     }
   }
 
-  #have({ said }: Peer): Have {
+  #heartbeatFor({ lastHeartbeat }: Peer): Heartbeat {
     const {
       run,
       config,
@@ -165,10 +164,10 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     return {
       kind: 'have',
       run,
-      beat: ++this.#beats,
+      beat: ++this.#heartbeats,
       wallMs: config.wallMs(),
-      yourRun: said?.run ?? 0,
-      yourWallMs: said?.wallMs ?? 0,
+      yourRun: lastHeartbeat?.run ?? 0,
+      yourWallMs: lastHeartbeat?.wallMs ?? 0,
       vector: applied,
       forgotten: backlog.forgotten,
       waiting: this.#inbox.highest,

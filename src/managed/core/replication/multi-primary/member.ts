@@ -18,7 +18,7 @@ export interface MultiPrimaryOptions {
 }
 
 /** Every incarnation stays in all vectors forever. After this many, a member keeps using its last one. */
-const LIVES_MAX = 64
+const INCARNATIONS_MAX = 64
 /** Election timeouts after which a peer counts as silent. */
 const SILENCE_TIMEOUTS = 4
 
@@ -29,11 +29,11 @@ export class Member {
   readonly replica: Replica
   readonly peers = new Map<string, Peer>()
   readonly run: number
-  readonly #isRefill: boolean
+  readonly #isRebuild: boolean
   members: readonly ReportedMember[] = []
   ticks = 0
   /** True once it is certain that no peer has an update of `replica.writer` that this member lacks. */
-  #isSure = false
+  #isNextDotUnused = false
 
   constructor(config: StoreConfig, out: StoreOutput, options: MultiPrimaryOptions) {
     this.id = config.nodeId
@@ -41,38 +41,38 @@ export class Member {
     this.out = out
     this.replica = new Replica(config, out, options.conflicts)
     this.run = config.random.integer(1, 2 ** 32)
-    this.#isRefill = options.isRefill === true
+    this.#isRebuild = options.isRefill === true
   }
 
-  get isFilled(): boolean {
+  get isInitialized(): boolean {
     return this.replica.writer !== ''
   }
 
   get isServing(): boolean {
-    return this.isFilled && stageOf(this.replica.roster, this.id) === 'member'
+    return this.isInitialized && stageOf(this.replica.roster, this.id) === 'member'
   }
 
   isSilent(peer: Peer): boolean {
-    return this.ticks - peer.heardAtTick > SILENCE_TIMEOUTS * this.config.timing.electionTicks
+    return this.ticks - peer.lastHeartbeatTick > SILENCE_TIMEOUTS * this.config.timing.electionTicks
   }
 
   /** The peers that have sent a heartbeat recently. */
-  get heard(): Peer[] {
-    return [...this.peers.values()].filter((peer) => peer.said !== null && !this.isSilent(peer))
+  get livePeers(): Peer[] {
+    return [...this.peers.values()].filter((peer) => peer.lastHeartbeat !== null && !this.isSilent(peer))
   }
 
   send(to: Peer, message: Message): void {
     this.out.send({ to: to.id, kind: message.kind, bytes: encodeMessage(message) })
   }
 
-  learn(roster: Roster): void {
-    if (!this.replica.learn(roster)) return
-    this.seat()
+  mergeRoster(roster: Roster): void {
+    if (!this.replica.mergeRoster(roster)) return
+    this.syncPeers()
     this.out.tell({ kind: 'members-changed', members: this.members, index: 0 })
   }
 
   /** Updates `members` and `peers` from the roster. */
-  seat(): void {
+  syncPeers(): void {
     const { roster } = this.replica
     this.members = roster
       .filter(({ stage }) => stage !== 'removed')
@@ -87,20 +87,23 @@ export class Member {
    * Completes startup: a new or rebuilt member gets its writer name once it has caught up, and the peers' heartbeats
    * confirm that the local disk is not stale.
    */
-  settle(): void {
-    if (this.#isSure) return
+  advanceStartup(): void {
+    if (this.#isNextDotUnused) return
     const { replica, id, run } = this
     const peers = [...this.peers.values()]
-    if (!this.isFilled) {
-      const isFounder = !this.#isRefill && this.config.members.some((each) => each.id === id && each.voter)
-      const { heard } = this
-      const hasCaughtUp = heard.length > 0 && heard.every(({ reached }) => reached?.yourRun === run)
+    if (!this.isInitialized) {
+      const isFounder = !this.#isRebuild && this.config.members.some((each) => each.id === id && each.voter)
+      const { livePeers } = this
+      const hasCaughtUp = livePeers.length > 0 && livePeers.every(({ caughtUpTo }) => caughtUpTo?.yourRun === run)
       if (!isFounder && peers.length > 0 && !hasCaughtUp) return
-      if (this.#isRefill) return this.#beginLife()
-      replica.writeAs(id)
+      if (this.#isRebuild) return this.#startIncarnation()
+      replica.setWriter(id)
     }
-    this.#isSure = peers.every(
-      ({ said }) => said?.yourRun === run && !covers(said.vector, this.next) && !covers(said.waiting, this.next),
+    this.#isNextDotUnused = peers.every(
+      ({ lastHeartbeat }) =>
+        lastHeartbeat?.yourRun === run &&
+        !covers(lastHeartbeat.vector, this.next) &&
+        !covers(lastHeartbeat.waiting, this.next),
     )
   }
 
@@ -111,8 +114,8 @@ export class Member {
   }
 
   /** Called when a peer turns out to have this member's next dot already. */
-  doubt(): void {
-    this.#isSure = false
+  suspectStaleDisk(): void {
+    this.#isNextDotUnused = false
   }
 
   /**
@@ -121,15 +124,15 @@ export class Member {
    */
   prepareToWrite(): boolean {
     if (!this.isServing) return false
-    if (!this.#isSure && this.ticks >= this.config.timing.electionTicks) this.#beginLife()
-    return this.#isSure
+    if (!this.#isNextDotUnused && this.ticks >= this.config.timing.electionTicks) this.#startIncarnation()
+    return this.#isNextDotUnused
   }
 
-  #beginLife(): void {
-    const lives = [...this.replica.applied.keys()].filter((writer) => memberOf(writer) === this.id).length
-    if (lives < LIVES_MAX || !this.isFilled)
-      this.replica.writeAs(writerOf(this.id, this.config.random.integer(0, 36 ** 6).toString(36)))
-    this.#isSure = true
+  #startIncarnation(): void {
+    const incarnations = [...this.replica.applied.keys()].filter((writer) => memberOf(writer) === this.id).length
+    if (incarnations < INCARNATIONS_MAX || !this.isInitialized)
+      this.replica.setWriter(writerOf(this.id, this.config.random.integer(0, 36 ** 6).toString(36)))
+    this.#isNextDotUnused = true
   }
 
   write(name: string, change: Change | null, by: string): Dot {

@@ -26,7 +26,7 @@ export interface Update extends Origin {
 }
 
 /** An update with its encoding, which is computed once for the log and all peers. */
-export interface Encoded {
+export interface EncodedUpdate {
   readonly update: Update
   readonly bytes: Uint8Array
 }
@@ -37,7 +37,7 @@ export interface Entry {
 }
 
 /** The heartbeat, of kind `have`. It also acknowledges updates. */
-export interface Have {
+export interface Heartbeat {
   readonly kind: 'have'
   /** A random id chosen at each start of the sender. `beat` numbers the heartbeats within a run. */
   readonly run: number
@@ -56,7 +56,7 @@ export interface Have {
 }
 
 /** One chunk of a state transfer: the sender's keys as of `vector`, starting at key index `from`. */
-export interface Part {
+export interface StateChunk {
   readonly kind: 'state'
   readonly transfer: number
   readonly from: number
@@ -66,23 +66,27 @@ export interface Part {
   readonly entries: readonly Entry[]
 }
 
-export interface Want {
+export interface StateRequest {
   readonly kind: 'want'
   readonly transfer: number
   readonly from: number
 }
 
-export type Message = Have | Part | Want | { readonly kind: 'updates'; readonly updates: readonly Encoded[] }
+export type Message =
+  | Heartbeat
+  | StateChunk
+  | StateRequest
+  | { readonly kind: 'updates'; readonly updates: readonly EncodedUpdate[] }
 
 /** Encoded by index: do not reorder. */
 const KINDS = ['updates', 'have', 'want', 'state'] as const
 
-export function encoded(update: Update): Encoded {
+export function encoded(update: Update): EncodedUpdate {
   const out = writeName(writeVector(writeOrigin(new ByteWriter(), update), update.after), update.name)
   return { update, bytes: (update.change ? writeChange(out.byte(1), update.change) : out.byte(0)).bytes }
 }
 
-export function readUpdate(reader: ByteReader): Encoded {
+export function readUpdate(reader: ByteReader): EncodedUpdate {
   const from = reader.at
   const { dot, stamp, atMs, by } = readOrigin(reader)
   const [after, name] = [readVector(reader), readName(reader)]

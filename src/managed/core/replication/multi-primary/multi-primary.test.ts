@@ -5,7 +5,7 @@ import type { MemberChange } from '../../machine'
 import type { ConflictPolicy } from '../keys'
 import { IDS, StoreGroup } from '../keys/group.fixture'
 import { encoded, encodeMessage, MultiPrimaryMachine, type Update } from './index'
-import type { Have } from './messages'
+import type { Heartbeat } from './messages'
 
 const groupOf = (conflicts: ConflictPolicy = 'siblings') =>
   new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts }))
@@ -147,15 +147,18 @@ it('drops and reports invalid frames', () => {
     name: 'rk',
     change: { kind: 'write', value: utf8Encode('x'), seen: null },
   }
-  const lies: Partial<Update>[] = [
+  const corruptions: Partial<Update>[] = [
     { stamp: Number.MAX_SAFE_INTEGER },
     { dot: { writer: 'n2', number: 5 } },
     { dot: { writer: 'n2', number: 2 ** 50 } },
     { dot: { writer: 'n9', number: 1 } },
   ]
-  for (const lie of lies)
-    n1.receive('n2', encodeMessage({ kind: 'updates', updates: [encoded({ ...update, ...lie })] }))
-  n1.receive('n2', encodeMessage({ ...(n1.member.peers.get('n2')?.said as Have), vector: new Map([['n9', 1]]) }))
+  for (const corruption of corruptions)
+    n1.receive('n2', encodeMessage({ kind: 'updates', updates: [encoded({ ...update, ...corruption })] }))
+  n1.receive(
+    'n2',
+    encodeMessage({ ...(n1.member.peers.get('n2')?.lastHeartbeat as Heartbeat), vector: new Map([['n9', 1]]) }),
+  )
   expect(group.events).toMatchObject(
     ['contradiction', 'contradiction', 'index-out-of-reach', 'unknown-member'].map((refusal) => ({ refusal })),
   )

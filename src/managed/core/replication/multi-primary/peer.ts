@@ -1,7 +1,7 @@
 /** Replication progress of one peer: what its heartbeats report, and which updates are in flight to it. */
 import { coversAll, EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { MachineLimits } from '../../machine'
-import type { Encoded, Have } from './messages'
+import type { EncodedUpdate, Heartbeat } from './messages'
 import type { Replica } from './replica'
 
 /** Send progress of one writer's updates to this peer. */
@@ -17,15 +17,15 @@ interface Stream {
 export class Peer {
   readonly id: string
   /** Null if no heartbeat has arrived since this member started. */
-  said: Have | null = null
+  lastHeartbeat: Heartbeat | null = null
   /** A recent heartbeat whose whole vector this member has applied. */
-  reached: Have | null = null
-  heardAtTick = 0
-  isOwedHave = true
+  caughtUpTo: Heartbeat | null = null
+  lastHeartbeatTick = 0
+  isHeartbeatDue = true
   /** Bytes of updates received from the peer since the last heartbeat to it. */
-  unconfirmedBytes = 0
+  unackedBytes = 0
   /** The next heartbeat to catch up to. It is pinned, because under load the newest may never be reached. */
-  #aim: Have | null = null
+  #catchUpTarget: Heartbeat | null = null
   readonly #streams = new Map<string, Stream>()
   /** The vectors of this member (`due`) and of the peer (`held`) at the last retry. */
   #before = { due: EMPTY_VECTOR, held: EMPTY_VECTOR }
@@ -35,24 +35,25 @@ export class Peer {
   }
 
   get vector(): Vector {
-    return this.said?.vector ?? EMPTY_VECTOR
+    return this.lastHeartbeat?.vector ?? EMPTY_VECTOR
   }
 
   /** Replaces the last heartbeat even if the vector went back: the peer may have restarted on a stale disk. */
-  heard(have: Have, tick: number): void {
-    if (have.run !== this.said?.run) {
+  handleHeartbeat(heartbeat: Heartbeat, tick: number): void {
+    if (heartbeat.run !== this.lastHeartbeat?.run) {
       this.#streams.clear()
-      this.isOwedHave = true
+      this.isHeartbeatDue = true
     }
-    if (this.#aim === null || !coversAll(have.vector, this.#aim.vector)) this.#aim = have
-    this.said = have
-    this.heardAtTick = tick
+    if (this.#catchUpTarget === null || !coversAll(heartbeat.vector, this.#catchUpTarget.vector))
+      this.#catchUpTarget = heartbeat
+    this.lastHeartbeat = heartbeat
+    this.lastHeartbeatTick = tick
   }
 
-  reach(applied: Vector): void {
-    if (this.#aim === null || !coversAll(applied, this.#aim.vector)) return
-    this.reached = coversAll(applied, this.vector) ? this.said : this.#aim
-    this.#aim = this.reached === this.said ? null : this.said
+  updateCaughtUp(applied: Vector): void {
+    if (this.#catchUpTarget === null || !coversAll(applied, this.#catchUpTarget.vector)) return
+    this.caughtUpTo = coversAll(applied, this.vector) ? this.lastHeartbeat : this.#catchUpTarget
+    this.#catchUpTarget = this.caughtUpTo === this.lastHeartbeat ? null : this.lastHeartbeat
   }
 
   /**
@@ -70,8 +71,8 @@ export class Peer {
   }
 
   /** Returns the updates that the send window allows now, one batch per message, and marks them as sent. */
-  batches({ applied, backlog, writer: own }: Replica, limits: MachineLimits): Encoded[][] {
-    const batches: Encoded[][] = []
+  batches({ applied, backlog, writer: own }: Replica, limits: MachineLimits): EncodedUpdate[][] {
+    const batches: EncodedUpdate[][] = []
     if (!this.#streams.has(own)) this.#streams.set(own, { sent: 0, stalledAt: -1 })
     for (const [writer, stream] of this.#streams) {
       if (stream.sent >= numberOf(applied, writer)) continue

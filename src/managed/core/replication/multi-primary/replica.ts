@@ -4,9 +4,9 @@
 import { ByteWriter, readWhole, utf8Decode, utf8Encode, type ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, HybridClock, join, numberOf, readVector, withDot, writeVector } from '../../clock'
 import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
-import { changed, Keys, merge, NO_STATE, type ConflictPolicy, type KeyState } from '../keys'
+import { applyChange, Keys, merge, NO_STATE, type ConflictPolicy, type KeyState } from '../keys'
 import { Backlog } from './backlog'
-import { decodeMessage, encodeMessage, readUpdate, type Encoded, type Part } from './messages'
+import { decodeMessage, encodeMessage, readUpdate, type EncodedUpdate, type StateChunk } from './messages'
 import { mergeRosters, readRoster, rosterBytes, type Roster } from './roster'
 
 /** Record types of the disk format. Every record begins with the wall time at which it was written. */
@@ -24,7 +24,7 @@ export class Replica {
   readonly #config: StoreConfig
   readonly #out: StoreOutput
   /** State chunks read during replay. They are merged only if the last chunk is in the log too. */
-  #replayed: Part[] = []
+  #replayed: StateChunk[] = []
 
   constructor(config: StoreConfig, out: StoreOutput, conflicts: ConflictPolicy) {
     this.#config = config
@@ -38,24 +38,24 @@ export class Replica {
   }
 
   /** Logs and applies an update. Its causal dependencies must be applied already. */
-  apply(update: Encoded): void {
+  apply(update: EncodedUpdate): void {
     this.#write(RECORDS.update, update.bytes)
     this.#apply(update, this.#config.wallMs())
   }
 
-  #apply(encoded: Encoded, nowMs: number): void {
+  #apply(encoded: EncodedUpdate, nowMs: number): void {
     const { update } = encoded
     const { name, change, after } = update
     const state = this.keys.get(name)
     this.#set(
       name,
       change
-        ? changed(state, change, update, after)
+        ? applyChange(state, change, update, after)
         : { ...state, versions: state.versions.filter(({ dot }) => !covers(after, dot)) },
       nowMs,
     )
     this.applied = withDot(this.applied, update.dot)
-    this.clock.see(update.stamp)
+    this.clock.observe(update.stamp)
     this.backlog.add(encoded)
     this.backlog.trim(this.#config.limits.logWindowBytesMax)
   }
@@ -66,14 +66,14 @@ export class Replica {
   }
 
   /** Merges the whole state of another member into this one. */
-  merge(parts: readonly Part[]): void {
-    for (const part of parts) this.#write(RECORDS.part, encodeMessage(part))
-    this.#merge(parts, this.#config.wallMs())
+  merge(chunks: readonly StateChunk[]): void {
+    for (const chunk of chunks) this.#write(RECORDS.part, encodeMessage(chunk))
+    this.#merge(chunks, this.#config.wallMs())
   }
 
-  #merge(parts: readonly Part[], nowMs: number): void {
-    const { vector, stamp } = parts[0] as Part
-    const theirs = new Map(parts.flatMap(({ entries }) => entries.map(({ name, state }) => [name, state])))
+  #merge(chunks: readonly StateChunk[], nowMs: number): void {
+    const { vector, stamp } = chunks[0] as StateChunk
+    const theirs = new Map(chunks.flatMap(({ entries }) => entries.map(({ name, state }) => [name, state])))
     for (const name of new Set([...this.keys.names(), ...theirs.keys()])) {
       const [own, other] = [this.keys.get(name), theirs.get(name) ?? NO_STATE]
       const { versions } = merge(
@@ -85,13 +85,13 @@ export class Replica {
       if (!isSame) this.#set(name, { context: join(own.context, other.context), versions }, nowMs)
     }
     for (const [writer, number] of vector)
-      if (number > numberOf(this.applied, writer)) this.backlog.forget(writer, number)
+      if (number > numberOf(this.applied, writer)) this.backlog.purge(writer, number)
     this.applied = join(this.applied, vector)
-    this.clock.see(stamp)
+    this.clock.observe(stamp)
   }
 
   /** Merges and persists a roster. Returns false if nothing changed. */
-  learn(roster: Roster): boolean {
+  mergeRoster(roster: Roster): boolean {
     const merged = mergeRosters(this.roster, roster)
     if (merged === this.roster) return false
     this.roster = merged
@@ -99,7 +99,7 @@ export class Replica {
     return true
   }
 
-  writeAs(writer: string): void {
+  setWriter(writer: string): void {
     this.writer = writer
     this.#write(RECORDS.writer, utf8Encode(writer))
   }
@@ -112,11 +112,11 @@ export class Replica {
         else if (type === RECORDS.roster) this.roster = mergeRosters(this.roster, readRoster(reader))
         else if (type === RECORDS.writer) this.writer = utf8Decode(reader.raw(reader.left)) ?? ''
         else {
-          const part = decodeMessage(reader.raw(reader.left))
-          if (type !== RECORDS.part || part?.kind !== 'state') return false
-          if (part.from === 0) this.#replayed = []
-          this.#replayed.push(part)
-          if (part.isLast) this.#merge(this.#replayed.splice(0), nowMs)
+          const chunk = decodeMessage(reader.raw(reader.left))
+          if (type !== RECORDS.part || chunk?.kind !== 'state') return false
+          if (chunk.from === 0) this.#replayed = []
+          this.#replayed.push(chunk)
+          if (chunk.isLast) this.#merge(this.#replayed.splice(0), nowMs)
         }
         return true
       }) === true
@@ -131,10 +131,10 @@ export class Replica {
 
   load(reader: ByteReader): void {
     this.writer = reader.text()
-    this.clock.see(reader.varint())
+    this.clock.observe(reader.varint())
     this.applied = readVector(reader)
     this.roster = mergeRosters(this.roster, readRoster(reader))
     this.keys.load(reader)
-    for (const [writer, number] of this.applied) this.backlog.forget(writer, number)
+    for (const [writer, number] of this.applied) this.backlog.purge(writer, number)
   }
 }

@@ -11,25 +11,25 @@ export const NAMES_MAX = 256
 const NAME = /^[\w.-]{1,64}$/
 const ADDRESS = /^[ -~]{0,300}$/
 
-export interface Seat {
+export interface RosterEntry {
   readonly id: string
   readonly address: string
   readonly stage: (typeof STAGES)[number]
 }
 
-export type Roster = readonly Seat[]
+export type Roster = readonly RosterEntry[]
 
-export const stageOf = (roster: Roster, id: string): Seat['stage'] | undefined =>
-  roster.find((seat) => seat.id === id)?.stage
-export const isSeat = ({ id, address }: Seat): boolean => NAME.test(id) && ADDRESS.test(address)
+export const stageOf = (roster: Roster, id: string): RosterEntry['stage'] | undefined =>
+  roster.find((entry) => entry.id === id)?.stage
+export const isValidEntry = ({ id, address }: RosterEntry): boolean => NAME.test(id) && ADDRESS.test(address)
 
 /** Returns `roster` itself if `other` brings nothing new. */
 export function mergeRosters(roster: Roster, other: Roster): Roster {
-  return other.reduce<Roster>((merged, seat) => {
-    const stage = stageOf(merged, seat.id)
-    if (stage === undefined) return merged.length < NAMES_MAX ? [...merged, seat] : merged
-    return STAGES.indexOf(seat.stage) > STAGES.indexOf(stage)
-      ? merged.map((each) => (each.id === seat.id ? { ...each, stage: seat.stage } : each))
+  return other.reduce<Roster>((merged, entry) => {
+    const stage = stageOf(merged, entry.id)
+    if (stage === undefined) return merged.length < NAMES_MAX ? [...merged, entry] : merged
+    return STAGES.indexOf(entry.stage) > STAGES.indexOf(stage)
+      ? merged.map((each) => (each.id === entry.id ? { ...each, stage: entry.stage } : each))
       : merged
   }, roster)
 }
@@ -55,7 +55,7 @@ export function readRoster(reader: ByteReader): Roster {
     if (stage === undefined) reader.fail()
     return { id: reader.text(), address: reader.text(), stage: stage ?? 'member' }
   })
-  if (roster.length > NAMES_MAX || !roster.every(isSeat)) reader.fail()
+  if (roster.length > NAMES_MAX || !roster.every(isValidEntry)) reader.fail()
   if (!reader.failed) lastRead = roster
   return roster
 }

@@ -5,19 +5,19 @@
 import { ByteWriter } from '#core/base'
 import { covers, coversAll, numberOf } from '../../clock'
 import type { Member } from './member'
-import { writeEntry, type Part, type Want } from './messages'
+import { writeEntry, type StateChunk, type StateRequest } from './messages'
 import type { Peer } from './peer'
 
 /** Either side abandons a transfer after this many election timeouts without a chunk. */
-const PATIENCE_TIMEOUTS = 8
+const TRANSFER_TIMEOUTS = 8
 
 /** The state as of the peer's first request. Key states are immutable, so they are shared with the replica. */
-type Image = Pick<Part, 'transfer' | 'vector' | 'stamp' | 'entries'> & { idle: number }
+type Snapshot = Pick<StateChunk, 'transfer' | 'vector' | 'stamp' | 'entries'> & { idle: number }
 
 interface Incoming {
   readonly peer: Peer
   readonly transfer: number
-  readonly parts: Part[]
+  readonly chunks: StateChunk[]
   from: number
   bytes: number
   idle: number
@@ -25,7 +25,7 @@ interface Incoming {
 
 export class Transfers {
   readonly #member: Member
-  readonly #images = new Map<Peer, Image>()
+  readonly #snapshots = new Map<Peer, Snapshot>()
   #incoming: Incoming | null = null
 
   constructor(member: Member) {
@@ -34,46 +34,52 @@ export class Transfers {
 
   /** Called once in each election timeout. */
   retry(): void {
-    for (const [peer, image] of this.#images) if (++image.idle > PATIENCE_TIMEOUTS) this.#images.delete(peer)
+    for (const [peer, snapshot] of this.#snapshots)
+      if (++snapshot.idle > TRANSFER_TIMEOUTS) this.#snapshots.delete(peer)
     const incoming = this.#incoming
-    if (incoming && ++incoming.idle <= PATIENCE_TIMEOUTS) {
-      if (incoming.idle > 1) this.#ask(incoming)
+    if (incoming && ++incoming.idle <= TRANSFER_TIMEOUTS) {
+      if (incoming.idle > 1) this.#requestChunk(incoming)
       return
     }
     const { random } = this.#member.config
     const sources = this.#sources()
     const peer = sources.length > 0 ? sources[random.integer(0, sources.length)] : undefined
-    this.#incoming = peer ? { peer, transfer: random.integer(0, 2 ** 32), parts: [], from: 0, bytes: 0, idle: 1 } : null
-    if (this.#incoming) this.#ask(this.#incoming)
+    this.#incoming = peer
+      ? { peer, transfer: random.integer(0, 2 ** 32), chunks: [], from: 0, bytes: 0, idle: 1 }
+      : null
+    if (this.#incoming) this.#requestChunk(this.#incoming)
   }
 
   /** Returns the peers whose state includes an update that this member needs next and that is in no backlog. */
   #sources(): Peer[] {
-    const { heard, replica } = this.#member
-    return heard.filter(({ said }) =>
-      [...(said?.forgotten ?? [])].some(([writer, forgotten]) => {
+    const { livePeers, replica } = this.#member
+    return livePeers.filter(({ lastHeartbeat }) =>
+      [...(lastHeartbeat?.forgotten ?? [])].some(([writer, forgotten]) => {
         const next = { writer, number: numberOf(replica.applied, writer) + 1 }
         return (
           forgotten >= next.number &&
-          !heard.some((other) => other.said && covers(other.vector, next) && !covers(other.said.forgotten, next))
+          !livePeers.some(
+            (other) =>
+              other.lastHeartbeat && covers(other.vector, next) && !covers(other.lastHeartbeat.forgotten, next),
+          )
         )
       }),
     )
   }
 
-  #ask({ peer, transfer, from }: Incoming): void {
+  #requestChunk({ peer, transfer, from }: Incoming): void {
     this.#member.send(peer, { kind: 'want', transfer, from })
   }
 
-  serve(peer: Peer, { transfer, from }: Want): void {
+  serve(peer: Peer, { transfer, from }: StateRequest): void {
     const {
       replica: { keys, applied, clock },
       config,
     } = this.#member
-    const earlier = this.#images.get(peer)
+    const earlier = this.#snapshots.get(peer)
     // A snapshot visits every key, so each peer gets at most one per election timeout.
     if (from === 0 && earlier?.transfer !== transfer && earlier?.idle !== 0) {
-      this.#images.set(peer, {
+      this.#snapshots.set(peer, {
         transfer,
         vector: applied,
         stamp: clock.last,
@@ -81,10 +87,10 @@ export class Transfers {
         idle: 0,
       })
     }
-    const image = this.#images.get(peer)
-    if (image?.transfer !== transfer) return
-    image.idle = 0
-    const { vector, stamp, entries } = image
+    const snapshot = this.#snapshots.get(peer)
+    if (snapshot?.transfer !== transfer) return
+    snapshot.idle = 0
+    const { vector, stamp, entries } = snapshot
     const size = new ByteWriter()
     let to = from
     for (let entry; size.at < config.limits.snapshotChunkBytes && (entry = entries[to]); to++) writeEntry(size, entry)
@@ -100,21 +106,21 @@ export class Transfers {
   }
 
   /** Returns true if this chunk completed the transfer, and the state is now merged. */
-  take(peer: Peer, part: Part, bytes: number): boolean {
+  receive(peer: Peer, chunk: StateChunk, bytes: number): boolean {
     const { replica, config } = this.#member
     const incoming = this.#incoming
-    if (incoming?.peer !== peer || incoming.transfer !== part.transfer || incoming.from !== part.from) return false
-    const [first = part] = incoming.parts
+    if (incoming?.peer !== peer || incoming.transfer !== chunk.transfer || incoming.from !== chunk.from) return false
+    const [first = chunk] = incoming.chunks
     // A very late request for the first chunk creates a second snapshot with the same transfer id. Do not mix them.
-    if (first.stamp !== part.stamp || !coversAll(first.vector, part.vector) || !coversAll(part.vector, first.vector))
+    if (first.stamp !== chunk.stamp || !coversAll(first.vector, chunk.vector) || !coversAll(chunk.vector, first.vector))
       return false
-    incoming.parts.push(part)
-    incoming.from += part.entries.length
+    incoming.chunks.push(chunk)
+    incoming.from += chunk.entries.length
     incoming.bytes += bytes
     incoming.idle = 0
-    if (part.isLast || incoming.bytes > config.limits.snapshotBytesMax) this.#incoming = null
-    else this.#ask(incoming)
-    if (part.isLast) replica.merge(incoming.parts)
-    return part.isLast
+    if (chunk.isLast || incoming.bytes > config.limits.snapshotBytesMax) this.#incoming = null
+    else this.#requestChunk(incoming)
+    if (chunk.isLast) replica.merge(incoming.chunks)
+    return chunk.isLast
   }
 }

@@ -8,10 +8,10 @@ import type { ReportedMember } from '#core/observation'
 /** How many members with data a group may have. */
 export const ROSTER_MAX = 16
 
-export interface Seat {
+export interface MemberIncarnation {
   readonly id: string
-  /** The incarnation: a random number chosen at process start. So a restarted member needs a new epoch. */
-  readonly life: number
+  /** A random number chosen at process start. So a restarted member needs a new epoch. */
+  readonly incarnation: number
 }
 
 export interface Configuration {
@@ -21,31 +21,31 @@ export interface Configuration {
    */
   readonly epoch: number
   /** The in-sync members, which have every committed entry, in order. The first is the primary or head. */
-  readonly members: readonly Seat[]
+  readonly members: readonly MemberIncarnation[]
   /** All members that the operator has configured. Those not in `members` catch up and join automatically. */
   readonly roster: readonly { readonly id: string; readonly address: string }[]
   /** An index that was committed before this epoch. A member with a shorter log has lost data. */
   readonly committed: number
 }
 
-export function foundingConfiguration(claims: readonly ReportedMember[]): Configuration {
-  const founders = claims.filter(({ voter, witness }) => voter && witness !== true)
+export function initialConfiguration(reportedMembers: readonly ReportedMember[]): Configuration {
+  const founders = reportedMembers.filter(({ voter, witness }) => voter && witness !== true)
   return {
     epoch: 0,
-    members: founders.map(({ id }) => ({ id, life: 0 })),
+    members: founders.map(({ id }) => ({ id, incarnation: 0 })),
     roster: founders.map(({ id, address }) => ({ id, address })),
     committed: 0,
   }
 }
 
 /** Lists the in-sync members in order, as voters, followed by the rest of the roster. */
-export function claimsOf({ members, roster }: Configuration): readonly ReportedMember[] {
+export function reportedMembersOf({ members, roster }: Configuration): readonly ReportedMember[] {
   const order = [...new Set([...members, ...roster].map(({ id }) => id))]
-  return order.map((id, place) => ({
+  return order.map((id, position) => ({
     id,
     name: id,
     address: roster.find((each) => each.id === id)?.address ?? '',
-    voter: place < members.length,
+    voter: position < members.length,
   }))
 }
 
@@ -53,7 +53,7 @@ export function encodeConfiguration({ epoch, members, roster, committed }: Confi
   const writer = new ByteWriter()
   return writer
     .varint(epoch)
-    .list(members, ({ id, life }) => writer.text(id).varint(life))
+    .list(members, ({ id, incarnation }) => writer.text(id).varint(incarnation))
     .list(roster, ({ id, address }) => writer.text(id).text(address))
     .varint(committed).bytes
 }
@@ -62,13 +62,13 @@ export function encodeConfiguration({ epoch, members, roster, committed }: Confi
 export const decodeConfiguration = (bytes: Uint8Array): Configuration | null =>
   readWhole(bytes, (reader) => {
     const epoch = reader.varint()
-    const members = reader.list(() => ({ id: reader.text(), life: reader.varint() }))
+    const members = reader.list(() => ({ id: reader.text(), incarnation: reader.varint() }))
     const roster = reader.list(() => ({ id: reader.text(), address: reader.text() }))
-    const unseated = new Set(roster.map(({ id }) => id))
-    const isSound =
+    const remaining = new Set(roster.map(({ id }) => id))
+    const isValid =
       members.length > 0 &&
       roster.length <= ROSTER_MAX &&
-      unseated.size === roster.length &&
-      members.every(({ id }) => unseated.delete(id))
-    return isSound ? { epoch, members, roster, committed: reader.varint() } : null
+      remaining.size === roster.length &&
+      members.every(({ id }) => remaining.delete(id))
+    return isValid ? { epoch, members, roster, committed: reader.varint() } : null
   })

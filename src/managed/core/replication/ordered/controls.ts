@@ -4,7 +4,7 @@
  */
 import type { Control, ControlOutcome, MemberChange } from '../../machine'
 import { ROSTER_MAX, type Configuration } from './configuration'
-import { answers } from './presence'
+import { isResponsive } from './failure-detector'
 import type { OrderedState } from './state'
 
 const refused = (code: Extract<ControlOutcome, { kind: 'refused' }>['code'], message: string): ControlOutcome => ({
@@ -39,23 +39,24 @@ function isFulfilled({ members, roster }: Configuration, control: Control): bool
   )
 }
 
-export function beginControl(state: OrderedState, token: number, asked: Control): void {
+export function beginControl(state: OrderedState, token: number, request: Control): void {
   const control =
-    asked.kind === 'transfer-leadership'
-      ? { ...asked, to: asked.to ?? state.epoch.others.find((id) => answers(state, id)) ?? null }
-      : asked
-  const outcome = refusalOf(state, control)
-  if (outcome === null) state.wish = { token, control, untilTick: state.ticks + 2 * state.patienceTicks }
+    request.kind === 'transfer-leadership'
+      ? { ...request, to: request.to ?? state.epoch.others.find((id) => isResponsive(state, id)) ?? null }
+      : request
+  const outcome = validateControl(state, control)
+  if (outcome === null) state.pendingControl = { token, control, untilTick: state.ticks + 2 * state.longTimeoutTicks }
   else state.out.controls.push({ token, outcome })
 }
 
-function refusalOf(state: OrderedState, control: Control): ControlOutcome | null {
-  if (!state.takesWrites) return { kind: 'not-leader', leaderId: state.leaderId }
-  if (state.wish !== null) return refused('change-in-flight', 'Another change of the configuration is under way.')
+function validateControl(state: OrderedState, control: Control): ControlOutcome | null {
+  if (!state.acceptsWrites) return { kind: 'not-leader', leaderId: state.leaderId }
+  if (state.pendingControl !== null)
+    return refused('change-in-flight', 'Another change of the configuration is under way.')
   const refusal =
     control.kind === 'transfer-leadership'
-      ? refusalOfTransfer(state, control.to)
-      : refusalOfChanges(state, control.changes)
+      ? validateTransfer(state, control.to)
+      : validateChanges(state, control.changes)
   return (
     refusal ??
     (isFulfilled(state.epoch.configuration, control)
@@ -64,14 +65,14 @@ function refusalOf(state: OrderedState, control: Control): ControlOutcome | null
   )
 }
 
-function refusalOfTransfer(state: OrderedState, to: string | null): ControlOutcome | null {
+function validateTransfer(state: OrderedState, to: string | null): ControlOutcome | null {
   if (to === null) return refused('not-ready', 'No other member can take over.')
-  const claim = state.epoch.claims.find(({ id }) => id === to)
-  if (claim === undefined) return refused('no-such-member', `${to} is no member that holds data.`)
-  return claim.voter && answers(state, to) ? null : refused('not-ready', `${to} is left out or does not answer.`)
+  const target = state.epoch.reportedMembers.find(({ id }) => id === to)
+  if (target === undefined) return refused('no-such-member', `${to} is no member that holds data.`)
+  return target.voter && isResponsive(state, to) ? null : refused('not-ready', `${to} is left out or does not answer.`)
 }
 
-function refusalOfChanges(state: OrderedState, changes: readonly MemberChange[]): ControlOutcome | null {
+function validateChanges(state: OrderedState, changes: readonly MemberChange[]): ControlOutcome | null {
   const { configuration } = state.epoch
   if (new Set(changes.map(({ id }) => id)).size < changes.length)
     return refused('not-supported', 'A change may name each member only once.')
@@ -83,19 +84,19 @@ function refusalOfChanges(state: OrderedState, changes: readonly MemberChange[])
   }
   const { members, roster } = withControl(configuration, { kind: 'change-members', changes, mode: 'auto' })
   if (roster.length > ROSTER_MAX) return refused('not-supported', `At most ${ROSTER_MAX} members can hold data.`)
-  return members.some(({ id }) => answers(state, id))
+  return members.some(({ id }) => isResponsive(state, id))
     ? null
     : refused('would-lose-quorum', 'No member that holds the data would be left.')
 }
 
-export function settleWish(state: OrderedState): void {
-  const { wish, epoch } = state
-  if (wish === null) return
-  const isDone = isFulfilled(epoch.configuration, wish.control)
-  if (!isDone && epoch.leads && state.ticks < wish.untilTick) return
-  state.wish = null
+export function settleControl(state: OrderedState): void {
+  const { pendingControl, epoch } = state
+  if (pendingControl === null) return
+  const isDone = isFulfilled(epoch.configuration, pendingControl.control)
+  if (!isDone && epoch.isLeader && state.ticks < pendingControl.untilTick) return
+  state.pendingControl = null
   state.out.controls.push({
-    token: wish.token,
-    outcome: isDone ? { kind: 'done' } : { kind: 'unknown', why: epoch.leads ? 'timed-out' : 'leadership-lost' },
+    token: pendingControl.token,
+    outcome: isDone ? { kind: 'done' } : { kind: 'unknown', why: epoch.isLeader ? 'timed-out' : 'leadership-lost' },
   })
 }

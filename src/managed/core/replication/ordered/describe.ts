@@ -21,7 +21,7 @@ export function describe(state: OrderedState): GroupObservation {
     role,
     fence: { kind: 'configuration', value: BigInt(epoch.number) },
     leaderId: epoch.first,
-    members: epoch.claims,
+    members: epoch.reportedMembers,
     log: {
       firstAvailable: at(log.firstIndex),
       last: at(log.lastIndex),
@@ -35,7 +35,7 @@ export function describe(state: OrderedState): GroupObservation {
 }
 
 /** The lag is that of this link alone, excluding members further down the chain. */
-function describeReceiver(state: OrderedState, { id, own, snapshot, counts }: Receiver): PeerObservation {
+function describeReceiver(state: OrderedState, { id, own, snapshot, isRequired }: Receiver): PeerObservation {
   const {
     log,
     ticks,
@@ -54,10 +54,14 @@ function describeReceiver(state: OrderedState, { id, own, snapshot, counts }: Re
       bytes: bytes === null ? NOT_MEASURED : BigInt(bytes),
       seconds:
         own === null ? NOT_MEASURED : (state.ages.secondsBehind(own, log.lastIndex, ticks, tickMs) ?? NOT_MEASURED),
-      silentForMs: peer?.alive ? (ticks - peer.heardAtTick) * tickMs : NOT_MEASURED,
+      silentForMs: peer?.alive ? (ticks - peer.lastContactTick) * tickMs : NOT_MEASURED,
       basis: 'leader-progress',
     },
     flow:
-      snapshot === null ? (counts ? 'replicate' : 'joining') : `snapshot ${snapshot.next + 1}/${snapshot.head.chunks}`,
+      snapshot === null
+        ? isRequired
+          ? 'replicate'
+          : 'joining'
+        : `snapshot ${snapshot.next + 1}/${snapshot.head.chunks}`,
   }
 }

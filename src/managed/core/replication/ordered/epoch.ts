@@ -6,7 +6,7 @@ import { Inflights } from '#core/base'
 import { ReadRounds } from '../../log'
 import type { MachineConfig, MachineLimits, SnapshotHead } from '../../machine'
 import type { ReportedMember, ReplicationRoute } from '#core/observation'
-import { claimsOf, type Configuration, type Seat } from './configuration'
+import { reportedMembersOf, type Configuration, type MemberIncarnation } from './configuration'
 
 /** Replication progress of a member that this one sends entries to. */
 export class Receiver {
@@ -20,7 +20,7 @@ export class Receiver {
   own: number | null = null
   committedSent = 0
   /** Whether commits and reads wait for it. False only for a joiner that is still catching up. */
-  counts = true
+  isRequired = true
   snapshot: { readonly head: SnapshotHead; next: number; sentAtTick: number } | null = null
 
   constructor(id: string, next: number, limits: MachineLimits) {
@@ -29,7 +29,7 @@ export class Receiver {
     this.inflights = new Inflights(limits.inflightMessagesMax, limits.inflightBytesMax)
   }
 
-  goOnAfter(index: number): void {
+  resumeAfter(index: number): void {
     this.next = Math.max(index, this.own ?? 0) + 1
     this.attempt++
     this.snapshot = null
@@ -37,16 +37,16 @@ export class Receiver {
   }
 }
 
-export interface Joiner extends Seat {
+export interface Joiner extends MemberIncarnation {
   readonly receiver: Receiver
   /** A joiner catches up in rounds, each to the commit index at the start of the round. */
-  lap: { readonly target: number; readonly startedAtTick: number }
+  round: { readonly target: number; readonly startedAtTick: number }
 }
 
 export class Epoch {
   readonly configuration: Configuration
   readonly number: number
-  readonly claims: readonly ReportedMember[]
+  readonly reportedMembers: readonly ReportedMember[]
   readonly first: string | null
   /**
    * The primary or the tail, which learns first what is committed. It provides read indexes and replicates to joiners.
@@ -65,8 +65,8 @@ export class Epoch {
    * entries and reconfiguration requests it sent.
    */
   readonly isSeated: boolean
-  readonly leads: boolean
-  readonly reads: boolean
+  readonly isLeader: boolean
+  readonly isReader: boolean
   /** Joiners come last. */
   readonly receivers: Receiver[]
   readonly joiners = new Map<string, Joiner>()
@@ -75,7 +75,7 @@ export class Epoch {
   /** The local log matches that of the primary or head up to this index. */
   matched: number
   /** The last acknowledgement (`stored`) sent. Null if another is due. */
-  reported: { readonly index: number; readonly own: number } | null = null
+  lastAck: { readonly index: number; readonly own: number } | null = null
   readonly rounds = new ReadRounds()
   /** The newest round that each member has confirmed. */
   readonly confirmed = new Map<string, number>()
@@ -84,35 +84,35 @@ export class Epoch {
 
   constructor(
     configuration: Configuration,
-    self: { readonly config: MachineConfig; readonly route: ReplicationRoute; readonly life: number },
+    self: { readonly config: MachineConfig; readonly route: ReplicationRoute; readonly incarnation: number },
     committed: number,
   ) {
     const { nodeId, limits } = self.config
     const ids = configuration.members.map(({ id }) => id)
-    const place = ids.indexOf(nodeId)
-    const isLine = self.route === 'line'
+    const position = ids.indexOf(nodeId)
+    const isChain = self.route === 'line'
     this.configuration = configuration
     this.number = configuration.epoch
-    this.claims = claimsOf(configuration)
+    this.reportedMembers = reportedMembersOf(configuration)
     this.first = ids[0] ?? null
-    this.reader = ids.at(isLine ? -1 : 0) ?? null
-    this.sender = place === 0 ? null : isLine ? (ids[place - 1] ?? this.reader) : this.first
+    this.reader = ids.at(isChain ? -1 : 0) ?? null
+    this.sender = position === 0 ? null : isChain ? (ids[position - 1] ?? this.reader) : this.first
     this.others = ids.filter((id) => id !== nodeId)
-    this.isMember = place >= 0
+    this.isMember = position >= 0
     this.isOnRoster = configuration.roster.some(({ id }) => id === nodeId)
-    this.isSeated = configuration.members[place]?.life === self.life
-    this.leads = this.isSeated && place === 0
-    this.reads = this.isSeated && this.reader === nodeId
-    const sendsTo = this.isSeated && isLine ? ids.slice(place + 1, place + 2) : this.leads ? this.others : []
+    this.isSeated = configuration.members[position]?.incarnation === self.incarnation
+    this.isLeader = this.isSeated && position === 0
+    this.isReader = this.isSeated && this.reader === nodeId
+    const sendsTo = this.isSeated && isChain ? ids.slice(position + 1, position + 2) : this.isLeader ? this.others : []
     this.partners = this.others.filter(
-      (id) => this.reads || id === this.reader || id === this.sender || sendsTo.includes(id),
+      (id) => this.isReader || id === this.reader || id === this.sender || sendsTo.includes(id),
     )
     this.receivers = sendsTo.map((id) => new Receiver(id, committed + 1, limits))
     this.matched = committed
   }
 
   /** True if the member participates in this epoch, as an active member or as a joiner. */
-  get takesPart(): boolean {
+  get isParticipating(): boolean {
     return this.isMember ? this.isSeated : this.isOnRoster
   }
 }

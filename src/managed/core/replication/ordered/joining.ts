@@ -3,34 +3,37 @@
  * commits start waiting for it, and only then is a configuration that includes it proposed.
  */
 import { Receiver, type Joiner } from './epoch'
-import { answers } from './presence'
+import { isResponsive } from './failure-detector'
 import { probe } from './replication'
 import type { OrderedState } from './state'
 
 /** Returns the peer's incarnation if it may join. It must reach every member, or its joining would evict another. */
-function lifeIfFit(state: OrderedState, id: string): number | null {
+function incarnationIfEligible(state: OrderedState, id: string): number | null {
   const alive = state.peers.get(id)?.alive
-  return alive?.epoch === state.epoch.number && alive.isInTouch === 1 && answers(state, id) ? alive.life : null
+  return alive?.epoch === state.epoch.number && alive.isInTouch === 1 && isResponsive(state, id)
+    ? alive.incarnation
+    : null
 }
 
-export const isGone = (state: OrderedState, joiner: Joiner): boolean => lifeIfFit(state, joiner.id) !== joiner.life
+export const isJoinerLost = (state: OrderedState, joiner: Joiner): boolean =>
+  incarnationIfEligible(state, joiner.id) !== joiner.incarnation
 
-export const isReady = ({ log }: OrderedState, { receiver }: Joiner): boolean => receiver.stored >= log.committed
+export const isCaughtUp = ({ log }: OrderedState, { receiver }: Joiner): boolean => receiver.stored >= log.committed
 
 /** Joiners catch up concurrently, but each epoch admits only one. */
 export function tickJoining(state: OrderedState): void {
   const { epoch, log, ticks } = state
   // A required joiner stays required until the epoch ends: the proposal to admit it may take effect at any time.
-  if (!epoch.reads || !state.knowsCommitted || epoch.joiner !== null) return
+  if (!epoch.isReader || !state.knowsCommitted || epoch.joiner !== null) return
   for (const joiner of epoch.joiners.values()) {
-    if (isGone(state, joiner)) {
+    if (isJoinerLost(state, joiner)) {
       epoch.receivers.splice(epoch.receivers.indexOf(joiner.receiver), 1)
       epoch.joiners.delete(joiner.id)
-    } else if (epoch.joiner === null && joiner.receiver.stored >= joiner.lap.target) {
+    } else if (epoch.joiner === null && joiner.receiver.stored >= joiner.round.target) {
       // Under load a joiner never fully catches up. After a short round it is close enough for commits to wait for it.
-      joiner.receiver.counts = ticks - joiner.lap.startedAtTick <= state.config.timing.electionTicks
-      joiner.lap = { target: log.committed, startedAtTick: ticks }
-      if (joiner.receiver.counts) epoch.joiner = joiner
+      joiner.receiver.isRequired = ticks - joiner.round.startedAtTick <= state.config.timing.electionTicks
+      joiner.round = { target: log.committed, startedAtTick: ticks }
+      if (joiner.receiver.isRequired) epoch.joiner = joiner
     }
   }
   addJoiners(state)
@@ -39,19 +42,25 @@ export function tickJoining(state: OrderedState): void {
 function addJoiners(state: OrderedState): void {
   const { epoch, log } = state
   for (const [id, { alive }] of state.peers) {
-    if (alive === null || epoch.others.includes(id) || epoch.joiners.has(id) || lifeIfFit(state, id) === null) continue
+    if (
+      alive === null ||
+      epoch.others.includes(id) ||
+      epoch.joiners.has(id) ||
+      incarnationIfEligible(state, id) === null
+    )
+      continue
     if (alive.committed > log.lastIndex) {
-      state.tellLoss(alive.committed)
+      state.reportDataLoss(alive.committed)
       continue
     }
     const receiver = new Receiver(id, Math.min(alive.committed, log.committed) + 1, state.config.limits)
-    receiver.counts = false
+    receiver.isRequired = false
     epoch.receivers.push(receiver)
     epoch.joiners.set(id, {
       id,
-      life: alive.life,
+      incarnation: alive.incarnation,
       receiver,
-      lap: { target: log.committed, startedAtTick: state.ticks },
+      round: { target: log.committed, startedAtTick: state.ticks },
     })
     probe(state, receiver)
   }

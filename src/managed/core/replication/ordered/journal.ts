@@ -6,7 +6,7 @@ import { present } from '#core/base'
 import { EntryLog, runsOf, type RecordMark } from '../../log'
 import type { Persist } from '../../machine'
 import type { Configuration } from './configuration'
-import { encodeRecord, type Written } from './records'
+import { encodeRecord, type DiskRecord } from './records'
 
 export interface Write {
   /** The log is durable up to here once this write completes. A later truncation lowers it. */
@@ -20,14 +20,14 @@ export class Journal extends EntryLog {
   /** The writes in flight, oldest first. */
   readonly writes: Write[] = []
   #configuration: Configuration | null = null
-  #isCut = false
+  #isTruncated = false
   /**
    * The commit index on disk. It is only a hint, which saves work after a restart and exposes a member that lost data.
    */
   #hint = { index: this.committed, atTick: 0, isDue: false }
 
   get hasToWrite(): boolean {
-    return this.hasUnpersisted || this.#isCut || this.#hint.isDue || this.#configuration !== null
+    return this.hasUnpersisted || this.#isTruncated || this.#hint.isDue || this.#configuration !== null
   }
 
   /** Schedules a write of just the commit index, if no write has included it since `tick`. */
@@ -35,34 +35,34 @@ export class Journal extends EntryLog {
     this.#hint.isDue = this.#hint.index < this.committed && this.#hint.atTick < tick
   }
 
-  keep(configuration: Configuration): void {
+  storeConfiguration(configuration: Configuration): void {
     this.#configuration = configuration
   }
 
   override truncate(from: number): void {
     if (from > this.lastIndex) return
     super.truncate(from)
-    this.#isCut = true
+    this.#isTruncated = true
     for (const write of this.writes) write.index = Math.min(write.index, this.lastIndex)
   }
 
   takeWrite(tick: number, recordBytesMax: number): Persist | null {
     if (!this.hasToWrite) return null
     const configuration = this.#configuration
-    const all = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): Written => ({
+    const all = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): DiskRecord => ({
       kind: 'entries',
       index: present(entries[0], 'no run is empty').index,
       entries,
     }))
     const marks = all.filter((written) => written.kind === 'entries')
-    if (this.#isCut) all.push({ kind: 'cut', index: this.lastIndex })
+    if (this.#isTruncated) all.push({ kind: 'cut', index: this.lastIndex })
     if (configuration !== null) all.push({ kind: 'configuration', configuration })
     if (tick > this.#hint.atTick) {
       all.push({ kind: 'committed', index: this.committed })
       this.#hint = { index: this.committed, atTick: tick, isDue: false }
     }
     this.#configuration = null
-    this.#isCut = false
+    this.#isTruncated = false
     const write: Write = { index: this.lastIndex, configuration, startedAtTick: tick, marks }
     this.writes.push(write)
     return { records: all.map(encodeRecord), thenSend: [], completion: write }

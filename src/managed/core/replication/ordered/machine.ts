@@ -19,17 +19,17 @@ import type {
   SnapshotHead,
 } from '../../machine'
 import type { GroupObservation, ReportedMember } from '#core/observation'
-import { beginControl, settleWish } from './controls'
+import { beginControl, settleControl } from './controls'
 import { describe } from './describe'
 import { tickJoining } from './joining'
 import type { Write } from './journal'
 import { decodeMessage, encodeNumber } from './messages'
-import { isDiskStuck, meetPeers, sendHeartbeats, tickStuck } from './presence'
+import { isDiskStuck, syncPeers, sendHeartbeats, tickStuck } from './failure-detector'
 import { read, serveReads, tickReads } from './reads'
 import { receive } from './receive'
-import { adopt, askIfEnded, tickReconfiguration, told } from './reconfiguration'
+import { adoptConfiguration, proposeIfPeerExited, tickReconfiguration, receiveConfiguration } from './reconfiguration'
 import { encodeRecord, Recovery } from './records'
-import { commitAndReport, passOn, propose, tickReplication } from './replication'
+import { commitAndAcknowledge, replicate, propose, tickReplication } from './replication'
 import { installed } from './snapshots'
 import { OrderedState, Output } from './state'
 
@@ -45,10 +45,10 @@ export const orderedProtocol = (name: OrderedName): Protocol<OrderedMachine> => 
       record: (record) => recovery.record(record),
       snapshot: (head) => recovery.snapshot(head),
       finish: () => {
-        const found = recovery.finish()
-        return found.ok
-          ? ok(new OrderedMachine(new OrderedState(config, ROUTES[name], found.value, locations), locations))
-          : found
+        const recovered = recovery.finish()
+        return recovered.ok
+          ? ok(new OrderedMachine(new OrderedState(config, ROUTES[name], recovered.value, locations), locations))
+          : recovered
       },
     }
   },
@@ -63,7 +63,7 @@ export class OrderedMachine implements ProtocolMachine {
   constructor(state: OrderedState, locations: EntryLocations) {
     this.#state = state
     this.#locations = locations
-    meetPeers(state)
+    syncPeers(state)
     // The configuration on disk may name members that this process was not started with.
     if (state.epoch.number > 0)
       this.#input().out.events.push({ kind: 'members-changed', members: this.members, index: state.log.committed })
@@ -85,8 +85,8 @@ export class OrderedMachine implements ProtocolMachine {
     const isStuck = isDiskStuck(state)
     state.ages.sample(state.ticks, state.log.lastIndex)
     tickReads(state, isHeartbeat && !isStuck)
-    settleWish(state)
-    if (state.isStranded) state.loseProposals()
+    settleControl(state)
+    if (state.isStranded) state.failProposals()
     if (isStuck) return tickStuck(state)
     if (isHeartbeat) sendHeartbeats(state)
     tickReplication(state, isHeartbeat)
@@ -97,8 +97,8 @@ export class OrderedMachine implements ProtocolMachine {
 
   gone(memberId: string): void {
     const peer = this.#state.peers.get(memberId)
-    if (peer?.alive) peer.hasEnded = true
-    askIfEnded(this.#input())
+    if (peer?.alive) peer.hasExited = true
+    proposeIfPeerExited(this.#input())
   }
 
   receive(from: string, bytes: Uint8Array): string | null {
@@ -121,10 +121,10 @@ export class OrderedMachine implements ProtocolMachine {
   }
 
   told(configuration: Uint8Array): void {
-    told(this.#input(), configuration)
+    receiveConfiguration(this.#input(), configuration)
     // The process that exited may also have led the configuration group. That group delivers the configuration again
     // when it has a new leader, so retry now.
-    askIfEnded(this.#state)
+    proposeIfPeerExited(this.#state)
   }
 
   located(completion: unknown, locations: readonly RecordLocation[]): void {
@@ -161,7 +161,7 @@ export class OrderedMachine implements ProtocolMachine {
   }
 
   hardRecords(): readonly LogRecord[] {
-    return [encodeRecord({ kind: 'configuration', configuration: this.#state.told })]
+    return [encodeRecord({ kind: 'configuration', configuration: this.#state.received })]
   }
 
   oldestNeeded(): RecordLocation | null {
@@ -179,10 +179,10 @@ export class OrderedMachine implements ProtocolMachine {
       isInstalling,
       config: { limits },
     } = state
-    if (!isInstalling && state.durable.epoch > state.epoch.number) adopt(state)
-    if (!isInstalling && state.epoch.takesPart) {
-      commitAndReport(state)
-      passOn(state)
+    if (!isInstalling && state.durable.epoch > state.epoch.number) adoptConfiguration(state)
+    if (!isInstalling && state.epoch.isParticipating) {
+      commitAndAcknowledge(state)
+      replicate(state)
     }
     serveReads(state)
     const { send, reconfigure, install, refused, safeReads, droppedReads, controls, events } = state.out
@@ -212,14 +212,14 @@ export class OrderedMachine implements ProtocolMachine {
   }
 
   get members(): readonly ReportedMember[] {
-    return this.#state.epoch.claims
+    return this.#state.epoch.reportedMembers
   }
 
   status(): MachineStatus {
-    const { log, epoch, role, leaderId, takesWrites } = this.#state
+    const { log, epoch, role, leaderId, acceptsWrites } = this.#state
     return {
       role,
-      isLeader: takesWrites,
+      isLeader: acceptsWrites,
       term: epoch.number,
       leaderId,
       firstIndex: log.firstIndex,

@@ -7,12 +7,12 @@ import { readEntries, writeEntries, type Entry } from '../../log'
 import type { SnapshotHead } from '../../machine'
 
 /** The numeric fields of each kind. The order of kinds and of fields is the wire format: only append kinds. */
-const NUMBERS = {
+const NUMERIC_FIELDS = {
   /**
-   * The heartbeat, sent to all peers. `life` is the sender's incarnation. Two flags are 0 or 1: `hearsYou` if it
+   * The heartbeat, sent to all peers. Two flags are 0 or 1: `hearsYou` if it
    * receives the recipient's messages, and `isInTouch` if it has two-way contact with all members.
    */
-  alive: ['life', 'lastIndex', 'lastEpoch', 'committed', 'hearsYou', 'isInTouch'],
+  alive: ['incarnation', 'lastIndex', 'lastEpoch', 'committed', 'hearsYou', 'isInTouch'],
   /** Like Raft's AppendEntries. `attempt` increases whenever the sender resets its next index. */
   entries: ['attempt', 'previous', 'previousEpoch', 'committed'],
   /**
@@ -36,15 +36,15 @@ interface Payloads {
   'snapshot-chunk': { readonly head: SnapshotHead; readonly data: Uint8Array }
 }
 
-type Kind = keyof typeof NUMBERS
+type Kind = keyof typeof NUMERIC_FIELDS
 export type Message<Of extends Kind = Kind> = {
   [Each in Kind]: { readonly kind: Each; readonly epoch: number } & Readonly<
-    Record<(typeof NUMBERS)[Each][number], number>
+    Record<(typeof NUMERIC_FIELDS)[Each][number], number>
   > &
     (Each extends keyof Payloads ? Payloads[Each] : unknown)
 }[Of]
 
-const KINDS = Object.keys(NUMBERS) as readonly Kind[]
+const KINDS = Object.keys(NUMERIC_FIELDS) as readonly Kind[]
 
 export const encodeNumber = (value: number): Uint8Array => new ByteWriter().varint(value).bytes
 export const decodeNumber = (bytes: Uint8Array): number | null => readWhole(bytes, (reader) => reader.varint())
@@ -54,7 +54,7 @@ export const epochOf = (head: SnapshotHead): number => decodeNumber(head.meta) ?
 export function encodeMessage(message: Message): Uint8Array {
   const writer = new ByteWriter().byte(KINDS.indexOf(message.kind) + 1).varint(message.epoch)
   const fields: Readonly<Record<string, unknown>> = message
-  for (const name of NUMBERS[message.kind]) writer.varint(fields[name] as number)
+  for (const name of NUMERIC_FIELDS[message.kind]) writer.varint(fields[name] as number)
   if (message.kind === 'entries') writeEntries(writer, message.entries)
   if (message.kind === 'snapshot-chunk') {
     const { head, data } = message
@@ -75,7 +75,7 @@ export const decodeMessage = (frame: Uint8Array): Message | null =>
     const kind = KINDS[reader.byte() - 1]
     if (kind === undefined) return null
     const fields: Record<string, unknown> = { kind, epoch: reader.varint() }
-    for (const name of NUMBERS[kind]) fields[name] = reader.varint()
+    for (const name of NUMERIC_FIELDS[kind]) fields[name] = reader.varint()
     if (kind === 'entries') fields['entries'] = readEntries(reader)
     if (kind === 'snapshot-chunk') Object.assign(fields, { head: readHead(reader), data: reader.sized() })
     return fields['entries'] === null ? null : (fields as Message)

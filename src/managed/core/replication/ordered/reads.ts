@@ -16,10 +16,10 @@ const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner !==
 
 export function read(state: OrderedState, token: number, here: boolean): ReadAnswer {
   const { epoch } = state
-  if (!epoch.isSeated || state.isStranded || !(here || epoch.leads || epoch.reads))
+  if (!epoch.isSeated || state.isStranded || !(here || epoch.isLeader || epoch.isReader))
     return { kind: 'not-leader', leaderId: state.leaderId }
   if (isFull(state)) return { kind: 'busy' }
-  if (epoch.reads) epoch.rounds.add(token, 0)
+  if (epoch.isReader) epoch.rounds.add(token, 0)
   else state.remoteReads.add(token)
   return { kind: 'waiting' }
 }
@@ -33,7 +33,7 @@ export function serveReads(state: OrderedState): void {
   if (rounds.waiting === 0) return
   if (rounds.hasCollected && state.knowsCommitted) {
     rounds.begin(state.log.committed, state.ticks)
-    askToConfirm(state)
+    requestConfirmations(state)
   }
   for (const { index, tokens, askers } of rounds.takeUpTo(
     Math.min(...confirmers(epoch).map((id) => epoch.confirmed.get(id) ?? 0)),
@@ -44,14 +44,14 @@ export function serveReads(state: OrderedState): void {
   }
 }
 
-function askToConfirm(state: OrderedState): void {
+function requestConfirmations(state: OrderedState): void {
   const { epoch } = state
   const round = epoch.rounds.unconfirmed
   for (const id of confirmers(epoch))
     if ((epoch.confirmed.get(id) ?? 0) < round) state.send(id, { kind: 'confirm', epoch: epoch.number, round })
 }
 
-export function receiveOfReads(
+export function receiveReadMessage(
   state: OrderedState,
   from: string,
   message: Message<'confirm' | 'confirmed' | 'read-request' | 'read-response'>,
@@ -61,19 +61,19 @@ export function receiveOfReads(
   else if (message.kind === 'confirmed')
     epoch.confirmed.set(from, Math.max(epoch.confirmed.get(from) ?? 0, message.round))
   else if (message.kind === 'read-response') {
-    const asked = state.remoteReads.answered(message.id)
-    if (asked === null) return
-    state.log.commitTo(Math.min(message.index, state.held))
-    state.out.safeReads.push({ index: message.index, tokens: asked.tokens })
+    const request = state.remoteReads.answered(message.id)
+    if (request === null) return
+    state.log.commitTo(Math.min(message.index, state.durableMatch))
+    state.out.safeReads.push({ index: message.index, tokens: request.tokens })
   } else if (!isFull(state)) epoch.rounds.ask({ to: from, id: message.id })
 }
 
 export function tickReads(state: OrderedState, isHeartbeat: boolean): void {
   const { epoch } = state
-  state.remoteReads.expire(state.ticks - state.patienceTicks, state.out.droppedReads)
+  state.remoteReads.expire(state.ticks - state.longTimeoutTicks, state.out.droppedReads)
   epoch.readsWaitedTicks = epoch.rounds.waiting === 0 ? 0 : epoch.readsWaitedTicks + 1
-  if (epoch.readsWaitedTicks > state.patienceTicks) dropReads(state)
-  else if (isHeartbeat) askToConfirm(state)
+  if (epoch.readsWaitedTicks > state.longTimeoutTicks) dropReads(state)
+  else if (isHeartbeat) requestConfirmations(state)
 }
 
 export function dropReads({ epoch: { rounds }, remoteReads, out }: OrderedState): void {

@@ -4,8 +4,8 @@
  */
 import { EPOCHS_RISE, frameRefused, type FrameRefusal } from '../../machine'
 import { epochOf, type Message } from './messages'
-import { isDiskStuck } from './presence'
-import { receiveOfReads } from './reads'
+import { isDiskStuck } from './failure-detector'
+import { receiveReadMessage } from './reads'
 import { receiveBehind, receiveEntries, receiveStored } from './replication'
 import { receiveChunk, receiveSnapshotResponse } from './snapshots'
 import type { OrderedState } from './state'
@@ -15,17 +15,17 @@ export function receive(state: OrderedState, from: string, message: Message): vo
   const peer = state.peers.get(from)
   if (peer === undefined) return
   const isCurrent = message.epoch === epoch.number
-  const counts = isCurrent && epoch.takesPart
-  const refusal = flawOf(state, message) ?? (counts ? refusalInEpoch(state, from, message) : null)
+  const isRelevant = isCurrent && epoch.isParticipating
+  const refusal = validateMessage(state, message) ?? (isRelevant ? validateInEpoch(state, from, message) : null)
   if (refusal !== null) {
     state.out.events.push(frameRefused(from, refusal))
     return
   }
-  peer.heardAtTick = state.ticks
-  peer.hasEnded = false
-  if (isCurrent && message.kind === 'alive' && message.hearsYou === 1) peer.agreedAtTick = state.ticks
+  peer.lastContactTick = state.ticks
+  peer.hasExited = false
+  if (isCurrent && message.kind === 'alive' && message.hearsYou === 1) peer.lastConfirmedTick = state.ticks
   if (message.kind === 'alive') peer.alive = message
-  else if (counts && !isDiskStuck(state)) handle(state, from, message)
+  else if (isRelevant && !isDiskStuck(state)) handle(state, from, message)
 }
 
 function handle(state: OrderedState, from: string, message: Exclude<Message, { kind: 'alive' }>): void {
@@ -42,27 +42,27 @@ function handle(state: OrderedState, from: string, message: Exclude<Message, { k
     case 'snapshot-response':
       return receiver && receiveSnapshotResponse(state, receiver, message)
     default:
-      return receiveOfReads(state, from, message)
+      return receiveReadMessage(state, from, message)
   }
 }
 
-const unless = (isPossible: boolean, refusal: FrameRefusal = 'contradiction'): FrameRefusal | null =>
+const rejectUnless = (isPossible: boolean, refusal: FrameRefusal = 'contradiction'): FrameRefusal | null =>
   isPossible ? null : refusal
 
 /** The checks that apply to messages of any epoch. Returns the reason for rejection, or null. */
-function flawOf(state: OrderedState, message: Message): FrameRefusal | null {
+function validateMessage(state: OrderedState, message: Message): FrameRefusal | null {
   const { epoch } = message
   if (epoch > state.epoch.number + EPOCHS_RISE.atOnce) return 'epoch-out-of-reach'
-  const reach = (index: number): FrameRefusal | null =>
-    unless(state.indexes.has(index, state.ticks, false), 'index-out-of-reach')
+  const checkIndex = (index: number): FrameRefusal | null =>
+    rejectUnless(state.indexes.has(index, state.ticks, false), 'index-out-of-reach')
   switch (message.kind) {
     case 'alive':
       return (
-        reach(message.lastIndex) ??
-        unless(message.committed <= message.lastIndex && message.lastEpoch <= epoch && message.life > 0)
+        checkIndex(message.lastIndex) ??
+        rejectUnless(message.committed <= message.lastIndex && message.lastEpoch <= epoch && message.incarnation > 0)
       )
     case 'stored':
-      return unless(message.index <= message.own)
+      return rejectUnless(message.index <= message.own)
     case 'entries': {
       const { previous, previousEpoch, entries } = message
       const follows = entries.every(
@@ -72,14 +72,16 @@ function flawOf(state: OrderedState, message: Message): FrameRefusal | null {
           term <= epoch &&
           (kind === 'command' || kind === 'no-op'),
       )
-      return reach(Math.max(previous, message.committed)) ?? unless(follows && previousEpoch <= epoch)
+      return checkIndex(Math.max(previous, message.committed)) ?? rejectUnless(follows && previousEpoch <= epoch)
     }
     case 'snapshot-chunk': {
       const { head, chunk, data } = message
       return (
-        reach(head.index) ??
-        unless(head.chunks > 0 && data.length > 0, 'no-data') ??
-        unless(chunk < head.chunks && data.length <= head.stateBytes && epochOf(head) > 0 && epochOf(head) <= epoch)
+        checkIndex(head.index) ??
+        rejectUnless(head.chunks > 0 && data.length > 0, 'no-data') ??
+        rejectUnless(
+          chunk < head.chunks && data.length <= head.stateBytes && epochOf(head) > 0 && epochOf(head) <= epoch,
+        )
       )
     }
     default:
@@ -87,26 +89,27 @@ function flawOf(state: OrderedState, message: Message): FrameRefusal | null {
   }
 }
 
-function refusalInEpoch(state: OrderedState, from: string, message: Message): FrameRefusal | null {
+function validateInEpoch(state: OrderedState, from: string, message: Message): FrameRefusal | null {
   const { epoch, log } = state
   switch (message.kind) {
     case 'entries':
-      return unless(from === epoch.sender, 'second-leader') ?? unless(agreesWithMatched(state, message))
+      return rejectUnless(from === epoch.sender, 'second-leader') ?? rejectUnless(agreesWithMatched(state, message))
     case 'snapshot-chunk':
-      return unless(from === epoch.sender, 'second-leader')
+      return rejectUnless(from === epoch.sender, 'second-leader')
     case 'stored':
-      return unless(message.own <= log.lastIndex, 'index-out-of-reach')
+      return rejectUnless(message.own <= log.lastIndex, 'index-out-of-reach')
     case 'behind':
-      return unless(message.index <= log.lastIndex, 'index-out-of-reach')
+      return rejectUnless(message.index <= log.lastIndex, 'index-out-of-reach')
     case 'confirm':
-      return unless(from === epoch.reader, 'second-leader')
+      return rejectUnless(from === epoch.reader, 'second-leader')
     case 'confirmed':
-      return unless(message.round <= epoch.rounds.newest)
+      return rejectUnless(message.round <= epoch.rounds.newest)
     case 'read-request':
-      return unless(epoch.reads)
+      return rejectUnless(epoch.isReader)
     case 'read-response':
       return (
-        unless(from === epoch.reader, 'second-leader') ?? unless(message.index <= log.lastIndex, 'index-out-of-reach')
+        rejectUnless(from === epoch.reader, 'second-leader') ??
+        rejectUnless(message.index <= log.lastIndex, 'index-out-of-reach')
       )
     default:
       return null

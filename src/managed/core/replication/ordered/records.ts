@@ -15,14 +15,14 @@ import { decodeNumber, encodeNumber, epochOf } from './messages'
 
 const TYPES = { configuration: 1, entries: ENTRIES_RECORD, cut: 3, committed: 4 } as const
 
-export type Written =
+export type DiskRecord =
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
   /** The entries replace all from `index` on. */
   | { readonly kind: 'entries'; readonly index: number; readonly entries: readonly Entry[] }
   /** `cut` truncates the log after `index`. `committed` is a lower bound on the commit index. */
   | { readonly kind: 'cut' | 'committed'; readonly index: number }
 
-export function encodeRecord(written: Written): LogRecord {
+export function encodeRecord(written: DiskRecord): LogRecord {
   const type = TYPES[written.kind]
   if (written.kind === 'configuration') return { type, payload: encodeConfiguration(written.configuration) }
   return {
@@ -32,7 +32,7 @@ export function encodeRecord(written: Written): LogRecord {
   }
 }
 
-export function decodeRecord({ type, payload }: LogRecord): Written | null {
+export function decodeRecord({ type, payload }: LogRecord): DiskRecord | null {
   if (type === TYPES.configuration) {
     const configuration = decodeConfiguration(payload)
     return configuration && { kind: 'configuration', configuration }
@@ -45,7 +45,7 @@ export function decodeRecord({ type, payload }: LogRecord): Written | null {
   return index === null ? null : { kind: type === TYPES.cut ? 'cut' : 'committed', index }
 }
 
-export interface Found extends FoundLog {
+export interface RecoveredState extends FoundLog {
   /** Null if the member has never adopted one. */
   readonly configuration: Configuration | null
 }
@@ -88,7 +88,7 @@ export class Recovery {
     return this.#snapshot.term === 0 ? corrupt(`The epoch of the snapshot at ${head.index} cannot be read.`) : ok()
   }
 
-  finish(): Result<Found, 'corrupt'> {
+  finish(): Result<RecoveredState, 'corrupt'> {
     const { index } = this.#snapshot
     const committed = Math.max(this.#committed, index)
     if (this.#first > index + 1) return corrupt(`Log entries ${index + 1} to ${this.#first - 1} are missing.`)

@@ -11,10 +11,10 @@ import type { OrderedState } from './state'
 
 export function propose(state: OrderedState, data: Uint8Array, token: number): void {
   const { log, out } = state
-  if (!state.takesWrites) out.refused.push({ token, refusal: { kind: 'not-leader', leaderId: state.leaderId } })
+  if (!state.acceptsWrites) out.refused.push({ token, refusal: { kind: 'not-leader', leaderId: state.leaderId } })
   else if (
     state.proposedBytes >= state.config.limits.uncommittedBytesMax ||
-    state.wish?.control.kind === 'transfer-leadership'
+    state.pendingControl?.control.kind === 'transfer-leadership'
   )
     out.refused.push({ token, refusal: { kind: 'busy' } })
   else {
@@ -29,9 +29,9 @@ export function propose(state: OrderedState, data: Uint8Array, token: number): v
  * Sends each receiver the entries it lacks. A primary (`star`) sends in parallel with its own disk write. A chain
  * member (`line`) forwards only durable entries.
  */
-export function passOn(state: OrderedState): void {
+export function replicate(state: OrderedState): void {
   const { log } = state
-  const last = state.route === 'star' ? log.lastIndex : state.held
+  const last = state.route === 'star' ? log.lastIndex : state.durableMatch
   let batch: Batch | null = null
   for (const receiver of state.epoch.receivers) {
     if (receiver.snapshot === null && receiver.next < log.firstIndex) beginSnapshot(state, receiver)
@@ -86,11 +86,11 @@ export function tickReplication(state: OrderedState, isHeartbeat: boolean): void
     const mayHaveLost =
       receiver.stored < receiver.next - 1 || (state.peers.get(receiver.id)?.alive?.committed ?? 0) < log.committed
     // In a chain, members learn of commits from their successors, so only the reader announces them.
-    const hasNews = epoch.reads && receiver.committedSent < log.committed
-    if (hasNews || (isHeartbeat && mayHaveLost)) probe(state, receiver)
+    const hasNewCommit = epoch.isReader && receiver.committedSent < log.committed
+    if (hasNewCommit || (isHeartbeat && mayHaveLost)) probe(state, receiver)
     tickSnapshot(state, receiver)
   }
-  if (epoch.reported?.own !== state.held) epoch.reported = null
+  if (epoch.lastAck?.own !== state.durableMatch) epoch.lastAck = null
 }
 
 export function receiveEntries(
@@ -109,9 +109,9 @@ export function receiveEntries(
     log.truncate(entry.index)
     log.append(entry)
   }
-  if (last <= epoch.matched) epoch.reported = null
+  if (last <= epoch.matched) epoch.lastAck = null
   epoch.matched = Math.max(epoch.matched, last)
-  log.commitTo(Math.min(committed, state.held))
+  log.commitTo(Math.min(committed, state.durableMatch))
 }
 
 export function receiveStored(state: OrderedState, receiver: Receiver, { index, own }: Message<'stored'>): void {
@@ -120,24 +120,24 @@ export function receiveStored(state: OrderedState, receiver: Receiver, { index, 
   receiver.stored = Math.max(receiver.stored, index)
   receiver.own = Math.max(receiver.own ?? 0, own)
   receiver.inflights.freeTo(own)
-  if (own >= receiver.next) receiver.goOnAfter(own)
+  if (own >= receiver.next) receiver.resumeAfter(own)
 }
 
 export function receiveBehind(receiver: Receiver, { attempt, index }: Message<'behind'>): void {
-  if (attempt === receiver.attempt && receiver.snapshot === null) receiver.goOnAfter(index)
+  if (attempt === receiver.attempt && receiver.snapshot === null) receiver.resumeAfter(index)
 }
 
 /**
  * Commits what all members have persisted, and acknowledges it to the sender. In a chain every member can commit,
  * because its predecessors have everything that it has.
  */
-export function commitAndReport(state: OrderedState): void {
-  const { log, epoch, held } = state
-  const decides = state.route === 'star' ? epoch.leads : epoch.isSeated
-  let stored = held
-  for (const receiver of epoch.receivers) if (receiver.counts) stored = Math.min(stored, receiver.stored)
-  if (decides) log.commitTo(stored)
-  if (epoch.sender === null || epoch.reported?.index === stored) return
-  epoch.reported = { index: stored, own: held }
-  state.send(epoch.sender, { kind: 'stored', epoch: epoch.number, index: stored, own: held })
+export function commitAndAcknowledge(state: OrderedState): void {
+  const { log, epoch, durableMatch } = state
+  const mayCommit = state.route === 'star' ? epoch.isLeader : epoch.isSeated
+  let stored = durableMatch
+  for (const receiver of epoch.receivers) if (receiver.isRequired) stored = Math.min(stored, receiver.stored)
+  if (mayCommit) log.commitTo(stored)
+  if (epoch.sender === null || epoch.lastAck?.index === stored) return
+  epoch.lastAck = { index: stored, own: durableMatch }
+  state.send(epoch.sender, { kind: 'stored', epoch: epoch.number, index: stored, own: durableMatch })
 }

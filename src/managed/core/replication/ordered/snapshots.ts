@@ -78,5 +78,5 @@ export function installed(state: OrderedState, head: SnapshotHead): void {
 
 function matchedTo({ epoch }: OrderedState, index: number): void {
   epoch.matched = Math.max(epoch.matched, index)
-  epoch.reported = null
+  epoch.lastAck = null
 }

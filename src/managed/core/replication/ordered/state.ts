@@ -18,22 +18,22 @@ import {
   type SnapshotHead,
 } from '../../machine'
 import type { ReplicationRoute } from '#core/observation'
-import { foundingConfiguration, type Configuration } from './configuration'
+import { initialConfiguration, type Configuration } from './configuration'
 import { Epoch } from './epoch'
 import { Journal } from './journal'
 import { encodeMessage, type Message } from './messages'
-import type { Found } from './records'
+import type { RecoveredState } from './records'
 
-const LIVES = 2 ** 32
+const INCARNATIONS = 2 ** 32
 /** The timeout, in election timeouts, for anything that involves a disk or the configuration group. */
-const PATIENCE_TIMEOUTS = 3
+const LONG_TIMEOUT_FACTOR = 3
 
 export interface Peer {
-  heardAtTick: number
+  lastContactTick: number
   /** When it last confirmed in this epoch that it receives this member's messages, or when the epoch began. */
-  agreedAtTick: number
+  lastConfirmedTick: number
   /** Its process was reported to have exited, and it has sent nothing since. */
-  hasEnded: boolean
+  hasExited: boolean
   /** Its last heartbeat; null before the first. */
   alive: Message<'alive'> | null
 }
@@ -52,8 +52,8 @@ export class Output {
 export class OrderedState {
   readonly config: MachineConfig
   readonly route: ReplicationRoute
-  readonly life: number
-  readonly patienceTicks: number
+  readonly incarnation: number
+  readonly longTimeoutTicks: number
   readonly log: Journal
   readonly ages = new LogAges()
   readonly indexes: Reach
@@ -61,18 +61,18 @@ export class OrderedState {
   /** The other members on the roster. */
   peers = new Map<string, Peer>()
   /** The newest configuration received, the newest that is durable, and the epoch that the member is in. */
-  told: Configuration
+  received: Configuration
   durable: Configuration
   epoch: Epoch
   /** The tokens of this member's proposals by their index, and the bytes of their entries. */
   readonly proposals = new Map<number, number>()
   proposedBytes = 0
   /** The operator's request, until a configuration fulfils it. */
-  wish: { readonly token: number; readonly control: Control; readonly untilTick: number } | null = null
+  pendingControl: { readonly token: number; readonly control: Control; readonly untilTick: number } | null = null
   /** Ticks for which this epoch has been unable to commit. */
   brokenTicks = 0
-  askedAtTick = -Infinity
-  #hasToldLoss = false
+  proposedAtTick = -Infinity
+  #hasReportedLoss = false
   incoming: {
     readonly from: string
     readonly head: SnapshotHead
@@ -83,21 +83,21 @@ export class OrderedState {
   ticks = 0
   out = new Output()
 
-  constructor(config: MachineConfig, route: ReplicationRoute, found: Found, reader: LogReader) {
+  constructor(config: MachineConfig, route: ReplicationRoute, recovered: RecoveredState, reader: LogReader) {
     this.config = config
     this.route = route
-    this.life = config.random.integer(1, LIVES)
-    this.patienceTicks = PATIENCE_TIMEOUTS * config.timing.electionTicks
-    this.log = new Journal(found, reader, config.limits.logWindowBytesMax)
-    this.indexes = new Reach(found.lastIndex, INDEXES_RISE)
+    this.incarnation = config.random.integer(1, INCARNATIONS)
+    this.longTimeoutTicks = LONG_TIMEOUT_FACTOR * config.timing.electionTicks
+    this.log = new Journal(recovered, reader, config.limits.logWindowBytesMax)
+    this.indexes = new Reach(recovered.lastIndex, INDEXES_RISE)
     this.remoteReads = new RemoteReads(config.random)
-    this.told = this.durable = found.configuration ?? foundingConfiguration(config.members)
+    this.received = this.durable = recovered.configuration ?? initialConfiguration(config.members)
     this.epoch = new Epoch(this.durable, this, this.log.committed)
   }
 
   /** The last index that is both durable here and matched in this epoch. */
-  get held(): number {
-    return this.epoch.leads ? this.log.persisted : Math.min(this.epoch.matched, this.log.persisted)
+  get durableMatch(): number {
+    return this.epoch.isLeader ? this.log.persisted : Math.min(this.epoch.matched, this.log.persisted)
   }
 
   /** Until an entry of this epoch is committed, a member does not know how much earlier epochs have committed. */
@@ -110,19 +110,19 @@ export class OrderedState {
     return this.brokenTicks >= this.config.timing.electionTicks
   }
 
-  get takesWrites(): boolean {
-    return this.epoch.leads && !this.isStranded
+  get acceptsWrites(): boolean {
+    return this.epoch.isLeader && !this.isStranded
   }
 
   /** The member to redirect clients to, or null if unknown. */
   get leaderId(): string | null {
-    const { first, leads, number } = this.epoch
-    return number === 0 || this.isStranded || (first === this.config.nodeId && !leads) ? null : first
+    const { first, isLeader, number } = this.epoch
+    return number === 0 || this.isStranded || (first === this.config.nodeId && !isLeader) ? null : first
   }
 
   get role(): 'leader' | 'candidate' | 'follower' | 'learner' {
-    const { first, leads, isMember } = this.epoch
-    if (first === this.config.nodeId) return leads ? 'leader' : 'candidate'
+    const { first, isLeader, isMember } = this.epoch
+    if (first === this.config.nodeId) return isLeader ? 'leader' : 'candidate'
     return isMember ? 'follower' : 'learner'
   }
 
@@ -131,13 +131,14 @@ export class OrderedState {
   }
 
   /** Reports, once, that this member lacks committed entries and no other member can supply them. */
-  tellLoss(committed: number): void {
-    if (!this.#hasToldLoss) this.out.events.push({ kind: 'forgot', index: committed, lastIndex: this.log.lastIndex })
-    this.#hasToldLoss = true
+  reportDataLoss(committed: number): void {
+    if (!this.#hasReportedLoss)
+      this.out.events.push({ kind: 'forgot', index: committed, lastIndex: this.log.lastIndex })
+    this.#hasReportedLoss = true
   }
 
   /** Fails the pending proposals with an unknown outcome: their entries may or may not commit. */
-  loseProposals(): void {
+  failProposals(): void {
     for (const token of this.proposals.values())
       this.out.refused.push({ token, refusal: { kind: 'unknown', why: 'leadership-lost' } })
     this.proposals.clear()

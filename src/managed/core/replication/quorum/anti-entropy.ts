@@ -11,16 +11,16 @@ import { bytesOf } from './replica'
 /** Election timeouts between two passes with one peer, unless this member is behind it. */
 const PASS_EVERY_TIMEOUTS = 8
 /** The maximum number of requests in flight per pass. */
-const QUESTIONS_MAX = 8
+const IN_FLIGHT_MAX = 8
 /** A subtree with at most this many keys is sent whole. */
 const FEW_KEYS = 4
 
-type Question = Pick<Message<'digest'>, 'place' | 'from'>
+type DigestRequest = Pick<Message<'digest'>, 'prefix' | 'from'>
 
 class Pass {
   holds: Vector = EMPTY_VECTOR
-  readonly waiting: Question[] = [{ place: '', from: '' }]
-  readonly open = new Map<number, Question & { readonly atTick: number }>()
+  readonly waiting: DigestRequest[] = [{ prefix: '', from: '' }]
+  readonly inFlight = new Map<number, DigestRequest & { readonly atTick: number }>()
 }
 
 export class AntiEntropy {
@@ -36,12 +36,12 @@ export class AntiEntropy {
   tick(): void {
     const member = this.#member
     for (const peer of member.peers.values()) {
-      if (!member.isHeard(peer)) continue
+      if (!member.isReachable(peer)) continue
       const pass = this.#passes.get(peer)
       if (pass) {
-        for (const [request, question] of pass.open)
-          if ((member.ticks - question.atTick) % member.retryTicks === 0) this.#ask(peer, request, question)
-      } else if (this.#isDue(peer)) this.#goOn(peer, new Pass())
+        for (const [request, subtree] of pass.inFlight)
+          if ((member.ticks - subtree.atTick) % member.retryTicks === 0) this.#sendDigest(peer, request, subtree)
+      } else if (this.#isDue(peer)) this.#advance(peer, new Pass())
     }
   }
 
@@ -55,16 +55,19 @@ export class AntiEntropy {
     if (!isServing) return !peer.isPulled
     if (ticks % timing.electionTicks !== 0) return false
     const isBehind = !coversAll(replica.holds, this.#heldBefore.get(peer) ?? EMPTY_VECTOR)
-    this.#heldBefore.set(peer, peer.said?.holds ?? EMPTY_VECTOR)
+    this.#heldBefore.set(peer, peer.lastHeartbeat?.holds ?? EMPTY_VECTOR)
     return isBehind || ticks % (PASS_EVERY_TIMEOUTS * timing.electionTicks) === 0
   }
 
-  compare(peer: Peer, digest: Message<'digest'>): void {
+  handleDigest(peer: Peer, digest: Message<'digest'>): void {
     const { replica, config } = this.#member
     const found =
-      digest.place.length < DEPTH
+      digest.prefix.length < DEPTH
         ? this.#differing(digest)
-        : { places: [], ...replica.page(replica.tree.names(digest.place, digest.from), config.limits.appendBytesMax) }
+        : {
+            prefixes: [],
+            ...replica.page(replica.tree.names(digest.prefix, digest.from), config.limits.appendBytesMax),
+          }
     this.#member.send(
       [peer.id],
       { kind: 'differs', request: digest.request, holds: replica.holds, ...found },
@@ -72,64 +75,66 @@ export class AntiEntropy {
     )
   }
 
-  #differing({ place, sums }: Message<'digest'>): Pick<Message<'differs'>, 'entries' | 'places' | 'next'> {
+  #differing({ prefix, sums }: Message<'digest'>): Pick<Message<'differs'>, 'entries' | 'prefixes' | 'next'> {
     const { replica, config } = this.#member
     const entries: Entry[] = []
-    const places: string[] = []
-    let room = config.limits.appendBytesMax
-    for (const child of childrenOf(place).filter(
+    const prefixes: string[] = []
+    let bytesLeft = config.limits.appendBytesMax
+    for (const child of childrenOf(prefix).filter(
       (each, i) => replica.tree.sum(each) !== sums[i] && replica.tree.keys(each) > 0,
     )) {
       const page =
-        room > 0 && replica.tree.keys(child) <= FEW_KEYS ? replica.page(replica.tree.names(child), room) : null
+        bytesLeft > 0 && replica.tree.keys(child) <= FEW_KEYS
+          ? replica.page(replica.tree.names(child), bytesLeft)
+          : null
       if (page?.next === '') {
         entries.push(...page.entries)
-        for (const entry of page.entries) room -= bytesOf(entry)
-      } else places.push(child)
+        for (const entry of page.entries) bytesLeft -= bytesOf(entry)
+      } else prefixes.push(child)
     }
-    return { entries, places, next: '' }
+    return { entries, prefixes, next: '' }
   }
 
-  heard(peer: Peer, { request, entries, places, next, holds }: Message<'differs'>): void {
+  handleDifferences(peer: Peer, { request, entries, prefixes, next, holds }: Message<'differs'>): void {
     const pass = this.#passes.get(peer)
-    const question = pass?.open.get(request)
-    if (!pass || !question) return
-    const { place, from } = question
-    pass.open.delete(request)
+    const subtree = pass?.inFlight.get(request)
+    if (!pass || !subtree) return
+    const { prefix, from } = subtree
+    pass.inFlight.delete(request)
     this.#member.replica.merge(entries, this.#member.config.wallMs())
-    if (place === '') pass.holds = holds
-    if (place.length < DEPTH)
+    if (prefix === '') pass.holds = holds
+    if (prefix.length < DEPTH)
       pass.waiting.push(
-        ...childrenOf(place)
-          .filter((child) => places.includes(child))
-          .map((child) => ({ place: child, from: '' })),
+        ...childrenOf(prefix)
+          .filter((child) => prefixes.includes(child))
+          .map((child) => ({ prefix: child, from: '' })),
       )
-    else if (next > from) pass.waiting.push({ place, from: next })
-    this.#goOn(peer, pass)
+    else if (next > from) pass.waiting.push({ prefix, from: next })
+    this.#advance(peer, pass)
   }
 
-  #goOn(peer: Peer, pass: Pass): void {
+  #advance(peer: Peer, pass: Pass): void {
     const member = this.#member
     this.#passes.set(peer, pass)
-    for (const question of pass.waiting.splice(pass.open.size - QUESTIONS_MAX)) {
+    for (const subtree of pass.waiting.splice(pass.inFlight.size - IN_FLIGHT_MAX)) {
       const request = member.nextRequest()
-      pass.open.set(request, { ...question, atTick: member.ticks })
-      this.#ask(peer, request, question)
+      pass.inFlight.set(request, { ...subtree, atTick: member.ticks })
+      this.#sendDigest(peer, request, subtree)
     }
-    if (pass.open.size > 0) return
+    if (pass.inFlight.size > 0) return
     this.#passes.delete(peer)
-    member.replica.hold(pass.holds)
+    member.replica.markHeld(pass.holds)
     peer.isPulled = true
   }
 
-  #ask(peer: Peer, request: number, { place, from }: Question): void {
+  #sendDigest(peer: Peer, request: number, { prefix, from }: DigestRequest): void {
     const { tree } = this.#member.replica
     this.#member.send([peer.id], {
       kind: 'digest',
       request,
-      place,
+      prefix,
       from,
-      sums: place.length < DEPTH ? childrenOf(place).map((child) => tree.sum(child)) : [],
+      sums: prefix.length < DEPTH ? childrenOf(prefix).map((child) => tree.sum(child)) : [],
     })
   }
 }

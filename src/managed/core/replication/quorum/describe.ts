@@ -21,7 +21,7 @@ export function describe(member: Member, hints: Hints): GroupObservation {
     store: {
       onlyHere: onlyHere(member, hints),
       conflicts: member.replica.keys.conflicts.describe(),
-      kept: keptOf(member),
+      kept: retainedOf(member),
     },
     ...(member.replica.stage === 'filling' ? { refill: 'others' } : {}),
   }
@@ -33,7 +33,7 @@ function oldestMs(member: Member, hints: Hints, upTo: number): number | null {
   return ticks === null ? null : ticks * member.config.timing.tickMs
 }
 
-function peerOf(member: Member, hints: Hints, { id, upTo, said, heardAtTick }: Peer): PeerObservation {
+function peerOf(member: Member, hints: Hints, { id, upTo, lastHeartbeat, lastContactTick }: Peer): PeerObservation {
   const ms = oldestMs(member, hints, upTo)
   return {
     id,
@@ -41,10 +41,10 @@ function peerOf(member: Member, hints: Hints, { id, upTo, said, heardAtTick }: P
     position: NO_LOG,
     flow: ms === null ? 'catchup' : 'streaming',
     lag: {
-      entries: said === null && ms === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)),
+      entries: lastHeartbeat === null && ms === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)),
       seconds: ms === null ? UNMEASURED : ms / 1000,
       bytes: UNMEASURED,
-      silentForMs: (member.ticks - (heardAtTick ?? 0)) * member.config.timing.tickMs,
+      silentForMs: (member.ticks - (lastContactTick ?? 0)) * member.config.timing.tickMs,
       basis: 'leader-progress',
     },
   }
@@ -56,14 +56,14 @@ function onlyHere(member: Member, hints: Hints): LeaderlessObservation['onlyHere
   const peers = [...member.peers.values()]
   const upTo = Math.max(0, ...peers.map((peer) => peer.upTo))
   const ms = oldestMs(member, hints, upTo)
-  const isKnown = ms !== null || peers.length === 0 || peers.some(({ said }) => said !== null)
+  const isKnown = ms !== null || peers.length === 0 || peers.some(({ lastHeartbeat }) => lastHeartbeat !== null)
   return { updates: isKnown ? Math.max(0, member.number - upTo) : UNMEASURED, oldestForMs: ms ?? UNMEASURED }
 }
 
-function keptOf({ replica: { keys }, peers }: Member): LeaderlessObservation['kept'] {
-  const [oldest = ''] = keys.gone
+function retainedOf({ replica: { keys }, peers }: Member): LeaderlessObservation['kept'] {
+  const [oldest = ''] = keys.tombstones
   return {
-    updates: keys.gone.size,
+    updates: keys.tombstones.size,
     waitsFor: [...peers.values()]
       .filter(({ settled }) => !coversAll(settled, keys.get(oldest).context))
       .map(({ id }) => id),

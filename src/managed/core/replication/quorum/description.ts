@@ -26,8 +26,8 @@ export function quorumsOf({ read, write }: Quorums, members: number): Quorums {
 }
 
 /** True if every read reaches a member that holds each acknowledged write. */
-export const setsMeet = ({ read, write }: Quorums, members: number): boolean => read + write > members
-export const needsMeeting = (level: Level): boolean => level === 'strong' || level === 'causal'
+export const quorumsOverlap = ({ read, write }: Quorums, members: number): boolean => read + write > members
+export const needsOverlap = (level: Level): boolean => level === 'strong' || level === 'causal'
 
 export const QUORUM = {
   title: 'Quorum',
@@ -55,7 +55,7 @@ export const QUORUM = {
   },
   refusesLevel: (level, options, members) => {
     const quorums = quorumsOf(quorumOptionsOf(options), members)
-    if (!needsMeeting(level) || setsMeet(quorums, members)) return null
+    if (!needsOverlap(level) || quorumsOverlap(quorums, members)) return null
     return {
       code: 'level-refused',
       message: `The level ${level} needs R + W > N; here R = ${quorums.read}, W = ${quorums.write}, N = ${members}.`,

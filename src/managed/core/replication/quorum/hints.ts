@@ -45,8 +45,8 @@ export class Hints {
   #isDue(peer: Peer): boolean {
     const { ticks, retryTicks } = this.#member
     const sent = this.#sent.get(peer)
-    const isUnderWay = sent !== undefined && sent.upTo > peer.upTo && ticks - sent.atTick < retryTicks
-    return !isUnderWay && this.#member.isHeard(peer) && (this.ageOf(peer.upTo + 1) ?? 0) >= retryTicks
+    const isInFlight = sent !== undefined && sent.upTo > peer.upTo && ticks - sent.atTick < retryTicks
+    return !isInFlight && this.#member.isReachable(peer) && (this.ageOf(peer.upTo + 1) ?? 0) >= retryTicks
   }
 
   #handOff(peer: Peer): void {

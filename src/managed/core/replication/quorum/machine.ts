@@ -12,22 +12,30 @@ import {
   type StoreRequest,
 } from '../../machine'
 import type { GroupObservation } from '#core/observation'
-import { KeyStore, warnOfClock, warnOfStranger } from '../keys'
+import { KeyStore, checkClockSkew, warnUnknownMember } from '../keys'
 import { AntiEntropy } from './anti-entropy'
 import { Coordinator } from './coordinator'
 import { describe } from './describe'
 import { Hints } from './hints'
-import { acceptLife, beginAgain, beginLife, isInTheWay, isKnownToAll, isWithinReach, serveIfReady } from './lives'
+import {
+  acceptIncarnation,
+  startRebuild,
+  startIncarnation,
+  isSupersededBy,
+  isKnownToAll,
+  isPlausibleIncarnation,
+  serveIfReady,
+} from './incarnations'
 import { Member, type Peer, type QuorumOptions } from './member'
 import { decodeMessage, type Message } from './messages'
-import { refusalOf, vectorsOf } from './refusal'
+import { validateMessage, vectorsOf } from './validate'
 
 export const quorumProtocol = (options: QuorumOptions) =>
   hostStore('quorum', (config, out) => new QuorumMachine(config, out, options))
 
 export class QuorumMachine extends KeyStore implements StoreMachine {
   readonly member: Member
-  readonly #isRefill: boolean
+  readonly #isRebuild: boolean
   readonly #hints: Hints
   readonly #coordinator: Coordinator
   readonly #antiEntropy: AntiEntropy
@@ -35,15 +43,15 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
   constructor(config: StoreConfig, out: StoreOutput, options: QuorumOptions) {
     super()
     this.member = new Member(config, out, options)
-    this.#isRefill = options.isRefill === true
+    this.#isRebuild = options.isRefill === true
     this.#hints = new Hints(this.member)
     this.#coordinator = new Coordinator(this.member, this.#hints)
     this.#antiEntropy = new AntiEntropy(this.member)
   }
 
   start(): void {
-    if (this.member.life === 0) beginLife(this.member, this.#isRefill ? 1 : 0)
-    this.#beat()
+    if (this.member.life === 0) startIncarnation(this.member, this.#isRebuild ? 1 : 0)
+    this.#sendHeartbeats()
   }
 
   tick(): void {
@@ -54,8 +62,8 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     this.#hints.tick()
     if (member.isServing || isKnownToAll(member)) this.#antiEntropy.tick()
     if (member.ticks % member.retryTicks !== 0) return
-    if (member.isServing && member.replica.keys.gone.size > 0) member.replica.forget(this.#stable())
-    this.#beat()
+    if (member.isServing && member.replica.keys.tombstones.size > 0) member.replica.purgeTombstones(this.#stable())
+    this.#sendHeartbeats()
   }
 
   request(request: StoreRequest): void {
@@ -66,23 +74,24 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     const { member } = this
     const decoded = decodeMessage(bytes)
     if (decoded === null || !member.peers.has(from)) return null
-    const { life, message } = decoded
+    const { life: incarnation, message } = decoded
     const vectors = vectorsOf(message, from, member.id)
-    const refusal = isWithinReach(life, numberOf(member.replica.lives, from))
-      ? refusalOf(member, message, vectors)
+    const refusal = isPlausibleIncarnation(incarnation, numberOf(member.replica.incarnations, from))
+      ? validateMessage(member, message, vectors)
       : 'epoch-out-of-reach'
     if (refusal !== null) {
       member.out.tell(frameRefused(from, refusal))
-      if (refusal === 'unknown-member') warnOfStranger(member.out, from)
+      if (refusal === 'unknown-member') warnUnknownMember(member.out, from)
       return message.kind
     }
-    if (!acceptLife(member, from, life)) return 'late'
-    if (message.kind === 'have' && isInTheWay(member, message.yourLife)) beginAgain(member, message.yourLife)
+    if (!acceptIncarnation(member, from, incarnation)) return 'late'
+    if (message.kind === 'have' && isSupersededBy(member, message.yourIncarnation))
+      startRebuild(member, message.yourIncarnation)
     else if (
       member.replica.stage !== 'filling' &&
       vectors.some((vector) => numberOf(vector, member.id) > member.number)
     )
-      beginAgain(member)
+      startRebuild(member)
     else this.#handle(member.peers.get(from) as Peer, message)
     return message.kind
   }
@@ -91,10 +100,10 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     const { member } = this
     const { replica, config } = member
     const { request } = message
-    peer.heardAtTick = member.ticks
-    if (message.kind === 'have') return this.#heard(peer, message)
-    if (message.kind === 'digest') return this.#antiEntropy.compare(peer, message)
-    if (message.kind === 'differs') return this.#antiEntropy.heard(peer, message)
+    peer.lastContactTick = member.ticks
+    if (message.kind === 'have') return this.#handleHeartbeat(peer, message)
+    if (message.kind === 'digest') return this.#antiEntropy.handleDigest(peer, message)
+    if (message.kind === 'differs') return this.#antiEntropy.handleDifferences(peer, message)
     // A new or rebuilding member counts towards no quorum.
     if (!member.isServing) return
     if ('entries' in message) replica.merge(message.entries, config.wallMs())
@@ -107,21 +116,21 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
           ...replica.read(message, config.limits.appendBytesMax),
         })
       case 'has':
-        return this.#coordinator.heard(peer.id, message)
+        return this.#coordinator.handleResponse(peer.id, message)
       case 'store':
-        if (message.after <= numberOf(replica.holds, peer.id)) replica.hold(new Map([[peer.id, message.upTo]]))
+        if (message.after <= numberOf(replica.holds, peer.id)) replica.markHeld(new Map([[peer.id, message.upTo]]))
         return member.send([peer.id], { kind: 'stored', request, upTo: numberOf(replica.holds, peer.id) })
       case 'stored':
         peer.upTo = Math.max(peer.upTo, message.upTo)
-        return this.#coordinator.heard(peer.id, message)
+        return this.#coordinator.handleResponse(peer.id, message)
     }
   }
 
-  #beat(): void {
+  #sendHeartbeats(): void {
     const { member } = this
-    const { holds, floor, clock, lives } = member.replica
+    const { holds, floor, clock, incarnations } = member.replica
     // A rebuilding member acknowledges nothing above its floor, so no peer purges tombstones meanwhile.
-    const said = {
+    const heartbeat = {
       kind: 'have',
       request: 0,
       holds: member.isServing ? holds : floor,
@@ -129,20 +138,21 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
       stamp: clock.last,
       wallMs: member.config.wallMs(),
     } as const
-    for (const id of member.peers.keys()) member.send([id], { ...said, yourLife: numberOf(lives, id) })
+    for (const id of member.peers.keys())
+      member.send([id], { ...heartbeat, yourIncarnation: numberOf(incarnations, id) })
   }
 
-  #heard(peer: Peer, have: Message<'have'>): void {
-    const { id, life, replica } = this.member
-    warnOfClock(this.member, peer.id, have.wallMs)
-    if (have.yourLife !== life) return
-    if (this.member.isServing && !coversAll(replica.holds, have.floor)) return beginAgain(this.member)
+  #handleHeartbeat(peer: Peer, heartbeat: Message<'have'>): void {
+    const { id, life: incarnation, replica } = this.member
+    checkClockSkew(this.member, peer.id, heartbeat.wallMs)
+    if (heartbeat.yourIncarnation !== incarnation) return
+    if (this.member.isServing && !coversAll(replica.holds, heartbeat.floor)) return startRebuild(this.member)
     // A write that the peer made before it had a deletion may lose to that deletion. The two must be merged before the
     // tombstone is purged.
-    for (const { holds } of [peer.said ?? have, have])
+    for (const { holds } of [peer.lastHeartbeat ?? heartbeat, heartbeat])
       if (numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)) peer.settled = holds
-    peer.said = have
-    peer.upTo = Math.max(peer.upTo, numberOf(have.holds, id))
+    peer.lastHeartbeat = heartbeat
+    peer.upTo = Math.max(peer.upTo, numberOf(heartbeat.holds, id))
   }
 
   /** Returns the writes that every member holds. */

@@ -16,9 +16,9 @@ export interface QuorumOptions extends Quorums {
 export class Peer {
   readonly id: string
   /** Null before its first message. */
-  heardAtTick: number | null = null
+  lastContactTick: number | null = null
   /** Null until a heartbeat shows that the peer knows this member's current incarnation. */
-  said: Message<'have'> | null = null
+  lastHeartbeat: Message<'have'> | null = null
   /**
    * A vector that the peer reported, such that this member has all of the peer's own writes in it. Only tombstones that
    * it covers may be purged.
@@ -66,7 +66,7 @@ export class Member {
     this.retryTicks = Math.ceil(config.timing.electionTicks / 2)
     // Start at a random id, so that a response from before a restart matches no request.
     this.#request = config.random.integer(0, 2 ** 24) * 2 ** 24
-    for (const { id } of config.members) if (id !== this.id) this.meet(id)
+    for (const { id } of config.members) if (id !== this.id) this.resetPeer(id)
   }
 
   /** The sequence number of this member's last write. */
@@ -75,7 +75,7 @@ export class Member {
   }
 
   get life(): number {
-    return numberOf(this.replica.lives, this.id)
+    return numberOf(this.replica.incarnations, this.id)
   }
 
   get isServing(): boolean {
@@ -83,7 +83,7 @@ export class Member {
   }
 
   /** Discards everything known about a peer. */
-  meet(id: string): void {
+  resetPeer(id: string): void {
     this.peers.set(id, new Peer(id))
   }
 
@@ -91,8 +91,8 @@ export class Member {
     return id === this.id || this.peers.has(id)
   }
 
-  isHeard({ heardAtTick }: Peer): boolean {
-    return heardAtTick !== null && this.ticks - heardAtTick <= 2 * this.config.timing.electionTicks
+  isReachable({ lastContactTick }: Peer): boolean {
+    return lastContactTick !== null && this.ticks - lastContactTick <= 2 * this.config.timing.electionTicks
   }
 
   nextRequest(): number {

@@ -28,7 +28,7 @@ export interface Page {
 
 interface Bodies {
   /** The heartbeat. `yourIncarnation` is the receiver's incarnation as the sender knows it, or 0. */
-  have: { holds: Vector; floor: Vector; stamp: number; wallMs: number; yourLife: number }
+  have: { holds: Vector; floor: Vector; stamp: number; wallMs: number; yourIncarnation: number }
   read: Range
   has: Page & { holds: Vector }
   /** The entries reflect all writes of the sender with numbers above `after`, up to `upTo`. */
@@ -39,9 +39,9 @@ interface Bodies {
    * The digest sums of a hash tree node's children. For a leaf there are none, and this requests its keys from `from`
    * on.
    */
-  digest: { place: string; sums: readonly number[]; from: string }
+  digest: { prefix: string; sums: readonly number[]; from: string }
   /** The children that differ: the entries of small subtrees, and the prefixes of the others. */
-  differs: Page & { places: readonly string[]; holds: Vector }
+  differs: Page & { prefixes: readonly string[]; holds: Vector }
 }
 
 /** `request` is the request id, which the response echoes. It is 0 if no response is awaited. */
@@ -56,13 +56,16 @@ export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter 
   writeKeyState(writeName(out, name), state)
 export const readEntry = (reader: ByteReader): Entry => ({ name: readName(reader), state: readKeyState(reader) })
 
-export function encodeMessage(life: number, message: Message): Uint8Array {
-  const out = new ByteWriter().byte(KINDS.indexOf(message.kind)).varint(life).varint(message.request)
+export function encodeMessage(incarnation: number, message: Message): Uint8Array {
+  const out = new ByteWriter().byte(KINDS.indexOf(message.kind)).varint(incarnation).varint(message.request)
   if ('entries' in message) out.list(message.entries, (entry) => writeEntry(out, entry))
   if ('holds' in message) writeVector(out, message.holds)
   switch (message.kind) {
     case 'have':
-      return writeVector(out, message.floor).varint(message.stamp).varint(message.wallMs).varint(message.yourLife).bytes
+      return writeVector(out, message.floor)
+        .varint(message.stamp)
+        .varint(message.wallMs)
+        .varint(message.yourIncarnation).bytes
     case 'read':
       return out.text(message.prefix).text(message.from).varint(message.limit).bytes
     case 'has':
@@ -73,15 +76,15 @@ export function encodeMessage(life: number, message: Message): Uint8Array {
       return out.varint(message.upTo).bytes
     case 'digest':
       return out
-        .text(message.place)
+        .text(message.prefix)
         .list(message.sums, (sum) => out.varint(sum))
         .text(message.from).bytes
     case 'differs':
-      return out.text(message.next).list(message.places, (place) => out.text(place)).bytes
+      return out.text(message.next).list(message.prefixes, (prefix) => out.text(prefix)).bytes
   }
 }
 
-/** Returns the message and its sender's incarnation, or null if the bytes are malformed. */
+/** Returns the message and its sender's incarnation (`life`), or null if the bytes are malformed. */
 export const decodeMessage = (bytes: Uint8Array): { readonly life: number; readonly message: Message } | null =>
   readWhole(bytes, (reader) => {
     const kind = KINDS[reader.byte()]
@@ -99,7 +102,7 @@ function readBody(kind: Message['kind'], request: number, reader: ByteReader): M
         floor: readVector(reader),
         stamp: reader.varint(),
         wallMs: reader.varint(),
-        yourLife: reader.varint(),
+        yourIncarnation: reader.varint(),
       }
     case 'read':
       return { kind, request, prefix: reader.text(), from: reader.text(), limit: reader.varint() }
@@ -116,17 +119,17 @@ function readBody(kind: Message['kind'], request: number, reader: ByteReader): M
         entries: reader.list(readEntry),
         holds: readVector(reader),
         next: reader.text(),
-        places: reader.list(() => reader.text()),
+        prefixes: reader.list(() => reader.text()),
       }
     case 'digest': {
       const digest = {
         kind,
         request,
-        place: reader.text(),
+        prefix: reader.text(),
         sums: reader.list(() => reader.varint()),
         from: reader.text(),
       }
-      if (digest.place.length > DEPTH || digest.sums.length !== (digest.place.length === DEPTH ? 0 : FAN_OUT))
+      if (digest.prefix.length > DEPTH || digest.sums.length !== (digest.prefix.length === DEPTH ? 0 : FAN_OUT))
         reader.fail()
       return digest
     }

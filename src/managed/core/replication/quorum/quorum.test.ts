@@ -4,7 +4,7 @@ import { Group, IDS } from './group.fixture'
 import { encodeMessage, type Message } from './messages'
 
 const ALONE = { read: 1, write: 1 }
-const keptAt = (group: Group, id: string) => group.at(id).describe().store?.kept
+const retainedAt = (group: Group, id: string) => group.at(id).describe().store?.kept
 
 describe('requests', () => {
   test('a write that misses its quorum is unknown; once a strong read returns it, every later one does', () => {
@@ -113,9 +113,9 @@ describe('a member that was offline', () => {
     const late = [...group.held]
     group.operate('n1', { kind: 'delete', key: 'k' })
     group.wait()
-    expect(keptAt(group, 'n1')).toEqual({ updates: 1, waitsFor: ['n3'] })
+    expect(retainedAt(group, 'n1')).toEqual({ updates: 1, waitsFor: ['n3'] })
     group.heal()
-    expect(IDS.map((id) => keptAt(group, id)?.updates)).toEqual([0, 0, 0])
+    expect(IDS.map((id) => retainedAt(group, id)?.updates)).toEqual([0, 0, 0])
     group.start('n3', [], group.at('n3').snapshot())
     group.deliver(late)
     expect(group.get('n3', 'k')).toBe('not-found')

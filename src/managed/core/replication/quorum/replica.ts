@@ -27,7 +27,7 @@ const STAGES = ['new', 'filling', 'serving'] as const
 export type Stage = (typeof STAGES)[number]
 
 /** The maximum number of tombstones purged at a time. */
-const FORGET_KEYS_MAX = 1024
+const PURGE_KEYS_MAX = 1024
 /** An upper bound on the size of a version without its value. */
 const VERSION_BYTES = 128
 
@@ -38,11 +38,11 @@ export const bytesOf = ({ name, state }: Entry): number =>
  * A key's 48-bit digest for the hash tree: equal for states that reflect the same writes, and 0 for no state. Removing
  * a set element leaves no version, so a set's context is hashed too.
  */
-export function printOf(name: string, state: KeyState): number {
+export function digestOf(name: string, state: KeyState): number {
   if (state === NO_STATE) return 0
-  const print = new Fingerprint().text(name).text(isIn('set', name) ? vectorText(state.context) : '')
-  for (const { dot, stamp } of state.versions) print.text(dot.writer).number(dot.number).number(stamp)
-  const { a, b } = print.finish()
+  const digest = new Fingerprint().text(name).text(isIn('set', name) ? vectorText(state.context) : '')
+  for (const { dot, stamp } of state.versions) digest.text(dot.writer).number(dot.number).number(stamp)
+  const { a, b } = digest.finish()
   return (a >>> 0) * 2 ** 16 + (b >>> 16) || 1
 }
 
@@ -61,7 +61,7 @@ export class Replica {
   /** The causal context that replaces all purged tombstones. Every member has the writes that it covers. */
   floor = EMPTY_VECTOR
   /** The incarnation of each member, including this one. */
-  lives = EMPTY_VECTOR
+  incarnations = EMPTY_VECTOR
   stage: Stage = 'new'
   readonly #onReused: (writer: string) => void
   readonly #write: (record: LogRecord) => void
@@ -84,7 +84,7 @@ export class Replica {
   merge(entries: readonly Entry[], nowMs: number): void {
     for (const { name, state } of entries) {
       const before = this.base(name)
-      const after = merge(this.#withLaterTwins(before, state), state)
+      const after = merge(this.#resolveReusedDots(before, state), state)
       if (after !== before) this.put({ name, state: after }, nowMs)
     }
   }
@@ -93,12 +93,12 @@ export class Replica {
    * A member started on a stale copy of its directory may have used one dot for two writes. Every member picks the
    * later one, so that they converge.
    */
-  #withLaterTwins(own: KeyState, other: KeyState): KeyState {
+  #resolveReusedDots(own: KeyState, other: KeyState): KeyState {
     const others = new Map(other.versions.map((version) => [dotText(version.dot), version]))
     const versions = own.versions.map((version) => {
-      const twin = others.get(dotText(version.dot)) ?? version
-      if (twin.stamp !== version.stamp) this.#onReused(version.dot.writer)
-      return twin.stamp > version.stamp ? twin : version
+      const duplicate = others.get(dotText(version.dot)) ?? version
+      if (duplicate.stamp !== version.stamp) this.#onReused(version.dot.writer)
+      return duplicate.stamp > version.stamp ? duplicate : version
     })
     return versions.every((version, i) => version === own.versions[i]) ? own : { ...own, versions }
   }
@@ -108,17 +108,17 @@ export class Replica {
     this.#write({ type: RECORDS.state, payload: writeEntry(new ByteWriter(), entry).varint(nowMs).bytes })
   }
 
-  hold(vector: Vector): void {
+  markHeld(vector: Vector): void {
     if (coversAll(this.holds, vector)) return
     this.holds = join(this.holds, vector)
     this.#write({ type: RECORDS.holds, payload: writeVector(new ByteWriter(), vector).bytes })
   }
 
   /** Purges the oldest tombstones, as far as `stable` covers them. */
-  forget(stable: Vector): void {
+  purgeTombstones(stable: Vector): void {
     const names: string[] = []
-    for (const name of this.keys.gone) {
-      if (names.length >= FORGET_KEYS_MAX || !coversAll(stable, this.keys.get(name).context)) break
+    for (const name of this.keys.tombstones) {
+      if (names.length >= PURGE_KEYS_MAX || !coversAll(stable, this.keys.get(name).context)) break
       names.push(name)
     }
     if (names.length > 0) this.raiseFloor(stable, names)
@@ -132,8 +132,11 @@ export class Replica {
     )
   }
 
-  setLife(id: string, life: number, stage = this.stage): void {
-    this.#record(RECORDS.lives, this.#writeLives(new ByteWriter(), new Map(this.lives).set(id, life), stage))
+  setIncarnation(id: string, incarnation: number, stage = this.stage): void {
+    this.#record(
+      RECORDS.lives,
+      this.#writeIncarnations(new ByteWriter(), new Map(this.incarnations).set(id, incarnation), stage),
+    )
   }
 
   /** Returns the entries of these names, as far as they fit. One entry always fits. */
@@ -165,7 +168,7 @@ export class Replica {
     const reader = new ByteReader(payload)
     if (type === RECORDS.state) this.#set(readEntry(reader), reader.varint())
     else if (type === RECORDS.holds) this.holds = join(this.holds, readVector(reader))
-    else if (type === RECORDS.lives) this.#readLives(reader)
+    else if (type === RECORDS.lives) this.#readIncarnations(reader)
     else if (type === RECORDS.forgotten) {
       this.floor = join(this.floor, readVector(reader))
       for (const name of reader.list(readName)) this.#set({ name, state: NO_STATE }, 0)
@@ -175,7 +178,7 @@ export class Replica {
 
   save(out: ByteWriter): void {
     for (const vector of [this.holds, this.highest, this.floor]) writeVector(out, vector)
-    this.keys.save(this.#writeLives(out, this.lives, this.stage))
+    this.keys.save(this.#writeIncarnations(out, this.incarnations, this.stage))
   }
 
   /** Loads a snapshot. The replica must be empty. */
@@ -183,9 +186,9 @@ export class Replica {
     this.holds = readVector(reader)
     this.highest = readVector(reader)
     this.floor = readVector(reader)
-    this.#readLives(reader)
+    this.#readIncarnations(reader)
     this.keys.load(reader)
-    for (const name of this.keys.names()) this.tree.change(name, 0, printOf(name, this.keys.get(name)))
+    for (const name of this.keys.names()) this.tree.change(name, 0, digestOf(name, this.keys.get(name)))
   }
 
   #record(type: number, { bytes: payload }: ByteWriter): void {
@@ -194,19 +197,19 @@ export class Replica {
   }
 
   #set({ name, state }: Entry, nowMs: number): void {
-    this.tree.change(name, printOf(name, this.keys.get(name)), printOf(name, state))
+    this.tree.change(name, digestOf(name, this.keys.get(name)), digestOf(name, state))
     this.keys.set(name, state, nowMs)
-    this.clock.see(highestStamp(state))
+    this.clock.observe(highestStamp(state))
     this.highest = join(this.highest, state.context)
   }
 
-  #writeLives(out: ByteWriter, lives: Vector, stage: Stage): ByteWriter {
-    return writeVector(out, lives).byte(STAGES.indexOf(stage)).varint(this.clock.last)
+  #writeIncarnations(out: ByteWriter, incarnations: Vector, stage: Stage): ByteWriter {
+    return writeVector(out, incarnations).byte(STAGES.indexOf(stage)).varint(this.clock.last)
   }
 
-  #readLives(reader: ByteReader): void {
-    this.lives = readVector(reader)
+  #readIncarnations(reader: ByteReader): void {
+    this.incarnations = readVector(reader)
     this.stage = STAGES[reader.byte()] ?? 'filling'
-    this.clock.see(reader.varint())
+    this.clock.observe(reader.varint())
   }
 }

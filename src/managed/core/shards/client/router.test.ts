@@ -7,7 +7,7 @@ import type { Answer, Ask, Procedure, Reach } from '../procedure'
 import { ShardMachine } from '../shard'
 import { slotOf } from '#core/observation/slots'
 import { decodeLedgerRequest, encodeLedgerRequest, type LedgerRequest } from '../transactions'
-import { put, transaction } from '../transactions/shop.fixture'
+import { put, transaction } from '../transactions/harness.fixture'
 import { encodeTable } from '../table-codec'
 import { Router } from './router'
 import type { Routed, Wish } from './types'
@@ -15,74 +15,76 @@ import type { Routed, Wish } from './types'
 const KEYS = Array.from({ length: 40 }, (_, at) => `k${String(at).padStart(2, '0')}`)
 
 /** A router and a cluster whose groups report their positions, and may have a stalled follower or lose responses. */
-class Shop {
+class RouterHarness {
   readonly cluster: MemoryCluster
   /** Intercepts each request. By default it is sent unchanged. */
-  meddle: (ask: Ask, send: (done: (answer: Answer) => void) => void, done: (answer: Answer) => void) => void = (
-    _,
-    send,
-    done,
-  ) => {
+  intercept: (
+    request: Ask,
+    send: (done: (response: Answer) => void) => void,
+    done: (response: Answer) => void,
+  ) => void = (_, send, done) => {
     send(done)
   }
   readonly #followers = new Map<number, { readonly machine: ShardMachine; readonly index: number }>()
-  readonly reach: Reach
+  readonly env: Reach
   router: Router
 
   constructor(groups = 3) {
     this.cluster = new MemoryCluster(groups)
-    this.reach = {
-      ...this.cluster.reach,
-      ask: (ask, withinMs, done) => {
-        this.meddle(
-          ask,
+    this.env = {
+      ...this.cluster.env,
+      ask: (request, withinMs, done) => {
+        this.intercept(
+          request,
           (then) => {
-            this.#send(ask, withinMs, then)
+            this.#send(request, withinMs, then)
           },
           done,
         )
       },
     }
-    this.router = new Router(this.reach)
+    this.router = new Router(this.env)
   }
 
   #indexOf(group: number): number {
-    return this.cluster.asked.filter((ask) => ask.group === group && ask.kind === 'propose').length
+    return this.cluster.requests.filter((request) => request.group === group && request.kind === 'propose').length
   }
 
-  #send(ask: Ask, withinMs: number, done: (answer: Answer) => void): void {
+  #send(request: Ask, withinMs: number, done: (response: Answer) => void): void {
     const { cluster } = this
     const standing = (index: number) =>
-      ask.demand && { standing: { position: { lineage: `g${ask.group}`, index }, ageMs: 0 } }
+      request.demand && { standing: { position: { lineage: `g${request.group}`, index }, ageMs: 0 } }
     const follower =
-      ask.kind === 'read' && (ask.demand?.level ?? 'strong') !== 'strong' ? this.#followers.get(ask.group) : undefined
-    const after = ask.demand?.after
+      request.kind === 'read' && (request.demand?.level ?? 'strong') !== 'strong'
+        ? this.#followers.get(request.group)
+        : undefined
+    const after = request.demand?.after
     if (follower && follower.index >= (after && 'index' in after ? after.index : 0)) {
-      cluster.reach.after(1, () => {
+      cluster.env.after(1, () => {
         done({
           kind: 'answered',
-          reply: follower.machine.query(ask.payload),
+          reply: follower.machine.query(request.payload),
           repeated: false,
           by: 'follower',
           ...standing(follower.index),
         })
       })
-    } else if (cluster.down.has(ask.group) && ask.kind === 'look') {
-      cluster.reach.after(1, () => {
-        done({ kind: 'answered', reply: cluster.answer(ask), repeated: false, by: 'follower' })
+    } else if (cluster.down.has(request.group) && request.kind === 'look') {
+      cluster.env.after(1, () => {
+        done({ kind: 'answered', reply: cluster.execute(request), repeated: false, by: 'follower' })
       })
-    } else if (cluster.down.has(ask.group))
-      cluster.reach.after(withinMs, () => {
+    } else if (cluster.down.has(request.group))
+      cluster.env.after(withinMs, () => {
         done({ kind: 'failed', code: 'no-leader', message: 'Nobody leads.' })
       })
     else
-      cluster.reach.ask(ask, withinMs, (answer) => {
-        done(answer.kind === 'answered' ? { ...answer, ...standing(this.#indexOf(ask.group)) } : answer)
+      cluster.env.ask(request, withinMs, (response) => {
+        done(response.kind === 'answered' ? { ...response, ...standing(this.#indexOf(request.group)) } : response)
       })
   }
 
   /** From now on weak reads go to a follower that applies nothing more. */
-  stickFollower(group: number): void {
+  stallFollower(group: number): void {
     const machine = new ShardMachine(group, this.cluster.first)
     machine.restore(this.cluster.shard(group).snapshot())
     this.#followers.set(group, { machine, index: this.#indexOf(group) })
@@ -101,19 +103,19 @@ class Shop {
     this.cluster.advance(60_000, () => ended.length > 0)
   }
 
-  wish(more: Partial<Wish> = {}): Wish {
+  options(more: Partial<Wish> = {}): Wish {
     return { untilMs: this.cluster.nowMs + 10_000, ...more }
   }
 
   finish<Value>(procedure: Procedure<Value>): Value {
-    return this.cluster.finish(procedure, this.reach)
+    return this.cluster.finish(procedure, this.env)
   }
 
   put(key: string, text: string, session?: SessionPositions): Routed {
     const routed = this.finish(
       this.router.operate(
         { kind: 'put', key, value: utf8Encode(text) },
-        this.wish({ demand: session?.demand('strong') }),
+        this.options({ demand: session?.demand('strong') }),
       ),
     )
     if (routed.kind === 'answered') session?.wrote(routed.standing?.position ?? null)
@@ -123,14 +125,14 @@ class Shop {
   /** Returns the value, or else the error code or the kind of the reply. */
   get(key: string, level?: Level, session = new SessionPositions()): string | null {
     const routed = this.finish(
-      this.router.query({ kind: 'get', key }, this.wish({ demand: level && session.demand(level) })),
+      this.router.query({ kind: 'get', key }, this.options({ demand: level && session.demand(level) })),
     )
     if (routed.kind !== 'answered') return routed.kind === 'failed' ? routed.code : routed.kind
     return routed.reply.kind === 'value' ? utf8Decode(routed.reply.value) : routed.reply.kind
   }
 
   scan(limit = 100, more: Partial<Wish> = {}): Routed {
-    return this.finish(this.router.query({ kind: 'scan', prefix: 'k', from: '', to: null, limit }, this.wish(more)))
+    return this.finish(this.router.query({ kind: 'scan', prefix: 'k', from: '', to: null, limit }, this.options(more)))
   }
 
   keyIn(group: number): string {
@@ -146,145 +148,150 @@ const keysIn = (routed: Routed): readonly string[] =>
 const isWrite = ({ payload }: Ask): boolean => ['operate', 'once'].includes(decodeCommand(payload)?.kind ?? '')
 
 describe('a write', () => {
-  it.each(['operate', 'once'] as const)('whose response is lost while its slot moves is applied once (%s)', (way) => {
-    const shop = new Shop()
-    const key = shop.keyIn(1)
-    shop.meddle = (ask, send, done) => {
-      if (ask.kind !== 'propose' || !isWrite(ask)) return send(done)
-      shop.meddle = (_, sendOn, then) => {
-        sendOn(then)
-      }
-      send(() => {
-        shop.startMove(key, 2)
-        shop.reach.after(1_500, () => {
-          done({ kind: 'unknown', message: 'The answer was lost.' })
+  it.each(['operate', 'once'] as const)(
+    'whose response is lost while its slot moves is applied once (%s)',
+    (method) => {
+      const harness = new RouterHarness()
+      const key = harness.keyIn(1)
+      harness.intercept = (request, send, done) => {
+        if (request.kind !== 'propose' || !isWrite(request)) return send(done)
+        harness.intercept = (_, sendOn, then) => {
+          sendOn(then)
+        }
+        send(() => {
+          harness.startMove(key, 2)
+          harness.env.after(1_500, () => {
+            done({ kind: 'unknown', message: 'The answer was lost.' })
+          })
         })
+      }
+      expect(harness.finish(harness.router[method]({ kind: 'add', key, delta: 1 }, harness.options()))).toMatchObject({
+        group: 1,
+        reply: { value: 1 },
       })
-    }
-    expect(shop.finish(shop.router[way]({ kind: 'add', key, delta: 1 }, shop.wish()))).toMatchObject({
-      group: 1,
-      reply: { value: 1 },
-    })
-    expect(shop.finish(shop.router[way]({ kind: 'add', key, delta: 1 }, shop.wish()))).toMatchObject({
-      group: 2,
-      reply: { value: 2 },
-    })
-  })
+      expect(harness.finish(harness.router[method]({ kind: 'add', key, delta: 1 }, harness.options()))).toMatchObject({
+        group: 2,
+        reply: { value: 2 },
+      })
+    },
+  )
 
   it('follows its slot through a hand-over, and waits only for a moment', () => {
-    const shop = new Shop()
-    const key = shop.keyIn(1)
-    const ended = shop.startMove(key, 3)
+    const harness = new RouterHarness()
+    const key = harness.keyIn(1)
+    const ended = harness.startMove(key, 3)
     for (let sum = 1; ended.length === 0 || sum < 5; sum++) {
-      const beganMs = shop.cluster.nowMs
-      expect(shop.finish(shop.router.operate({ kind: 'add', key, delta: 1 }, shop.wish()))).toMatchObject({
+      const beganMs = harness.cluster.nowMs
+      expect(harness.finish(harness.router.operate({ kind: 'add', key, delta: 1 }, harness.options()))).toMatchObject({
         reply: { value: sum },
       })
-      expect(shop.cluster.nowMs - beganMs).toBeLessThan(100)
+      expect(harness.cluster.nowMs - beganMs).toBeLessThan(100)
     }
-    expect(shop.cluster.groupOfKey(key)).toBe(3)
+    expect(harness.cluster.groupOfKey(key)).toBe(3)
   })
 
   it('stays unknown if its group never responds, and is not sent to another group', () => {
-    const shop = new Shop()
-    const key = shop.keyIn(1)
-    shop.put(key, 'old')
-    shop.meddle = (ask, send, done) => {
-      send((answer) => {
-        if (ask.kind === 'propose') shop.cluster.down.add(1)
-        done(ask.kind === 'propose' ? { kind: 'unknown', message: 'Lost.' } : answer)
+    const harness = new RouterHarness()
+    const key = harness.keyIn(1)
+    harness.put(key, 'old')
+    harness.intercept = (request, send, done) => {
+      send((response) => {
+        if (request.kind === 'propose') harness.cluster.down.add(1)
+        done(request.kind === 'propose' ? { kind: 'unknown', message: 'Lost.' } : response)
       })
     }
-    expect(shop.put(key, 'new').kind).toBe('unknown')
+    expect(harness.put(key, 'new').kind).toBe('unknown')
   })
 
   it('gets a new session after its old one has expired, and the router closes its sessions', () => {
-    const shop = new Shop()
-    const [key, machine] = [shop.keyIn(2), shop.cluster.shard(2)]
-    for (const text of ['a', 'b']) shop.put(key, text)
+    const harness = new RouterHarness()
+    const [key, machine] = [harness.keyIn(2), harness.cluster.shard(2)]
+    for (const text of ['a', 'b']) harness.put(key, text)
     expect(openSessions(machine)).toHaveLength(1)
     for (const use of openSessions(machine)) machine.apply(encodeCommand({ kind: 'expire-session', ...use }))
-    expect(shop.put(key, 'c')).toMatchObject({ reply: { kind: 'done' } })
-    shop.finish(shop.router.close(1_000))
+    expect(harness.put(key, 'c')).toMatchObject({ reply: { kind: 'done' } })
+    harness.finish(harness.router.close(1_000))
     expect(openSessions(machine)).toEqual([])
   })
 })
 
 it('losing a group affects only its keys, and losing the configuration group only the locks', () => {
-  const shop = new Shop()
-  shop.cluster.down.add(0).add(2)
-  expect(shop.put(shop.keyIn(1), 'a')).toMatchObject({ reply: { kind: 'done' } })
-  expect(shop.put(shop.keyIn(2), 'a')).toMatchObject({
+  const harness = new RouterHarness()
+  harness.cluster.down.add(0).add(2)
+  expect(harness.put(harness.keyIn(1), 'a')).toMatchObject({ reply: { kind: 'done' } })
+  expect(harness.put(harness.keyIn(2), 'a')).toMatchObject({
     kind: 'failed',
     message: expect.stringMatching(/^Group 2 \(\d+ of 1,024 slots\) did not answer/) as string,
   })
-  expect(shop.finish(shop.router.query({ kind: 'lock', key: 'a' }, shop.wish()))).toMatchObject({
+  expect(harness.finish(harness.router.query({ kind: 'lock', key: 'a' }, harness.options()))).toMatchObject({
     kind: 'failed',
     code: 'no-leader',
   })
-  expect(shop.scan()).toMatchObject({
+  expect(harness.scan()).toMatchObject({
     kind: 'failed',
-    partial: { silent: [2], page: { pairs: [{ key: shop.keyIn(1) }] } },
+    partial: { silent: [2], page: { pairs: [{ key: harness.keyIn(1) }] } },
   })
 })
 
 it('a request waits for a key of an in-doubt transaction, then fails as locked with its id', () => {
-  const shop = new Shop()
-  const keys = [shop.keyIn(1), shop.keyIn(2)] as const
-  shop.meddle = (ask, send, done) => {
-    if (decodeLedgerRequest(ask.payload)?.kind === 'decide') shop.cluster.down.add(1)
+  const harness = new RouterHarness()
+  const keys = [harness.keyIn(1), harness.keyIn(2)] as const
+  harness.intercept = (request, send, done) => {
+    if (decodeLedgerRequest(request.payload)?.kind === 'decide') harness.cluster.down.add(1)
     send(done)
   }
-  const outcome = shop.finish(
-    shop.router.transact(
+  const outcome = harness.finish(
+    harness.router.transact(
       { expect: [], read: [], write: keys.map((key) => ({ kind: 'put', key, value: utf8Encode('x') })) },
-      shop.wish().untilMs,
+      harness.options().untilMs,
     ),
   )
   expect(outcome).toMatchObject({ kind: 'unknown', id: expect.any(String) as string })
-  const beganMs = shop.cluster.nowMs
-  expect(shop.put(keys[1], 'y')).toMatchObject({ code: 'locked', transaction: 'id' in outcome && outcome.id })
-  expect(shop.cluster.nowMs - beganMs).toBeGreaterThanOrEqual(10_000)
-  expect(shop.get(keys[1])).toBe('locked')
+  const beganMs = harness.cluster.nowMs
+  expect(harness.put(keys[1], 'y')).toMatchObject({ code: 'locked', transaction: 'id' in outcome && outcome.id })
+  expect(harness.cluster.nowMs - beganMs).toBeGreaterThanOrEqual(10_000)
+  expect(harness.get(keys[1])).toBe('locked')
 })
 
 it('transactions that need a lost group lock the keys of the others only once', () => {
-  const shop = new Shop()
+  const harness = new RouterHarness()
   const transfer = () =>
-    shop.finish(
-      shop.router.transact(
-        transaction({ write: [put(shop.keyIn(1), 'x'), put(shop.keyIn(2), 'x')] }),
-        shop.wish().untilMs,
+    harness.finish(
+      harness.router.transact(
+        transaction({ write: [put(harness.keyIn(1), 'x'), put(harness.keyIn(2), 'x')] }),
+        harness.options().untilMs,
       ),
     )
-  shop.cluster.down.add(2)
+  harness.cluster.down.add(2)
   expect([transfer(), transfer()]).toMatchObject(
     new Array(2).fill({ kind: 'failed', message: expect.stringContaining('Group 2 does not answer') as string }),
   )
-  expect(shop.cluster.asked.filter(({ payload }) => decodeLedgerRequest(payload)?.kind === 'prepare')).toHaveLength(1)
-  shop.cluster.down.clear()
+  expect(
+    harness.cluster.requests.filter(({ payload }) => decodeLedgerRequest(payload)?.kind === 'prepare'),
+  ).toHaveLength(1)
+  harness.cluster.down.clear()
   expect(transfer().kind).toBe('committed')
 })
 
 it('a decision is sent with the next request to its group, or alone if none follows', () => {
-  const shop = new Shop()
-  const both = transaction({ write: [put(shop.keyIn(1), 'x'), put(shop.keyIn(2), 'x')] })
+  const harness = new RouterHarness()
+  const both = transaction({ write: [put(harness.keyIn(1), 'x'), put(harness.keyIn(2), 'x')] })
   const moments = new Map<number, string[]>()
-  shop.cluster.onAsked = ({ group, payload }) => {
+  harness.cluster.onRequest = ({ group, payload }) => {
     if (group === 2)
-      moments.set(shop.cluster.nowMs, [
-        ...(moments.get(shop.cluster.nowMs) ?? []),
+      moments.set(harness.cluster.nowMs, [
+        ...(moments.get(harness.cluster.nowMs) ?? []),
         decodeLedgerRequest(payload)?.kind ?? 'read',
       ])
   }
-  const transfer = () => shop.finish(shop.router.transact(both, shop.wish().untilMs)).kind
-  expect([transfer(), transfer(), shop.get(shop.keyIn(2)), transfer()]).toEqual([
+  const transfer = () => harness.finish(harness.router.transact(both, harness.options().untilMs)).kind
+  expect([transfer(), transfer(), harness.get(harness.keyIn(2)), transfer()]).toEqual([
     'committed',
     'committed',
     'x',
     'committed',
   ])
-  shop.cluster.advance(2)
+  harness.cluster.advance(2)
   expect([...moments.values()]).toEqual([
     ['prepare'],
     ['resolve', 'prepare'],
@@ -296,84 +303,84 @@ it('a decision is sent with the next request to its group, or alone if none foll
 
 describe('read-your-writes', () => {
   it('is answered by a follower that has the write, and causal is not', () => {
-    const [shop, ann] = [new Shop(), new SessionPositions()]
-    const key = shop.keyIn(1)
-    shop.put(key, 'of ann', ann)
-    shop.stickFollower(1)
-    shop.put(key, 'of ben')
-    expect([shop.get(key, 'read-your-writes', ann), shop.get(key, 'causal', ann)]).toEqual(['of ann', 'of ben'])
+    const [harness, ann] = [new RouterHarness(), new SessionPositions()]
+    const key = harness.keyIn(1)
+    harness.put(key, 'of ann', ann)
+    harness.stallFollower(1)
+    harness.put(key, 'of ben')
+    expect([harness.get(key, 'read-your-writes', ann), harness.get(key, 'causal', ann)]).toEqual(['of ann', 'of ben'])
   })
 
   it('holds for a later process with an old table, at a follower of the former owner', () => {
-    const [shop, ann] = [new Shop(), new SessionPositions()]
-    const key = shop.keyIn(1)
-    shop.put(key, 'old', ann)
-    shop.stickFollower(1)
-    shop.move(key, 2)
-    shop.router = new Router(shop.reach)
-    shop.put(key, 'new', ann)
-    shop.meddle = (ask, send, done) => {
-      send((answer) => {
+    const [harness, ann] = [new RouterHarness(), new SessionPositions()]
+    const key = harness.keyIn(1)
+    harness.put(key, 'old', ann)
+    harness.stallFollower(1)
+    harness.move(key, 2)
+    harness.router = new Router(harness.env)
+    harness.put(key, 'new', ann)
+    harness.intercept = (request, send, done) => {
+      send((response) => {
         done(
-          ask.kind === 'look' && answer.kind === 'answered'
-            ? { ...answer, reply: encodeTable(shop.cluster.first) }
-            : answer,
+          request.kind === 'look' && response.kind === 'answered'
+            ? { ...response, reply: encodeTable(harness.cluster.first) }
+            : response,
         )
       })
     }
-    shop.router = new Router(shop.reach)
-    expect([shop.get(key, 'eventual'), shop.get(key, 'read-your-writes', ann)]).toEqual(['old', 'new'])
+    harness.router = new Router(harness.env)
+    expect([harness.get(key, 'eventual'), harness.get(key, 'read-your-writes', ann)]).toEqual(['old', 'new'])
   })
 
   it('holds for reads and scans after the slot has left and come back', () => {
-    const [shop, ann] = [new Shop(), new SessionPositions()]
-    const key = shop.keyIn(1)
-    shop.stickFollower(1)
-    shop.move(key, 2)
-    shop.put(key, 'new', ann)
-    shop.move(key, 1)
-    shop.router = new Router(shop.reach)
-    expect([shop.get(key, 'eventual'), shop.get(key, 'read-your-writes', ann)]).toEqual(['not-found', 'new'])
-    expect(keysIn(shop.scan(100, { demand: ann.demand('read-your-writes') }))).toEqual([key])
+    const [harness, ann] = [new RouterHarness(), new SessionPositions()]
+    const key = harness.keyIn(1)
+    harness.stallFollower(1)
+    harness.move(key, 2)
+    harness.put(key, 'new', ann)
+    harness.move(key, 1)
+    harness.router = new Router(harness.env)
+    expect([harness.get(key, 'eventual'), harness.get(key, 'read-your-writes', ann)]).toEqual(['not-found', 'new'])
+    expect(keysIn(harness.scan(100, { demand: ann.demand('read-your-writes') }))).toEqual([key])
   })
 })
 
 describe('a scan', () => {
   it('gives the first keys of all groups in order', () => {
-    const shop = new Shop()
-    for (const key of KEYS) shop.put(key, key)
-    expect(keysIn(shop.scan(7))).toEqual(KEYS.slice(0, 7))
-    expect([shop.scan(7), shop.scan(40)]).toMatchObject([{ reply: { more: true } }, { reply: { more: false } }])
+    const harness = new RouterHarness()
+    for (const key of KEYS) harness.put(key, key)
+    expect(keysIn(harness.scan(7))).toEqual(KEYS.slice(0, 7))
+    expect([harness.scan(7), harness.scan(40)]).toMatchObject([{ reply: { more: true } }, { reply: { more: false } }])
   })
 
   it.each([
     ['source', 1],
     ['target', 2],
   ])('has each key once if a slot moves before the %s answers', (_, late) => {
-    const shop = new Shop()
-    for (const key of KEYS) shop.put(key, key)
-    shop.meddle = (ask, send, done) => {
-      if (ask.group !== late) return send(done)
-      shop.meddle = (__, sendOn, then) => {
+    const harness = new RouterHarness()
+    for (const key of KEYS) harness.put(key, key)
+    harness.intercept = (request, send, done) => {
+      if (request.group !== late) return send(done)
+      harness.intercept = (__, sendOn, then) => {
         sendOn(then)
       }
-      shop.reach.after(10, () => {
-        shop.startMove(shop.keyIn(1), 2)
+      harness.env.after(10, () => {
+        harness.startMove(harness.keyIn(1), 2)
       })
-      shop.reach.after(900, () => {
+      harness.env.after(900, () => {
         send(done)
       })
     }
-    expect(keysIn(shop.scan())).toEqual(KEYS)
-    expect(shop.cluster.table.moves).toMatchObject([{ state: 'done' }])
+    expect(keysIn(harness.scan())).toEqual(KEYS)
+    expect(harness.cluster.table.moves).toMatchObject([{ state: 'done' }])
   })
 
   it('waits for the transactions that it finds, and not for those that come after it', () => {
-    const shop = new Shop()
-    const keys = KEYS.filter((key) => shop.cluster.groupOfKey(key) === 2)
-    const take = (request: LedgerRequest): unknown => shop.cluster.shard(2).apply(encodeLedgerRequest(request))
+    const harness = new RouterHarness()
+    const keys = KEYS.filter((key) => harness.cluster.groupOfKey(key) === 2)
+    const apply = (request: LedgerRequest): unknown => harness.cluster.shard(2).apply(encodeLedgerRequest(request))
     const prepare = (at: number): unknown =>
-      take({
+      apply({
         kind: 'prepare',
         id: `1-${at}-0`,
         groups: [1, 2],
@@ -381,14 +388,14 @@ describe('a scan', () => {
       })
     prepare(0)
     prepare(1)
-    expect(shop.scan()).toMatchObject({ code: 'locked', transaction: '1-0-0' })
+    expect(harness.scan()).toMatchObject({ code: 'locked', transaction: '1-0-0' })
     // After each request one transaction ends and another begins, so the group always holds a lock.
     let ended = 0
-    shop.cluster.onAsked = ({ group }) => {
+    harness.cluster.onRequest = ({ group }) => {
       if (group !== 2) return
-      take({ kind: 'resolve', resolutions: [{ id: `1-${ended}-0`, outcome: 'commit' }] })
+      apply({ kind: 'resolve', resolutions: [{ id: `1-${ended}-0`, outcome: 'commit' }] })
       prepare(2 + ended++)
     }
-    expect(keysIn(shop.scan())).toEqual(keys.slice(0, 2))
+    expect(keysIn(harness.scan())).toEqual(keys.slice(0, 2))
   })
 })

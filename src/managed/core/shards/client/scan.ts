@@ -9,13 +9,13 @@ import { decodeOwnedPage, encodeOwnedScan } from '../shard-queries'
 import { all, ask, pause, type Procedure, type Reach } from '../procedure'
 import { isUnfinished, slotOf, SLOTS, slotsIn } from '#core/observation/slots'
 import { ownerOf } from '../table'
-import type { Directory } from './directory'
+import type { RoutingCache } from './routing-cache'
 import { standingOf, writtenElsewhere } from './positions'
 import {
   failed,
   isFinal,
   locked,
-  NONSENSE,
+  UNEXPECTED_REPLY,
   pauseMs,
   ROUTER_LIMITS,
   type Answered,
@@ -23,12 +23,12 @@ import {
   type Routed,
   type Wish,
 } from './types'
-import { askOf, attemptOf, notHeld, type Attempt } from './writes'
+import { requestOf, attemptOf, checkHasReplica, type Attempt } from './writes'
 
 type ScanQuery = Extract<Query, { kind: 'scan' }>
 
 /** One group's response. */
-interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
+interface GroupPage extends Pick<Answered, 'kind' | 'by' | 'standing'> {
   readonly group: number
   readonly slots: readonly number[]
   readonly pairs: readonly Pair[]
@@ -43,29 +43,29 @@ interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
  */
 type Awaited = Map<string, readonly string[]>
 
-function* askGroup(
+function* scanGroup(
   query: ScanQuery,
   attempt: Attempt,
-  doubted: ReadonlySet<number>,
+  excluded: ReadonlySet<number>,
   awaited: Awaited,
-): Procedure<Part | Failed> {
+): Procedure<GroupPage | Failed> {
   const { group, withinMs, demand } = attempt
-  const asked = `${group} ${demand?.level}`
-  const answer = yield* ask(askOf(attempt, 'read', encodeOwnedScan(query, awaited.get(asked))), withinMs)
-  if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
-  const page = decodeOwnedPage(answer.reply)
+  const awaitedKey = `${group} ${demand?.level}`
+  const response = yield* ask(requestOf(attempt, 'read', encodeOwnedScan(query, awaited.get(awaitedKey))), withinMs)
+  if (response.kind !== 'answered') return response.kind === 'failed' ? response : failed('no-leader', response.message)
+  const page = decodeOwnedPage(response.reply)
   if (page?.reply.kind === 'locked') {
-    awaited.set(asked, page.awaited)
+    awaited.set(awaitedKey, page.awaited)
     return locked(page.reply.transaction)
   }
-  if (page?.reply.kind !== 'pairs') return NONSENSE
+  if (page?.reply.kind !== 'pairs') return UNEXPECTED_REPLY
   const { pairs, more } = page.reply
-  const slots = slotsIn(page.slots).filter((slot) => !doubted.has(slot))
+  const slots = slotsIn(page.slots).filter((slot) => !excluded.has(slot))
   return {
     kind: 'answered',
     group,
-    by: [answer.by],
-    standing: answer.standing,
+    by: [response.by],
+    standing: response.standing,
     slots,
     pairs,
     until: more ? (pairs.at(-1)?.key ?? query.from) : null,
@@ -73,7 +73,7 @@ function* askGroup(
 }
 
 /** Returns the pairs up to the first key after which some group has more, and that key. */
-function merged(parts: readonly Part[]): { readonly pairs: readonly Pair[]; readonly until: string | null } {
+function merged(parts: readonly GroupPage[]): { readonly pairs: readonly Pair[]; readonly until: string | null } {
   const [until = null] = parts.flatMap((part) => part.until ?? []).sort()
   const pairs = parts.flatMap((part) => {
     const slots = new Set(part.slots)
@@ -93,52 +93,56 @@ function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: bool
 /** Queries groups until every slot is covered, or the deadline passes. */
 function* gather(
   query: ScanQuery,
-  wish: Wish,
-  directory: Directory,
-  reach: Reach,
-): Procedure<{ readonly parts: readonly Part[]; readonly failure: Failed | null; readonly silent: readonly number[] }> {
+  options: Wish,
+  cache: RoutingCache,
+  env: Reach,
+): Procedure<{
+  readonly parts: readonly GroupPage[]
+  readonly failure: Failed | null
+  readonly silent: readonly number[]
+}> {
   const missing = new Set(Array.from({ length: SLOTS }, (_, slot) => slot))
-  const parts: Part[] = []
+  const parts: GroupPage[] = []
   const awaited: Awaited = new Map()
   for (let tries = 0; ; tries++) {
-    const table = yield* directory.current(wish.untilMs)
+    const table = yield* cache.current(options.untilMs)
     if ('kind' in table) return { parts, failure: table, silent: [] }
     const groups = candidates(table, missing, tries === 0)
-    const leftMs = wish.untilMs - reach.nowMs()
+    const leftMs = options.untilMs - env.nowMs()
     const withinMs = Math.min(
       backoff(ROUTER_LIMITS.tryMs, tries),
       tries === 0 ? leftMs : Math.max(leftMs, ROUTER_LIMITS.tryMs),
     )
     const isStrong =
       tries > 0 &&
-      wish.demand?.level === 'read-your-writes' &&
-      groups.some((group) => [...writtenElsewhere(wish.demand, group)].some((slot) => missing.has(slot)))
-    const answers = yield* all(
+      options.demand?.level === 'read-your-writes' &&
+      groups.some((group) => [...writtenElsewhere(options.demand, group)].some((slot) => missing.has(slot)))
+    const responses = yield* all(
       groups.map(function* (group) {
-        const doubted = isStrong ? new Set<number>() : writtenElsewhere(wish.demand, group)
+        const excluded = isStrong ? new Set<number>() : writtenElsewhere(options.demand, group)
         return (
-          notHeld(table, group, wish) ??
-          (yield* askGroup(
+          checkHasReplica(table, group, options) ??
+          (yield* scanGroup(
             query,
-            attemptOf(wish, { group, withinMs, untilMs: wish.untilMs }, isStrong),
-            doubted,
+            attemptOf(options, { group, withinMs, untilMs: options.untilMs }, isStrong),
+            excluded,
             awaited,
           ))
         )
       }),
     )
-    for (const answer of answers) {
-      const slots = answer.kind === 'answered' ? answer.slots.filter((slot) => missing.delete(slot)) : []
-      if (answer.kind === 'answered' && slots.length > 0) parts.push({ ...answer, slots })
+    for (const response of responses) {
+      const slots = response.kind === 'answered' ? response.slots.filter((slot) => missing.delete(slot)) : []
+      if (response.kind === 'answered' && slots.length > 0) parts.push({ ...response, slots })
     }
     if (missing.size === 0) return { parts, failure: null, silent: [] }
-    const failures = answers.filter((answer) => answer.kind === 'failed')
-    const final = failures.find((each) => isFinal(each, wish) && each.code !== 'no-data')
+    const failures = responses.filter((response) => response.kind === 'failed')
+    const final = failures.find((each) => isFinal(each, options) && each.code !== 'no-data')
     if (final !== undefined) return { parts, failure: final, silent: [] }
-    if (reach.nowMs() >= wish.untilMs || (failures.length > 0 && failures.every((each) => isFinal(each, wish)))) {
+    if (env.nowMs() >= options.untilMs || (failures.length > 0 && failures.every((each) => isFinal(each, options)))) {
       const lock = failures.find(({ code }) => code === 'locked')
       if (lock !== undefined) return { parts, failure: lock, silent: [] }
-      const silent = groups.filter((_, at) => answers[at]?.kind === 'failed')
+      const silent = groups.filter((_, at) => responses[at]?.kind === 'failed')
       const [why = failed('no-leader', 'The slots are being handed over.')] = failures
       const who =
         silent.length === 0
@@ -147,13 +151,13 @@ function* gather(
       return { parts, failure: failed(why.code, `${who} for ${missing.size} of 1,024 slots. ${why.message}`), silent }
     }
     yield* pause(pauseMs(tries, ROUTER_LIMITS.pauseMsMax))
-    yield* directory.refresh()
+    yield* cache.refresh()
   }
 }
 
-export function* scanAll(query: ScanQuery, wish: Wish, directory: Directory, reach: Reach): Procedure<Routed> {
+export function* scanAll(query: ScanQuery, options: Wish, cache: RoutingCache, env: Reach): Procedure<Routed> {
   for (let { from } = query; ;) {
-    const { parts, failure, silent } = yield* gather({ ...query, from }, wish, directory, reach)
+    const { parts, failure, silent } = yield* gather({ ...query, from }, options, cache, env)
     const { pairs, until } = merged(parts)
     const page = {
       kind: 'pairs',

@@ -63,7 +63,7 @@ export interface Failed {
 export type Routed = Answered | Failed | { readonly kind: 'unknown'; readonly message: string }
 
 export const failed = (code: string, message: string): Failed => ({ kind: 'failed', code, message })
-export const NONSENSE = failed('refused', 'The node gave an answer that makes no sense here.')
+export const UNEXPECTED_REPLY = failed('refused', 'The node gave an answer that makes no sense here.')
 export const locked = (transaction: string): Failed => ({
   ...failed('locked', `Transaction ${transaction} holds the key, and has no outcome yet.`),
   transaction,

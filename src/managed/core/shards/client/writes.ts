@@ -8,7 +8,7 @@ import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '.
 import { all, ask, type Answer, type Ask, type Procedure, type Reach } from '../procedure'
 import { groupOf, membersOf } from '../table'
 import { demandAt } from './positions'
-import { failed, NONSENSE, ROUTER_LIMITS, type Failed, type Routed, type Wish } from './types'
+import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed, type Routed, type Wish } from './types'
 
 /** Where one attempt goes, and how long it may take. */
 export interface Attempt extends Pick<Ask, 'group' | 'demand' | 'member'> {
@@ -24,7 +24,7 @@ interface Session {
   usedMs: number
 }
 
-const PLACE = encodeQuery({ kind: 'place' })
+const SESSION_CLOCK_QUERY = encodeQuery({ kind: 'place' })
 
 /** Adds the request's options to an attempt. `isStrong` overrides the level with `strong`. */
 export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: boolean): Attempt {
@@ -36,32 +36,32 @@ export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: 
   }
 }
 
-export function askOf({ group, demand, member }: Attempt, kind: Ask['kind'], payload: Uint8Array): Ask {
+export function requestOf({ group, demand, member }: Attempt, kind: Ask['kind'], payload: Uint8Array): Ask {
   return demand === undefined && member === undefined
     ? { group, kind, payload }
     : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
 }
 
 /** Fails a request that is pinned to a member without a replica of the group. */
-export function notHeld(table: ShardTable, group: number, { member }: Wish): Failed | null {
+export function checkHasReplica(table: ShardTable, group: number, { member }: Wish): Failed | null {
   const entry = member === undefined ? undefined : groupOf(table, group)
   if (member === undefined || entry === undefined || membersOf(entry).includes(member)) return null
   return failed('no-data', `${member} is no member of group ${group}. Its members are ${entry.members.join(', ')}.`)
 }
 
 /** Decodes the response to a request that changes no data, for which an unknown outcome is a plain failure. */
-export function harmless(answer: Answer, group: number): Exclude<Routed, { kind: 'unknown' }> {
-  if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
-  const reply = decodeReply(answer.reply)
+export function readOutcome(response: Answer, group: number): Exclude<Routed, { kind: 'unknown' }> {
+  if (response.kind !== 'answered') return response.kind === 'failed' ? response : failed('no-leader', response.message)
+  const reply = decodeReply(response.reply)
   return reply === null || reply.kind === 'malformed'
-    ? NONSENSE
-    : { kind: 'answered', reply, group, by: [answer.by], standing: answer.standing }
+    ? UNEXPECTED_REPLY
+    : { kind: 'answered', reply, group, by: [response.by], standing: response.standing }
 }
 
 /** Returns null once the session is open. */
 export function* openSessionAt(group: number, clientId: string, withinMs: number): Procedure<Failed | null> {
   for (let opens = 0, after = 0; opens < ROUTER_LIMITS.opensMax; opens++) {
-    const opened = harmless(
+    const opened = readOutcome(
       yield* ask(
         { group, kind: 'propose', payload: encodeCommand({ kind: 'open-session', clientId, after }) },
         withinMs,
@@ -77,18 +77,18 @@ export function* openSessionAt(group: number, clientId: string, withinMs: number
 }
 
 export class Writes {
-  readonly #reach: Reach
+  readonly #env: Reach
   /** The idle sessions of each group, most recently used last. */
   readonly #idle = new Map<number, Session[]>()
   #sweptMs = 0
 
-  constructor(reach: Reach) {
-    this.#reach = reach
+  constructor(env: Reach) {
+    this.#env = env
   }
 
   /** Writes in an idle session of the group, or in a new one. */
   *inSession(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
-    const session = this.#take(attempt.group) ?? (yield* this.#open(attempt))
+    const session = this.#takeIdle(attempt.group) ?? (yield* this.#open(attempt))
     if ('kind' in session) return session
     const sequence = ++session.sequence
     const outcome = yield* this.#propose(
@@ -97,21 +97,21 @@ export class Writes {
     )
     // The other idle sessions are older, so they have expired too.
     if (outcome.kind === 'failed' && outcome.code === 'session-expired') this.#idle.delete(attempt.group)
-    else this.#keep(attempt.group, session, outcome.kind === 'answered')
+    else this.#returnIdle(attempt.group, session, outcome.kind === 'answered')
     return outcome
   }
 
   /** Writes with one log entry, and leaves no session behind. */
   *once(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
     const { group, withinMs } = attempt
-    const place = harmless(yield* ask({ group, kind: 'read', payload: PLACE }, withinMs), group)
-    if (place.kind !== 'answered') return place
-    return place.reply.kind === 'number'
+    const clock = readOutcome(yield* ask({ group, kind: 'read', payload: SESSION_CLOCK_QUERY }, withinMs), group)
+    if (clock.kind !== 'answered') return clock
+    return clock.reply.kind === 'number'
       ? yield* this.#propose(
-          encodeCommand({ kind: 'once', clientId: this.#newId(), after: place.reply.value, operation }),
+          encodeCommand({ kind: 'once', clientId: this.#newId(), after: clock.reply.value, operation }),
           attempt,
         )
-      : NONSENSE
+      : UNEXPECTED_REPLY
   }
 
   /** Ends the idle sessions. Those of a group that does not answer expire by themselves. */
@@ -126,27 +126,27 @@ export class Writes {
   }
 
   *#propose(payload: Uint8Array, attempt: Attempt): Procedure<Routed> {
-    const request = askOf(attempt, 'propose', payload)
+    const request = requestOf(attempt, 'propose', payload)
     const first = yield* ask(request, attempt.withinMs)
-    const leftMs = attempt.untilMs - this.#reach.nowMs()
-    const answer = first.kind === 'unknown' && leftMs > 0 ? yield* ask(request, leftMs) : first
-    if (answer.kind !== 'answered') return first.kind === 'unknown' ? first : answer
-    const outcome = harmless(answer, attempt.group)
+    const leftMs = attempt.untilMs - this.#env.nowMs()
+    const response = first.kind === 'unknown' && leftMs > 0 ? yield* ask(request, leftMs) : first
+    if (response.kind !== 'answered') return first.kind === 'unknown' ? first : response
+    const outcome = readOutcome(response, attempt.group)
     const kind = outcome.kind === 'answered' ? outcome.reply.kind : null
     if (kind === 'already-answered') return { kind: 'unknown', message: 'The answer was given up before it came.' }
     if (kind !== 'session-expired' && kind !== 'too-many-outstanding') return outcome
-    return first.kind === 'unknown' || answer.repeated
+    return first.kind === 'unknown' || response.repeated
       ? { kind: 'unknown', message: 'The session expired before the answer came.' }
       : failed('session-expired', 'The session has expired.')
   }
 
   *#open({ group, withinMs }: Attempt): Procedure<Session | Failed> {
     const clientId = this.#newId()
-    return (yield* openSessionAt(group, clientId, withinMs)) ?? { clientId, sequence: 0, usedMs: this.#reach.nowMs() }
+    return (yield* openSessionAt(group, clientId, withinMs)) ?? { clientId, sequence: 0, usedMs: this.#env.nowMs() }
   }
 
-  #take(group: number): Session | undefined {
-    const nowMs = this.#reach.nowMs()
+  #takeIdle(group: number): Session | undefined {
+    const nowMs = this.#env.nowMs()
     const isFresh = ({ usedMs }: Session): boolean => nowMs - usedMs < ROUTER_LIMITS.sessionIdleMsMax
     if (nowMs - this.#sweptMs > ROUTER_LIMITS.tryMs) {
       this.#sweptMs = nowMs
@@ -158,8 +158,8 @@ export class Writes {
     return this.#idle.get(group)?.pop()
   }
 
-  #keep(group: number, session: Session, wasUsed: boolean): void {
-    if (wasUsed) session.usedMs = this.#reach.nowMs()
+  #returnIdle(group: number, session: Session, wasUsed: boolean): void {
+    if (wasUsed) session.usedMs = this.#env.nowMs()
     const sessions = this.#idle.get(group)
     if (sessions === undefined) this.#idle.set(group, [session])
     else sessions.push(session)
@@ -167,7 +167,7 @@ export class Writes {
 
   #newId(): string {
     const half = (): string =>
-      this.#reach.random
+      this.#env.random
         .integer(0, 2 ** 32)
         .toString(16)
         .padStart(8, '0')

@@ -18,41 +18,41 @@ import {
 } from './steps'
 
 /** Long enough for an election. */
-const ANSWER_WITHIN_MS = 2_000
+const CALL_TIMEOUT_MS = 2_000
 
 export type Route = Pick<Move, 'id' | 'slots' | 'from' | 'to'>
 
-export class Calls {
-  readonly #onAnswer: (group: number, isSilent: boolean) => void
+export class MoveCalls {
+  readonly #onResponse: (group: number, isSilent: boolean) => void
 
-  constructor(onAnswer: (group: number, isSilent: boolean) => void = () => undefined) {
-    this.#onAnswer = onAnswer
+  constructor(onResponse: (group: number, isSilent: boolean) => void = () => undefined) {
+    this.#onResponse = onResponse
   }
 
-  *#ask(group: number, kind: Ask['kind'], payload: Uint8Array): Procedure<Uint8Array | null> {
-    const answer = yield* ask({ group, kind, payload }, ANSWER_WITHIN_MS)
-    this.#onAnswer(group, answer.kind !== 'answered')
-    return answer.kind === 'answered' ? answer.reply : null
+  *#call(group: number, kind: Ask['kind'], payload: Uint8Array): Procedure<Uint8Array | null> {
+    const response = yield* ask({ group, kind, payload }, CALL_TIMEOUT_MS)
+    this.#onResponse(group, response.kind !== 'answered')
+    return response.kind === 'answered' ? response.reply : null
   }
 
   /** The caller learns the outcome from the table. */
   *change(change: TableChange): Procedure<void> {
-    yield* this.#ask(CONFIGURATION_GROUP, 'propose', encodeTableChange(change))
+    yield* this.#call(CONFIGURATION_GROUP, 'propose', encodeTableChange(change))
   }
 
   *step(group: number, step: Step): Procedure<ShardStatus | null> {
-    const reply = yield* this.#ask(group, 'propose', encodeStep(step))
+    const reply = yield* this.#call(group, 'propose', encodeStep(step))
     return reply && decodeStatus(reply)
   }
 
   *status(group: number): Procedure<ShardStatus | null> {
-    const reply = yield* this.#ask(group, 'read', STATUS_QUERY)
+    const reply = yield* this.#call(group, 'read', STATUS_QUERY)
     return reply && decodeStatus(reply)
   }
 
   /** Also returns null if the group is not the source of that move. */
   *page(group: number, request: PageRequest): Procedure<Page | null> {
-    const reply = yield* this.#ask(group, 'read', encodePageRequest(request))
+    const reply = yield* this.#call(group, 'read', encodePageRequest(request))
     return reply && decodePage(reply)
   }
 
@@ -66,7 +66,7 @@ export class Calls {
   }
 
   /** Makes the group delete, in batches, the entries of slots that it does not own. */
-  *forget(group: number, known: ShardStatus | null): Procedure<ShardStatus | null> {
+  *deleteLeftovers(group: number, known: ShardStatus | null): Procedure<ShardStatus | null> {
     let status = known
     while (status?.hasLeftovers === true) status = yield* this.step(group, { kind: 'forget' })
     return status
@@ -83,11 +83,11 @@ export class Calls {
    * Rolls a move back. The target must refuse the slots before the source thaws, or both could own them. Returns
    * `arrived` if the target owns them already, `taken-back` after a rollback, and null if undecided.
    */
-  *takeBack({ id, slots, from, to }: Route): Procedure<'arrived' | 'taken-back' | null> {
+  *rollBack({ id, slots, from, to }: Route): Procedure<'arrived' | 'taken-back' | null> {
     const target = yield* this.step(to, { kind: 'refuse', id })
     if (target && covers(target.slots, slots)) return 'arrived'
     const source = yield* this.step(from, { kind: 'thaw', id, isRefused: target !== null })
-    yield* this.forget(to, target)
+    yield* this.deleteLeftovers(to, target)
     // An unreachable target cannot own slots that the source never froze, and now never will.
     return target !== null || (source !== null && covers(source.slots, slots)) ? 'taken-back' : null
   }

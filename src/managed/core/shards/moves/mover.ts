@@ -5,11 +5,11 @@
  */
 import type { Move, MoveFailure, MoveProgress, ShardTable } from '#core/observation'
 import { nextBackoff } from '#core/base'
-import { all, currentReach, pause, type Procedure } from '../procedure'
+import { all, currentEnvironment, pause, type Procedure } from '../procedure'
 import { covers } from '#core/observation/slots'
 import { groupOf } from '../table'
-import { Calls } from './calls'
-import { bytesOf, Chase, PACE_LIMITS, PageSize } from './pace'
+import { MoveCalls } from './calls'
+import { bytesOf, CatchUp, PACE_LIMITS, PageSize } from './pace'
 import type { MoveStatus, Page, ShardStatus } from './steps'
 
 export const MOVE_LIMITS = {
@@ -39,28 +39,28 @@ export interface MoveHost {
  * `arrived`: the target owns the slots. Null: a group did not respond or the table changed, so the attempt restarts.
  * Methods that also return `open` mean that the move can proceed.
  */
-type Ending = 'arrived' | MoveFailure | null
+type MoveResult = 'arrived' | MoveFailure | null
 
 function* now(): Procedure<number> {
-  return (yield* currentReach()).nowMs()
+  return (yield* currentEnvironment()).nowMs()
 }
 
 export class Mover {
   readonly move: Move
   readonly #host: MoveHost
   readonly #limits: MoveLimits
-  readonly #calls = new Calls((group, isSilent) => {
-    this.#heard(group, isSilent)
+  readonly #calls = new MoveCalls((group, isSilent) => {
+    this.#recordResponse(group, isSilent)
   })
   readonly #silent = new Set<number>()
   #progress: MoveProgress
   #holder: string | null = null
   /** The target's last reported status of the move. */
-  #copy: MoveStatus | null = null
+  #targetStatus: MoveStatus | null = null
   #isFrozen = false
   readonly #size: PageSize
   /** Retained across attempts, because some calls time out under heavy writes. */
-  #chase: Chase
+  #catchUpState: CatchUp
   #uncheckedBytes = 0
 
   constructor(host: MoveHost, move: Move) {
@@ -68,7 +68,7 @@ export class Mover {
     this.#host = host
     this.#limits = { ...MOVE_LIMITS, ...host.limits }
     this.#size = new PageSize(this.#limits)
-    this.#chase = new Chase(this.#limits)
+    this.#catchUpState = new CatchUp(this.#limits)
     this.#progress = { id: move.id, copiedBytes: 0, totalBytes: 0, waitsFor: null }
   }
 
@@ -76,7 +76,7 @@ export class Mover {
     return this.#host.table().moves.find(({ id }) => id === this.move.id)?.state
   }
 
-  #heard(group: number, isSilent: boolean): void {
+  #recordResponse(group: number, isSilent: boolean): void {
     if (isSilent) this.#silent.add(group)
     else this.#silent.delete(group)
     this.#report()
@@ -107,17 +107,19 @@ export class Mover {
       case 'waiting':
         return { state: 'moving' }
       case 'moving': {
-        const ending =
-          (yield* this.#carryOver()) ??
+        const result =
+          (yield* this.#transfer()) ??
           (this.#silent.has(to) && !(yield* this.#host.hasSpace(to, 0)) ? 'no-space' : null)
-        return ending && (ending === 'arrived' ? { state: 'ending' } : { state: 'taking-back', failure: ending })
+        return result && (result === 'arrived' ? { state: 'ending' } : { state: 'taking-back', failure: result })
       }
       case 'ending':
         return (
-          (yield* this.#calls.forget(from, yield* this.#calls.settle(from, this.#host.table()))) && { state: 'done' }
+          (yield* this.#calls.deleteLeftovers(from, yield* this.#calls.settle(from, this.#host.table()))) && {
+            state: 'done',
+          }
         )
       case 'taking-back': {
-        const outcome = yield* this.#calls.takeBack(this.move)
+        const outcome = yield* this.#calls.rollBack(this.move)
         return outcome && { state: outcome === 'arrived' ? 'ending' : 'taken-back' }
       }
       default:
@@ -125,7 +127,7 @@ export class Mover {
     }
   }
 
-  *#carryOver(): Procedure<Ending> {
+  *#transfer(): Procedure<MoveResult> {
     const { id, slots, from, to } = this.move
     const table = this.#host.table()
     const [target, source] = yield* all([this.#calls.settle(to, table), this.#calls.settle(from, table)])
@@ -137,7 +139,7 @@ export class Mover {
       (yield* this.#calls.reportIfAhead(from, source, table))
     )
       return null
-    if (!(yield* this.#calls.forget(to, target))) return null
+    if (!(yield* this.#calls.deleteLeftovers(to, target))) return null
 
     const ended = yield* this.#receive()
     if (ended !== 'open') return ended
@@ -154,7 +156,7 @@ export class Mover {
   }
 
   /** The step changes nothing when it is repeated, so it also measures how long a commit takes. */
-  *#receive(): Procedure<Ending | 'open'> {
+  *#receive(): Procedure<MoveResult | 'open'> {
     const { id, slots, from, to } = this.move
     if (this.#state !== 'moving') return null
     const begunAtMs = yield* now()
@@ -169,20 +171,20 @@ export class Mover {
     return this.#readTarget(status)
   }
 
-  #readTarget(status: ShardStatus | null): Ending | 'open' {
+  #readTarget(status: ShardStatus | null): MoveResult | 'open' {
     if (status === null) return null
     if (covers(status.slots, this.move.slots)) return 'arrived'
     if (status.move?.id !== this.move.id) return 'group-lost'
-    this.#copy = status.move
+    this.#targetStatus = status.move
     this.#report({ copiedBytes: status.move.bytes })
     return status.move.phase === 'differs' ? 'differs' : 'open'
   }
 
-  #readSource(status: ShardStatus | null): Ending | 'open' {
+  #readSource(status: ShardStatus | null): MoveResult | 'open' {
     if (status === null) return null
     if (status.move?.id !== this.move.id) return 'group-lost'
     this.#isFrozen = status.move.phase === 'frozen'
-    this.#chase.heard(status.move.notedBytes)
+    this.#catchUpState.setBaseline(status.move.dirtyBytes)
     this.#report({ totalBytes: status.move.bytes })
     return status.move.phase === 'overrun' ? 'too-fast' : 'open'
   }
@@ -195,11 +197,11 @@ export class Mover {
     )
   }
 
-  *#check(): Procedure<Ending | 'open'> {
+  *#check(): Procedure<MoveResult | 'open'> {
     const status = yield* this.#calls.status(this.move.from)
     const source = this.#readSource(status)
     if (source !== 'open') return source
-    this.#chase.check(status?.move?.notedBytes ?? 0)
+    this.#catchUpState.check(status?.move?.dirtyBytes ?? 0)
     return (yield* this.#hasSpace()) ? 'open' : 'no-space'
   }
 
@@ -207,7 +209,7 @@ export class Mover {
    * Catches up and freezes the source. While a prepared transaction holds keys, the slots are only closed to new
    * transactions. One that outlasts that period is in doubt: the slots reopen until it ends, and copying continues.
    */
-  *#copyAndFreeze(): Procedure<Ending> {
+  *#copyAndFreeze(): Procedure<MoveResult> {
     const { id, from } = this.move
     let closedMs = this.#limits.closedMsMin
     let closedAtMs: number | null = null
@@ -237,31 +239,31 @@ export class Mover {
   }
 
   /** Copies until few changes are left. */
-  *#catchUp(): Procedure<Ending | 'open'> {
-    while (this.#isFrozen || !this.#chase.isLost) {
+  *#catchUp(): Procedure<MoveResult | 'open'> {
+    while (this.#isFrozen || !this.#catchUpState.hasFailed) {
       const page = yield* this.#copyPage()
       if (page === null || typeof page === 'string') return page
       if (page.isLast) this.#isFrozen = page.total !== null
-      if (this.#isFrozen || !this.#chase.copied(page, this.#size.bytes)) continue
-      this.#chase = new Chase(this.#limits)
+      if (this.#isFrozen || !this.#catchUpState.copied(page, this.#size.bytes)) continue
+      this.#catchUpState = new CatchUp(this.#limits)
       return 'open'
     }
     return 'too-fast'
   }
 
-  *#copyPage(): Procedure<Page | Ending> {
+  *#copyPage(): Procedure<Page | MoveResult> {
     const { id, from, to } = this.move
-    const [copy, size] = [this.#copy, this.#size]
+    const [copy, size] = [this.#targetStatus, this.#size]
     if (this.#state !== 'moving' || copy === null) return null
     const checked = this.#uncheckedBytes >= this.#limits.spaceCheckBytes ? yield* this.#check() : 'open'
     if (checked !== 'open') return checked
     const page = yield* this.#calls.page(from, {
       id,
       cursor: copy.cursor,
-      bytesMax: this.#isFrozen || this.#chase.isFallingBehind ? size.urgentBytes : size.bytes,
+      bytesMax: this.#isFrozen || this.#catchUpState.isFallingBehind ? size.urgentBytes : size.bytes,
     })
     if (page === null) {
-      size.unanswered()
+      size.timedOut()
       return null
     }
     // The source has lost changes that the target has: a forced recovery reset it to an older state.
@@ -270,7 +272,7 @@ export class Mover {
     const sentAtMs = yield* now()
     const loaded = this.#readTarget(yield* this.#calls.step(to, { kind: 'load', id, page }))
     const tookMs = (yield* now()) - sentAtMs
-    if (loaded === null) size.unanswered()
+    if (loaded === null) size.timedOut()
     if (loaded !== 'open') return loaded
     this.#uncheckedBytes += bytesOf(page)
     const measured = !this.#isFrozen && size.isSuspect(tookMs) ? yield* this.#receive() : 'open'

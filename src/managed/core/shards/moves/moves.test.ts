@@ -5,23 +5,28 @@ import { MemoryCluster, NODES } from '../cluster.fixture'
 import { decodeOwnedPage, decodeSizes, encodeOwnedScan, SIZES_QUERY } from '../shard-queries'
 import { decodeLedgerReply, encodeLedgerRequest, type LedgerRequest } from '../transactions/requests'
 import { decodeStep, encodeStep } from './steps'
-import { SMALL, stepOf, Story } from './story.fixture'
-import { needsTending, tendShard } from './tending'
+import { SMALL, stepOf, MoveScenario } from './scenario.fixture'
+import { needsTending, tendShard } from './reconcile'
 
 const value = utf8Encode('v')
-const tend = (story: Story, group: number): readonly unknown[] =>
-  story.start(tendShard(story.shard(group), () => story.table))
+const reconcile = (scenario: MoveScenario, group: number): readonly unknown[] =>
+  scenario.start(tendShard(scenario.shard(group), () => scenario.table))
 
-const tell = (story: Story, request: LedgerRequest): unknown =>
-  decodeLedgerReply(story.shard(1).apply(encodeLedgerRequest(request)))
-const commit = (story: Story, id: string): unknown => tell(story, { kind: 'decide', id, outcome: 'commit' })
+const applyAtSource = (scenario: MoveScenario, request: LedgerRequest): unknown =>
+  decodeLedgerReply(scenario.shard(1).apply(encodeLedgerRequest(request)))
+const commit = (scenario: MoveScenario, id: string): unknown =>
+  applyAtSource(scenario, { kind: 'decide', id, outcome: 'commit' })
 
 /** Tries to prepare a transaction on the key at the source, and returns its id. */
-function prepare(story: Story, key: string, nonce: number): string {
-  const { id } = tell(story, { kind: 'begin', key: story.keys[4] ?? '', groups: [1, 2], nonce, floor: 0 }) as {
-    id: string
-  }
-  tell(story, {
+function prepare(scenario: MoveScenario, key: string, nonce: number): string {
+  const { id } = applyAtSource(scenario, {
+    kind: 'begin',
+    key: scenario.keys[4] ?? '',
+    groups: [1, 2],
+    nonce,
+    floor: 0,
+  }) as { id: string }
+  applyAtSource(scenario, {
     kind: 'prepare',
     id,
     groups: [1, 2],
@@ -52,208 +57,212 @@ describe('a move', () => {
   it.each(['goes on', 'is cancelled'])('%s after its leader dies at any step, and no late step does harm', (fate) => {
     const outcomes = new Set<string | undefined>()
     for (let steps = 1, hasEnded = false; !hasEnded; steps++) {
-      const story = new Story(steps % 4)
-      story.onAsked = () => {
-        story.writeAny()
+      const scenario = new MoveScenario(steps % 4)
+      scenario.onRequest = () => {
+        scenario.writeAny()
       }
-      hasEnded = story.runWhile(() => story.asked.length < steps)
-      story.restart()
-      if (fate === 'is cancelled') story.change({ kind: 'cancel', after: 1 })
+      hasEnded = scenario.runWhile(() => scenario.requests.length < steps)
+      scenario.restart()
+      if (fate === 'is cancelled') scenario.change({ kind: 'cancel', after: 1 })
       const random = seededRandom(steps)
-      story.onAsked = () => {
-        story.answer(story.asked[random.integer(0, story.asked.length)] ?? expect.fail())
-        story.writeAny()
+      scenario.onRequest = () => {
+        scenario.execute(scenario.requests[random.integer(0, scenario.requests.length)] ?? expect.fail())
+        scenario.writeAny()
       }
-      story.finish(story.plan(SMALL))
-      for (const ask of story.asked) story.answer(ask)
-      story.expectSound()
-      outcomes.add(story.outcome)
+      scenario.finish(scenario.plan(SMALL))
+      for (const request of scenario.requests) scenario.execute(request)
+      scenario.expectConsistent()
+      outcomes.add(scenario.outcome)
     }
     expect([...outcomes]).toEqual(fate === 'goes on' ? ['done'] : ['cancelled', 'done'])
   })
 
   it('is not confused by a second leader that still runs it', () => {
     for (let delayMs = 0; delayMs < 60; delayMs += 5) {
-      const story = new Story(delayMs)
-      story.onAsked = () => {
-        story.writeAny()
+      const scenario = new MoveScenario(delayMs)
+      scenario.onRequest = () => {
+        scenario.writeAny()
       }
-      story.start(story.plan(SMALL))
-      story.advance(delayMs)
-      story.start(story.plan({ ...SMALL, pageBytesMin: 37 }))
-      story.advance(10_000)
-      story.expectSound()
-      expect(story.outcome).toBe('done')
+      scenario.start(scenario.plan(SMALL))
+      scenario.advance(delayMs)
+      scenario.start(scenario.plan({ ...SMALL, pageBytesMin: 37 }))
+      scenario.advance(10_000)
+      scenario.expectConsistent()
+      expect(scenario.outcome).toBe('done')
     }
   })
 
   it('copies the largest value and a long queue in commands that fit the log', () => {
-    const story = new Story()
-    story.write({ kind: 'put', key: story.key, value: new Uint8Array(256 * 1024).fill(7) })
-    for (let count = 0; count < 2_100; count++) story.operate(1, { kind: 'enqueue', key: `{${story.key}}queue`, value })
-    story.finish(story.plan())
-    expect([story.outcome, story.query(2, { kind: 'length', key: `{${story.key}}queue` })]).toEqual([
+    const scenario = new MoveScenario()
+    scenario.write({ kind: 'put', key: scenario.key, value: new Uint8Array(256 * 1024).fill(7) })
+    for (let count = 0; count < 2_100; count++)
+      scenario.operate(1, { kind: 'enqueue', key: `{${scenario.key}}queue`, value })
+    scenario.finish(scenario.plan())
+    expect([scenario.outcome, scenario.query(2, { kind: 'length', key: `{${scenario.key}}queue` })]).toEqual([
       'done',
       { kind: 'number', value: 2_100 },
     ])
-    expect(Math.max(...story.asked.map(({ payload }) => payload.length))).toBeLessThan(256 * 1024)
-    expect(story.asked.filter((ask) => stepOf(ask) === 'forget')).toHaveLength(9)
+    expect(Math.max(...scenario.requests.map(({ payload }) => payload.length))).toBeLessThan(256 * 1024)
+    expect(scenario.requests.filter((request) => stepOf(request) === 'forget')).toHaveLength(9)
   })
 
   it('copies a queue that grows while another queue of its slot is being copied', () => {
-    const story = new Story()
-    const [long, short] = [`{${story.key}}long`, `{${story.key}}short`]
+    const scenario = new MoveScenario()
+    const [long, short] = [`{${scenario.key}}long`, `{${scenario.key}}short`]
     const enqueue = (key: string, count: number): void => {
-      for (let each = 0; each < count; each++) story.operate(1, { kind: 'enqueue', key, value })
+      for (let each = 0; each < count; each++) scenario.operate(1, { kind: 'enqueue', key, value })
     }
     enqueue(short, 1)
     enqueue(long, 40)
-    story.runWhile(() => story.shard(2).objects.queues.length(long) < 10)
+    scenario.runWhile(() => scenario.shard(2).objects.queues.length(long) < 10)
     enqueue(short, 40)
-    story.finish(story.plan(SMALL))
-    expect([story.outcome, story.query(2, { kind: 'length', key: short })]).toEqual([
+    scenario.finish(scenario.plan(SMALL))
+    expect([scenario.outcome, scenario.query(2, { kind: 'length', key: short })]).toEqual([
       'done',
       { kind: 'number', value: 41 },
     ])
   })
 
   it('lets the source reply to a retry of what it applied, and caches `moved` like any other reply', () => {
-    const story = new Story()
+    const scenario = new MoveScenario()
     const clientId = '00000000000000aa'
-    const operation: Operation = { kind: 'add', key: `{${story.key}}n`, delta: 1 }
+    const operation: Operation = { kind: 'add', key: `{${scenario.key}}n`, delta: 1 }
     const send = (sequence: number): unknown =>
       decodeReply(
-        story.shard(1).apply(encodeCommand({ kind: 'operate', clientId, sequence, lowestOutstanding: 1, operation })),
+        scenario
+          .shard(1)
+          .apply(encodeCommand({ kind: 'operate', clientId, sequence, lowestOutstanding: 1, operation })),
       )
-    story.shard(1).apply(encodeCommand({ kind: 'open-session', clientId, after: 0 }))
-    const answers = [
+    scenario.shard(1).apply(encodeCommand({ kind: 'open-session', clientId, after: 0 }))
+    const responses = [
       { kind: 'number', value: 1 },
       { kind: 'moved', group: 2, version: 1 },
     ]
     send(1)
-    story.finish(story.plan())
-    expect([send(1), send(2)]).toEqual(answers)
-    story.change({ kind: 'undo', after: 1, nodes: NODES })
-    story.finish(story.plan())
-    expect([send(1), send(2), send(3)]).toEqual([...answers, { kind: 'number', value: 2 }])
+    scenario.finish(scenario.plan())
+    expect([send(1), send(2)]).toEqual(responses)
+    scenario.change({ kind: 'undo', after: 1, nodes: NODES })
+    scenario.finish(scenario.plan())
+    expect([send(1), send(2), send(3)]).toEqual([...responses, { kind: 'number', value: 2 }])
   })
 
   it('serves no key of frozen slots, and each group redirects', () => {
-    const story = new Story()
-    for (const key of story.keys) story.write({ kind: 'put', key, value })
-    story.runUntil('freeze')
+    const scenario = new MoveScenario()
+    for (const key of scenario.keys) scenario.write({ kind: 'put', key, value })
+    scenario.runUntil('freeze')
     const scan = (group: number): unknown =>
-      decodeOwnedPage(story.shard(group).query(encodeOwnedScan({ kind: 'list', from: '', limit: 10 })))?.reply
-    expect([scan(1), scan(2)]).toMatchObject([{ pairs: [{ key: story.keys[4] }] }, { pairs: [] }])
-    expect([0, 1, 2].map((group) => story.query(group, { kind: 'get', key: story.key }))).toMatchObject(
+      decodeOwnedPage(scenario.shard(group).query(encodeOwnedScan({ kind: 'list', from: '', limit: 10 })))?.reply
+    expect([scan(1), scan(2)]).toMatchObject([{ pairs: [{ key: scenario.keys[4] }] }, { pairs: [] }])
+    expect([0, 1, 2].map((group) => scenario.query(group, { kind: 'get', key: scenario.key }))).toMatchObject(
       [1, 2, 1].map((group) => ({ kind: 'moved', group })),
     )
-    expect([1, 0].map((group) => story.query(group, { kind: 'lock', key: story.key }))).toMatchObject([
+    expect([1, 0].map((group) => scenario.query(group, { kind: 'lock', key: scenario.key }))).toMatchObject([
       { kind: 'moved', group: 0 },
       { kind: 'lock' },
     ])
   })
 
   it('waits for an in-doubt transaction and reports it, while other transactions may run', () => {
-    const story = new Story()
-    const key = `{${story.key}}held`
-    const id = prepare(story, key, 1)
-    story.start(story.plan())
-    story.advance(5_000)
-    expect([story.progress?.waitsFor, story.query(1, { kind: 'get', key })]).toEqual([
+    const scenario = new MoveScenario()
+    const key = `{${scenario.key}}held`
+    const id = prepare(scenario, key, 1)
+    scenario.start(scenario.plan())
+    scenario.advance(5_000)
+    expect([scenario.progress?.waitsFor, scenario.query(1, { kind: 'get', key })]).toEqual([
       { transaction: id },
       { kind: 'locked', transaction: id },
     ])
-    const second = prepare(story, `${key}2`, 2)
-    for (const each of [id, second]) commit(story, each)
-    story.advance(5_000)
-    expect([story.outcome, ...[key, `${key}2`].map((each) => story.query(2, { kind: 'get', key: each }).kind)]).toEqual(
-      ['done', 'value', 'value'],
-    )
+    const second = prepare(scenario, `${key}2`, 2)
+    for (const each of [id, second]) commit(scenario, each)
+    scenario.advance(5_000)
+    expect([
+      scenario.outcome,
+      ...[key, `${key}2`].map((each) => scenario.query(2, { kind: 'get', key: each }).kind),
+    ]).toEqual(['done', 'value', 'value'])
   })
 
   it.each([30, 250])('is not starved by continuously overlapping transactions of %i ms', (ms) => {
-    const story = new Story()
-    const ended = story.start(story.plan())
+    const scenario = new MoveScenario()
+    const ended = scenario.start(scenario.plan())
     for (let nonce = 1; nonce < 200 && ended.length === 0; nonce++) {
-      const id = prepare(story, `{${story.key}}${nonce}`, nonce)
-      story.reach.after(ms, () => commit(story, id))
-      story.advance(ms / 3)
+      const id = prepare(scenario, `{${scenario.key}}${nonce}`, nonce)
+      scenario.env.after(ms, () => commit(scenario, id))
+      scenario.advance(ms / 3)
     }
-    expect(story.outcome).toBe('done')
+    expect(scenario.outcome).toBe('done')
   })
 
   it('handles corrupted steps without throwing, and its state can still be saved', () => {
-    const whole = new Story()
+    const whole = new MoveScenario()
     whole.finish(whole.plan(SMALL))
     const random = seededRandom(7)
     for (let round = 0; round < 20; round++) {
-      const story = new Story()
-      for (const ask of whole.asked) {
-        const payload = ask.payload.slice()
+      const scenario = new MoveScenario()
+      for (const request of whole.requests) {
+        const payload = request.payload.slice()
         payload[random.integer(0, payload.length)] = random.integer(0, 256)
-        story.answer({ ...ask, payload })
-        story.answer(ask)
+        scenario.execute({ ...request, payload })
+        scenario.execute(request)
       }
-      story.restart()
+      scenario.restart()
     }
   })
 })
 
 describe('a move is rolled back', () => {
   it('if the target has no space, and can be continued later', () => {
-    const story = new Story()
-    story.full.add(2)
-    story.finish(story.plan())
-    story.expectSound()
-    expect(story.outcome).toBe('no-space')
-    story.full.clear()
-    story.change({ kind: 'continue', after: 1 })
-    story.finish(story.plan())
-    story.expectSound()
-    expect(story.outcome).toBe('done')
+    const scenario = new MoveScenario()
+    scenario.full.add(2)
+    scenario.finish(scenario.plan())
+    scenario.expectConsistent()
+    expect(scenario.outcome).toBe('no-space')
+    scenario.full.clear()
+    scenario.change({ kind: 'continue', after: 1 })
+    scenario.finish(scenario.plan())
+    scenario.expectConsistent()
+    expect(scenario.outcome).toBe('done')
   })
 
   it('if keys change faster than they are copied', () => {
-    const story = new Story()
+    const scenario = new MoveScenario()
     let count = 0
-    story.onAsked = () => {
+    scenario.onRequest = () => {
       for (let each = 0; each < 3; each++)
-        story.operate(1, {
+        scenario.operate(1, {
           kind: 'put',
-          key: `{${story.key}}${count++ % 20}`,
+          key: `{${scenario.key}}${count++ % 20}`,
           value: utf8Encode(`${count}`.repeat(20)),
         })
     }
-    story.finish(story.plan(SMALL))
-    story.expectSound()
-    expect(story.outcome).toBe('too-fast')
+    scenario.finish(scenario.plan(SMALL))
+    scenario.expectConsistent()
+    expect(scenario.outcome).toBe('too-fast')
   })
 
   it.each([
     [4, 'too-fast'],
     [1, 'done'],
   ])('if a queue grows faster than it is copied (%i jobs a page: %s)', (jobs, outcome) => {
-    const story = new Story()
+    const scenario = new MoveScenario()
     const enqueue = (count: number): void => {
       for (let each = 0; each < count; each++)
-        story.write({ kind: 'enqueue', key: story.key, value: utf8Encode('job'.repeat(30)) })
+        scenario.write({ kind: 'enqueue', key: scenario.key, value: utf8Encode('job'.repeat(30)) })
     }
     enqueue(100)
-    story.onAsked = (ask) => {
-      if (stepOf(ask) === 'load' && story.asked.length < 400) enqueue(jobs)
+    scenario.onRequest = (request) => {
+      if (stepOf(request) === 'load' && scenario.requests.length < 400) enqueue(jobs)
     }
-    story.finish(story.plan({ pageBytesMin: 500, pageBytesMax: 500, spaceCheckBytes: 500 }))
-    story.expectSound()
-    expect(story.outcome).toBe(outcome)
+    scenario.finish(scenario.plan({ pageBytesMin: 500, pageBytesMax: 500, spaceCheckBytes: 500 }))
+    scenario.expectConsistent()
+    expect(scenario.outcome).toBe(outcome)
   })
 
   it('if the copy differs from its source', () => {
-    const story = new Story()
-    story.runUntil('freeze')
-    const step = decodeStep(story.asked.findLast((ask) => stepOf(ask) === 'load')?.payload ?? value)
+    const scenario = new MoveScenario()
+    scenario.runUntil('freeze')
+    const step = decodeStep(scenario.requests.findLast((request) => stepOf(request) === 'load')?.payload ?? value)
     if (step?.kind !== 'load') expect.fail()
-    story
+    scenario
       .shard(2)
       .apply(
         encodeStep({
@@ -262,98 +271,98 @@ describe('a move is rolled back', () => {
             ...step.page,
             from: step.page.to,
             isContinued: false,
-            entries: [{ name: `p{${story.key}}stray`, value }],
+            entries: [{ name: `p{${scenario.key}}stray`, value }],
           },
         }),
       )
-    story.finish(story.plan())
-    story.expectSound()
-    expect(story.outcome).toBe('differs')
+    scenario.finish(scenario.plan())
+    scenario.expectConsistent()
+    expect(scenario.outcome).toBe('differs')
   })
 
   it.each([
     ['load', [1]],
     ['freeze', []],
   ])('with an unreachable target after `%s`: a frozen source must wait for it', (step, owners) => {
-    const story = new Story()
-    story.runUntil(step)
-    story.down.add(2)
-    story.start(story.plan())
-    story.advance(5_000)
-    expect(story.progress?.waitsFor).toEqual({ group: 2 })
-    story.change({ kind: 'cancel', after: 1 })
-    story.advance(10_000)
-    expect([story.owners(), story.table.moves[0]?.state]).toEqual([
+    const scenario = new MoveScenario()
+    scenario.runUntil(step)
+    scenario.down.add(2)
+    scenario.start(scenario.plan())
+    scenario.advance(5_000)
+    expect(scenario.progress?.waitsFor).toEqual({ group: 2 })
+    scenario.change({ kind: 'cancel', after: 1 })
+    scenario.advance(10_000)
+    expect([scenario.owners(), scenario.table.moves[0]?.state]).toEqual([
       owners,
       step === 'load' ? 'taken-back' : 'taking-back',
     ])
-    story.down.clear()
-    tend(story, 2)
-    story.advance(10_000)
-    story.expectSound()
+    scenario.down.clear()
+    reconcile(scenario, 2)
+    scenario.advance(10_000)
+    scenario.expectConsistent()
   })
 })
 
 describe('the leader of a group', () => {
   it('hands frozen slots over while the configuration group is lost', () => {
-    const story = new Story()
-    story.runUntil('freeze')
-    story.down.add(0)
-    const ended = tend(story, 1)
-    story.advance(2_000)
-    expect(story.owners()).toEqual([2])
-    story.down.clear()
-    story.finish(story.plan())
-    story.advance(5_000)
-    story.expectSound()
-    expect([ended.length, needsTending(story.shard(1), story.table)]).toEqual([1, false])
+    const scenario = new MoveScenario()
+    scenario.runUntil('freeze')
+    scenario.down.add(0)
+    const ended = reconcile(scenario, 1)
+    scenario.advance(2_000)
+    expect(scenario.owners()).toEqual([2])
+    scenario.down.clear()
+    scenario.finish(scenario.plan())
+    scenario.advance(5_000)
+    scenario.expectConsistent()
+    expect([ended.length, needsTending(scenario.shard(1), scenario.table)]).toEqual([1, false])
   })
 
   it.each(['freeze', 'forget'])(
     'reclaims its slots from a group that the recovered table does not know (lost after `%s`)',
     (step) => {
-      const story = new Story()
-      story.change({ kind: 'cancel', after: 1 })
-      const before = story.configuration.snapshot()
-      story.change({ kind: 'add', after: 1, nodes: NODES })
-      story.runUntil(step)
-      story.configuration.restore(before)
-      story.down.add(3)
-      const ended = tend(story, 1)
-      story.advance(10_000)
-      expect([ended.length, story.shard(1).status()]).toMatchObject([
+      const scenario = new MoveScenario()
+      scenario.change({ kind: 'cancel', after: 1 })
+      const before = scenario.configuration.snapshot()
+      scenario.change({ kind: 'add', after: 1, nodes: NODES })
+      scenario.runUntil(step)
+      scenario.configuration.restore(before)
+      scenario.down.add(3)
+      const ended = reconcile(scenario, 1)
+      scenario.advance(10_000)
+      expect([ended.length, scenario.shard(1).status()]).toMatchObject([
         1,
-        { slots: story.first.groups[0]?.slots, move: null },
+        { slots: scenario.first.groups[0]?.slots, move: null },
       ])
     },
   )
 
   it('keeps its slots frozen if only its own table does not know their target yet', () => {
-    const story = new Story()
-    story.change({ kind: 'cancel', after: 1 })
-    const old = story.table
-    story.change({ kind: 'add', after: 1, nodes: NODES })
-    story.runUntil('freeze')
-    story.down.add(3)
-    const { table } = story
-    story.start(tendShard(story.shard(1), () => old))
-    story.advance(10_000)
-    expect([story.table, story.shard(1).status().move?.phase]).toEqual([table, 'frozen'])
+    const scenario = new MoveScenario()
+    scenario.change({ kind: 'cancel', after: 1 })
+    const old = scenario.table
+    scenario.change({ kind: 'add', after: 1, nodes: NODES })
+    scenario.runUntil('freeze')
+    scenario.down.add(3)
+    const { table } = scenario
+    scenario.start(tendShard(scenario.shard(1), () => old))
+    scenario.advance(10_000)
+    expect([scenario.table, scenario.shard(1).status().move?.phase]).toEqual([table, 'frozen'])
   })
 
   it.each([0, 1])('leaves each slot one owner after a forced recovery resets group %i to before a move', (group) => {
-    const story = new Story()
-    const before = story.machine(group).snapshot()
-    story.finish(story.plan())
-    story.machine(group).restore(before)
-    story.change({ kind: 'cancel', after: 1 })
-    for (const each of [1, 2]) tend(story, each)
-    story.advance(5_000)
-    story.expectSound()
-    expect(story.owners()).toEqual([2])
-    story.change({ kind: 'move', after: 1, slots: story.slots, to: 1 })
-    story.finish(story.plan())
-    story.expectSound()
-    expect(story.owners()).toEqual([1])
+    const scenario = new MoveScenario()
+    const before = scenario.machine(group).snapshot()
+    scenario.finish(scenario.plan())
+    scenario.machine(group).restore(before)
+    scenario.change({ kind: 'cancel', after: 1 })
+    for (const each of [1, 2]) reconcile(scenario, each)
+    scenario.advance(5_000)
+    scenario.expectConsistent()
+    expect(scenario.owners()).toEqual([2])
+    scenario.change({ kind: 'move', after: 1, slots: scenario.slots, to: 1 })
+    scenario.finish(scenario.plan())
+    scenario.expectConsistent()
+    expect(scenario.owners()).toEqual([1])
   })
 })

@@ -7,14 +7,14 @@ import type { ShardObservation, SlotRanges } from '#core/observation'
 import type { Fingerprint, Reply } from '../../statemachine'
 import { readChoice, readRanges } from '../codes'
 import { rangesOf, SLOTS, slotsIn } from '#core/observation/slots'
-import type { Holdings } from './holdings'
-import { Receiving } from './receiving'
-import { Sending } from './sending'
+import type { SlotIndex } from './slot-index'
+import { MoveTarget } from './target'
+import { MoveSource } from './source'
 import {
   encodePage,
   PHASES,
   START,
-  type Beginning,
+  type StartStep,
   type MoveStatus,
   type Page,
   type PageRequest,
@@ -23,19 +23,19 @@ import {
 } from './steps'
 
 /** Limits of one `forget` step, which blocks all writes of the process while it is applied. */
-const FORGOTTEN_ENTRIES_MAX = 250
-const FORGOTTEN_BYTES_MAX = 1024 * 1024
+const DELETE_ENTRIES_MAX = 250
+const DELETE_BYTES_MAX = 1024 * 1024
 
-interface Part {
+interface ActiveMove {
   readonly id: number
   readonly ranges: SlotRanges
   readonly slots: ReadonlySet<number>
   readonly peer: number
-  readonly side: Sending | Receiving
+  readonly side: MoveSource | MoveTarget
 }
 
 export class Ownership {
-  readonly #holdings: Holdings
+  readonly #index: SlotIndex
   readonly #holderOf: (isMoving: (slot: number) => boolean) => string | null
   #version = 1
   #lastMoveId = 0
@@ -45,17 +45,17 @@ export class Ownership {
   readonly #hints = new Map<number, { readonly group: number; readonly version: number }>()
   /** The cached encoding of slots and hints, for snapshots and the hash. Null after a change. */
   #bytes: Uint8Array | null = null
-  #move: Part | null = null
+  #move: ActiveMove | null = null
 
   /** `holderOf` returns a transaction that holds keys of the slots, or null. */
   constructor(
     slots: readonly number[],
-    holdings: Holdings,
+    index: SlotIndex,
     holderOf: (isMoving: (slot: number) => boolean) => string | null,
   ) {
     this.#owned = new Set(slots)
     this.#ranges = rangesOf(slots)
-    this.#holdings = holdings
+    this.#index = index
     this.#holderOf = holderOf
   }
 
@@ -64,11 +64,11 @@ export class Ownership {
   }
 
   get holdsForeignKeys(): boolean {
-    return this.#holdings.find((slot) => !this.owns(slot)) !== null
+    return this.#index.find((slot) => !this.owns(slot)) !== null
   }
 
   describe(): Pick<ShardObservation, 'slots' | 'keys' | 'bytes'> {
-    const { count, bytes } = this.#holdings.total(this.#owned)
+    const { count, bytes } = this.#index.total(this.#owned)
     return { slots: this.#ranges, keys: count, bytes }
   }
 
@@ -92,11 +92,11 @@ export class Ownership {
     return { kind: 'moved', group: 0, version: 0, ...this.#hints.get(slot) }
   }
 
-  note(slot: number, name: string): void {
-    if (this.#move?.side instanceof Sending && this.#move.slots.has(slot)) this.#move.side.note(name)
+  markDirty(slot: number, name: string): void {
+    if (this.#move?.side instanceof MoveSource && this.#move.slots.has(slot)) this.#move.side.markDirty(name)
   }
 
-  take(step: Step): void {
+  apply(step: Step): void {
     const move = 'id' in step && step.id === this.#move?.id ? this.#move : null
     switch (step.kind) {
       case 'receive':
@@ -113,7 +113,7 @@ export class Ownership {
         if (move?.side.phase === 'closing') move.side.phase = 'sending'
         break
       case 'refuse':
-        this.#end(step.id, move?.side instanceof Receiving)
+        this.#end(step.id, move?.side instanceof MoveTarget)
         break
       case 'thaw':
         this.#thaw(step.id, move, step.isRefused)
@@ -122,37 +122,37 @@ export class Ownership {
         this.#settle(step.version, step.slots)
         break
       case 'forget':
-        this.#forget()
+        this.#deleteLeftovers()
     }
   }
 
-  #part(kind: Beginning['kind'], id: number, ranges: SlotRanges, peer: number): Part {
+  #newMove(kind: StartStep['kind'], id: number, ranges: SlotRanges, peer: number): ActiveMove {
     const slots = new Set(slotsIn(ranges))
     return {
       id,
       ranges,
       slots,
       peer,
-      side: kind === 'send' ? new Sending(slots, this.#holdings) : new Receiving(slots, this.#holdings),
+      side: kind === 'send' ? new MoveSource(slots, this.#index) : new MoveTarget(slots, this.#index),
     }
   }
 
-  #begin({ kind, id, version, slots, peer }: Beginning): void {
+  #begin({ kind, id, version, slots, peer }: StartStep): void {
     if (id <= this.#lastMoveId || version !== this.#version || this.#move !== null) return
-    const move = this.#part(kind, id, slots, peer)
+    const move = this.#newMove(kind, id, slots, peer)
     if (![...move.slots].every((slot) => this.owns(slot) === (kind === 'send'))) return
-    if (kind === 'receive' && this.#holdings.total(move.slots).count > 0) return
+    if (kind === 'receive' && this.#index.total(move.slots).count > 0) return
     this.#move = move
     this.#lastMoveId = id
     if (kind === 'receive') this.#pointToPeer(move)
   }
 
-  #loadPage({ side, slots }: Part, page: Page): void {
-    if (side instanceof Receiving && side.take(page))
+  #loadPage({ side, slots }: ActiveMove, page: Page): void {
+    if (side instanceof MoveTarget && side.apply(page))
       this.#settle(this.#version + 1, rangesOf([...this.#owned, ...slots]))
   }
 
-  #freeze(move: Part): void {
+  #freeze(move: ActiveMove): void {
     const { side, slots } = move
     if (side.phase !== 'sending' && side.phase !== 'closing') return
     side.phase = this.#holderOf((slot) => slots.has(slot)) === null ? 'frozen' : 'closing'
@@ -161,18 +161,18 @@ export class Ownership {
     this.#pointToPeer(move)
   }
 
-  #thaw(id: number, move: Part | null, isRefused: boolean): void {
+  #thaw(id: number, move: ActiveMove | null, isRefused: boolean): void {
     if (move?.side.phase === 'frozen') {
       if (!isRefused) return
       this.#own([...this.#owned, ...move.slots])
     }
-    this.#end(id, move?.side instanceof Sending)
+    this.#end(id, move?.side instanceof MoveSource)
   }
 
   /** Records the id even if the move never began here, because its first step may still be in flight. */
-  #end(id: number, isUnderWay: boolean): void {
+  #end(id: number, isActive: boolean): void {
     this.#lastMoveId = Math.max(this.#lastMoveId, id)
-    if (isUnderWay) this.#move = null
+    if (isActive) this.#move = null
   }
 
   #settle(version: number, slots: SlotRanges): void {
@@ -189,23 +189,19 @@ export class Ownership {
     this.#bytes = null
   }
 
-  #pointToPeer({ id, slots, peer }: Part): void {
+  #pointToPeer({ id, slots, peer }: ActiveMove): void {
     for (const slot of slots) this.#hints.set(slot, { group: peer, version: id })
     this.#bytes = null
   }
 
   #leftover(): number | null {
-    return this.#holdings.find((slot) => !this.owns(slot) && this.#move?.slots.has(slot) !== true)
+    return this.#index.find((slot) => !this.owns(slot) && this.#move?.slots.has(slot) !== true)
   }
 
-  #forget(): void {
+  #deleteLeftovers(): void {
     let slot = this.#leftover()
-    for (
-      let count = 0, bytes = 0;
-      slot !== null && count < FORGOTTEN_ENTRIES_MAX && bytes < FORGOTTEN_BYTES_MAX;
-      count++
-    ) {
-      const removed = this.#holdings.removeFirst(slot)
+    for (let count = 0, bytes = 0; slot !== null && count < DELETE_ENTRIES_MAX && bytes < DELETE_BYTES_MAX; count++) {
+      const removed = this.#index.removeFirst(slot)
       if (removed === null) slot = this.#leftover()
       else bytes += removed
     }
@@ -214,7 +210,7 @@ export class Ownership {
   /** Null unless this group is the source of that move and can still complete it. */
   page({ id, cursor, bytesMax }: PageRequest): Uint8Array | null {
     const side = this.#move?.id === id ? this.#move.side : null
-    return side instanceof Sending && side.phase !== 'overrun' ? encodePage(side.page(cursor, bytesMax)) : null
+    return side instanceof MoveSource && side.phase !== 'overrun' ? encodePage(side.page(cursor, bytesMax)) : null
   }
 
   status(): Omit<ShardStatus, 'isBusy'> {
@@ -228,20 +224,20 @@ export class Ownership {
     }
   }
 
-  #statusOf({ id, ranges, slots, peer, side }: Part): MoveStatus {
+  #statusOf({ id, ranges, slots, peer, side }: ActiveMove): MoveStatus {
     const status = {
       id,
       phase: side.phase,
       slots: ranges,
       peer,
-      bytes: this.#holdings.total(slots).bytes,
+      bytes: this.#index.total(slots).bytes,
       cursor: START,
       readAt: 0,
       holder: null,
-      notedBytes: 0,
+      dirtyBytes: 0,
     }
-    if (side instanceof Receiving) return { ...status, cursor: side.cursor, readAt: side.readAt }
-    return { ...status, holder: this.#holderOf((slot) => slots.has(slot)), notedBytes: side.notedBytes }
+    if (side instanceof MoveTarget) return { ...status, cursor: side.cursor, readAt: side.readAt }
+    return { ...status, holder: this.#holderOf((slot) => slots.has(slot)), dirtyBytes: side.dirtyBytes }
   }
 
   #slotsAndHints(): Uint8Array {
@@ -269,7 +265,7 @@ export class Ownership {
     reader.list(() => this.#hints.set(reader.varint() % SLOTS, { group: reader.varint(), version: reader.varint() }))
     if (!reader.flag()) return
     const phase = readChoice(reader, PHASES)
-    this.#move = this.#part(
+    this.#move = this.#newMove(
       phase === 'receiving' || phase === 'differs' ? 'receive' : 'send',
       reader.varint(),
       readRanges(reader),
@@ -279,9 +275,9 @@ export class Ownership {
     this.#move.side.load(reader)
   }
 
-  addTo(print: Fingerprint): void {
+  addTo(digest: Fingerprint): void {
     const move = this.#move
-    print.number(this.#version).number(this.#lastMoveId).bytes(this.#slotsAndHints())
-    move?.side.addTo(print.text(move.side.phase).number(move.id).text(move.ranges).number(move.peer))
+    digest.number(this.#version).number(this.#lastMoveId).bytes(this.#slotsAndHints())
+    move?.side.addTo(digest.text(move.side.phase).number(move.id).text(move.ranges).number(move.peer))
   }
 }

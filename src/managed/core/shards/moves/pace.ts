@@ -3,7 +3,7 @@
  * concurrent writes.
  */
 import { SLOTS } from '#core/observation/slots'
-import { changeAt } from './sending'
+import { changeAt } from './source'
 import { PAGE_BYTES_MAX, type Page } from './steps'
 
 export const PACE_LIMITS = {
@@ -63,7 +63,7 @@ export class PageSize {
   }
 
   /** Halves the page sizes after a timeout: a slow link may never carry the current size in time. */
-  unanswered(): void {
+  timedOut(): void {
     this.bytes = this.#halfOf(this.bytes)
     this.#urgentBytes = this.#halfOf(this.#urgentBytes)
   }
@@ -77,7 +77,7 @@ export class PageSize {
  * Tracks one attempt to catch up with the source. The first round copies the slots. Each later round copies the entries
  * that were dirty when it began.
  */
-export class Chase {
+export class CatchUp {
   readonly #limits: PaceLimits
   #round = { until: -1, bytes: 0 }
   #lastBytes = Infinity
@@ -85,7 +85,7 @@ export class Chase {
   #markBytes = Infinity
   #stalledRounds = 0
   /** The source's dirty bytes when the copy last kept up, and the bytes copied since. */
-  #since: { readonly notedBytes: number; copiedBytes: number } | null = null
+  #since: { readonly dirtyBytes: number; copiedBytes: number } | null = null
   /** Changes at the source minus entries copied, since the last check. */
   #surplus = 0
   #readAt: number | null = null
@@ -99,12 +99,12 @@ export class Chase {
     return this.#stalledRounds > 0 || this.#losingChecks > 0
   }
 
-  get isLost(): boolean {
+  get hasFailed(): boolean {
     return this.#stalledRounds >= this.#limits.stalledRoundsMax || this.#losingChecks >= this.#limits.losingChecksMax
   }
 
-  heard(notedBytes: number): void {
-    this.#since ??= { notedBytes, copiedBytes: 0 }
+  setBaseline(dirtyBytes: number): void {
+    this.#since ??= { dirtyBytes, copiedBytes: 0 }
   }
 
   /**
@@ -112,12 +112,12 @@ export class Chase {
    * grew by more than was copied. It stops growing once every entry is dirty, so from then on the number of changes
    * shows whether writes continue.
    */
-  check(notedBytes: number): void {
+  check(dirtyBytes: number): void {
     const isLosing =
-      this.#since !== null && notedBytes - this.#since.notedBytes > this.#since.copiedBytes && this.#surplus > 0
+      this.#since !== null && dirtyBytes - this.#since.dirtyBytes > this.#since.copiedBytes && this.#surplus > 0
     this.#losingChecks = isLosing ? this.#losingChecks + 1 : 0
     this.#surplus = 0
-    if (!isLosing) this.#since = { notedBytes, copiedBytes: 0 }
+    if (!isLosing) this.#since = { dirtyBytes, copiedBytes: 0 }
   }
 
   /** Accounts for a copied page. Returns true if few enough changes are left to freeze the source. */

@@ -5,7 +5,7 @@
 import { pause, type Procedure } from '../procedure'
 import { isPlanRunning } from '../table'
 import { isUnfinished } from '#core/observation/slots'
-import { Calls } from './calls'
+import { MoveCalls } from './calls'
 import { Mover, type MoveHost } from './mover'
 
 /** The pause after an attempt that did not change the table. */
@@ -28,7 +28,7 @@ export function* carryOutPlan(host: MoveHost): Procedure<void> {
 }
 
 function* dropLeaving(host: MoveHost): Procedure<void> {
-  const calls = new Calls()
+  const calls = new MoveCalls()
   const group = host.table().groups.find(({ isLeaving }) => isLeaving)?.id ?? 0
   yield* pause(LINGER_MS)
   const status = yield* calls.settle(group, host.table())

@@ -6,7 +6,7 @@ import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import type { SlotRanges } from '#core/observation'
 import { readOptional, writeOptional } from '../../statemachine'
 import { CODES, readChoice, readRanges, readSerial } from '../codes'
-import type { Total } from './holdings'
+import type { Total } from './slot-index'
 import { isName } from './names'
 
 /** With its header and one extra name, a page still fits a log entry of 256 KiB. */
@@ -21,7 +21,7 @@ export const ENTRIES_MAX = 1_000
 export interface Cursor {
   readonly slot: number
   /** The next entry is the first whose name, or key in the dirty set, is >= this. */
-  readonly place: string
+  readonly position: string
   /** Bytes of that entry that earlier pages carried. */
   readonly offset: number
 }
@@ -51,7 +51,7 @@ export interface Page {
  * Starts a move at the target (`receive`) or source (`send`). `version` must match that group's. `peer` is the other
  * group.
  */
-export interface Beginning {
+export interface StartStep {
   readonly kind: 'receive' | 'send'
   readonly id: number
   readonly version: number
@@ -60,7 +60,7 @@ export interface Beginning {
 }
 
 export type Step =
-  | Beginning
+  | StartStep
   /** The target applies a page. After the last page of a frozen source it owns the slots. */
   | { readonly kind: 'load'; readonly id: number; readonly page: Page }
   /**
@@ -104,7 +104,7 @@ export interface MoveStatus {
   /** Source only: a transaction that holds keys of the slots, or null. */
   readonly holder: string | null
   /** Source only: the size of the entries that have changed since the move began. */
-  readonly notedBytes: number
+  readonly dirtyBytes: number
 }
 
 /** The reply to every step. */
@@ -126,16 +126,16 @@ export interface PageRequest {
   readonly bytesMax: number
 }
 
-export const START: Cursor = { slot: 0, place: '', offset: 0 }
+export const START: Cursor = { slot: 0, position: '', offset: 0 }
 export const STATUS_QUERY = Uint8Array.of(CODES.status)
 
 export const isSameCursor = (one: Cursor, other: Cursor): boolean =>
-  one.slot === other.slot && one.place === other.place && one.offset === other.offset
-export const writeCursor = (writer: ByteWriter, { slot, place, offset }: Cursor): ByteWriter =>
-  writer.varint(slot).text(place).varint(offset)
+  one.slot === other.slot && one.position === other.position && one.offset === other.offset
+export const writeCursor = (writer: ByteWriter, { slot, position, offset }: Cursor): ByteWriter =>
+  writer.varint(slot).text(position).varint(offset)
 export const readCursor = (reader: ByteReader): Cursor => ({
   slot: reader.varint(),
-  place: reader.text(),
+  position: reader.text(),
   offset: reader.varint(),
 })
 
@@ -235,7 +235,7 @@ export function encodeStatus({ version, slots, lastMoveId, move, hasLeftovers, i
   return writeCursor(writer, move.cursor)
     .varint(move.readAt)
     .text(move.holder ?? '')
-    .varint(move.notedBytes).bytes
+    .varint(move.dirtyBytes).bytes
 }
 
 const readMove = (reader: ByteReader): MoveStatus => ({
@@ -247,7 +247,7 @@ const readMove = (reader: ByteReader): MoveStatus => ({
   cursor: readCursor(reader),
   readAt: reader.varint(),
   holder: reader.text() || null,
-  notedBytes: reader.varint(),
+  dirtyBytes: reader.varint(),
 })
 
 export const decodeStatus = (reply: Uint8Array): ShardStatus | null =>

@@ -1,13 +1,13 @@
 /** The replicated log of the sagas that a group coordinates. */
 import { REPORTED_TRANSACTION_LIMITS } from '#core/observation'
 import type { Transaction } from '../../statemachine'
-import { checked, fields, NUMBER, orNull, TEXT } from '../transactions/form'
+import { checked, fields, NUMBER, orNull, TEXT } from '../transactions/codec'
 import type { LedgerLimits } from '../transactions/limits'
-import { Mark, Records } from '../transactions/records'
+import { HighWaterMark, Records } from '../transactions/records'
 import { FAILURE, SAGA, SUMMARY, type LedgerReply, type SagaSummary, type StepFailure } from '../transactions/requests'
 import { SAGA_STEPS_MAX, slotOfStep, type Saga } from './saga'
 
-export interface Running extends Pick<SagaSummary, 'done' | 'failure'> {
+export interface RunningSaga extends Pick<SagaSummary, 'done' | 'failure'> {
   readonly serial: number
   readonly saga: Saga
   /** The current attempt of a `do` or `undo`, whose result is not logged yet. Null between attempts. */
@@ -15,22 +15,22 @@ export interface Running extends Pick<SagaSummary, 'done' | 'failure'> {
 }
 
 /** Returns the next `do` or `undo`, or null if the saga has ended. */
-export function nextOf({ saga: { steps }, done, failure }: Running): Transaction | null {
+export function nextTransaction({ saga: { steps }, done, failure }: RunningSaga): Transaction | null {
   return (failure === null ? steps[done]?.do : steps[done - 1]?.undo) ?? null
 }
 
 /** Truncates a key without splitting a surrogate pair. */
-export const startOfKey = (key: string, charactersMax: number): string =>
+export const truncateKey = (key: string, charactersMax: number): string =>
   key.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')
 
 /** Limits the number and length of keys for an observation. */
-export const toldKeys = (keys: readonly string[]): string[] =>
+export const reportedKeys = (keys: readonly string[]): string[] =>
   keys
     .slice(0, REPORTED_TRANSACTION_LIMITS.keysMax)
-    .map((key) => startOfKey(key, REPORTED_TRANSACTION_LIMITS.keyCharactersMax))
+    .map((key) => truncateKey(key, REPORTED_TRANSACTION_LIMITS.keyCharactersMax))
 
 /** The more steps a saga has, the fewer keys it names of each, so that observations stay small. */
-export function summaryOf(id: string, { saga: { steps }, done, failure }: Running): SagaSummary {
+export function summaryOf(id: string, { saga: { steps }, done, failure }: RunningSaga): SagaSummary {
   const keysMax = Math.floor(SAGA_STEPS_MAX / steps.length)
   return {
     id,
@@ -38,12 +38,12 @@ export function summaryOf(id: string, { saga: { steps }, done, failure }: Runnin
     failure,
     steps: steps.map((step) => ({
       slot: slotOfStep(step.do),
-      keys: toldKeys(step.do.write.slice(0, keysMax).map(({ key }) => key)),
+      keys: reportedKeys(step.do.write.slice(0, keysMax).map(({ key }) => key)),
     })),
   }
 }
 
-const RUNNING = fields<Running>({
+const RUNNING = fields<RunningSaga>({
   serial: NUMBER,
   saga: SAGA,
   done: NUMBER,
@@ -52,16 +52,16 @@ const RUNNING = fields<Running>({
 })
 
 export class SagaLog {
-  readonly running = new Records(checked(RUNNING, (running) => nextOf(running) !== null))
+  readonly running = new Records(checked(RUNNING, (running) => nextTransaction(running) !== null))
   readonly finished = new Records(
     fields<{ serial: number; summary: SagaSummary }>({ serial: NUMBER, summary: SUMMARY }),
   )
-  readonly #nextSerial = new Mark()
+  readonly #nextSerial = new HighWaterMark()
   /**
    * A `saga-begin` whose `after` is below this serial may duplicate one that was rejected, or whose saga was evicted.
    */
-  readonly #floor = new Mark()
-  readonly saved = [this.running, this.finished, this.#nextSerial, this.#floor]
+  readonly #floor = new HighWaterMark()
+  readonly parts = [this.running, this.finished, this.#nextSerial, this.#floor]
   readonly #limits: LedgerLimits
 
   constructor(limits: LedgerLimits) {
@@ -96,22 +96,22 @@ export class SagaLog {
   }
 
   /** Logs an attempt's result. Returns false, and changes nothing, unless it is the current attempt. */
-  note(id: string, attempt: string, isDone: boolean, failure: StepFailure | null): boolean {
+  recordResult(id: string, attempt: string, isDone: boolean, failure: StepFailure | null): boolean {
     const before = this.running.get(id)
     if (before?.attempt?.id !== attempt) return false
     const direction = before.failure === null ? 1 : -1
-    const after: Running = {
+    const after: RunningSaga = {
       ...before,
       attempt: null,
       done: before.done + (isDone ? direction : 0),
       failure: before.failure ?? (failure && !isDone ? { ...failure, step: before.done } : null),
     }
-    if (nextOf(after) === null) this.#finish(id, after)
+    if (nextTransaction(after) === null) this.#finish(id, after)
     else this.running.set(id, after)
     return true
   }
 
-  #finish(id: string, ended: Running): void {
+  #finish(id: string, ended: RunningSaga): void {
     this.running.delete(id)
     this.finished.set(id, { serial: ended.serial, summary: summaryOf(id, ended) })
     for (const [, { serial }] of this.finished.trim(this.#limits.finishedSagasMax, this.#limits.finishedSagaBytesMax))

@@ -4,10 +4,10 @@
  */
 import { keysOf } from '../../statemachine'
 import { nextBackoff } from '#core/base'
-import { currentReach, pause, type Procedure } from '../procedure'
+import { currentEnvironment, pause, type Procedure } from '../procedure'
 import { ownerOf } from '../table'
-import { drawNonce, send, type StepFailure } from '../transactions/requests'
-import { again, setback, untilSettled, type Again, type Failed, type Routes } from '../transactions/routes'
+import { randomNonce, send, type StepFailure } from '../transactions/requests'
+import { retry, handleFailure, withRetries, type Retry, type Failed, type Routes } from '../transactions/routes'
 import { describeSaga, type SagaProgress } from '../transactions/watch'
 import type { Saga } from './saga'
 
@@ -27,50 +27,50 @@ type OnProgress = (progress: SagaProgress) => void
  * observed change.
  */
 export const runSaga = (saga: Saga, routes: Routes, untilMs: number, onProgress?: OnProgress): Procedure<SagaOutcome> =>
-  untilSettled(() => attempt(saga, routes, untilMs, onProgress), routes.times, untilMs)
+  withRetries(() => attempt(saga, routes, untilMs, onProgress), routes.times, untilMs)
 
 function* attempt(
   saga: Saga,
   routes: Routes,
   untilMs: number,
   onProgress?: OnProgress,
-): Procedure<SagaOutcome | Again<SagaOutcome>> {
-  const reach = yield* currentReach()
+): Procedure<SagaOutcome | Retry<SagaOutcome>> {
+  const env = yield* currentEnvironment()
   const { times } = routes
-  const leftMs = (): number => Math.max(untilMs - reach.nowMs(), times.graceMs)
+  const leftMs = (): number => Math.max(untilMs - env.nowMs(), times.graceMs)
   const [key = ''] = saga.steps.flatMap((step) => keysOf(step.do))
   const group = routes.groupOf(key)
-  const place = yield* send(group, { kind: 'saga-place' }, Math.min(leftMs(), times.askMs))
-  if (place.kind !== 'place') return again(yield* setback(place, group, key, routes))
-  const id = `saga-${[drawNonce(reach.random), drawNonce(reach.random)].map((half) => half.toString(16).padStart(8, '0')).join('')}`
-  const begun = yield* send(group, { kind: 'saga-begin', id, after: place.place, saga }, leftMs())
-  if (begun.kind === 'done') return yield* endOf(id, group, routes, untilMs, onProgress)
+  const serial = yield* send(group, { kind: 'saga-place' }, Math.min(leftMs(), times.askMs))
+  if (serial.kind !== 'place') return retry(yield* handleFailure(serial, group, key, routes))
+  const id = `saga-${[randomNonce(env.random), randomNonce(env.random)].map((half) => half.toString(16).padStart(8, '0')).join('')}`
+  const begun = yield* send(group, { kind: 'saga-begin', id, after: serial.place, saga }, leftMs())
+  if (begun.kind === 'done') return yield* awaitOutcome(id, group, routes, untilMs, onProgress)
   const isInDoubt = begun.mayHaveActed && (begun.kind === 'silent' || begun.kind === 'too-late')
   return isInDoubt
     ? { kind: 'unknown', id, message: `Group ${group} has not said whether it began ${id}.` }
-    : again(yield* setback(begun, group, key, routes))
+    : retry(yield* handleFailure(begun, group, key, routes))
 }
 
-function* endOf(
+function* awaitOutcome(
   id: string,
   group: number,
   routes: Routes,
   untilMs: number,
   onProgress?: OnProgress,
 ): Procedure<SagaOutcome> {
-  const reach = yield* currentReach()
-  let told = ''
+  const env = yield* currentEnvironment()
+  let lastReported = ''
   const { times } = routes
-  for (let pauseMs = times.pauseMinMs; reach.nowMs() < untilMs; pauseMs = nextBackoff(pauseMs, times.roundMs)) {
+  for (let pauseMs = times.pauseMinMs; env.nowMs() < untilMs; pauseMs = nextBackoff(pauseMs, times.roundMs)) {
     yield* pause(pauseMs)
-    const heard = yield* send(group, { kind: 'saga', id }, Math.max(untilMs - reach.nowMs(), times.graceMs))
-    if (heard.kind !== 'saga') continue
-    const { saga } = heard
+    const response = yield* send(group, { kind: 'saga', id }, Math.max(untilMs - env.nowMs(), times.graceMs))
+    if (response.kind !== 'saga') continue
+    const { saga } = response
     if (saga === null) return { kind: 'unknown', id, message: `Group ${group} no longer remembers how ${id} ended.` }
     const progress = describeSaga(saga, (slot) => ownerOf(routes.table(), slot))
     const { state } = progress
-    if (told !== `${state} ${saga.done}`) onProgress?.(progress)
-    told = `${state} ${saga.done}`
+    if (lastReported !== `${state} ${saga.done}`) onProgress?.(progress)
+    lastReported = `${state} ${saga.done}`
     if (state === 'done' || state === 'undone')
       return saga.failure === null ? { kind: 'done', id } : { kind: 'undone', id, ...saga.failure }
   }

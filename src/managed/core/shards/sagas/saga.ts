@@ -38,8 +38,8 @@ export function readSaga(reader: ByteReader): Saga {
     do: readTransaction(reader),
     undo: reader.flag() ? readTransaction(reader) : null,
   }))
-  const isSound = (step: SagaStep, at: number): boolean =>
+  const isValid = (step: SagaStep, at: number): boolean =>
     slotsOf(step.do).length === 1 && (step.undo === null ? at === steps.length - 1 : slotsOf(step.undo).length === 1)
-  if (steps.length === 0 || steps.length > SAGA_STEPS_MAX || !steps.every(isSound)) reader.fail()
+  if (steps.length === 0 || steps.length > SAGA_STEPS_MAX || !steps.every(isValid)) reader.fail()
   return { steps }
 }

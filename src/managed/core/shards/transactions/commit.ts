@@ -4,10 +4,10 @@
  * at the coordinator. See docs/internals/protocols/transactions.md.
  */
 import { keysOf, type Reply, type Transaction } from '../../statemachine'
-import { all, currentReach, type Procedure, type Reach } from '../procedure'
+import { all, currentEnvironment, type Procedure, type Reach } from '../procedure'
 import type { CommitTimes } from './limits'
-import { drawNonce, send, stageIn, type Heard, type Outcome } from './requests'
-import { again, busy, setback, untilSettled, type Again, type Failed, type Routes } from './routes'
+import { randomNonce, send, stageIn, type LedgerResponse, type Outcome } from './requests'
+import { retry, busy, handleFailure, withRetries, type Retry, type Failed, type Routes } from './routes'
 
 export type TransactionOutcome =
   /** `values` are those of `read`. The id is null if the transaction was one log entry. */
@@ -23,7 +23,7 @@ export type TransactionOutcome =
   | Failed
   | { readonly kind: 'unknown'; readonly id: string | null; readonly message: string }
 
-type Attempt = Procedure<TransactionOutcome | Again<TransactionOutcome>>
+type Attempt = Procedure<TransactionOutcome | Retry<TransactionOutcome>>
 
 interface Part {
   readonly group: number
@@ -37,8 +37,8 @@ export function* transactAcross(
   routes: Routes,
   untilMs: number,
 ): Procedure<TransactionOutcome> {
-  const commit = new Commit(transaction, routes, untilMs, yield* currentReach())
-  return yield* untilSettled(() => commit.attempt(), routes.times, untilMs)
+  const commit = new Commit(transaction, routes, untilMs, yield* currentEnvironment())
+  return yield* withRetries(() => commit.attempt(), routes.times, untilMs)
 }
 
 /** Splits a transaction by owning group. The first part has the first written key, and its group coordinates. */
@@ -55,14 +55,14 @@ function split(whole: Transaction, routes: Routes): Part[] {
   })
 }
 
-const replyIn = (heard: Heard): Reply | null => (heard.kind === 'vote' ? heard.reply : null)
-const isYes = (heard: Heard): boolean => replyIn(heard)?.kind === 'transacted'
+const replyIn = (response: LedgerResponse): Reply | null => (response.kind === 'vote' ? response.reply : null)
+const isYes = (response: LedgerResponse): boolean => replyIn(response)?.kind === 'transacted'
 
 class Commit {
   readonly #transaction: Transaction
   readonly #routes: Routes
   readonly #untilMs: number
-  readonly #reach: Reach
+  readonly #env: Reach
   readonly #times: CommitTimes
   /**
    * By coordinator: the lowest serial that all participants accept. A forced recovery can reset a coordinator's counter
@@ -70,16 +70,16 @@ class Commit {
    */
   readonly #floors = new Map<number, number>()
 
-  constructor(transaction: Transaction, routes: Routes, untilMs: number, reach: Reach) {
+  constructor(transaction: Transaction, routes: Routes, untilMs: number, env: Reach) {
     this.#transaction = transaction
     this.#routes = routes
     this.#untilMs = untilMs
-    this.#reach = reach
+    this.#env = env
     this.#times = routes.times
   }
 
   #leftMs(atMostMs = Infinity): number {
-    return Math.min(atMostMs, Math.max(this.#untilMs - this.#reach.nowMs(), this.#times.graceMs))
+    return Math.min(atMostMs, Math.max(this.#untilMs - this.#env.nowMs(), this.#times.graceMs))
   }
 
   *attempt(): Attempt {
@@ -87,8 +87,8 @@ class Commit {
     const [first] = parts
     if (first === undefined) return { kind: 'committed', id: null, values: [], groups: [] }
     if (parts.length === 1) return yield* this.#inOneEntry(first)
-    const silence = yield* this.#askSilentGroups(parts)
-    if (silence !== null) return again(silence)
+    const failure = yield* this.#probeSilentGroups(parts)
+    if (failure !== null) return retry(failure)
     const {
       group: coordinator,
       keys: [key],
@@ -98,7 +98,7 @@ class Commit {
       kind: 'begin',
       key,
       groups,
-      nonce: drawNonce(this.#reach.random),
+      nonce: randomNonce(this.#env.random),
       floor: this.#floors.get(coordinator) ?? 0,
     } as const
     this.#routes.resolves.send(coordinator)
@@ -106,7 +106,7 @@ class Commit {
       groups,
       send(coordinator, begin, this.#leftMs(this.#times.askMs)),
     )
-    if (begun.kind !== 'begun') return again(yield* setback(begun, coordinator, key, this.#routes))
+    if (begun.kind !== 'begun') return retry(yield* handleFailure(begun, coordinator, key, this.#routes))
     const { id } = begun
     const votes = yield* all(
       parts.map(({ group, transaction: part }) =>
@@ -125,42 +125,42 @@ class Commit {
     if (outcome === null) return inDoubt(id, coordinator)
     return outcome === 'commit'
       ? committed
-      : again({ kind: 'failed', code: 'busy', message: `Transaction ${id} took too long, and was aborted.` })
+      : retry({ kind: 'failed', code: 'busy', message: `Transaction ${id} took too long, and was aborted.` })
   }
 
   /**
    * Probes the groups that left an earlier prepare unanswered, and returns null if all respond. Without this, each
    * attempt would lock the other groups' keys until its deadline.
    */
-  *#askSilentGroups(parts: readonly Part[]): Procedure<Failed | null> {
+  *#probeSilentGroups(parts: readonly Part[]): Procedure<Failed | null> {
     for (const {
       group,
       keys: [key],
     } of parts) {
       if (!this.#routes.silent.has(group)) continue
-      const heard = yield* send(group, { kind: 'owners', keys: [] }, this.#leftMs(this.#times.askMs))
-      if (heard.kind === 'silent') return yield* setback(heard, group, key, this.#routes)
+      const response = yield* send(group, { kind: 'owners', keys: [] }, this.#leftMs(this.#times.askMs))
+      if (response.kind === 'silent') return yield* handleFailure(response, group, key, this.#routes)
       this.#routes.silent.delete(group)
     }
     return null
   }
 
   *#inOneEntry(part: Part): Attempt {
-    const answer = yield* this.#routes.operate(
+    const response = yield* this.#routes.operate(
       { kind: 'transact', transaction: part.transaction },
       part.group,
       this.#untilMs,
     )
-    if (answer.kind === 'unknown') return { ...answer, id: null }
-    if (answer.kind === 'failed') {
+    if (response.kind === 'unknown') return { ...response, id: null }
+    if (response.kind === 'failed') {
       yield* this.#routes.moved(part.keys[0], null)
-      return this.#routes.groupOf(part.keys[0]) === part.group ? answer : again(answer)
+      return this.#routes.groupOf(part.keys[0]) === part.group ? response : retry(response)
     }
-    const { reply } = answer
+    const { reply } = response
     if (reply.kind === 'transacted') return { kind: 'committed', id: null, values: reply.values, groups: [part.group] }
     if (reply.kind === 'unmet') return reply
     if (reply.kind === 'locked' || reply.kind === 'moved')
-      return again(yield* this.#refused(part, { kind: 'vote', reply, mayHaveActed: false }))
+      return retry(yield* this.#refused(part, { kind: 'vote', reply, mayHaveActed: false }))
     return { kind: 'failed', code: 'refused', message: `Group ${part.group} answered ${reply.kind}.` }
   }
 
@@ -174,7 +174,7 @@ class Commit {
     return outcome
   }
 
-  *#abort(id: string, coordinator: number, parts: readonly Part[], votes: readonly Heard[]): Attempt {
+  *#abort(id: string, coordinator: number, parts: readonly Part[], votes: readonly LedgerResponse[]): Attempt {
     const outcome = yield* this.#decide(
       id,
       coordinator,
@@ -189,13 +189,14 @@ class Commit {
       if (!isYes(vote)) refusals.push(yield* this.#refused(parts[at] as Part, vote))
     const locked = refusals.find(({ kind }) => kind === 'locked')
     if (outcome === null) return locked ?? inDoubt(id, coordinator)
-    return again(locked ?? (refusals[0] as TransactionOutcome))
+    return retry(locked ?? (refusals[0] as TransactionOutcome))
   }
 
-  *#refused({ group, keys }: Part, heard: Heard): Procedure<TransactionOutcome> {
-    const reply = replyIn(heard)
+  *#refused({ group, keys }: Part, response: LedgerResponse): Procedure<TransactionOutcome> {
+    const reply = replyIn(response)
     if (reply?.kind === 'locked') return { kind: 'locked', id: reply.transaction }
-    if (reply?.kind !== 'moved' || keys.length === 1) return yield* setback(heard, group, keys[0], this.#routes)
+    if (reply?.kind !== 'moved' || keys.length === 1)
+      return yield* handleFailure(response, group, keys[0], this.#routes)
     const owners = yield* send(group, { kind: 'owners', keys }, this.#leftMs(this.#times.askMs))
     for (const [at, key] of keys.entries()) {
       const owner = owners.kind === 'owners' ? (owners.groups[at] ?? group) : group
@@ -225,11 +226,11 @@ class Commit {
     return committed
   }
 
-  #valuesIn(parts: readonly Part[], votes: readonly Heard[]): (Uint8Array | null)[] {
+  #valuesIn(parts: readonly Part[], votes: readonly LedgerResponse[]): (Uint8Array | null)[] {
     const values = new Map<string, Uint8Array | null>()
     for (const [at, reply] of votes.map(replyIn).entries()) {
       if (reply?.kind === 'transacted')
-        parts[at]?.transaction.read.forEach((key, place) => values.set(key, reply.values[place] ?? null))
+        parts[at]?.transaction.read.forEach((key, index) => values.set(key, reply.values[index] ?? null))
     }
     return this.#transaction.read.map((key) => values.get(key) ?? null)
   }

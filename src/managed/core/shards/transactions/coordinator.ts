@@ -2,12 +2,12 @@
  * The coordinator's replicated state in two-phase commit: it allocates transaction ids and records decisions. Attempts
  * of saga steps use the same records.
  */
-import { fields, FLAG, orNull } from './form'
+import { fields, FLAG, orNull } from './codec'
 import type { LedgerLimits } from './limits'
-import { Mark, Records } from './records'
+import { HighWaterMark, Records } from './records'
 import { GROUPS, idOf, OUTCOME, SERIALS, type Outcome, type Stage } from './requests'
 
-export interface Coordinated {
+export interface CoordinatorRecord {
   readonly groups: readonly number[]
   /** Null until it is decided. */
   readonly outcome: Outcome | null
@@ -19,11 +19,11 @@ export interface Coordinated {
 const SERIAL_JUMP_MAX = 2 ** 24
 
 export class Coordinator {
-  readonly records = new Records(fields<Coordinated>({ groups: GROUPS, outcome: orNull(OUTCOME), isStep: FLAG }))
+  readonly records = new Records(fields<CoordinatorRecord>({ groups: GROUPS, outcome: orNull(OUTCOME), isStep: FLAG }))
   /** Recent outcomes, for a client whose `decide` is handled after the record was dropped. */
   readonly #ended = new Records(OUTCOME)
-  readonly #nextSerial = new Mark()
-  readonly saved = [this.records, this.#ended, this.#nextSerial]
+  readonly #nextSerial = new HighWaterMark()
+  readonly parts = [this.records, this.#ended, this.#nextSerial]
   readonly #group: number
   readonly #limits: LedgerLimits
 

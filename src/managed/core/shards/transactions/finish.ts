@@ -3,30 +3,30 @@
  * resolves in-doubt transactions, and drives sagas. It starts no transactions, and a new leader resumes from the
  * replicated state.
  */
-import { all, currentReach, pause, run, type Procedure, type Reach } from '../procedure'
-import { carryOn } from '../sagas/carry-on'
-import { isGone, type LedgerLeader } from './leader'
+import { all, currentEnvironment, pause, run, type Procedure, type Reach } from '../procedure'
+import { driveSaga } from '../sagas/drive'
+import { isGroupRemoved, type LedgerLeader } from './leader'
 import type { CommitTimes } from './limits'
 import { BATCH_MAX, coordinatorOf, send, stageIn, type Outcome, type Resolution, type Stage } from './requests'
 import { Ages } from './watch'
 
 /** How many overdue transactions are terminated concurrently. */
-const ENDING_MAX = 64
+const TERMINATING_MAX = 64
 
 /** Runs until the ledger has no work, so an idle leader sends no requests. */
 export function* finishWork(leader: LedgerLeader): Procedure<undefined> {
-  const reach = yield* currentReach()
-  const finisher = new Finisher(leader, reach)
+  const env = yield* currentEnvironment()
+  const finisher = new Finisher(leader, env)
   leader.watch.waits.clear()
   const { roundMs, roundsPerSweep } = leader.watch.times
   for (let round = 0; leader.ledger().hasWork; round++) {
     const ledger = leader.ledger()
-    leader.watch.note(ledger, reach.nowMs())
+    leader.watch.note(ledger, env.nowMs())
     if (round % roundsPerSweep === 0 || ledger.coordinator.records.size >= BATCH_MAX) finisher.sweep()
-    finisher.carrySagasOn()
+    finisher.driveSagas()
     yield* pause(roundMs)
   }
-  leader.watch.note(leader.ledger(), reach.nowMs())
+  leader.watch.note(leader.ledger(), env.nowMs())
   return undefined
 }
 
@@ -38,74 +38,74 @@ function push<Item>(lists: Map<number, Item[]>, group: number, item: Item): void
 
 class Finisher {
   readonly #leader: LedgerLeader
-  readonly #reach: Reach
+  readonly #env: Reach
   readonly #group: number
   readonly #times: CommitTimes
   readonly #coordinated = new Ages()
   readonly #held = new Ages()
   /** By decided transaction: the groups that no longer need its outcome. */
-  readonly #told = new Map<string, Set<number>>()
+  readonly #notified = new Map<string, Set<number>>()
   /** The names of the tasks in flight. Tasks are per group, so an unreachable group delays no other. */
   readonly #tasks = new Set<string>()
 
-  constructor(leader: LedgerLeader, reach: Reach) {
+  constructor(leader: LedgerLeader, env: Reach) {
     this.#leader = leader
-    this.#reach = reach
+    this.#env = env
     this.#group = leader.watch.group
     this.#times = leader.watch.times
   }
 
   sweep(): void {
-    const nowMs = this.#reach.nowMs()
-    this.#endOverdue(nowMs)
-    this.#passOnOutcomes()
-    this.#askAboutDoubts(nowMs)
+    const nowMs = this.#env.nowMs()
+    this.#decideOverdue(nowMs)
+    this.#deliverDecisions()
+    this.#resolveInDoubt(nowMs)
   }
 
-  carrySagasOn(): void {
-    for (const id of this.#leader.ledger().sagas.running.ids()) this.#start(id, () => carryOn(id, this.#leader))
+  driveSagas(): void {
+    for (const id of this.#leader.ledger().sagas.running.ids()) this.#start(id, () => driveSaga(id, this.#leader))
   }
 
   #start(name: string, task: () => Procedure<unknown>): void {
     if (this.#tasks.has(name)) return
     this.#tasks.add(name)
-    run(task(), this.#reach, () => {
+    run(task(), this.#env, () => {
       this.#tasks.delete(name)
     })
   }
 
-  #endOverdue(nowMs: number): void {
+  #decideOverdue(nowMs: number): void {
     const ledger = this.#leader.ledger()
     const open = ledger.coordinator.records.all().filter(([, { outcome, isStep }]) => outcome === null && !isStep)
-    this.#coordinated.see(
+    this.#coordinated.update(
       open.map(([id]) => id),
       nowMs,
     )
     const overdue = open
       .filter(([id]) => this.#coordinated.ageMs(id, nowMs) >= this.#times.abortAfterMs)
-      .slice(0, ENDING_MAX)
+      .slice(0, TERMINATING_MAX)
     for (const [id, { groups }] of overdue) this.#start(`decide ${id}`, () => this.#decide(id, groups))
   }
 
   *#decide(id: string, groups: readonly number[]): Procedure<void> {
-    const outcome = this.#leader.ledger().isThreePhase ? yield* this.#poll(id, groups) : 'abort'
+    const outcome = this.#leader.ledger().isThreePhase ? yield* this.#runTermination(id, groups) : 'abort'
     if (outcome !== null) yield* send(this.#group, { kind: 'decide', id, outcome }, this.#times.askMs)
   }
 
-  #passOnOutcomes(): void {
+  #deliverDecisions(): void {
     const { records } = this.#leader.ledger().coordinator
-    for (const id of this.#told.keys()) if (records.get(id) === undefined) this.#told.delete(id)
-    const untold = new Map<number, Resolution[]>()
+    for (const id of this.#notified.keys()) if (records.get(id) === undefined) this.#notified.delete(id)
+    const unsent = new Map<number, Resolution[]>()
     const ids: string[] = []
     for (const [id, { groups, outcome }] of records.all()) {
       if (outcome === null) continue
-      const told = this.#told.get(id) ?? new Set([this.#group])
-      this.#told.set(id, told)
-      const left = groups.filter((group) => !told.has(group))
-      for (const group of left) push(untold, group, { id, outcome })
+      const notified = this.#notified.get(id) ?? new Set([this.#group])
+      this.#notified.set(id, notified)
+      const left = groups.filter((group) => !notified.has(group))
+      for (const group of left) push(unsent, group, { id, outcome })
       if (left.length === 0 && ids.length < BATCH_MAX) ids.push(id)
     }
-    for (const [group, resolutions] of untold) this.#start(`tell ${group}`, () => this.#tell(group, resolutions))
+    for (const [group, resolutions] of unsent) this.#start(`tell ${group}`, () => this.#notify(group, resolutions))
     if (ids.length > 0) this.#start('forget', () => send(this.#group, { kind: 'forget', ids }, this.#times.askMs))
   }
 
@@ -113,53 +113,54 @@ class Finisher {
    * Delivers decisions to a participant. Aborts are not resent: the participant asks later, and an unknown id means
    * abort (presumed abort). So a lost group cannot fill up the coordinator.
    */
-  *#tell(group: number, untold: readonly Resolution[]): Procedure<void> {
-    const resolutions = untold.slice(0, BATCH_MAX)
-    const heard = yield* send(group, { kind: 'resolve', resolutions }, this.#times.askMs)
-    const isResolved = heard.kind === 'done' || (yield* isGone(group, this.#leader))
-    for (const { id } of isResolved ? resolutions : untold.filter(({ outcome }) => outcome === 'abort'))
-      this.#told.get(id)?.add(group)
+  *#notify(group: number, unsent: readonly Resolution[]): Procedure<void> {
+    const resolutions = unsent.slice(0, BATCH_MAX)
+    const response = yield* send(group, { kind: 'resolve', resolutions }, this.#times.askMs)
+    const isResolved = response.kind === 'done' || (yield* isGroupRemoved(group, this.#leader))
+    for (const { id } of isResolved ? resolutions : unsent.filter(({ outcome }) => outcome === 'abort'))
+      this.#notified.get(id)?.add(group)
     if (!isResolved) yield* pause(this.#times.againMs)
   }
 
-  #askAboutDoubts(nowMs: number): void {
+  #resolveInDoubt(nowMs: number): void {
     const {
       participant: { prepared, receipts },
       isThreePhase,
     } = this.#leader.ledger()
     const ids = [...prepared.ids(), ...receipts.ids()]
-    this.#held.see(ids, nowMs)
-    const doubts = new Map<number, string[]>()
+    this.#held.update(ids, nowMs)
+    const inDoubt = new Map<number, string[]>()
     for (const id of ids)
       if (this.#held.ageMs(id, nowMs) >= this.#times.doubtAfterMs && !(isThreePhase && prepared.get(id)))
-        push(doubts, coordinatorOf(id), id)
-    for (const [coordinator, asked] of doubts)
-      this.#start(`ask ${coordinator}`, () => this.#askCoordinator(coordinator, asked.slice(0, BATCH_MAX)))
+        push(inDoubt, coordinatorOf(id), id)
+    for (const [coordinator, queried] of inDoubt)
+      this.#start(`ask ${coordinator}`, () => this.#queryCoordinator(coordinator, queried.slice(0, BATCH_MAX)))
     if (!isThreePhase) return
     const overdue = prepared
       .all()
       .filter(([id]) => this.#held.ageMs(id, nowMs) >= this.#times.abortAfterMs)
-      .slice(0, ENDING_MAX)
-    for (const [id, { groups }] of overdue) this.#start(`end ${id}`, () => this.#endAlone(id, groups))
+      .slice(0, TERMINATING_MAX)
+    for (const [id, { groups }] of overdue) this.#start(`end ${id}`, () => this.#terminate(id, groups))
   }
 
   /**
    * A prepared participant never decides alone. The coordinator drops a commit only after every participant has
    * resolved it, so an id that it does not know is aborted.
    */
-  *#askCoordinator(coordinator: number, ids: readonly string[]): Procedure<void> {
-    const heard = yield* send(coordinator, { kind: 'outcomes', ids }, this.#times.askMs)
-    const ifSilent = heard.kind !== 'stages' && (yield* isGone(coordinator, this.#leader)) ? 'forgotten' : 'open'
+  *#queryCoordinator(coordinator: number, ids: readonly string[]): Procedure<void> {
+    const response = yield* send(coordinator, { kind: 'outcomes', ids }, this.#times.askMs)
+    const ifSilent =
+      response.kind !== 'stages' && (yield* isGroupRemoved(coordinator, this.#leader)) ? 'forgotten' : 'open'
     const resolutions = ids.flatMap((id, at): Resolution[] => {
-      const stage = (heard.kind === 'stages' ? heard.stages[at] : undefined) ?? ifSilent
+      const stage = (response.kind === 'stages' ? response.stages[at] : undefined) ?? ifSilent
       return stage === 'open' ? [] : [{ id, outcome: stage === 'commit' ? 'commit' : 'abort' }]
     })
     if (resolutions.length > 0) yield* send(this.#group, { kind: 'resolve', resolutions }, this.#times.askMs)
     if (resolutions.length < ids.length) yield* pause(this.#times.againMs)
   }
 
-  *#endAlone(id: string, groups: readonly number[]): Procedure<void> {
-    const outcome = yield* this.#poll(id, groups)
+  *#terminate(id: string, groups: readonly number[]): Procedure<void> {
+    const outcome = yield* this.#runTermination(id, groups)
     if (outcome !== null)
       yield* send(this.#group, { kind: 'resolve', resolutions: [{ id, outcome }] }, this.#times.askMs)
   }
@@ -169,9 +170,9 @@ class Finisher {
    * never blocks, and why the two sides of a partition can disagree. Returns null if this group itself does not
    * respond.
    */
-  *#poll(id: string, groups: readonly number[]): Procedure<Outcome | null> {
-    const asked = [...new Set([this.#group, ...groups])]
-    const stages = yield* this.#stagesAfter('seal', id, asked)
+  *#runTermination(id: string, groups: readonly number[]): Procedure<Outcome | null> {
+    const queried = [...new Set([this.#group, ...groups])]
+    const stages = yield* this.#stagesAfter('seal', id, queried)
     if (stages[0] === null) return null
     if (stages.includes('commit')) return 'commit'
     if (stages.includes('abort') || !stages.includes('pre-committed')) return 'abort'
@@ -179,7 +180,7 @@ class Finisher {
     return (yield* this.#stagesAfter(
       'pass-on',
       id,
-      asked.filter((_, at) => stages[at] === 'open'),
+      queried.filter((_, at) => stages[at] === 'open'),
     )).includes('abort')
       ? 'abort'
       : 'commit'

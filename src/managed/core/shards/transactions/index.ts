@@ -17,7 +17,7 @@ export {
   type PreparedKeys,
   type SagaSummary,
 } from './requests'
-export { Resolves } from './resolves'
+export { ResolutionQueue } from './resolution-queue'
 export type { Routes } from './routes'
 export { listUnfinished, type Unfinished } from './unfinished'
 export { describeSaga, TransactionWatch, type SagaProgress } from './watch'

@@ -63,8 +63,8 @@ class Scanner {
     }
   }
 
-  #takes(sign: string): boolean {
-    const isNext = this.#peek() === sign
+  #consume(token: string): boolean {
+    const isNext = this.#peek() === token
     if (isNext) this.#at++
     return isNext
   }
@@ -90,12 +90,12 @@ class Scanner {
     const line = this.#line
     if (depth > DEPTH_MAX) throw this.#expected(`at most ${DEPTH_MAX} levels of nesting`)
     if (next === '"') return { line, kind: 'plain', value: this.#string() }
-    if (this.#takes('[')) {
+    if (this.#consume('[')) {
       const items: Json[] = []
       this.#until(']', () => items.push(this.#value(depth + 1)))
       return { line, kind: 'list', items }
     }
-    if (this.#takes('{')) {
+    if (this.#consume('{')) {
       const fields = new Map<string, Json>()
       this.#until('}', () => fields.set(this.#name(fields), this.#value(depth + 1)))
       return { line, kind: 'object', fields }
@@ -106,10 +106,10 @@ class Scanner {
   }
 
   #until(end: string, readItem: () => unknown): void {
-    if (this.#takes(end)) return
+    if (this.#consume(end)) return
     do readItem()
-    while (this.#takes(','))
-    if (!this.#takes(end)) throw this.#expected(`"," or "${end}"`)
+    while (this.#consume(','))
+    if (!this.#consume(end)) throw this.#expected(`"," or "${end}"`)
   }
 
   #name(fields: ReadonlyMap<string, Json>): string {
@@ -117,7 +117,7 @@ class Scanner {
     const name = this.#string()
     if (fields.has(name))
       throw new BadLine(this.#line, `expected each name once, but found ${quoted(name)} again.`, JSON_HINT)
-    if (!this.#takes(':')) throw this.#expected('":"')
+    if (!this.#consume(':')) throw this.#expected('":"')
     return name
   }
 

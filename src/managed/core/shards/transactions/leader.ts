@@ -15,13 +15,13 @@ export interface LedgerLeader {
 }
 
 /** True if the group was removed, or never existed. False also if that cannot be found out. */
-export function* isGone(group: number, leader: LedgerLeader): Procedure<boolean> {
+export function* isGroupRemoved(group: number, leader: LedgerLeader): Procedure<boolean> {
   const known = leader.table()
   if (group < known.nextGroupId) return groupOf(known, group) === undefined
-  const answer = yield* ask(
+  const response = yield* ask(
     { group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY },
     leader.watch.times.askMs,
   )
-  const table = answer.kind === 'answered' ? decodeTable(answer.reply) : null
+  const table = response.kind === 'answered' ? decodeTable(response.reply) : null
   return table !== null && groupOf(table, group) === undefined
 }

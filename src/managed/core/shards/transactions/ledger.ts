@@ -9,7 +9,7 @@ import { slotOf } from '#core/observation/slots'
 import { Coordinator } from './coordinator'
 import { LEDGER_LIMITS, type LedgerLimits } from './limits'
 import { Participant, type LedgerHost, type Prepared } from './participant'
-import type { Saved } from './records'
+import type { Persistent } from './records'
 import {
   BATCH_MAX,
   coordinatorOf,
@@ -31,7 +31,7 @@ const PAGE_CHARACTERS_MAX = 64 * 1024
 const DONE = { kind: 'done' } as const
 const BUSY = { kind: 'busy' } as const
 const MALFORMED = { kind: 'malformed' } as const
-const staged = (stage: Stage): LedgerReply => ({ kind: 'stages', stages: [stage] })
+const stageReply = (stage: Stage): LedgerReply => ({ kind: 'stages', stages: [stage] })
 
 export const preparedKeysOf = (id: string, { groups, part }: Prepared): PreparedKeys => ({
   id,
@@ -40,13 +40,13 @@ export const preparedKeysOf = (id: string, { groups, part }: Prepared): Prepared
   keys: keysOf(part),
 })
 
-export class Ledger implements Saved {
+export class Ledger implements Persistent {
   readonly coordinator: Coordinator
   readonly participant: Participant
   readonly sagas: SagaLog
   readonly #group: number
   readonly #host: LedgerHost
-  readonly #saved: readonly Saved[]
+  readonly #parts: readonly Persistent[]
 
   constructor(group: number, host: LedgerHost, overrides: Partial<LedgerLimits> = {}) {
     const limits = { ...LEDGER_LIMITS, ...overrides }
@@ -55,7 +55,7 @@ export class Ledger implements Saved {
     this.coordinator = new Coordinator(group, limits)
     this.participant = new Participant(host, limits)
     this.sagas = new SagaLog(limits)
-    this.#saved = [...this.coordinator.saved, ...this.participant.saved, ...this.sagas.saved]
+    this.#parts = [...this.coordinator.parts, ...this.participant.parts, ...this.sagas.parts]
   }
 
   /** While this is true the leader runs `finishWork`, and the group must not be dropped. */
@@ -82,14 +82,14 @@ export class Ledger implements Saved {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    return encodeLedgerReply(this.#take(decodeLedgerRequest(command)))
+    return encodeLedgerReply(this.#applyRequest(decodeLedgerRequest(command)))
   }
 
   query(query: Uint8Array): Uint8Array {
-    return encodeLedgerReply(this.#answer(decodeLedgerRequest(query)))
+    return encodeLedgerReply(this.#evaluateQuery(decodeLedgerRequest(query)))
   }
 
-  #take(request: LedgerRequest | null): LedgerReply {
+  #applyRequest(request: LedgerRequest | null): LedgerReply {
     const { coordinator, participant, sagas } = this
     switch (request?.kind) {
       case 'begin':
@@ -98,13 +98,13 @@ export class Ledger implements Saved {
         return participant.prepare(request.id, request.groups, request.part)
       case 'pre-commit':
       case 'pass-on':
-        return this.isThreePhase ? staged(participant.preCommit(request.id, request.kind === 'pass-on')) : MALFORMED
+        return this.isThreePhase ? stageReply(participant.preCommit(request.id, request.kind === 'pass-on')) : MALFORMED
       case 'seal':
-        return this.isThreePhase ? staged(participant.seal(request.id)) : MALFORMED
+        return this.isThreePhase ? stageReply(participant.seal(request.id)) : MALFORMED
       case 'decide':
         return coordinator.records.get(request.id)?.isStep === true
           ? MALFORMED
-          : staged(this.#decide(request.id, request.outcome))
+          : stageReply(this.#decide(request.id, request.outcome))
       case 'resolve':
         for (const { id, outcome } of request.resolutions) participant.resolve(id, outcome)
         return DONE
@@ -119,15 +119,15 @@ export class Ledger implements Saved {
           this.#moved(request.saga.steps.slice(0, 1).flatMap((step) => keysOf(step.do))),
         )
       case 'saga-try':
-        return this.#try(request)
+        return this.#beginAttempt(request)
       case 'saga-step':
         return participant.step(request.attempt, request.transaction, request.isUndo)
       case 'saga-note':
-        if (sagas.note(request.id, request.attempt, request.isDone, request.failure))
+        if (sagas.recordResult(request.id, request.attempt, request.isDone, request.failure))
           this.#decide(request.attempt, 'commit')
         return DONE
       default:
-        return this.#answer(request)
+        return this.#evaluateQuery(request)
     }
   }
 
@@ -145,12 +145,12 @@ export class Ledger implements Saved {
   /** The coordinator's own part is resolved by the same entry. */
   #decide(id: string, outcome: Outcome): Stage {
     this.coordinator.decide(id, outcome)
-    const stands = this.coordinator.stageOf(id)
-    if (stands === 'commit' || stands === 'abort') this.participant.resolve(id, stands)
-    return stands
+    const decision = this.coordinator.stageOf(id)
+    if (decision === 'commit' || decision === 'abort') this.participant.resolve(id, decision)
+    return decision
   }
 
-  #try({ id, group, nonce, floor }: Extract<LedgerRequest, { kind: 'saga-try' }>): LedgerReply {
+  #beginAttempt({ id, group, nonce, floor }: Extract<LedgerRequest, { kind: 'saga-try' }>): LedgerReply {
     const running = this.sagas.running.get(id)
     if (running?.attempt !== null) return DONE
     const attempt = this.coordinator.begin([group], nonce, floor, true)
@@ -159,7 +159,7 @@ export class Ledger implements Saved {
     return DONE
   }
 
-  #answer(request: LedgerRequest | null): LedgerReply {
+  #evaluateQuery(request: LedgerRequest | null): LedgerReply {
     switch (request?.kind) {
       case 'outcomes':
         return { kind: 'stages', stages: request.ids.map((id) => this.coordinator.stageOf(id)) }
@@ -204,16 +204,16 @@ export class Ledger implements Saved {
   }
 
   save(out: ByteWriter): void {
-    for (const each of this.#saved) each.save(out)
+    for (const each of this.#parts) each.save(out)
   }
 
   /** Loads a snapshot. The ledger must be empty. */
   load(reader: ByteReader): void {
-    for (const each of this.#saved) each.load(reader)
+    for (const each of this.#parts) each.load(reader)
     for (const [id, { part }] of this.participant.prepared.all()) this.participant.locks.lock(id, part)
   }
 
-  addTo(print: Fingerprint): void {
-    for (const each of this.#saved) each.addTo(print)
+  addTo(digest: Fingerprint): void {
+    for (const each of this.#parts) each.addTo(digest)
   }
 }

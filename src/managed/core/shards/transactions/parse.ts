@@ -18,18 +18,18 @@ const EXAMPLE =
   'Write it as {"expect": {"a": "1"}, "read": ["b"], "write": [{"kind": "put", "key": "a", "value": "2"}]}.'
 const SPLIT = 'Split it into smaller ones.'
 const FIELDS = { put: ['key', 'value'], append: ['key', 'value'], delete: ['key'], add: ['counter', 'value'] } as const
-const OUTSIDE = new Map([
+const UNSUPPORTED = new Map([
   ...['lock', 'unlock', 'acquire', 'release'].map((kind) => [kind, 'lock'] as const),
   ...['enqueue', 'dequeue'].map((kind) => [kind, 'queue'] as const),
 ])
 
-function shown(json: Json): string {
+function describeValue(json: Json): string {
   if (json.kind !== 'plain') return json.kind === 'list' ? 'a list' : 'an object'
   return typeof json.value === 'string' ? quoted(json.value) : String(json.value)
 }
 
 export const expected = (what: string, json: Json, hint = EXAMPLE): BadLine =>
-  new BadLine(json.line, `expected ${what}, but found ${shown(json)}.`, hint)
+  new BadLine(json.line, `expected ${what}, but found ${describeValue(json)}.`, hint)
 
 /** Refuses other names: a misspelt `expect` must not turn into a write without a condition. */
 export function fieldsOf(json: Json, names: readonly string[], hint = EXAMPLE): ReadonlyMap<string, Json> {
@@ -69,12 +69,12 @@ function writeOf(json: Json): TransactionWrite {
   const named = fieldOf(json, 'kind')
   const kind = named.kind === 'plain' ? String(named.value) : ''
   if (kind !== 'put' && kind !== 'append' && kind !== 'delete' && kind !== 'add') {
-    const outside = OUTSIDE.get(kind)
-    if (outside === undefined) throw expected('the kind "put", "append", "delete" or "add"', named)
+    const unsupported = UNSUPPORTED.get(kind)
+    if (unsupported === undefined) throw expected('the kind "put", "append", "delete" or "add"', named)
     throw new BadLine(
       named.line,
-      `a transaction cannot change a ${outside}; expected "put", "append", "delete" or "add".`,
-      `Change the ${outside} with a command of its own.`,
+      `a transaction cannot change a ${unsupported}; expected "put", "append", "delete" or "add".`,
+      `Change the ${unsupported} with a command of its own.`,
     )
   }
   fieldsOf(json, ['kind', ...FIELDS[kind]])

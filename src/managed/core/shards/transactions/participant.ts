@@ -3,9 +3,9 @@
  * applies the decision. It also executes saga steps.
  */
 import type { ShardTable } from '#core/observation'
-import { keysOf, type Rehearsal, type Reply, type Transaction } from '../../statemachine'
+import { keysOf, type TransactionResult, type Reply, type Transaction } from '../../statemachine'
 import { slotOf } from '#core/observation/slots'
-import { fields, FLAG, NUMBER, TRANSACTION } from './form'
+import { fields, FLAG, NUMBER, TRANSACTION } from './codec'
 import { KeyLocks } from './key-locks'
 import type { LedgerLimits } from './limits'
 import { Records } from './records'
@@ -14,9 +14,9 @@ import { coordinatorOf, GROUPS, OUTCOME, REPLY, serialOf, type LedgerReply, type
 /** The ledger's access to its group's data. */
 export interface LedgerHost {
   readonly commit: ShardTable['commit']
-  rehearse(transaction: Transaction): Rehearsal
+  dryRun(transaction: Transaction): TransactionResult
   /** Executes without checking ownership or locks. */
-  transact(transaction: Transaction): Rehearsal
+  transact(transaction: Transaction): TransactionResult
   /** Returns `moved` if the group does not own one of the keys, or null. */
   refusal(keys: readonly string[]): Reply | null
   /** True while a move waits for this slot's prepared transactions to end. */
@@ -47,7 +47,7 @@ export class Participant {
    * By coordinator: the lowest serial accepted. It is above every commit evicted from `#resolved`, so none can repeat.
    */
   readonly #floors = new Records(NUMBER)
-  readonly saved = [this.prepared, this.receipts, this.#resolved, this.#floors]
+  readonly parts = [this.prepared, this.receipts, this.#resolved, this.#floors]
   readonly locks = new KeyLocks()
   readonly #host: LedgerHost
   readonly #limits: LedgerLimits
@@ -59,10 +59,10 @@ export class Participant {
 
   prepare(id: string, groups: readonly number[], part: Transaction): LedgerReply {
     const held = this.prepared.get(id)
-    if (held) return vote(this.#host.rehearse(held.part))
-    if (this.#isOver(id)) return this.#tooLate(id)
+    if (held) return vote(this.#host.dryRun(held.part))
+    if (this.#isResolved(id)) return this.#tooLate(id)
     const keys = keysOf(part)
-    const reply = this.#host.refusal(keys) ?? this.#locked(part) ?? this.#host.rehearse(part)
+    const reply = this.#host.refusal(keys) ?? this.#locked(part) ?? this.#host.dryRun(part)
     if (reply.kind !== 'transacted') return vote(reply)
     const isFull =
       this.prepared.size >= this.#limits.preparedMax || this.prepared.bytes >= this.#limits.preparedBytesMax
@@ -84,12 +84,12 @@ export class Participant {
       this.#remember(id, outcome)
     } else if (this.receipts.delete(id)) this.#remember(id, 'commit')
     // An abort may overtake its prepare. A commit cannot.
-    else if (outcome === 'abort' && !this.#isOver(id)) this.#remember(id, outcome)
+    else if (outcome === 'abort' && !this.#isResolved(id)) this.#remember(id, outcome)
   }
 
-  preCommit(id: string, isPassedOn: boolean): Stage {
+  preCommit(id: string, isForwarded: boolean): Stage {
     const held = this.prepared.get(id)
-    if (held && (isPassedOn || !held.isSealed)) this.prepared.set(id, { ...held, isPreCommitted: true })
+    if (held && (isForwarded || !held.isSealed)) this.prepared.set(id, { ...held, isPreCommitted: true })
     return this.stageOf(id)
   }
 
@@ -100,7 +100,7 @@ export class Participant {
   seal(id: string): Stage {
     const held = this.prepared.get(id)
     if (held) this.prepared.set(id, { ...held, isSealed: true })
-    else if (!this.#isOver(id)) this.#remember(id, 'abort')
+    else if (!this.#isResolved(id)) this.#remember(id, 'abort')
     return this.stageOf(id)
   }
 
@@ -117,7 +117,7 @@ export class Participant {
   step(attempt: string, transaction: Transaction, isUndo: boolean): LedgerReply {
     const receipt = this.receipts.get(attempt)
     if (receipt) return vote(receipt)
-    if (this.#isOver(attempt)) return this.#tooLate(attempt)
+    if (this.#isResolved(attempt)) return this.#tooLate(attempt)
     if (this.receipts.size >= this.#limits.receiptsMax) return { kind: 'busy' }
     const reply =
       this.#host.refusal(keysOf(transaction)) ??
@@ -137,7 +137,7 @@ export class Participant {
     return this.#floors.get(String(coordinatorOf(id))) ?? 0
   }
 
-  #isOver(id: string): boolean {
+  #isResolved(id: string): boolean {
     return this.#resolved.get(id) !== undefined || serialOf(id) < this.#floorOf(id)
   }
 

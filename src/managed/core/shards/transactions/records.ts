@@ -3,25 +3,25 @@
  * encoded size and its hash incrementally.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
-import { Fingerprint, FingerprintSum, type Print } from '../../statemachine'
-import { decode, encode, type Form } from './form'
+import { Fingerprint, FingerprintSum, type Digest } from '../../statemachine'
+import { decode, encode, type Codec } from './codec'
 
 /** A part of a group's state that is included in snapshots and in the state hash. */
-export interface Saved {
+export interface Persistent {
   save(out: ByteWriter): void
   /** Fails the reader on bytes that `save` did not write. */
   load(reader: ByteReader): void
-  addTo(print: Fingerprint): void
+  addTo(digest: Fingerprint): void
 }
 
-export class Records<Value> implements Saved {
-  readonly #form: Form<Value>
-  readonly #records = new Map<string, { readonly value: Value; readonly bytes: number; readonly print: Print }>()
+export class Records<Value> implements Persistent {
+  readonly #codec: Codec<Value>
+  readonly #records = new Map<string, { readonly value: Value; readonly bytes: number; readonly digest: Digest }>()
   readonly #sum = new FingerprintSum()
   #bytes = 0
 
-  constructor(form: Form<Value>) {
-    this.#form = form
+  constructor(codec: Codec<Value>) {
+    this.#codec = codec
   }
 
   get size(): number {
@@ -38,11 +38,11 @@ export class Records<Value> implements Saved {
 
   /** A replaced record keeps its position in the order. */
   set(id: string, value: Value): void {
-    const encoded = encode(this.#form, value)
-    const print = new Fingerprint().text(id).bytes(encoded).finish()
+    const encoded = encode(this.#codec, value)
+    const digest = new Fingerprint().text(id).bytes(encoded).finish()
     this.#discount(id)
-    this.#records.set(id, { value, bytes: encoded.length, print })
-    this.#sum.add(print)
+    this.#records.set(id, { value, bytes: encoded.length, digest })
+    this.#sum.add(digest)
     this.#bytes += encoded.length
   }
 
@@ -54,7 +54,7 @@ export class Records<Value> implements Saved {
   #discount(id: string): void {
     const old = this.#records.get(id)
     if (old === undefined) return
-    this.#sum.subtract(old.print)
+    this.#sum.subtract(old.digest)
     this.#bytes -= old.bytes
   }
 
@@ -78,25 +78,25 @@ export class Records<Value> implements Saved {
   }
 
   save(out: ByteWriter): void {
-    out.list(this.all(), ([id, value]) => out.text(id).sized(encode(this.#form, value)))
+    out.list(this.all(), ([id, value]) => out.text(id).sized(encode(this.#codec, value)))
   }
 
   load(reader: ByteReader): void {
     reader.list(() => {
-      const [id, value] = [reader.text(), decode(this.#form, reader.sized())]
+      const [id, value] = [reader.text(), decode(this.#codec, reader.sized())]
       if (value === null || this.#records.has(id)) reader.fail()
       else this.set(id, value)
     })
   }
 
-  addTo(print: Fingerprint): void {
-    this.#sum.addTo(print)
-    print.number(this.size)
+  addTo(digest: Fingerprint): void {
+    this.#sum.addTo(digest)
+    digest.number(this.size)
   }
 }
 
 /** A replicated number that never decreases. */
-export class Mark implements Saved {
+export class HighWaterMark implements Persistent {
   #value = 0
 
   get value(): number {
@@ -115,7 +115,7 @@ export class Mark implements Saved {
     this.#value = reader.varint()
   }
 
-  addTo(print: Fingerprint): void {
-    print.number(this.#value)
+  addTo(digest: Fingerprint): void {
+    digest.number(this.#value)
   }
 }

@@ -22,8 +22,8 @@ import {
   orNull,
   TEXT,
   TRANSACTION,
-  type Form,
-} from './form'
+  type Codec,
+} from './codec'
 
 export type Outcome = 'commit' | 'abort'
 /** `open`: not decided, or prepared. `forgotten`: the group does not know the id. */
@@ -146,7 +146,7 @@ export const idOf = (coordinator: number, serial: number, nonce: number): string
   `${coordinator}-${serial}-${nonce.toString(16)}`
 export const coordinatorOf = (id: string): number => Number(id.split('-')[0])
 export const serialOf = (id: string): number => Number(id.split('-')[1])
-export const drawNonce = (random: Random): number => random.integer(0, 2 ** 32)
+export const randomNonce = (random: Random): number => random.integer(0, 2 ** 32)
 export const SERIALS = 10 ** 15
 
 const ID = checked(TEXT, (id) => /^[1-9]\d{0,8}-\d{1,15}-[0-9a-f]{1,8}$/.test(id))
@@ -157,8 +157,8 @@ const KEYS = listOf(KEY, TRANSACTION_LIMITS.keysMax)
 const WHY = oneOf('mismatch', 'limit-reached')
 export const GROUPS = listOf(GROUP, GROUPS_MAX)
 export const OUTCOME = oneOf('commit', 'abort')
-export const SAGA: Form<Saga> = { write: writeSaga, read: readSaga }
-export const FAILURE: Form<SagaSummary['failure']> = orNull(fields({ why: WHY, key: KEY, step: NUMBER }))
+export const SAGA: Codec<Saga> = { write: writeSaga, read: readSaga }
+export const FAILURE: Codec<SagaSummary['failure']> = orNull(fields({ why: WHY, key: KEY, step: NUMBER }))
 export const SUMMARY = fields<SagaSummary>({
   id: SAGA_ID,
   steps: listOf(fields({ slot: NUMBER, keys: listOf(TEXT, TRANSACTION_LIMITS.keysMax) }), SAGA_STEPS_MAX),
@@ -166,7 +166,7 @@ export const SUMMARY = fields<SagaSummary>({
   failure: FAILURE,
 })
 
-export const REPLY: Form<Reply> = {
+export const REPLY: Codec<Reply> = {
   write: (writer, reply) => writer.sized(encodeReply(reply)),
   read: (reader) => {
     const reply = decodeReply(reader.sized())
@@ -218,9 +218,9 @@ const LEDGER_REPLY = kinds<LedgerReply>({
   },
 })
 
-const OF_MEMBERS = new Set<LedgerRequest['kind']>(['seal', 'pass-on', 'forget', 'saga-try', 'saga-step', 'saga-note'])
+const MEMBERS_ONLY = new Set<LedgerRequest['kind']>(['seal', 'pass-on', 'forget', 'saga-try', 'saga-step', 'saga-note'])
 const QUERIES = new Set<LedgerRequest['kind']>(['outcomes', 'owners', 'saga-place', 'saga', 'unfinished'])
-const codeOf = ({ kind }: LedgerRequest): number => (OF_MEMBERS.has(kind) ? CODES.ledgerOfMembers : CODES.ledger)
+const codeOf = ({ kind }: LedgerRequest): number => (MEMBERS_ONLY.has(kind) ? CODES.ledgerOfMembers : CODES.ledger)
 
 export const isLedgerRequest = (bytes: Uint8Array): boolean =>
   bytes[0] === CODES.ledger || bytes[0] === CODES.ledgerOfMembers
@@ -238,14 +238,14 @@ export const encodeLedgerReply = (reply: LedgerReply): Uint8Array =>
 export const decodeLedgerReply = (bytes: Uint8Array): LedgerReply | null =>
   bytes[0] === CODES.ledger ? decode(LEDGER_REPLY, bytes.subarray(1)) : null
 
-export interface Silence {
+export interface NoResponse {
   readonly kind: 'silent'
   readonly code: string
   readonly message: string
 }
 
 /** `mayHaveActed`: a copy of the request whose reply was lost may have taken effect. */
-export type Heard = (LedgerReply | Silence) & { readonly mayHaveActed: boolean }
+export type LedgerResponse = (LedgerReply | NoResponse) & { readonly mayHaveActed: boolean }
 
 /** Sends a ledger request. By default a command is proposed, and a query is a linearizable read. */
 export function* send(
@@ -253,13 +253,13 @@ export function* send(
   request: LedgerRequest,
   withinMs: number,
   how: Ask['kind'] = QUERIES.has(request.kind) ? 'read' : 'propose',
-): Procedure<Heard> {
-  const answer = yield* ask({ group, kind: how, payload: encodeLedgerRequest(request) }, withinMs)
-  if (answer.kind === 'failed')
-    return { kind: 'silent', code: answer.code, message: answer.message, mayHaveActed: false }
-  if (answer.kind === 'unknown')
-    return { kind: 'silent', code: 'no-leader', message: answer.message, mayHaveActed: true }
-  const reply = decodeLedgerReply(answer.reply)
+): Procedure<LedgerResponse> {
+  const response = yield* ask({ group, kind: how, payload: encodeLedgerRequest(request) }, withinMs)
+  if (response.kind === 'failed')
+    return { kind: 'silent', code: response.code, message: response.message, mayHaveActed: false }
+  if (response.kind === 'unknown')
+    return { kind: 'silent', code: 'no-leader', message: response.message, mayHaveActed: true }
+  const reply = decodeLedgerReply(response.reply)
   if (reply === null || reply.kind === 'malformed')
     return {
       kind: 'silent',
@@ -267,8 +267,9 @@ export function* send(
       message: `Group ${group} did not understand the request.`,
       mayHaveActed: true,
     }
-  return { ...reply, mayHaveActed: answer.repeated }
+  return { ...reply, mayHaveActed: response.repeated }
 }
 
 /** Returns the first stage in the response, or null if it has none. */
-export const stageIn = (heard: Heard): Stage | null => (heard.kind === 'stages' ? (heard.stages[0] ?? null) : null)
+export const stageIn = (response: LedgerResponse): Stage | null =>
+  response.kind === 'stages' ? (response.stages[0] ?? null) : null

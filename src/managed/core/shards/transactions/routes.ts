@@ -2,10 +2,10 @@
 import type { ShardTable } from '#core/observation'
 import type { Reply, SingleOperation } from '../../statemachine'
 import { nextBackoff } from '#core/base'
-import { currentReach, pause, type Procedure } from '../procedure'
+import { currentEnvironment, pause, type Procedure } from '../procedure'
 import type { CommitTimes } from './limits'
-import type { Heard } from './requests'
-import type { Resolves } from './resolves'
+import type { LedgerResponse } from './requests'
+import type { ResolutionQueue } from './resolution-queue'
 
 export interface Failed {
   /** It certainly had no effect. */
@@ -34,36 +34,36 @@ export interface Routes {
   >
   /** The groups that left a `prepare` of this client unanswered, and have not answered since. */
   readonly silent: Set<number>
-  readonly resolves: Resolves
+  readonly resolves: ResolutionQueue
   readonly times: CommitTimes
 }
 
 /** An attempt had no effect and can be retried. `outcome` is returned if no time is left for that. */
-export interface Again<Outcome> {
+export interface Retry<Outcome> {
   readonly kind: 'again'
   readonly outcome: Outcome
 }
 
-export const again = <Outcome>(outcome: Outcome): Again<Outcome> => ({ kind: 'again', outcome })
+export const retry = <Outcome>(outcome: Outcome): Retry<Outcome> => ({ kind: 'again', outcome })
 
 /**
  * Retries with randomized backoff. At the deadline, a lock conflict in the previous attempt is reported in preference
  * to the last attempt's timeout.
  */
-export function* untilSettled<Outcome extends { readonly kind: string }>(
-  attempt: () => Procedure<Outcome | Again<Outcome>>,
+export function* withRetries<Outcome extends { readonly kind: string }>(
+  attempt: () => Procedure<Outcome | Retry<Outcome>>,
   times: CommitTimes,
   untilMs: number,
 ): Procedure<Outcome> {
-  const reach = yield* currentReach()
-  const lastStartMs = untilMs - Math.min(times.graceMs, (untilMs - reach.nowMs()) / 2)
+  const env = yield* currentEnvironment()
+  const lastStartMs = untilMs - Math.min(times.graceMs, (untilMs - env.nowMs()) / 2)
   let locked: Outcome | null = null
   for (let boundMs = times.pauseMinMs; ; boundMs = nextBackoff(boundMs, times.pauseMaxMs)) {
     const result = yield* attempt()
     if (result.kind !== 'again') return result as Outcome
-    const { outcome } = result as Again<Outcome>
-    const pauseMs = reach.random.integer(1, boundMs + 1)
-    if (reach.nowMs() + pauseMs >= lastStartMs) return outcome.kind === 'locked' ? outcome : (locked ?? outcome)
+    const { outcome } = result as Retry<Outcome>
+    const pauseMs = env.random.integer(1, boundMs + 1)
+    if (env.nowMs() + pauseMs >= lastStartMs) return outcome.kind === 'locked' ? outcome : (locked ?? outcome)
     locked = outcome.kind === 'locked' ? outcome : null
     yield* pause(pauseMs)
   }
@@ -76,11 +76,16 @@ export const busy = (group: number): Failed => ({
 })
 
 /** Turns a rejection or a missing response into a failure, and updates the routes if they may be the cause. */
-export function* setback(heard: Heard, group: number, key: string, routes: Routes): Procedure<Failed> {
-  if (heard.kind === 'silent') {
+export function* handleFailure(
+  response: LedgerResponse,
+  group: number,
+  key: string,
+  routes: Routes,
+): Procedure<Failed> {
+  if (response.kind === 'silent') {
     yield* routes.moved(key, null)
-    return { kind: 'failed', code: heard.code, message: `Group ${group} does not answer. ${heard.message}` }
+    return { kind: 'failed', code: response.code, message: `Group ${group} does not answer. ${response.message}` }
   }
-  if (heard.kind === 'vote' && heard.reply.kind === 'moved') yield* routes.moved(key, heard.reply)
+  if (response.kind === 'vote' && response.reply.kind === 'moved') yield* routes.moved(key, response.reply)
   return busy(group)
 }

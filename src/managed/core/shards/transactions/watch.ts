@@ -8,20 +8,20 @@ import {
   type SagaStepSummary,
   type ShardObservation,
 } from '#core/observation'
-import { summaryOf, toldKeys } from '../sagas/log'
+import { summaryOf, reportedKeys } from '../sagas/log'
 import { preparedKeysOf, type Ledger } from './ledger'
 import { COMMIT_TIMES, type CommitTimes } from './limits'
 import type { SagaSummary } from './requests'
-import { toldOf } from './told'
+import { fitSummaries } from './summaries'
 
-const FINISHED_SAGAS_TOLD = 8
+const FINISHED_SAGAS_REPORTED = 8
 
 /** When each id was first seen. */
 export class Ages {
   #since = new Map<string, number>()
 
   /** Updates the set of current ids, and returns the final ages of those that disappeared. */
-  see(ids: readonly string[], nowMs: number): Map<string, number> {
+  update(ids: readonly string[], nowMs: number): Map<string, number> {
     const before = this.#since
     this.#since = new Map(ids.map((id) => [id, before.get(id) ?? nowMs]))
     return new Map([...before].filter(([id]) => !this.#since.has(id)).map(([id, since]) => [id, nowMs - since]))
@@ -73,10 +73,10 @@ export class TransactionWatch {
   /** Records what has started and ended. More frequent calls give more exact durations. */
   note({ participant, sagas }: Ledger, nowMs: number): void {
     const prepared = participant.prepared.ids()
-    const ended = this.#prepared.see(prepared, nowMs)
+    const ended = this.#prepared.update(prepared, nowMs)
     for (const id of this.#inDoubt) this.#lastWaitedMs = ended.get(id) ?? this.#lastWaitedMs
     this.#inDoubt = prepared.filter((id) => this.#prepared.ageMs(id, nowMs) >= this.times.doubtAfterMs)
-    const ran = this.#sagas.see(sagas.running.ids(), nowMs)
+    const ran = this.#sagas.update(sagas.running.ids(), nowMs)
     for (const id of ran.keys()) this.waits.delete(id)
     if (ran.size > 0)
       this.#ranMs = new Map([...this.#ranMs, ...ran].filter(([id]) => sagas.finished.get(id) !== undefined))
@@ -97,7 +97,7 @@ export class TransactionWatch {
         const { keys, ...rest } = preparedKeysOf(id, held)
         return {
           ...rest,
-          keys: toldKeys(keys),
+          keys: reportedKeys(keys),
           keyCount: keys.length,
           forMs: Math.round(this.#prepared.ageMs(id, nowMs)),
         }
@@ -112,7 +112,7 @@ export class TransactionWatch {
       }))
     const finished = ledger.sagas.finished
       .all()
-      .slice(-FINISHED_SAGAS_TOLD)
+      .slice(-FINISHED_SAGAS_REPORTED)
       .reverse()
       .map(([id, { summary }]) => ({
         ...describeSaga(summary, groupOfSlot),
@@ -120,14 +120,14 @@ export class TransactionWatch {
         forMs: Math.round(this.#ranMs.get(id) ?? 0),
       }))
     const lastWaitedMs = this.#lastWaitedMs === null ? null : Math.round(this.#lastWaitedMs)
-    const told = toldOf(prepared, running, finished)
-    const runningTold = Math.min(told.sagas.length, running.length)
+    const reported = fitSummaries(prepared, running, finished)
+    const runningReported = Math.min(reported.sagas.length, running.length)
     const sagasLeftOut = {
-      unfinished: ledger.sagas.running.size - runningTold,
-      finished: finished.length - (told.sagas.length - runningTold),
+      unfinished: ledger.sagas.running.size - runningReported,
+      finished: finished.length - (reported.sagas.length - runningReported),
     }
     return {
-      ...told,
+      ...reported,
       preparedCount: this.#inDoubt.length,
       lastWaitedMs,
       ...(sagasLeftOut.unfinished + sagasLeftOut.finished > 0 && { sagasLeftOut }),

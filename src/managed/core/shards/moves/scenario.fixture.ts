@@ -21,21 +21,21 @@ export const SMALL = { pageBytesMin: 100, pageBytesMax: 200, fewBytes: 150 }
 export const stepOf = ({ kind, payload }: Ask): string | undefined =>
   kind === 'propose' ? decodeStep(payload)?.kind : undefined
 
-function same(found: unknown, expected: unknown, what: string): void {
+function assertEqual(found: unknown, expected: unknown, what: string): void {
   assert(
     JSON.stringify(found) === JSON.stringify(expected),
     `${what}: expected ${JSON.stringify(expected)}, found ${JSON.stringify(found)}`,
   )
 }
 
-export class Story extends MemoryCluster {
+export class MoveScenario extends MemoryCluster {
   /** The first four move, and the fifth stays. */
   readonly keys = Array.from({ length: 40 }, (_, at) => `k${at}`)
     .filter((key) => this.groupOfKey(key) === 1)
     .slice(0, 5)
   readonly key = this.keys[0] as string
   readonly slots = rangesOf(this.keys.slice(0, 4).map(slotOf))
-  readonly #truth = new ReplicatedMachine()
+  readonly #model = new ReplicatedMachine()
   readonly #random
   #writes = 0
 
@@ -61,38 +61,38 @@ export class Story extends MemoryCluster {
     assert(second === undefined, 'a slot has at most one owner')
     if (owner === undefined) return
     const clientId = (++this.#writes).toString().padStart(16, 'f')
-    same(
+    assertEqual(
       this.operate(owner, operation, clientId),
-      decodeReply(this.#truth.apply(encodeCommand({ kind: 'once', clientId, after: 0, operation }))),
+      decodeReply(this.#model.apply(encodeCommand({ kind: 'once', clientId, after: 0, operation }))),
       operation.kind,
     )
   }
 
   writeAny(): void {
-    const draw = (count: number): number => this.#random.integer(0, count)
-    const key = this.keys[draw(5)] as string
+    const pick = (count: number): number => this.#random.integer(0, count)
+    const key = this.keys[pick(5)] as string
     const kind =
       (
         ['put', 'append', 'delete', 'enqueue', 'enqueue', 'dequeue', 'dequeue', 'add', 'set-add', 'set-remove'] as const
-      )[draw(10)] ?? 'put'
+      )[pick(10)] ?? 'put'
     const value = utf8Encode(
-      kind.startsWith('set') ? String(draw(3)) : `${this.#writes} `.repeat(draw(8) === 0 ? 90 : 1),
+      kind.startsWith('set') ? String(pick(3)) : `${this.#writes} `.repeat(pick(8) === 0 ? 90 : 1),
     )
-    this.write({ kind, key, value, delta: draw(3) - 1 })
+    this.write({ kind, key, value, delta: pick(3) - 1 })
   }
 
   /** Runs the plan until a group has applied a step of that kind, then kills the leader that drives the plan. */
   runUntil(step: string): void {
-    this.runWhile(() => this.asked.every((ask) => stepOf(ask) !== step))
+    this.runWhile(() => this.requests.every((request) => stepOf(request) !== step))
   }
 
   /** Returns whether the plan has ended. */
   runWhile(isAlive: () => boolean): boolean {
     let isDead = false
     const ended = this.start(this.plan(SMALL), {
-      ...this.reach,
-      ask: (ask, withinMs, done) => {
-        if (!isDead) this.reach.ask(ask, withinMs, done)
+      ...this.env,
+      ask: (request, withinMs, done) => {
+        if (!isDead) this.env.ask(request, withinMs, done)
       },
     })
     this.advance(60_000, () => ended.length > 0 || !isAlive())
@@ -104,28 +104,28 @@ export class Story extends MemoryCluster {
   restart(): void {
     for (const machine of [this.configuration, this.shard(1), this.shard(2)]) {
       const [snapshot, hash] = [machine.snapshot(), machine.hash()]
-      same([machine.restore(snapshot).ok, machine.hash()], [true, hash], 'the restored state')
+      assertEqual([machine.restore(snapshot).ok, machine.hash()], [true, hash], 'the restored state')
     }
   }
 
   /** Asserts that each key is only at the owner that the table names, and matches the reference model. */
-  expectSound(): void {
+  expectConsistent(): void {
     for (const key of this.keys) {
-      same(this.owners(key), [this.groupOfKey(key)], `the owners of ${key}`)
+      assertEqual(this.owners(key), [this.groupOfKey(key)], `the owners of ${key}`)
       const queries = (['get', 'peek', 'length', 'count', 'elements'] as const).map((kind): Query => ({ kind, key }))
       for (const query of queries)
-        same(
+        assertEqual(
           this.query(this.groupOfKey(key), query),
-          decodeReply(this.#truth.query(encodeQuery(query))),
+          decodeReply(this.#model.query(encodeQuery(query))),
           `${query.kind} ${key}`,
         )
     }
     for (const { id, slots } of this.table.groups) {
       const status = this.shard(id).status()
-      same(status, { ...status, slots, move: null, hasLeftovers: false }, `group ${id}`)
+      assertEqual(status, { ...status, slots, move: null, hasLeftovers: false }, `group ${id}`)
       const copy = new ShardMachine(id, this.first)
       copy.restore(this.shard(id).snapshot())
-      same(copy.describe(), this.shard(id).describe(), 'the sizes after a restore')
+      assertEqual(copy.describe(), this.shard(id).describe(), 'the sizes after a restore')
     }
   }
 }

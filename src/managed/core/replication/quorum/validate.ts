@@ -2,7 +2,7 @@
 import { coversAll, HybridClock, numberOf, type Vector } from '../../clock'
 import { INDEXES_RISE, type FrameRefusal } from '../../machine'
 import { highestStamp, merge } from '../keys'
-import { isWithinReach } from './lives'
+import { isPlausibleIncarnation } from './incarnations'
 import type { Member } from './member'
 import type { Message } from './messages'
 import { bytesOf } from './replica'
@@ -10,7 +10,7 @@ import { bytesOf } from './replica'
 /** Larger than seven members can make one key, and smaller than the limit of a record or frame. */
 const STATE_BYTES_MAX = 6 * 1024 * 1024
 /** How far a timestamp may exceed the cap on wall time, or this member's clock. */
-const STAMPS_RISE_MAX = 2 ** 32
+const STAMPS_AHEAD_MAX = 2 ** 32
 
 /** Returns all sequence numbers that a message mentions, as vectors. */
 export function vectorsOf(message: Message, from: string, to: string): readonly Vector[] {
@@ -20,7 +20,7 @@ export function vectorsOf(message: Message, from: string, to: string): readonly 
   return vectors
 }
 
-export function refusalOf(member: Member, message: Message, vectors: readonly Vector[]): FrameRefusal | null {
+export function validateMessage(member: Member, message: Message, vectors: readonly Vector[]): FrameRefusal | null {
   const { replica } = member
   for (const vector of vectors) {
     for (const [id, number] of vector) {
@@ -29,9 +29,10 @@ export function refusalOf(member: Member, message: Message, vectors: readonly Ve
     }
   }
   const isPossible = (stamp: number): boolean =>
-    HybridClock.isPossible(stamp, STAMPS_RISE_MAX) || stamp <= replica.clock.last + STAMPS_RISE_MAX
+    HybridClock.isPossible(stamp, STAMPS_AHEAD_MAX) || stamp <= replica.clock.last + STAMPS_AHEAD_MAX
   if (message.kind === 'have') {
-    if (!isWithinReach(message.yourLife, member.life) || !isPossible(message.stamp)) return 'epoch-out-of-reach'
+    if (!isPlausibleIncarnation(message.yourIncarnation, member.life) || !isPossible(message.stamp))
+      return 'epoch-out-of-reach'
     return coversAll(message.holds, message.floor) ? null : 'contradiction'
   }
   if (!('entries' in message)) return null

@@ -8,13 +8,13 @@ const ROUTES = [
   { name: 'primary-backup', reader: 'n1' },
   { name: 'chain', reader: 'n3' },
 ] as const
-let story: Story
+let scenario: Story
 let group: Story['group']
 
 function begin(...args: ConstructorParameters<typeof Story>): void {
-  story = new Story(...args)
-  group = story.group
-  expect(story.write('n1', 'a')).toBe('applied')
+  scenario = new Story(...args)
+  group = scenario.group
+  expect(scenario.write('n1', 'a')).toBe('applied')
 }
 
 /** Copies a member's disk. Returns a function that restarts the member on the copy. */
@@ -29,10 +29,10 @@ function backUp(id: string): () => void {
   }
 }
 
-function ask(id: string, control: Control): ReturnType<Story['outcome']> {
+function runControl(id: string, control: Control): ReturnType<Story['outcome']> {
   const request = group.control(id, control)
-  story.run()
-  return story.outcome(request)
+  scenario.run()
+  return scenario.outcome(request)
 }
 
 describe.each(ROUTES)('members of $name', ({ name }) => {
@@ -44,54 +44,54 @@ describe.each(ROUTES)('members of $name', ({ name }) => {
     for (const id of ['n3', 'n2']) {
       group.node(id).crash()
       const [write] = group.propose('n1', id)
-      expect(story.outcome(write)).toBeUndefined()
-      story.run()
-      expect(story.outcome(write)?.kind).toBe('applied')
+      expect(scenario.outcome(write)).toBeUndefined()
+      scenario.run()
+      expect(scenario.outcome(write)?.kind).toBe('applied')
     }
-    expect(story.order).toBe('n1')
+    expect(scenario.order).toBe('n1')
   })
 
   it('exclude one whose disk stalls, until it recovers', () => {
     group.node('n2').isDiskHeld = true
-    story.write('n1', 'b')
-    story.run(60)
-    expect(story.order).toBe('n1 n3')
+    scenario.write('n1', 'b')
+    scenario.run(60)
+    expect(scenario.order).toBe('n1 n3')
     group.node('n2').isDiskHeld = false
-    story.run()
-    expect(story.order).toBe('n1 n3 n2')
+    scenario.run()
+    expect(scenario.order).toBe('n1 n3 n2')
   })
 
   it('do not keep evicting each other over one broken link', () => {
     group.cutLink('n1', 'n2')
-    story.run(200)
-    expect(story.configuration.epoch).toBe(2)
+    scenario.run(200)
+    expect(scenario.configuration.epoch).toBe(2)
   })
 
   it.each(['n1', 'n2', 'n3'])('lose nothing when %s comes back with an older disk', (id) => {
     const restore = backUp(id)
-    story.write('n1', 'b')
+    scenario.write('n1', 'b')
     restore()
-    story.run(40)
-    expect(story.configuration.members).toHaveLength(3)
+    scenario.run(40)
+    expect(scenario.configuration.members).toHaveLength(3)
     for (const { state } of group.all) expect(state.commands).toEqual(['a', 'b'])
   })
 
   it('put the newest log first when all restart and nobody remembers the last commit', () => {
     const restore = backUp('n1')
-    story.write('n1', 'b')
+    scenario.write('n1', 'b')
     for (const each of [backUp('n2'), backUp('n3'), restore]) each()
-    story.run()
+    scenario.run()
     for (const { state } of group.all) expect(state.commands).toEqual(['a', 'b'])
   })
 
   it('stop and report data loss when only a stale disk is left', () => {
     const restore = backUp('n1')
-    story.write('n1', 'b')
+    scenario.write('n1', 'b')
     for (const id of ['n2', 'n3']) group.node(id).crash()
-    story.run()
+    scenario.run()
     restore()
-    story.run(60)
-    expect(story.write('n1', 'c')).toBe('not-leader')
+    scenario.run(60)
+    expect(scenario.write('n1', 'c')).toBe('not-leader')
     expect(group.node('n1').events).toContainEqual({ kind: 'forgot', index: 3, lastIndex: 2 })
   })
 })
@@ -110,29 +110,29 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
     for (const node of group.all) node.snapshot()
     const added = group.join('n4')
     expect(
-      ask('n1', {
+      runControl('n1', {
         kind: 'change-members',
         mode: 'auto',
         changes: [{ kind: 'set', id: 'n4', address: 'n4', member: 'voter', promote: false }],
       }),
     ).toEqual({ kind: 'done' })
     expect(added.driver.statistics().snapshots.installed).toBe(1)
-    expect(ask('n1', { kind: 'transfer-leadership', to: 'n4' })).toEqual({ kind: 'done' })
-    expect(ask('n4', without('n1', 'n2', 'n3'))).toEqual({ kind: 'done' })
-    expect(ask('n4', without('n4'))).toMatchObject({ code: 'would-lose-quorum' })
-    expect([story.order, added.state.commands]).toEqual(['n4', ['a']])
+    expect(runControl('n1', { kind: 'transfer-leadership', to: 'n4' })).toEqual({ kind: 'done' })
+    expect(runControl('n4', without('n1', 'n2', 'n3'))).toEqual({ kind: 'done' })
+    expect(runControl('n4', without('n4'))).toMatchObject({ code: 'would-lose-quorum' })
+    expect([scenario.order, added.state.commands]).toEqual(['n4', ['a']])
   })
 
   it('finds the intact logs untouched after a member with a stale disk has continued alone', () => {
     const restore = backUp('n1')
-    for (const command of ['b', 'c']) story.write('n1', command)
-    story.run()
-    story.write('n1', 'd')
+    for (const command of ['b', 'c']) scenario.write('n1', command)
+    scenario.run()
+    scenario.write('n1', 'd')
     for (const node of group.all) node.crash()
     restore()
-    story.run(40)
+    scenario.run(40)
     for (const node of group.all) node.restart()
-    story.run()
+    scenario.run()
     expect(
       group.all.map(({ machine, events }) => [
         machine.status().lastIndex,
@@ -146,18 +146,18 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
   })
 
   it('sees a member join although an earlier joiner makes no progress', () => {
-    for (const id of ['n2', 'n3']) story.isolate(id)
-    story.run()
-    story.heal()
+    for (const id of ['n2', 'n3']) scenario.isolate(id)
+    scenario.run()
+    scenario.heal()
     group.loses = ({ to, kind }) => to === 'n2' && kind === 'entries'
-    story.run(250)
-    expect(story.order).toBe('n1 n3')
+    scenario.run(250)
+    expect(scenario.order).toBe('n1 n3')
   })
 
   it('sees the lag on the link to the slow member only', () => {
     group.node('n3').isDiskHeld = true
-    story.write('n1', 'b')
-    story.run(2)
+    scenario.write('n1', 'b')
+    scenario.run(2)
     expect(
       group.all.flatMap(({ machine }) => machine.describe().peers.map(({ id, lag }) => [id, lag.entries])),
     ).toEqual([
@@ -175,41 +175,41 @@ describe.each(ROUTES)('a strong read of $name', ({ name, reader }) => {
   it('waits for every member, and ignores confirmations of an earlier round', () => {
     group.loses = ({ kind, from }) => kind === 'confirmed' && from === 'n2'
     const earlier = group.read(reader)
-    story.run(40)
-    expect(story.outcome(earlier)?.kind).toBe('dropped')
+    scenario.run(40)
+    expect(scenario.outcome(earlier)?.kind).toBe('dropped')
     const late = group.sent.filter(group.loses)
     const read = group.read(reader)
     group.settle()
     for (const packet of late) group.deliver(packet, () => false)
-    expect(story.outcome(read)).toBeUndefined()
+    expect(scenario.outcome(read)).toBeUndefined()
     group.loses = () => false
-    story.run(3)
-    expect(story.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
+    scenario.run(3)
+    expect(scenario.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
   })
 
   it('waits for the first entry of a new epoch', () => {
     for (const { id } of group.all) backUp(id)()
     group.loses = ({ kind }) => kind === 'entries'
-    story.run(5)
+    scenario.run(5)
     const read = group.read(reader)
-    expect(story.outcome(read)).toBeUndefined()
+    expect(scenario.outcome(read)).toBeUndefined()
     group.loses = () => false
-    story.run()
-    expect(story.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
+    scenario.run()
+    expect(scenario.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
   })
 
   it('waits for a joiner, which may have continued alone', () => {
-    story.isolate('n2')
-    story.run()
-    story.heal()
-    story.run(1)
+    scenario.isolate('n2')
+    scenario.run()
+    scenario.heal()
+    scenario.run(1)
     group.run(20)
     group.isolate('n2')
-    story.apart.add('n1').add('n3')
+    scenario.isolated.add('n1').add('n3')
     const read = group.read(reader)
-    story.run()
-    expect(story.write('n2', 'b')).toBe('applied')
-    expect(story.outcome(read)).toBeUndefined()
+    scenario.run()
+    expect(scenario.write('n2', 'b')).toBe('applied')
+    expect(scenario.outcome(read)).toBeUndefined()
   })
 })
 
@@ -245,24 +245,24 @@ it.each<[string, FrameRefusal, string, Message]>([
 ])('the middle of a chain rejects %s, and keeps working', (_what, refusal, from, message) => {
   begin('chain')
   group.node('n2').driver.receive(from, encodeMessage(message))
-  expect(story.write('n1', 'b')).toBe('applied')
+  expect(scenario.write('n1', 'b')).toBe('applied')
   expect(group.node('n2').events.at(-1)).toMatchObject({ kind: 'misbehaviour', nodeId: from, refusal })
 })
 
 it('a primary and its backups stay together when all their disks hang at once', () => {
   begin('primary-backup')
   for (const node of group.all) node.isDiskHeld = true
-  story.write('n1', 'b')
-  story.run(100)
+  scenario.write('n1', 'b')
+  scenario.run(100)
   for (const node of group.all) node.isDiskHeld = false
-  story.run()
-  expect([story.configuration.epoch, story.write('n1', 'c')]).toEqual([1, 'applied'])
+  scenario.run()
+  expect([scenario.configuration.epoch, scenario.write('n1', 'c')]).toEqual([1, 'applied'])
 })
 
 it('the head of a chain of five sends each value once', () => {
   begin('chain', { ids: ['n1', 'n2', 'n3', 'n4', 'n5'] })
   group.sent.length = 0
-  for (let i = 0; i < 20; i++) story.write('n1', 'v'.repeat(256))
+  for (let i = 0; i < 20; i++) scenario.write('n1', 'v'.repeat(256))
   expect(group.sent.filter(({ from }) => from === 'n1').reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(
     1.1 * 20 * 256,
   )

@@ -7,39 +7,39 @@ import { run, type Procedure, type Reach } from '../procedure'
 import type { CommitTimes } from './limits'
 import { BATCH_MAX, send, type Resolution } from './requests'
 
-export class Resolves {
-  readonly #reach: Reach
+export class ResolutionQueue {
+  readonly #env: Reach
   readonly #times: CommitTimes
-  readonly #untold = new Map<number, Resolution[]>()
+  readonly #unsent = new Map<number, Resolution[]>()
   /** The groups of each transaction that waits for its `begin`. */
   readonly #beginning = new Set<readonly number[]>()
 
-  constructor(reach: Reach, times: CommitTimes) {
-    this.#reach = reach
+  constructor(env: Reach, times: CommitTimes) {
+    this.#env = env
     this.#times = times
   }
 
   add(group: number, resolution: Resolution): void {
-    const untold = this.#untold.get(group) ?? []
-    this.#untold.set(group, untold)
-    if (untold.push(resolution) === BATCH_MAX) this.send(group)
-    if (untold.length > 1) return
-    const sendIfUntold = (): void => {
-      if (this.#untold.get(group) === untold) this.send(group)
+    const unsent = this.#unsent.get(group) ?? []
+    this.#unsent.set(group, unsent)
+    if (unsent.push(resolution) === BATCH_MAX) this.send(group)
+    if (unsent.length > 1) return
+    const sendIfUnsent = (): void => {
+      if (this.#unsent.get(group) === unsent) this.send(group)
     }
-    this.#reach.after(0, () => {
+    this.#env.after(0, () => {
       if ([...this.#beginning].some((groups) => groups.includes(group)))
-        this.#reach.after(this.#times.resolveHoldMs, sendIfUntold)
-      else sendIfUntold()
+        this.#env.after(this.#times.resolveHoldMs, sendIfUnsent)
+      else sendIfUnsent()
     })
   }
 
   /** Sends the queued decisions. Call it before any other request to the group. */
   send(group: number): void {
-    const resolutions = this.#untold.get(group)
+    const resolutions = this.#unsent.get(group)
     if (resolutions === undefined) return
-    this.#untold.delete(group)
-    run(send(group, { kind: 'resolve', resolutions }, this.#times.askMs), this.#reach, () => undefined)
+    this.#unsent.delete(group)
+    run(send(group, { kind: 'resolve', resolutions }, this.#times.askMs), this.#env, () => undefined)
   }
 
   /** Delays the decisions for these groups until `begin` completes, so that they are sent with the prepares. */

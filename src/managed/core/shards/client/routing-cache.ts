@@ -6,26 +6,26 @@ import type { ShardTable } from '#core/observation'
 import { ask, CONFIGURATION_GROUP, pause, type Procedure, type Reach } from '../procedure'
 import { groupOf, ownerOf } from '../table'
 import { decodeTable, TABLE_QUERY } from '../table-codec'
-import { failed, NONSENSE, ROUTER_LIMITS, type Failed } from './types'
+import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed } from './types'
 
-export class Directory {
+export class RoutingCache {
   /** Null until the first successful fetch. */
   table: ShardTable | null = null
-  readonly #reach: Reach
+  readonly #env: Reach
   readonly #hints = new Map<number, number>()
-  #askedMs = -Infinity
+  #fetchedMs = -Infinity
 
-  constructor(reach: Reach) {
-    this.#reach = reach
+  constructor(env: Reach) {
+    this.#env = env
   }
 
   /** Returns the table, and reads it first if it is missing or stale. */
   *current(untilMs: number): Procedure<ShardTable | Failed> {
-    if (this.table !== null && this.#reach.nowMs() - this.#askedMs > ROUTER_LIMITS.tableAgeMsMax) yield* this.refresh()
+    if (this.table !== null && this.#env.nowMs() - this.#fetchedMs > ROUTER_LIMITS.tableAgeMsMax) yield* this.refresh()
     while (this.table === null) {
-      const failure = yield* this.#look(Math.min(ROUTER_LIMITS.tryMs, untilMs - this.#reach.nowMs()))
+      const failure = yield* this.#fetch(Math.min(ROUTER_LIMITS.tryMs, untilMs - this.#env.nowMs()))
       if (failure === null) continue
-      if (failure.code === 'closed' || this.#reach.nowMs() >= untilMs) return failure
+      if (failure.code === 'closed' || this.#env.nowMs() >= untilMs) return failure
       yield* pause(ROUTER_LIMITS.refreshMs)
     }
     return this.table
@@ -33,7 +33,7 @@ export class Directory {
 
   /** Reads from any member, so it works without a majority of the configuration group. */
   *refresh(withinMs: number = ROUTER_LIMITS.refreshMs): Procedure<void> {
-    yield* this.#look(withinMs)
+    yield* this.#fetch(withinMs)
   }
 
   ownerOf(slot: number): number {
@@ -54,13 +54,13 @@ export class Directory {
     yield* this.refresh(hint === null ? ROUTER_LIMITS.pauseMsMax : ROUTER_LIMITS.refreshMs)
   }
 
-  *#look(withinMs: number): Procedure<Failed | null> {
-    this.#askedMs = this.#reach.nowMs()
-    const answer = yield* ask({ group: CONFIGURATION_GROUP, kind: 'look', payload: TABLE_QUERY }, withinMs)
-    if (answer.kind !== 'answered')
-      return failed(answer.kind === 'failed' && answer.code === 'closed' ? 'closed' : 'no-leader', answer.message)
-    const table = decodeTable(answer.reply)
-    if (table === null) return NONSENSE
+  *#fetch(withinMs: number): Procedure<Failed | null> {
+    this.#fetchedMs = this.#env.nowMs()
+    const response = yield* ask({ group: CONFIGURATION_GROUP, kind: 'look', payload: TABLE_QUERY }, withinMs)
+    if (response.kind !== 'answered')
+      return failed(response.kind === 'failed' && response.code === 'closed' ? 'closed' : 'no-leader', response.message)
+    const table = decodeTable(response.reply)
+    if (table === null) return UNEXPECTED_REPLY
     if (table.version > (this.table?.version ?? -1)) {
       this.table = table
       this.#hints.clear()

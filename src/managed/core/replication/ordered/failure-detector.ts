@@ -5,28 +5,31 @@
 import type { Message } from './messages'
 import type { OrderedState, Peer } from './state'
 
-const isHeard = ({ ticks, config }: OrderedState, peer: Peer): boolean =>
-  peer.alive !== null && ticks - peer.heardAtTick <= config.timing.electionTicks
+const hasRecentContact = ({ ticks, config }: OrderedState, peer: Peer): boolean =>
+  peer.alive !== null && ticks - peer.lastContactTick <= config.timing.electionTicks
 
 /**
  * False after an election timeout without messages, and for a peer that for too long does not receive this member's
  * messages or is in another epoch.
  */
-export function answers(state: OrderedState, id: string): boolean {
+export function isResponsive(state: OrderedState, id: string): boolean {
   const peer = state.peers.get(id)
   if (peer === undefined) return id === state.config.nodeId
-  if (peer.hasEnded) return false
+  if (peer.hasExited) return false
   // Members start at different times, so the first heartbeat gets the longer timeout.
-  return (peer.alive === null || isHeard(state, peer)) && state.ticks - peer.agreedAtTick <= state.patienceTicks
+  return (
+    (peer.alive === null || hasRecentContact(state, peer)) &&
+    state.ticks - peer.lastConfirmedTick <= state.longTimeoutTicks
+  )
 }
 
 export function ownHeartbeat(state: OrderedState, hearsYou = true): Message<'alive'> {
-  const { log, epoch, life } = state
-  const isInTouch = epoch.others.every((id) => answers(state, id) && state.peers.get(id)?.alive?.hearsYou === 1)
+  const { log, epoch, incarnation } = state
+  const isInTouch = epoch.others.every((id) => isResponsive(state, id) && state.peers.get(id)?.alive?.hearsYou === 1)
   return {
     kind: 'alive',
     epoch: epoch.number,
-    life,
+    incarnation,
     lastIndex: log.lastIndex,
     lastEpoch: log.lastTerm,
     committed: log.committed,
@@ -36,27 +39,27 @@ export function ownHeartbeat(state: OrderedState, hearsYou = true): Message<'ali
 }
 
 export function sendHeartbeats(state: OrderedState): void {
-  for (const [id, peer] of state.peers) state.send(id, ownHeartbeat(state, isHeard(state, peer)))
+  for (const [id, peer] of state.peers) state.send(id, ownHeartbeat(state, hasRecentContact(state, peer)))
 }
 
 /** A stalled disk blocks every write. The member then stops sending heartbeats, so that the others exclude it. */
-export const isDiskStuck = ({ log, ticks, patienceTicks }: OrderedState): boolean =>
-  ticks - (log.writes[0]?.startedAtTick ?? ticks) > patienceTicks
+export const isDiskStuck = ({ log, ticks, longTimeoutTicks }: OrderedState): boolean =>
+  ticks - (log.writes[0]?.startedAtTick ?? ticks) > longTimeoutTicks
 
 /** Peers may share the stalled disk, so they are not suspected in the meantime. */
 export function tickStuck(state: OrderedState): void {
   state.brokenTicks++
-  for (const peer of state.peers.values()) peer.heardAtTick = peer.agreedAtTick = state.ticks
+  for (const peer of state.peers.values()) peer.lastContactTick = peer.lastConfirmedTick = state.ticks
 }
 
 /** Updates `peers` from the roster, and gives each one time to adopt the epoch. */
-export function meetPeers(state: OrderedState): void {
+export function syncPeers(state: OrderedState): void {
   const { ticks, peers, epoch, config } = state
   const others = epoch.isOnRoster ? epoch.configuration.roster.filter(({ id }) => id !== config.nodeId) : []
   state.peers = new Map(
     others.map(({ id }) => [
       id,
-      { heardAtTick: ticks, alive: null, hasEnded: false, ...peers.get(id), agreedAtTick: ticks },
+      { lastContactTick: ticks, alive: null, hasExited: false, ...peers.get(id), lastConfirmedTick: ticks },
     ]),
   )
 }

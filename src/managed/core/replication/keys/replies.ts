@@ -3,15 +3,15 @@ import { fromHex, toHex } from '#core/base'
 import { vectorOf } from '../../clock'
 import type { Query, Reply } from '../../statemachine'
 import { hasElement, SIBLINGS_BYTES_MAX, type Change } from './change'
-import { sealContext } from './context'
-import { isGone, nameOf, shown, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
+import { encodeContext } from './context'
+import { isTombstone, nameOf, shown, sumOf, clampToSafe, type KeyRules, type KeyState } from './key-state'
 
 export type KeyQuery = Extract<Query, { kind: 'get' | 'versions' | 'count' | 'elements' }>
 
-export const nameAsked = ({ kind, key }: KeyQuery): string =>
+export const nameOfQuery = ({ kind, key }: KeyQuery): string =>
   nameOf(kind === 'count' ? 'counter' : kind === 'elements' ? 'set' : 'register', key)
 
-export function answerOf(state: KeyState, { kind, key }: KeyQuery, rules: KeyRules): Reply {
+export function replyToQuery(state: KeyState, { kind, key }: KeyQuery, rules: KeyRules): Reply {
   if (kind === 'count') return { kind: 'number', value: sumOf(state.versions) }
   if (kind === 'elements')
     return {
@@ -29,16 +29,16 @@ export function answerOf(state: KeyState, { kind, key }: KeyQuery, rules: KeyRul
     kind: 'versions',
     versions,
     more,
-    context: sealContext(more ? vectorOf(versions.map(({ dot }) => dot)) : state.context, key, rules.lineage),
+    context: encodeContext(more ? vectorOf(versions.map(({ dot }) => dot)) : state.context, key, rules.lineage),
   }
 }
 
 /** Returns the reply to a change of a key that was in the state `before`. */
-export function replyTo(before: KeyState, change: Change, rules: KeyRules): Reply {
-  if (change.kind === 'add') return { kind: 'number', value: withinSafe(sumOf(before.versions) + change.delta) }
+export function replyToChange(before: KeyState, change: Change, rules: KeyRules): Reply {
+  if (change.kind === 'add') return { kind: 'number', value: clampToSafe(sumOf(before.versions) + change.delta) }
   const isMissing =
     change.kind === 'set-remove'
       ? !hasElement(before, change.value)
-      : change.value === null && isGone(before, rules.conflicts)
+      : change.value === null && isTombstone(before, rules.conflicts)
   return { kind: isMissing ? 'not-found' : 'done' }
 }

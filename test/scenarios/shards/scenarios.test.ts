@@ -21,13 +21,13 @@ const TRANSFER: Scripted = {
   text: JSON.stringify({ write: [put(ANN, '90'), put(DAN, '110')] }),
 }
 const reading = (atMs: number): Scripted[] => [ANN, DAN].map((key) => ({ kind: 'get', key, atMs }))
-const planOf = (asked: ShardOverrides): ShardPlan => calmPlan('transactions', 1, { nodes: 6, ...asked })
-const answersOf = ({ figures }: ShardReport): string[] =>
+const planOf = (overrides: ShardOverrides): ShardPlan => calmPlan('transactions', 1, { nodes: 6, ...overrides })
+const outcomesOf = ({ figures }: ShardReport): string[] =>
   [...figures.answers]
     .sort((one, other) => one.at - other.at)
     .map(({ outcome, values }) => [outcome, ...values].join(' ').trim())
 
-function told(name: string, heading: string, plan: ShardPlan): ShardReport {
+function expectTranscript(name: string, heading: string, plan: ShardPlan): ShardReport {
   const file = path.join(import.meta.dirname, `${name}.txt`)
   const text = `# ${heading}\n\n${storyOf(plan).join('\n')}\n`
   if (process.env['REWRITE'] === '1') writeFileSync(file, text)
@@ -36,7 +36,7 @@ function told(name: string, heading: string, plan: ShardPlan): ShardReport {
 }
 
 it('a move is cancelled', () => {
-  const report = told(
+  const report = expectTranscript(
     'move-is-cancelled',
     'A move is cancelled while pages are copied. The target refuses first, and only then the source ends the move.',
     planOf({
@@ -51,11 +51,11 @@ it('a move is cancelled', () => {
     }),
   )
   expect(report).toMatchObject({ violation: null, figures: { keysMoved: 0, keysByGroup: { 1: 200, 2: 0 } } })
-  expect(answersOf(report)).toEqual(['ok of user/17'])
+  expect(outcomesOf(report)).toEqual(['ok of user/17'])
 })
 
 it('a coordinator loses its majority', () => {
-  const report = told(
+  const report = expectTranscript(
     'coordinator-is-gone',
     'The coordinator loses its majority after "prepare". The other group can only wait, and all ends by itself when it is back.',
     planOf({
@@ -74,7 +74,7 @@ it('a coordinator loses its majority', () => {
   )
   expect(report).toMatchObject({ violation: null, figures: { transactions: { committed: 0, aborted: 1, mixed: 0 } } })
   expect(report.figures.blockedMsMax).toBeGreaterThan(10_000)
-  expect(answersOf(report)).toEqual(['unknown', 'locked', 'ok', 'ok'])
+  expect(outcomesOf(report)).toEqual(['unknown', 'locked', 'ok', 'ok'])
 })
 
 it('a saga compensates after a failed step', () => {
@@ -84,7 +84,7 @@ it('a saga compensates after a failed step', () => {
     step('{dan}payment'),
     { do: { expect: { stock: '1' }, write: [put('stock', '0')] }, last: true },
   ]
-  const report = told(
+  const report = expectTranscript(
     'saga-turns-back',
     'The last step of a saga fails, and its leader dies. The next one undoes the steps in reverse. A reader has seen the order.',
     planOf({
@@ -106,11 +106,11 @@ it('a saga compensates after a failed step', () => {
       ],
     }),
   )
-  expect([report.violation, ...answersOf(report)]).toEqual([null, 'undone', 'ok booked', 'ok'])
+  expect([report.violation, ...outcomesOf(report)]).toEqual([null, 'undone', 'ok booked', 'ok'])
 })
 
 it('three-phase commit is partitioned at the worst moment', () => {
-  const report = told(
+  const report = expectTranscript(
     'three-phase-is-cut',
     'Three-phase commit during a partition: each side takes the other for dead, and they end differently.',
     planOf({
@@ -144,7 +144,7 @@ it('two-phase commit loses atomicity if the disks of the coordinator drop acknow
     }),
     { isGoingOn: true },
   ).run()
-  expect(answersOf(report)).toEqual(['committed', 'ok', 'ok 110'])
+  expect(outcomesOf(report)).toEqual(['committed', 'ok', 'ok 110'])
   expect(report.violations.map(({ invariant }) => invariant)).toContain('State Machine Safety')
   expect(report.figures.transactions.mixed).toBe(1)
 })

@@ -6,14 +6,14 @@ import type { ShardTable } from '#core/observation'
 import { pause, type Procedure } from '../procedure'
 import { covers, slotsIn } from '#core/observation/slots'
 import { groupOf } from '../table'
-import { Calls, type Route } from './calls'
+import { MoveCalls, type Route } from './calls'
 import { PAGE_BYTES_MAX, type ShardStatus } from './steps'
 
 /** The leader of the configuration group gets this long to do the next step itself. */
-const PATIENCE_MS = 1_000
+const TAKEOVER_AFTER_MS = 1_000
 const RETRY_MS = 100
 
-interface Tended {
+interface LocalShard {
   readonly group: number
   status(): ShardStatus
   peerOf(slot: number): number | undefined
@@ -23,14 +23,14 @@ interface Tended {
  * Returns a group that received slots which the table still assigns to this one, if the table lists none of the
  * receivers. A forced recovery of the configuration group can cause that.
  */
-function unknownPeer(shard: Tended, status: ShardStatus, table: ShardTable): number | undefined {
+function unknownPeer(shard: LocalShard, status: ShardStatus, table: ShardTable): number | undefined {
   const entry = groupOf(table, shard.group)
   if (entry?.version !== status.version || entry.slots === status.slots) return undefined
   const peers = slotsIn(entry.slots).flatMap((slot) => shard.peerOf(slot) ?? [])
   return peers.some((peer) => groupOf(table, peer)) ? undefined : peers[0]
 }
 
-export function needsTending(shard: Tended, table: ShardTable): boolean {
+export function needsTending(shard: LocalShard, table: ShardTable): boolean {
   const entry = groupOf(table, shard.group)
   const status = shard.status()
   const { version, move, hasLeftovers } = status
@@ -45,9 +45,9 @@ export function needsTending(shard: Tended, table: ShardTable): boolean {
 }
 
 /** Runs until `needsReconciling` is false. */
-export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<void> {
+export function* tendShard(shard: LocalShard, table: () => ShardTable): Procedure<void> {
   const { group } = shard
-  const calls = new Calls()
+  const calls = new MoveCalls()
   const isBehind = (): boolean => shard.status().version < (groupOf(table(), group)?.version ?? 0)
   while (needsTending(shard, table())) {
     if (isBehind()) {
@@ -56,14 +56,14 @@ export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<vo
       continue
     }
     const before = shard.status().move
-    yield* pause(PATIENCE_MS)
+    yield* pause(TAKEOVER_AFTER_MS)
     if (isBehind()) continue
     const status = shard.status()
     const move = status.move?.id === before?.id && status.move?.phase === before?.phase ? status.move : null
     if (move?.phase === 'closing') yield* calls.step(group, { kind: 'reopen', id: move.id })
     if (move?.phase === 'frozen')
       yield* finishHandOver(calls, { id: move.id, slots: move.slots, from: group, to: move.peer })
-    yield* calls.forget(group, status)
+    yield* calls.deleteLeftovers(group, status)
     yield* calls.reportIfAhead(group, status, table())
     // The local table may just be stale, so the configuration group decides.
     const peer = unknownPeer(shard, status, table())
@@ -72,7 +72,7 @@ export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<vo
 }
 
 /** Frozen slots have no owner. They go to the target if it can take them, and back to the source otherwise. */
-function* finishHandOver(calls: Calls, route: Route): Procedure<void> {
+function* finishHandOver(calls: MoveCalls, route: Route): Procedure<void> {
   const { id, from, to } = route
   let target = yield* calls.status(to)
   while (target?.move?.id === id && target.move.phase === 'receiving') {
@@ -81,5 +81,5 @@ function* finishHandOver(calls: Calls, route: Route): Procedure<void> {
     if (page.readAt < target.move.readAt || (page.isLast && page.total === null)) break
     target = yield* calls.step(to, { kind: 'load', id, page })
   }
-  if (target && !covers(target.slots, route.slots)) yield* calls.takeBack(route)
+  if (target && !covers(target.slots, route.slots)) yield* calls.rollBack(route)
 }

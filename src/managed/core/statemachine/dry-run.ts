@@ -4,23 +4,23 @@ import { isSame, VALUE_BYTES_MAX, type Pairs } from './pairs'
 import type { Reply } from './replies'
 import { TRANSACTION_LIMITS, type Transaction, type TransactionWrite } from './transactions'
 
-export type Rehearsal = Extract<Reply, { kind: 'transacted' | 'unmet' }>
+export type TransactionResult = Extract<Reply, { kind: 'transacted' | 'unmet' }>
 
 interface Store {
   readonly pairs: Pairs
   readonly counters: Counters
 }
 
-function passesLimit(write: TransactionWrite, { pairs, counters }: Store): boolean {
+function exceedsLimit(write: TransactionWrite, { pairs, counters }: Store): boolean {
   if (write.kind === 'add') return !Number.isSafeInteger(counters.get(write.key) + write.delta)
   return write.kind === 'append' && (pairs.get(write.key)?.length ?? 0) + write.value.length > VALUE_BYTES_MAX
 }
 
 /** The values are copies, because a write may overwrite a value in place. */
-export function rehearse({ expect, read, write }: Transaction, store: Store): Rehearsal {
+export function dryRun({ expect, read, write }: Transaction, store: Store): TransactionResult {
   const mismatch = expect.find(({ key, value }) => !isSame(store.pairs.get(key) ?? null, value))
   if (mismatch) return { kind: 'unmet', why: 'mismatch', key: mismatch.key }
-  const tooLarge = write.find((each) => passesLimit(each, store))
+  const tooLarge = write.find((each) => exceedsLimit(each, store))
   if (tooLarge) return { kind: 'unmet', why: 'limit-reached', key: tooLarge.key }
   const values: (Uint8Array | null)[] = []
   let bytes = 0

@@ -7,34 +7,34 @@ import type { Peer } from './peer'
  * How many tombstones are retained for an unreachable member. Beyond this the oldest are purged anyway, so an older
  * write of that member can reappear at every member.
  */
-const DELETIONS_KEPT_MAX = 100_000
-const DELETIONS_EACH_BEAT_MAX = 256
+const TOMBSTONES_MAX = 100_000
+const PURGES_PER_HEARTBEAT_MAX = 256
 const NO_CLIENT = '0'.repeat(16)
 
-export function forgetUpdates({ replica, peers }: Member): void {
+export function purgeUpdates({ replica, peers }: Member): void {
   for (const [writer, number] of replica.applied) {
     let heldByAll = number
     for (const peer of peers.values()) heldByAll = Math.min(heldByAll, numberOf(peer.vector, writer))
-    replica.backlog.forget(writer, heldByAll)
+    replica.backlog.purge(writer, heldByAll)
   }
 }
 
 /** True if the peer has the deletion, and everything that it wrote before receiving it is applied here. */
-export const hasMet = ({ reached }: Peer, { replica }: Member, name: string): boolean =>
-  replica.keys.get(name).versions.every(({ dot }) => reached && covers(reached.vector, dot))
+export const isTombstoneStableAt = ({ caughtUpTo }: Peer, { replica }: Member, name: string): boolean =>
+  replica.keys.get(name).versions.every(({ dot }) => caughtUpTo && covers(caughtUpTo.vector, dot))
 
 /**
  * Purging a tombstone is itself a replicated update, so equal vectors still imply equal states. The reachable member
  * with the lowest id issues it. Duplicates are harmless.
  */
-export function forgetDeletions(member: Member): void {
-  const { gone } = member.replica.keys
-  if (gone.size === 0 || member.heard.some(({ id }) => id < member.id)) return
+export function purgeTombstones(member: Member): void {
+  const { tombstones } = member.replica.keys
+  if (tombstones.size === 0 || member.livePeers.some(({ id }) => id < member.id)) return
   const peers = [...member.peers.values()]
   let count = 0
-  for (const name of gone) {
-    const isDue = gone.size > DELETIONS_KEPT_MAX || peers.every((peer) => hasMet(peer, member, name))
-    if (!isDue || ++count > DELETIONS_EACH_BEAT_MAX || !member.prepareToWrite()) return
+  for (const name of tombstones) {
+    const isDue = tombstones.size > TOMBSTONES_MAX || peers.every((peer) => isTombstoneStableAt(peer, member, name))
+    if (!isDue || ++count > PURGES_PER_HEARTBEAT_MAX || !member.prepareToWrite()) return
     member.write(name, null, NO_CLIENT)
   }
 }

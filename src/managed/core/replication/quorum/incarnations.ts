@@ -14,53 +14,54 @@ import type { Member } from './member'
 /** An incarnation is its generation times this, plus a random part. */
 const GENERATION = 2 ** 24
 /** How many generations an incarnation may be ahead of the known one. */
-const GENERATIONS_RISE_MAX = 1024
+const GENERATIONS_AHEAD_MAX = 1024
 
-const generationOf = (life: number): number => Math.floor(life / GENERATION)
-export const isWithinReach = (life: number, known: number): boolean =>
-  generationOf(life) <= generationOf(known) + GENERATIONS_RISE_MAX
+const generationOf = (incarnation: number): number => Math.floor(incarnation / GENERATION)
+export const isPlausibleIncarnation = (incarnation: number, known: number): boolean =>
+  generationOf(incarnation) <= generationOf(known) + GENERATIONS_AHEAD_MAX
 
-export function beginLife(member: Member, generation: number): void {
-  member.replica.setLife(
+export function startIncarnation(member: Member, generation: number): void {
+  member.replica.setIncarnation(
     member.id,
     generation * GENERATION + member.config.random.integer(1, GENERATION),
     generation === 0 ? 'new' : 'filling',
   )
-  for (const id of member.peers.keys()) member.meet(id)
+  for (const id of member.peers.keys()) member.resetPeer(id)
 }
 
-export function beginAgain(member: Member, after = member.life): void {
-  beginLife(member, generationOf(after) + 1)
+export function startRebuild(member: Member, after = member.life): void {
+  startIncarnation(member, generationOf(after) + 1)
 }
 
 /** Records a peer's incarnation. Returns false if it is superseded. */
-export function acceptLife(member: Member, id: string, life: number): boolean {
-  const known = numberOf(member.replica.lives, id)
-  if (life === known) return true
-  if (known !== 0 && generationOf(life) <= generationOf(known)) return false
-  member.replica.setLife(id, life)
+export function acceptIncarnation(member: Member, id: string, incarnation: number): boolean {
+  const known = numberOf(member.replica.incarnations, id)
+  if (incarnation === known) return true
+  if (known !== 0 && generationOf(incarnation) <= generationOf(known)) return false
+  member.replica.setIncarnation(id, incarnation)
   // A rebuild starts over: a pull counts only if no frame of an old incarnation can be accepted anywhere afterwards.
-  for (const each of member.replica.stage === 'filling' ? member.peers.keys() : [id]) member.meet(each)
+  for (const each of member.replica.stage === 'filling' ? member.peers.keys() : [id]) member.resetPeer(each)
   return true
 }
 
 /** True if a peer that remembers this incarnation of the member will never accept its current one. */
-export const isInTheWay = (member: Member, life: number): boolean =>
-  life !== 0 && life !== member.life && generationOf(life) >= generationOf(member.life)
+export const isSupersededBy = (member: Member, incarnation: number): boolean =>
+  incarnation !== 0 && incarnation !== member.life && generationOf(incarnation) >= generationOf(member.life)
 
-export const isKnownToAll = ({ peers }: Member): boolean => [...peers.values()].every(({ said }) => said !== null)
+export const isKnownToAll = ({ peers }: Member): boolean =>
+  [...peers.values()].every(({ lastHeartbeat }) => lastHeartbeat !== null)
 
 export function serveIfReady(member: Member): void {
   const { replica, id } = member
   const peers = [...member.peers.values()]
-  const heartbeats = peers.flatMap(({ said }) => said ?? [])
+  const heartbeats = peers.flatMap(({ lastHeartbeat }) => lastHeartbeat ?? [])
   const isReady =
     replica.stage === 'new' ? 2 * heartbeats.length >= peers.length : peers.every(({ isPulled }) => isPulled)
   if (!isReady) return
   if (replica.stage === 'filling') {
-    for (const { stamp } of heartbeats) replica.clock.see(stamp)
-    replica.hold(new Map([[id, numberOf(replica.highest, id)]]))
-    replica.raiseFloor(heartbeats.reduce((floor, said) => join(floor, said.floor), EMPTY_VECTOR))
+    for (const { stamp } of heartbeats) replica.clock.observe(stamp)
+    replica.markHeld(new Map([[id, numberOf(replica.highest, id)]]))
+    replica.raiseFloor(heartbeats.reduce((floor, lastHeartbeat) => join(floor, lastHeartbeat.floor), EMPTY_VECTOR))
   }
-  replica.setLife(id, member.life, 'serving')
+  replica.setIncarnation(id, member.life, 'serving')
 }

@@ -10,7 +10,7 @@ import { transactAcross, type TransactionOutcome } from './commit'
 import { finishWork } from './finish'
 import { COMMIT_TIMES } from './limits'
 import { decodeLedgerRequest } from './requests'
-import { Resolves } from './resolves'
+import { ResolutionQueue } from './resolution-queue'
 import type { Routes } from './routes'
 import { TransactionWatch } from './watch'
 
@@ -24,18 +24,18 @@ export const holds = (key: string, value: string): Transaction['expect'][number]
 export const transaction = (parts: Partial<Transaction>): Transaction => ({ expect: [], read: [], write: [], ...parts })
 export const stepOf = ({ payload }: Ask): string => decodeLedgerRequest(payload)?.kind ?? 'other'
 
-export class Shop extends MemoryCluster {
+export class TransactionHarness extends MemoryCluster {
   /** Runs after a group has handled a request, before its leader looks for work. */
-  afterStep: (ask: Ask) => void = () => undefined
+  afterStep: (request: Ask) => void = () => undefined
   readonly #watches = new Map<number, TransactionWatch>()
   /** By group: the leader that runs `finishWork`. */
   readonly #leaders = new Map<number, object>()
 
   constructor(commit: ShardTable['commit'] = 'two-phase') {
     super(3, commit)
-    this.onAsked = (ask) => {
-      this.afterStep(ask)
-      this.#lead(ask.group)
+    this.onRequest = (request) => {
+      this.afterStep(request)
+      this.#lead(request.group)
     }
   }
 
@@ -57,7 +57,7 @@ export class Shop extends MemoryCluster {
     const learn = (key: string, hint = 0): unknown => hints.set(slotOf(key), hint === 0 ? this.groupOfKey(key) : hint)
     return {
       silent: new Set(),
-      resolves: new Resolves(this.reach, COMMIT_TIMES),
+      resolves: new ResolutionQueue(this.env, COMMIT_TIMES),
       times: COMMIT_TIMES,
       table: () => this.first,
       groupOf: (key) => hints.get(slotOf(key)) ?? ownerOf(this.first, slotOf(key)),
@@ -68,8 +68,8 @@ export class Shop extends MemoryCluster {
   }
 
   #soon<Value>(find: () => Value): Procedure<Value> {
-    return waitFor((reach, resume) => {
-      reach.after(1, () => {
+    return waitFor((env, resume) => {
+      env.after(1, () => {
         resume(find())
       })
     })
@@ -99,7 +99,7 @@ export class Shop extends MemoryCluster {
     this.#leaders.set(group, leader)
     run(
       finishWork(leader),
-      reachWhile(this.reach, () => this.#leaders.get(group) === leader),
+      reachWhile(this.env, () => this.#leaders.get(group) === leader),
       () => this.#leaders.delete(group),
     )
   }
@@ -127,10 +127,10 @@ export class Shop extends MemoryCluster {
   }
 
   /** Delivers duplicates of these requests, and discards the responses. */
-  replay(asks: readonly Ask[]): void {
-    for (const ask of asks) {
-      this.answer(ask)
-      this.#lead(ask.group)
+  replay(requests: readonly Ask[]): void {
+    for (const request of requests) {
+      this.execute(request)
+      this.#lead(request.group)
     }
   }
 

@@ -5,15 +5,15 @@
 import { coversAll, EMPTY_VECTOR, memberOf, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply } from '../../statemachine'
-import { changeOf, followSession, nameChanged, readRequest, replyTo, type Write } from '../keys'
+import { changeOf, observeSessionStamp, nameChanged, readRequest, replyToChange, type Write } from '../keys'
 import type { Member } from './member'
-import type { Have } from './messages'
+import type { Heartbeat } from './messages'
 import { stageOf } from './roster'
 
 /** Estimated memory of one vector entry. */
 const WRITER_BYTES = 64
 
-interface Waiting {
+interface WaitingRequest {
   readonly token: number
   readonly untilTick: number
   readonly bytes: number
@@ -21,9 +21,9 @@ interface Waiting {
   readonly attempt: () => StoreOutcome | null
 }
 
-export class Desk {
+export class ClientRequests {
   readonly #member: Member
-  #waiting: Waiting[] = []
+  #waiting: WaitingRequest[] = []
   #bytes = 0
 
   constructor(member: Member) {
@@ -37,17 +37,17 @@ export class Desk {
       replica,
       config: { limits, timing },
     } = member
-    const asked = readRequest(kind, bytes)
-    if (asked.kind === 'reply') return out.answer(token, this.#answered(asked.reply))
+    const request = readRequest(kind, bytes)
+    if (request.kind === 'reply') return out.answer(token, this.#response(request.reply))
     if (level === 'strong') return out.answer(token, { kind: 'level-refused' })
     const after = new Map(position)
     after.delete(POSITION_STAMP)
     const attempt = (): StoreOutcome | null => {
       if (!member.isServing) return null
       if (!coversAll(replica.applied, after)) return this.#isLost(after) ? { kind: 'other-lineage' } : null
-      return asked.kind === 'write'
-        ? this.#write(asked, numberOf(position, POSITION_STAMP))
-        : this.#answered(encodeReply(replica.keys.answer(asked.query)), replica.applied, this.#ageMs())
+      return request.kind === 'write'
+        ? this.#write(request, numberOf(position, POSITION_STAMP))
+        : this.#response(encodeReply(replica.keys.answer(request.query)), replica.applied, this.#stalenessMs())
     }
     const outcome = attempt()
     if (outcome) return out.answer(token, outcome)
@@ -64,7 +64,7 @@ export class Desk {
   }
 
   /** Retries the waiting requests, and responds to those that succeed or have timed out. */
-  review(): void {
+  recheck(): void {
     if (this.#waiting.length === 0) return
     this.#waiting = this.#waiting.filter(({ token, attempt, untilTick, bytes }) => {
       const outcome = attempt()
@@ -82,9 +82,11 @@ export class Desk {
       peers,
     } = this.#member
     return [...after].some(([writer, number]) => {
-      const lacks = (held: Pick<Have, 'vector' | 'roster'> | null): boolean =>
+      const lacks = (held: Pick<Heartbeat, 'vector' | 'roster'> | null): boolean =>
         held !== null && numberOf(held.vector, writer) < number && stageOf(held.roster, memberOf(writer)) === 'removed'
-      return lacks({ vector: applied, roster }) && [...peers.values()].every(({ said }) => lacks(said))
+      return (
+        lacks({ vector: applied, roster }) && [...peers.values()].every(({ lastHeartbeat }) => lacks(lastHeartbeat))
+      )
     })
   }
 
@@ -95,14 +97,17 @@ export class Desk {
     const name = nameChanged(operation)
     const before = keys.get(name)
     const change = changeOf(before, operation, writer, keys.rules)
-    if (typeof change === 'string') return this.#answered(BARE[change])
+    if (typeof change === 'string') return this.#response(BARE[change])
     // The versions that a write replaces are causal dependencies, so they must be applied first.
     if (change.kind === 'write' && change.seen && !coversAll(applied, change.seen)) return null
-    if (!followSession(member, seenStamp)) return null
-    return this.#answered(encodeReply(replyTo(before, change, keys.rules)), vectorOf([member.write(name, change, by)]))
+    if (!observeSessionStamp(member, seenStamp)) return null
+    return this.#response(
+      encodeReply(replyToChange(before, change, keys.rules)),
+      vectorOf([member.write(name, change, by)]),
+    )
   }
 
-  #answered(reply: Uint8Array, vector: Vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome {
+  #response(reply: Uint8Array, vector: Vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome {
     return {
       kind: 'answered',
       reply,
@@ -115,13 +120,13 @@ export class Desk {
    * Returns an upper bound on the replica's staleness, or null if unknown. Heartbeats echo this member's wall time, and
    * all that a peer had at that time is applied here. So only one clock is involved.
    */
-  #ageMs(): number | null {
+  #stalenessMs(): number | null {
     const { peers, run, config } = this.#member
     const nowMs = config.wallMs()
     let ageMs = 0
-    for (const { reached } of peers.values()) {
-      if (reached?.yourRun !== run || reached.yourWallMs > nowMs) return null
-      ageMs = Math.max(ageMs, nowMs - reached.yourWallMs)
+    for (const { caughtUpTo } of peers.values()) {
+      if (caughtUpTo?.yourRun !== run || caughtUpTo.yourWallMs > nowMs) return null
+      ageMs = Math.max(ageMs, nowMs - caughtUpTo.yourWallMs)
     }
     return ageMs
   }

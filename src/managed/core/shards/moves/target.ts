@@ -5,46 +5,47 @@
 import { ByteWriter, type ByteReader } from '#core/base'
 import { VALUE_BYTES_MAX, type Fingerprint } from '../../statemachine'
 import { slotOf } from '#core/observation/slots'
-import type { Holdings, Total } from './holdings'
+import type { SlotIndex, Total } from './slot-index'
 import { addressOf } from './names'
 import { isSameCursor, readCursor, START, writeCursor, type Cursor, type Page } from './steps'
 
-const NOTHING: Uint8Array = new Uint8Array(0)
+const EMPTY: Uint8Array = new Uint8Array(0)
 /** More than any value that a client can write. */
 const PIECES_BYTES_MAX = 4 * VALUE_BYTES_MAX
 
-const agree = (one: Total, other: Total): boolean => one.count === other.count && one.a === other.a && one.b === other.b
+const totalsMatch = (one: Total, other: Total): boolean =>
+  one.count === other.count && one.a === other.a && one.b === other.b
 
-export class Receiving {
+export class MoveTarget {
   phase: 'receiving' | 'differs' = 'receiving'
   cursor: Cursor = START
   readAt = 0
   readonly #slots: ReadonlySet<number>
-  readonly #holdings: Holdings
+  readonly #index: SlotIndex
   /** The beginning of a value that is larger than a page. */
-  #pieces = NOTHING
+  #pieces = EMPTY
 
-  constructor(slots: ReadonlySet<number>, holdings: Holdings) {
+  constructor(slots: ReadonlySet<number>, index: SlotIndex) {
     this.#slots = slots
-    this.#holdings = holdings
+    this.#index = index
   }
 
   /** Applies a page. Returns true if the copy is now complete and matches the frozen source. */
-  take(page: Page): boolean {
+  apply(page: Page): boolean {
     if (this.phase !== 'receiving' || !isSameCursor(page.from, this.cursor) || page.readAt < this.readAt) return false
-    const earlier = page.isContinued ? this.#pieces : NOTHING
-    this.#pieces = NOTHING
+    const earlier = page.isContinued ? this.#pieces : EMPTY
+    this.#pieces = EMPTY
     for (const [at, entry] of page.entries.entries()) {
       const address = addressOf(entry.name)
       const value = entry.value && at === 0 ? new ByteWriter().raw(earlier).raw(entry.value).bytes : entry.value
       if (!this.#slots.has(slotOf(address.key)) || (value?.length ?? 0) > PIECES_BYTES_MAX) continue
-      if (page.to.offset > 0) this.#pieces = new Uint8Array(value ?? NOTHING)
-      else this.#holdings.put(address, value)
+      if (page.to.offset > 0) this.#pieces = new Uint8Array(value ?? EMPTY)
+      else this.#index.put(address, value)
     }
     this.cursor = page.to
     this.readAt = page.readAt
     if (page.total === null) return false
-    if (agree(page.total, this.#holdings.total(this.#slots))) return true
+    if (totalsMatch(page.total, this.#index.total(this.#slots))) return true
     this.phase = 'differs'
     return false
   }
@@ -59,10 +60,10 @@ export class Receiving {
     this.#pieces = new Uint8Array(reader.sized())
   }
 
-  addTo(print: Fingerprint): void {
-    print
+  addTo(digest: Fingerprint): void {
+    digest
       .number(this.cursor.slot)
-      .text(this.cursor.place)
+      .text(this.cursor.position)
       .number(this.cursor.offset)
       .number(this.readAt)
       .bytes(this.#pieces)

@@ -10,7 +10,7 @@ import {
   readInteger,
   writeInteger,
   type Objects,
-  type Print,
+  type Digest,
   type Write,
 } from '../../statemachine'
 import type { SlotSize } from '../shard-queries'
@@ -18,7 +18,7 @@ import { slotOf, SLOTS } from '#core/observation/slots'
 import { addressOf, nameOf, type Address } from './names'
 
 /** A checksum of some slots. Two groups have the same data in them if their totals are equal. */
-export interface Total extends Print {
+export interface Total extends Digest {
   readonly count: number
 }
 
@@ -29,7 +29,7 @@ class Slot {
   bytes = 0
 }
 
-interface Measure extends Print {
+interface Measure extends Digest {
   readonly bytes: number
 }
 
@@ -39,7 +39,7 @@ function measure(name: string, key: string, value: Uint8Array | null): Measure |
   return { a, b, bytes: key.length + value.length }
 }
 
-export class Holdings {
+export class SlotIndex {
   readonly #objects: Objects
   readonly #onChanged: (slot: number, name: string) => void
   readonly #slots = new Array<Slot | undefined>(SLOTS).fill(undefined)
@@ -67,9 +67,9 @@ export class Holdings {
     }
   }
 
-  track<Reply>(write: Write, carryOut: () => Reply): Reply {
+  track<Reply>(write: Write, execute: () => Reply): Reply {
     this.#objects.queues.numberedAfter = this.#lastItem
-    return this.#change(this.#addressOf(write), carryOut)
+    return this.#change(this.#addressOf(write), execute)
   }
 
   #addressOf(write: Write): Address {
@@ -90,10 +90,10 @@ export class Holdings {
     }
   }
 
-  #change<Reply>(address: Address, carryOut: () => Reply): Reply {
+  #change<Reply>(address: Address, execute: () => Reply): Reply {
     const name = nameOf(address)
     const before = measure(name, address.key, this.read(address))
-    const reply = carryOut()
+    const reply = execute()
     const after = measure(name, address.key, this.read(address))
     if (before?.a === after?.a && before?.b === after?.b) return reply
     if (address.kind === 'item') this.#lastItem = Math.max(this.#lastItem, address.number)
@@ -179,11 +179,11 @@ export class Holdings {
     for (const at of slots) {
       const slot = this.#slots[at]
       if (!slot) continue
-      sum.add(slot.sum.print)
+      sum.add(slot.sum.digest)
       count += slot.count
       bytes += slot.bytes
     }
-    return { ...sum.print, count, bytes }
+    return { ...sum.digest, count, bytes }
   }
 
   save(out: ByteWriter): void {
@@ -207,7 +207,7 @@ export class Holdings {
     }
   }
 
-  addTo(print: Fingerprint): void {
-    print.number(this.#lastItem)
+  addTo(digest: Fingerprint): void {
+    digest.number(this.#lastItem)
   }
 }
