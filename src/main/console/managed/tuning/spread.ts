@@ -32,7 +32,7 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     return {
       topic,
       verdict: 'change',
-      text: t`Let ${step.to} lead group ${step.group}: ${from} leads ${String(busy?.count)} groups with ${String(busy?.writes)} writes a second, and ${step.to} leads ${idle?.count} with ${idle?.writes}.`,
+      text: t`Let ${step.to} lead group ${step.group}: ${from} leads ${String(busy?.count)} groups with ${String(busy?.writes)} writes a second, and ${step.to} leads ${String(idle?.count)} with ${String(idle?.writes)}.`,
       action: { kind: 'switchover', to: step.to, group: String(step.group) },
     }
   }
