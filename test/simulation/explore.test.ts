@@ -1,3 +1,4 @@
+/** Model-checks Raft, Paxos and PBFT in small scopes, and tests the model checker's fingerprints and reductions. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolMachine } from '#managed/core/machine'
 import {
@@ -14,16 +15,16 @@ import {
 import { ALL_VARIANTS } from '../variants'
 import { plant } from './planted/switch'
 
-/** `npm run nightly -- explore` asks for it: far more than a million states of Raft. */
-const IS_NIGHT = process.env['EXPLORE'] === 'whole'
-const WHOLE_MS = IS_NIGHT ? 3_600_000 : undefined
+/** Set by `npm run nightly -- explore`, which visits well over a million states of Raft. */
+const IS_NIGHTLY = process.env['EXPLORE'] === 'whole'
+const TIMEOUT_MS = IS_NIGHTLY ? 3_600_000 : undefined
 
 /** One term, one proposal. */
 const TINY: ExploreScope = { nodes: 3, termsMax: 1, proposalsMax: 1, crashesMax: 0, beatsMax: 0, statesMax: 400_000 }
 const TWO_TERMS: ExploreScope = { ...TINY, termsMax: 2 }
 const CRASH: ExploreScope = { ...TWO_TERMS, crashesMax: 1 }
-/** A primary with two faces, each heard by its own side; n3 hears both. */
-const TWO_FACES: ExploreScope = {
+/** An equivocating primary: each of its twins reaches its own replicas, and n3 receives from both. */
+const TWIN_PRIMARY: ExploreScope = {
   ...TINY,
   nodes: 4,
   proposalsMax: 2,
@@ -40,78 +41,79 @@ const TWO_FACES: ExploreScope = {
 
 afterEach(() => plant(null))
 
-describe('every state of a small cluster', () => {
-  const isSound = (explored: Explored): void => {
+describe('every state of a small cluster is safe', () => {
+  const expectSafe = (explored: Explored): void => {
     expect(explored.violation).toBeNull()
     expect(explored.isComplete).toBe(true)
     expect(explored.met.committed).toBeGreaterThan(0)
   }
-  /** With a crash. */
-  const isWhole = <M extends ProtocolMachine>(subject: Subject<M>, scope: ExploreScope): void => {
+  /** Adds one crash to the scope. */
+  const expectSafeWithCrash = <M extends ProtocolMachine>(subject: Subject<M>, scope: ExploreScope): void => {
     const explored = explore({ subject, scope: { ...scope, crashesMax: 1, statesMax: 5_000_000 }, order: 'progress' })
-    isSound(explored)
+    expectSafe(explored)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
     expect(explored.met.crashed).toBeGreaterThan(0)
   }
   it.runIf(ALL_VARIANTS)('of Raft: two terms and two proposals', () => {
     const explored = explore({ subject: raftSubject(), scope: { ...TWO_TERMS, proposalsMax: 2 } })
-    isSound(explored)
+    expectSafe(explored)
     expect(explored.states).toBeGreaterThan(50_000)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
   it.runIf(ALL_VARIANTS)(
     'of Raft: two terms, proposals and a crash',
-    () => isWhole(raftSubject(), { ...TWO_TERMS, proposalsMax: IS_NIGHT ? 2 : 1 }),
-    WHOLE_MS,
+    () => expectSafeWithCrash(raftSubject(), { ...TWO_TERMS, proposalsMax: IS_NIGHTLY ? 2 : 1 }),
+    TIMEOUT_MS,
   )
-  it('of Raft: two terms and a proposal', () => isSound(explore({ subject: raftSubject(), scope: TWO_TERMS })))
-  it('of Raft: a crash in the middle of anything', () => {
+  it('of Raft: two terms and a proposal', () => expectSafe(explore({ subject: raftSubject(), scope: TWO_TERMS })))
+  it('of Raft: a crash during any step', () => {
     const explored = explore({ subject: raftSubject(), scope: { ...TINY, crashesMax: 1 } })
-    isSound(explored)
+    expectSafe(explored)
     expect(explored.met.crashed).toBeGreaterThan(0)
   })
-  it('of Paxos: a ballot of everyone and a proposal', () => {
+  it('of Paxos: one ballot for each member and a proposal', () => {
     const explored = explore({ subject: paxosSubject(), scope: TINY })
-    isSound(explored)
+    expectSafe(explored)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
   it(
-    'of Paxos: a ballot of everyone, proposals and a crash',
-    () => isWhole(paxosSubject(), { ...TINY, proposalsMax: IS_NIGHT ? 2 : 1 }),
-    WHOLE_MS,
+    'of Paxos: one ballot for each member, proposals and a crash',
+    () => expectSafeWithCrash(paxosSubject(), { ...TINY, proposalsMax: IS_NIGHTLY ? 2 : 1 }),
+    TIMEOUT_MS,
   )
   it('of PBFT: a batch from pre-prepare to execution', () =>
-    isSound(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })))
+    expectSafe(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })))
 })
 
-describe('fingerprints hold all that decides', () => {
+describe('fingerprints capture all relevant state', () => {
   const BOUND = { ...TINY, crashesMax: 1, statesMax: 15_000 }
-  it.runIf(ALL_VARIANTS)('in Raft', () => isAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11))
-  it('in Paxos', () => isAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2))
-  it.runIf(ALL_VARIANTS)('in PBFT', () => isAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14))
+  it.runIf(ALL_VARIANTS)('in Raft', () => expectAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11))
+  it('in Paxos', () => expectAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2))
+  it.runIf(ALL_VARIANTS)('in PBFT', () => expectAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14))
 })
 
-describe('nothing is lost by what makes a search small', () => {
+describe('the reductions lose no state', () => {
   const ALL: readonly Reduction[] = ['symmetry', 'spent', 'covering']
   const BALLOT: ExploreScope = { ...TINY, proposalsMax: 0 }
 
-  it('in Raft: a term', () => meetsTheSame(raftSubject(), TINY, ALL))
-  it('in Raft: a crash', () => meetsTheSame(raftSubject(), { ...TINY, crashesMax: 1 }, ALL))
-  it('in Raft: a heartbeat', () => meetsTheSame(raftSubject(), { ...BALLOT, beatsMax: 1 }, ALL))
-  it('in Raft: two terms, two may stand', () =>
-    meetsTheSame(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL))
-  it('in Raft: two terms and a proposal', () => meetsTheSame(raftSubject(), TWO_TERMS, ['covering']))
-  it('in Paxos: a ballot of everyone', () => meetsTheSame(paxosSubject(), TINY, ALL))
-  it('in PBFT: a primary with two faces', () => meetsTheSame(pbftSubject(), { ...TWO_FACES, proposalsMax: 1 }, ALL))
+  it('in Raft: a term', () => expectSameStates(raftSubject(), TINY, ALL))
+  it('in Raft: a crash', () => expectSameStates(raftSubject(), { ...TINY, crashesMax: 1 }, ALL))
+  it('in Raft: a heartbeat', () => expectSameStates(raftSubject(), { ...BALLOT, beatsMax: 1 }, ALL))
+  it('in Raft: two terms and two candidates', () =>
+    expectSameStates(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL))
+  it('in Raft: two terms and a proposal', () => expectSameStates(raftSubject(), TWO_TERMS, ['covering']))
+  it('in Paxos: one ballot for each member', () => expectSameStates(paxosSubject(), TINY, ALL))
+  it('in PBFT: an equivocating primary', () =>
+    expectSameStates(pbftSubject(), { ...TWIN_PRIMARY, proposalsMax: 1 }, ALL))
 })
 
-/** Every state of all nodes that is met without the reductions is met with them, in either order, and no other. */
-function meetsTheSame<M extends ProtocolMachine>(
+/** The same combinations of node states are reached with and without the reductions, in both search orders. */
+function expectSameStates<M extends ProtocolMachine>(
   subject: Subject<M>,
   scope: ExploreScope,
   without: readonly Reduction[],
 ): void {
-  const metBy = (options: Pick<ExploreOptions<M>, 'without' | 'order'>): { states: number; met: Set<string> } => {
+  const search = (options: Pick<ExploreOptions<M>, 'without' | 'order'>): { states: number; met: Set<string> } => {
     const met = new Set<string>()
     const { states, isComplete, violation } = explore({
       subject,
@@ -122,18 +124,18 @@ function meetsTheSame<M extends ProtocolMachine>(
     expect({ isComplete, violation }).toEqual({ isComplete: true, violation: null })
     return { states, met }
   }
-  const plain = metBy({ without })
+  const plain = search({ without })
   for (const order of ['breadth', 'progress'] as const) {
-    const reduced = metBy({ order })
-    // In PBFT the nodes themselves hold all that they heard: there is little to gain.
+    const reduced = search({ order })
+    // PBFT nodes store every message that they receive, so the reductions gain little there.
     expect(reduced.states).toBeLessThanOrEqual(plain.states)
     expect(reduced.met.size).toBe(plain.met.size)
     expect([...plain.met].filter((name) => !reduced.met.has(name))).toEqual([])
   }
 }
 
-/** Different histories with one fingerprint do the same from there on; without its field at `matters` they do not. */
-function isAudited<M extends ProtocolMachine>(subject: Subject<M>, scope: ExploreScope, matters: number): void {
+/** Histories with equal fingerprints behave alike. Once the field at index `omitted` is removed, they do not. */
+function expectAudited<M extends ProtocolMachine>(subject: Subject<M>, scope: ExploreScope, omitted: number): void {
   const whole = explore({ subject, scope, isAudited: true })
   expect(whole.audit?.difference).toBeNull()
   expect(whole.audit?.compared).toBeGreaterThan(1000)
@@ -141,7 +143,7 @@ function isAudited<M extends ProtocolMachine>(subject: Subject<M>, scope: Explor
     subject
       .fingerprint(machine, rename, ahead)
       .split('/')
-      .filter((_, i) => i !== matters)
+      .filter((_, i) => i !== omitted)
       .join('/')
   const lacking = explore({ subject: { ...subject, fingerprint }, scope: { ...scope, crashesMax: 0 }, isAudited: true })
   expect(lacking.audit?.difference ?? lacking.violation).not.toBeNull()
@@ -151,14 +153,12 @@ interface Planted {
   readonly id: string
   readonly scope: ExploreScope
   readonly invariant: string
-  /** Steps of the shortest way there. */
+  /** The length of the shortest trace. */
   readonly steps: number
 }
 
-/**
- * Finds the bug by the shortest way, and by one that is as long where no two states are taken for one but equal ones.
- */
-function finds<M extends ProtocolMachine>(subject: Subject<M>, { id, scope, invariant, steps }: Planted): void {
+/** The search finds the bug with a shortest trace, which has the same length without the reductions. */
+function expectFound<M extends ProtocolMachine>(subject: Subject<M>, { id, scope, invariant, steps }: Planted): void {
   plant(id)
   const { violation } = explore({ subject, scope })
   expect(violation, id).not.toBeNull()
@@ -171,13 +171,13 @@ function finds<M extends ProtocolMachine>(subject: Subject<M>, { id, scope, inva
   }
 }
 
-describe('planted bugs are found, by the shortest way', () => {
+describe('planted bugs are found with a shortest trace', () => {
   it.each<Planted>([
     { id: 'raft/votes-twice', scope: TWO_TERMS, invariant: 'No Contradiction', steps: 4 },
     { id: 'raft/vote-not-persisted', scope: CRASH, invariant: 'No Contradiction', steps: 5 },
     { id: 'raft/append-acknowledged-before-durable', scope: CRASH, invariant: 'Leader Completeness', steps: 11 },
     { id: 'raft/new-leader-drops-tail', scope: TWO_TERMS, invariant: 'Leader Completeness', steps: 11 },
-  ])('$id', (planted) => finds(raftSubject(), planted))
+  ])('$id', (planted) => expectFound(raftSubject(), planted))
   it.each<Planted>([
     { id: 'paxos/ballots-not-unique', scope: TINY, invariant: 'Election Safety', steps: 6 },
     { id: 'paxos/accepts-below-promise', scope: TINY, invariant: 'Leader Completeness', steps: 9 },
@@ -188,19 +188,19 @@ describe('planted bugs are found, by the shortest way', () => {
       invariant: 'Leader Completeness',
       steps: 9,
     },
-  ])('$id', (planted) => finds(paxosSubject(), planted))
+  ])('$id', (planted) => expectFound(paxosSubject(), planted))
   it.each<Planted>([
-    { id: 'pbft/second-pre-prepare-accepted', scope: TWO_FACES, invariant: 'No Contradiction', steps: 4 },
+    { id: 'pbft/second-pre-prepare-accepted', scope: TWIN_PRIMARY, invariant: 'No Contradiction', steps: 4 },
     {
       id: 'pbft/prepare-before-durable',
-      scope: { ...TWO_FACES, crashesMax: 1 },
+      scope: { ...TWIN_PRIMARY, crashesMax: 1 },
       invariant: 'No Contradiction',
       steps: 4,
     },
     {
       id: 'pbft/votes-by-message',
       scope: {
-        ...TWO_FACES,
+        ...TWIN_PRIMARY,
         links: [
           ['n1', 'n2'],
           ["n1'", 'n4'],
@@ -209,8 +209,8 @@ describe('planted bugs are found, by the shortest way', () => {
       invariant: 'State Machine Safety',
       steps: 14,
     },
-  ])('$id', (planted) => finds(pbftSubject(), planted))
-  it('in words', () => {
+  ])('$id', (planted) => expectFound(pbftSubject(), planted))
+  it('prints the trace', () => {
     plant('raft/vote-not-persisted')
     const { violation } = explore({ subject: raftSubject(), scope: CRASH })
     expect(violation).toEqual({

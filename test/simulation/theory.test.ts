@@ -1,4 +1,7 @@
-/** Both halves of every scenario that needs no real process. `THEORY_SEEDS=100` runs each with 100 other seeds. */
+/**
+ * Runs both halves ("holds" and "breaks") of every theory scenario that needs no real processes. `THEORY_SEEDS=100`
+ * runs each with 100 other seeds.
+ */
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Simulation } from '#managed/sim'
 import { Inquiry, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '#managed/theory'
@@ -8,17 +11,19 @@ import { shardTrial } from '#managed/theory/trial'
 import { plant } from './planted/switch'
 
 const OTHER_SEEDS = Number(process.env['THEORY_SEEDS'] ?? 0)
-/** Far apart, so that no search meets the runs of another one. */
+/** A search uses consecutive seeds, so starting seeds are far apart to avoid overlap. */
 const SEED_STEP = 10_007
-const FIRST_OTHER = Number(process.env['THEORY_SEED'] ?? Date.now() % 2 ** 30)
+const FIRST_OTHER_SEED = Number(process.env['THEORY_SEED'] ?? Date.now() % 2 ** 30)
 
 describe.each(
   SCENARIOS.filter((scenario) => !needsProcesses(scenario)).map((scenario) => [scenario.id, scenario] as const),
 )('%s', (_id, scenario) => {
   const seeds =
-    OTHER_SEEDS === 0 ? [scenario.seed] : Array.from({ length: OTHER_SEEDS }, (_, i) => FIRST_OTHER + i * SEED_STEP)
+    OTHER_SEEDS === 0
+      ? [scenario.seed]
+      : Array.from({ length: OTHER_SEEDS }, (_, i) => FIRST_OTHER_SEED + i * SEED_STEP)
 
-  it.each(['holds', 'breaks'] as const)('%s as the theory says', (half) => {
+  it.each(['holds', 'breaks'] as const)('%s as the theory predicts', (half) => {
     for (const seed of seeds) {
       const { asExpected, sentence, reason } = new Inquiry(scenario, { half, seed }).finish()
       expect(asExpected, `seed ${seed}: ${sentence.en}`).toBe(true)
@@ -30,7 +35,7 @@ describe.each(
     }
   })
 
-  // A scenario watches only the invariants that it speaks of.
+  // A scenario checks only the invariants that it is about.
   it.runIf(scenario.runs.kind === 'simulation')('violates no other invariant of the simulator while it holds', () => {
     for (const { plan } of seeds.flatMap((seed) => plansOf(scenario, settingsOf(scenario, 'holds'), seed))) {
       const { clients = [], patienceMs = 0 } = plan.script ?? {}
@@ -41,15 +46,15 @@ describe.each(
     }
   })
 
-  it.runIf(scenario.runs.kind === 'simulation')('gives a verdict at the ends of every assumption', () => {
+  it.runIf(scenario.runs.kind === 'simulation')('gives a verdict at the extremes of every assumption', () => {
     for (const assumption of scenario.assumptions) {
-      const ends =
+      const extremes =
         assumption.kind === 'slider'
           ? [assumption.min, assumption.max]
           : assumption.kind === 'choice'
             ? assumption.options.map(({ value }) => value)
             : [true, false]
-      for (const value of ends.filter((each) => each !== assumption.value)) {
+      for (const value of extremes.filter((each) => each !== assumption.value)) {
         const { outcome, sentence } = new Inquiry(scenario, {
           half: 'holds',
           settings: { [assumption.id]: value },
@@ -60,7 +65,7 @@ describe.each(
   })
 })
 
-const CAUGHT: readonly (readonly [scenario: string, bug: string])[] = [
+const PLANTED_BUGS: readonly (readonly [scenario: string, bug: string])[] = [
   ['raft', 'raft/votes-twice'],
   ['asynchronous', 'raft/votes-twice'],
   ['paxos', 'paxos/accepts-below-promise'],
@@ -84,13 +89,13 @@ const CAUGHT: readonly (readonly [scenario: string, bug: string])[] = [
   ['consistent-hashing', 'shard/deletion-not-carried-unchecked'],
 ]
 
-it('every scenario with a search under faults is shown a planted bug', () => {
-  expect(new Set(CAUGHT.map(([id]) => id))).toEqual(
+it('every scenario with a fault search is tested against a planted bug', () => {
+  expect(new Set(PLANTED_BUGS.map(([id]) => id))).toEqual(
     new Set(SCENARIOS.filter(({ holds }) => holds.search).map(({ id }) => id)),
   )
 })
 
-it.each(CAUGHT)('%s does not hold with the bug %s', (id, bug) => {
+it.each(PLANTED_BUGS)('%s does not hold with the bug %s', (id, bug) => {
   plant(bug)
   onTestFinished(() => {
     plant(null)
@@ -102,15 +107,15 @@ it.each(CAUGHT)('%s does not hold with the bug %s', (id, bug) => {
   })
 })
 
-it('forks a run with shards: its past stays, and the checker judges the new future', () => {
+it('forks a sharded run: the prefix is unchanged, and the new suffix is checked', () => {
   const trialOf = (...forks: ShardFork[]) =>
     shardTrial(twoPhaseCommit.runs, { ...settingsOf(twoPhaseCommit, 'holds'), downMs: 3_000 }, 1, forks)
   const [first, forked] = [
     trialOf(),
     trialOf({ kind: 'cut', whom: { group: 1, who: 'all' }, atMs: 15_000, untilMs: 25_000 }),
   ]
-  const pastOf = ({ sides }: typeof first) => sides[0]?.shards?.steps.filter(({ atMs }) => atMs < 15_000)
-  expect(pastOf(forked)).toEqual(pastOf(first))
+  const prefixOf = ({ sides }: typeof first) => sides[0]?.shards?.steps.filter(({ atMs }) => atMs < 15_000)
+  expect(prefixOf(forked)).toEqual(prefixOf(first))
   expect(forked.sides[0]?.shards?.outages.at(-1)).toMatchObject({ group: 1, kind: 'cut', fromMs: 15_000 })
   expect([first.outcome, forked.outcome]).toEqual(['kept', 'undecided'])
 })

@@ -38,7 +38,7 @@ import synchronous from './scenarios/synchronous'
 import threePhaseCommit from './scenarios/three-phase-commit'
 import twoPhaseCommit from './scenarios/two-phase-commit'
 
-/** In the order of the seed. */
+/** Ordered by statement number. */
 export const SCENARIOS: readonly Scenario[] = [
   fiveSets,
   nodeLife,

@@ -1,7 +1,8 @@
-/** What a checker says of one run. It survives the way out of a worker. */
+/** The result of one check on one run of a theory scenario. It is plain data, so a worker can post it. */
 import type { Operation } from '../core/checker'
 import type { Text } from './text'
 
+/** `kept`: the check passed. `broken`: it failed. `undecided`: the run gave too little evidence. */
 export type Outcome = 'kept' | 'broken' | 'undecided'
 
 export interface Step {
@@ -10,7 +11,7 @@ export interface Step {
   readonly text: Text
 }
 
-/** The smallest reason. `marked` is the `index` of the operation that cannot be. */
+/** The minimal evidence for an outcome. `marked` is the `index` of the offending operation. */
 export type Reason =
   | { readonly kind: 'history'; readonly operations: readonly Operation[]; readonly marked: number | null }
   | { readonly kind: 'trace'; readonly steps: readonly Step[] }
@@ -18,7 +19,7 @@ export type Reason =
 export interface Finding {
   /** The name of the checker. */
   readonly check: string
-  /** The index of the side that it judged. */
+  /** The index of the checked cluster, among those that the scenario runs side by side. */
   readonly side: number
   readonly outcome: Outcome
   /** The outcome in a word or two: "inconsistent". */

@@ -1,13 +1,14 @@
+/** Executable demonstrations of distributed systems theory. scenario.ts defines the terms. */
 export { SCENARIOS, scenarioOf } from './catalogue'
 export type { Finding, Outcome, Reason, Step } from './finding'
 export { Inquiry, type Question, type Verdict } from './inquiry'
 export { fileOf, isLink, linkOf, readFile, readLink, SHARED_CHARACTERS_MAX, type Opened, type Shared } from './link'
-export { judgeRecords } from './processes/judge'
+export { judgeRecords } from './processes/checks'
 export { canRunOnProcesses, needsProcesses, procedureOf, stepsOnProcesses } from './processes/offer'
 export type { Ask, Awaited, ClusterShape, ProcessSide, ProcessStep } from './processes/plan'
 export type { Deed, Look, Lookup, RealOperation, RealSide, RunRecord, Sight } from './processes/record'
-export { isIn } from './processes/states'
-export { SHORT_PATIENCE_MS, stagesOf } from './processes/words'
+export { isIn } from './processes/conditions'
+export { SHORT_PATIENCE_MS, stagesOf } from './processes/describe'
 export {
   CHAPTERS,
   type Assumption,
@@ -20,6 +21,6 @@ export {
   type Settings,
   type Tunable,
 } from './scenario'
-export { SEED_MAX, sensible, settingsOf, tuned } from './settings'
+export { SEED_MAX, sensible, settingsOf, applySettings } from './settings'
 export type { Text } from './text'
 export { judgePlans, outcomeOf, plansOf, runTrial, type Trial, type TrialSide } from './trial'

@@ -17,11 +17,11 @@ const limited = (scenario: Scenario, runsMax: number): Scenario => ({
   breaks: { ...scenario.breaks, runsMax },
 })
 
-describe('an inquiry', () => {
-  it('goes on from the seed until a run breaks, and says how many it took', () => {
-    const inquiry = new Inquiry(readYourWrites, { half: 'breaks', seed: SEED_MAX })
-    expect(inquiry.add(trial(inquiry.nextSeed, 'kept'))).toMatchObject({ isDone: false, asExpected: false })
-    expect(inquiry.add(trial(inquiry.nextSeed, 'broken'))).toMatchObject({
+describe('an evaluation', () => {
+  it('tries consecutive seeds until a run breaks, and reports the number of runs', () => {
+    const evaluation = new Inquiry(readYourWrites, { half: 'breaks', seed: SEED_MAX })
+    expect(evaluation.add(trial(evaluation.nextSeed, 'kept'))).toMatchObject({ isDone: false, asExpected: false })
+    expect(evaluation.add(trial(evaluation.nextSeed, 'broken'))).toMatchObject({
       isDone: true,
       asExpected: true,
       runs: 2,
@@ -43,22 +43,25 @@ describe('an inquiry', () => {
     })
   })
 
-  it.each(['broken', 'undecided'] as const)('does not say that a search found nothing if one run was %s', (outcome) => {
-    const inquiry = new Inquiry(limited(cap, 2), { half: 'breaks' })
-    inquiry.add(trial(1, 'kept'))
-    const { asExpected, sentence } = inquiry.add(trial(2, outcome))
-    expect([asExpected, sentence.en.includes('no counterexample')]).toEqual([false, false])
-  })
+  it.each(['broken', 'undecided'] as const)(
+    'does not report that a search found nothing if one run was %s',
+    (outcome) => {
+      const evaluation = new Inquiry(limited(cap, 2), { half: 'breaks' })
+      evaluation.add(trial(1, 'kept'))
+      const { asExpected, sentence } = evaluation.add(trial(2, outcome))
+      expect([asExpected, sentence.en.includes('no counterexample')]).toEqual([false, false])
+    },
+  )
 
-  it('does not count a run that decided nothing as one that held', () => {
-    const inquiry = new Inquiry(limited(readYourWrites, 3), { half: 'breaks' })
+  it('does not count an undecided run as one that held', () => {
+    const evaluation = new Inquiry(limited(readYourWrites, 3), { half: 'breaks' })
     const [, , last] = (['kept', 'undecided', 'kept'] as const).map((outcome) =>
-      inquiry.add(trial(inquiry.nextSeed, outcome)),
+      evaluation.add(trial(evaluation.nextSeed, outcome)),
     )
     expect(last?.sentence.en).toBe('It holds in 2 of 3 runs, and the rest decided nothing; in the last, so it went.')
   })
 
-  it('turns when the reader changes an assumption', () => {
+  it('changes its verdict when the user changes an assumption', () => {
     const labels = (scenario: Scenario, settings: Record<string, boolean>): string[] =>
       new Inquiry(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
     expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'inconsistent'])
@@ -70,7 +73,7 @@ describe('an inquiry', () => {
     )
   })
 
-  it('would refute CAP if one side kept every check', () => {
+  it('would refute CAP if one side passed every check', () => {
     const withoutP: Scenario = {
       ...cap,
       runs: { ...cap.runs, checks: [{ name: 'linearizable' }, { name: 'available' }] },
@@ -78,12 +81,12 @@ describe('an inquiry', () => {
     expect(new Inquiry(withoutP, { half: 'holds', settings: { cut: false } }).finish().outcome).toBe('breaks')
   })
 
-  it('gives a plan that runs again and can be forked', () => {
-    const inquiry = new Inquiry(readYourWrites, { half: 'breaks' })
-    const { plan } = inquiry.finish().trial.sides[0] ?? {}
+  it('returns a plan that can be replayed and forked', () => {
+    const evaluation = new Inquiry(readYourWrites, { half: 'breaks' })
+    const { plan } = evaluation.finish().trial.sides[0] ?? {}
     if (!plan) throw new Error('a simulated run has a plan')
-    expect(judgePlans(readYourWrites, inquiry.settings, [{ title: TEXT, plan }]).outcome).toBe('broken')
+    expect(judgePlans(readYourWrites, evaluation.settings, [{ title: TEXT, plan }]).outcome).toBe('broken')
     const fork = new Simulation(plan).inject({ kind: 'power-loss', atMs: 0, untilMs: 9_000 })
-    expect(judgePlans(readYourWrites, inquiry.settings, [{ title: TEXT, plan: fork }]).outcome).toBe('undecided')
+    expect(judgePlans(readYourWrites, evaluation.settings, [{ title: TEXT, plan: fork }]).outcome).toBe('undecided')
   })
 })

@@ -1,29 +1,31 @@
 /**
- * Goes from run to run until there is a verdict. The caller drives it, so it can show progress, and stop at any time.
+ * Evaluates one half of a theory scenario: "holds", with all its assumptions, or "breaks", with one removed. It runs
+ * trials with consecutive seeds until it has a verdict. The caller drives each step, so it can show progress and stop
+ * at any time.
  */
 import { present } from '#core/base'
 import { faultTrial } from './fault-search'
 import type { Finding, Reason } from './finding'
-import type { FaultSearch, Half, Scenario, Search, Settings } from './scenario'
+import type { FaultSearch, Half, Scenario, CounterexampleSearch, Settings } from './scenario'
 import { SEED_MAX, sensible, settingsOf } from './settings'
 import { joined, type Text } from './text'
 import { isNeverAll, runTrial, searchTrial, type Trial } from './trial'
 
-/** How many runs may look for a break with the reader's own settings: the verdict has to come within 2 s. */
-const OWN_RUNS_MAX = 3
+/** The limit on runs with the user's own settings, so that the verdict comes within 2 s. */
+const CUSTOM_RUNS_MAX = 3
 
 export interface Question {
   readonly half: Half
-  /** Absent: the scenario's. */
+  /** Default: the scenario's seed. */
   readonly seed?: number
-  /** In place of those of the half. A search has its own. */
+  /** Overrides the half's settings. A counterexample search ignores them. */
   readonly settings?: Settings
 }
 
 export interface Verdict {
-  /** `holds` is also what a search says that has found nothing. */
+  /** A search that finds no counterexample also gives `holds`. */
   readonly outcome: 'holds' | 'breaks' | 'undecided'
-  /** The half ended as the theory says. */
+  /** Whether the outcome is the one that the theory predicts. */
   readonly asExpected: boolean
   readonly isDone: boolean
   readonly runs: number
@@ -45,17 +47,17 @@ export class Inquiry {
   readonly seed: number
   readonly settings: Settings
   readonly runsMax: number
-  readonly #search: Search | null
-  /** Null unless the question is the half "holds" as it stands, on the simulator. */
+  readonly #search: CounterexampleSearch | null
+  /** Null unless the half "holds" runs on the simulator with its default settings. */
   readonly #faultSearch: FaultSearch | null
   readonly #tally = new Map<string, { readonly label: Text; runs: number }>()
   #runs = 0
   #undecided = 0
   #last: Trial | null = null
-  /** The verdict of the story, once it holds and runs with drawn faults follow it. */
-  #held: Verdict | null = null
+  /** The verdict of the scripted run, once it has held and the runs with random faults begin. */
+  #scriptedVerdict: Verdict | null = null
 
-  /** On processes there is one run: their steps show a break for certain. */
+  /** Real processes need only one run, because their steps produce the violation deterministically. */
   constructor(
     scenario: Scenario,
     { half, seed = scenario.seed, settings = {} }: Question,
@@ -67,17 +69,18 @@ export class Inquiry {
     this.seed = seed
     this.#search = half === 'breaks' && 'among' in breaks ? breaks : null
     this.settings = sensible(scenario, this.#search ? {} : settings, half).settings
-    const isAs = (of: Half): boolean =>
+    const hasDefaultsOf = (of: Half): boolean =>
       Object.entries(settingsOf(scenario, of)).every(([id, value]) => this.settings[id] === value)
-    this.#faultSearch = (half === 'holds' && on === 'simulator' && isAs('holds') && scenario.holds.search) || null
+    this.#faultSearch =
+      (half === 'holds' && on === 'simulator' && hasDefaultsOf('holds') && scenario.holds.search) || null
     if (this.#search) this.runsMax = breaks.runsMax
     else
       this.runsMax =
-        on === 'processes' || isAs('holds') || isNeverAll(scenario)
+        on === 'processes' || hasDefaultsOf('holds') || isNeverAll(scenario)
           ? 1
-          : isAs('breaks')
+          : hasDefaultsOf('breaks')
             ? breaks.runsMax
-            : Math.min(OWN_RUNS_MAX, breaks.runsMax)
+            : Math.min(CUSTOM_RUNS_MAX, breaks.runsMax)
   }
 
   /** The seed of the next run; null after the last. */
@@ -89,7 +92,7 @@ export class Inquiry {
 
   /** Makes the next run. Returns the verdict so far. */
   step(): Verdict {
-    if (this.#held && this.#faultSearch) return this.#searchFaults(this.#held, this.#faultSearch)
+    if (this.#scriptedVerdict && this.#faultSearch) return this.#searchFaults(this.#scriptedVerdict, this.#faultSearch)
     const seed = present(this.nextSeed, 'the inquiry is not done')
     const verdict = this.add(
       this.#search
@@ -97,11 +100,16 @@ export class Inquiry {
         : runTrial(this.scenario, this.settings, seed),
     )
     if (this.#faultSearch === null || verdict.outcome !== 'holds') return verdict
-    this.#held = { ...verdict, isDone: false, asExpected: false, runsMax: this.#runs + this.#faultSearch.runs }
-    return this.#held
+    this.#scriptedVerdict = {
+      ...verdict,
+      isDone: false,
+      asExpected: false,
+      runsMax: this.#runs + this.#faultSearch.runs,
+    }
+    return this.#scriptedVerdict
   }
 
-  /** Makes one run with drawn faults. The verdict keeps the run of the story, unless this one breaks the statement. */
+  /** Makes one run with random faults. The verdict retains the scripted run, unless this one breaks the statement. */
   #searchFaults(held: Verdict, search: FaultSearch): Verdict {
     const trial = faultTrial(this.scenario, search, this.settings, (this.seed + this.#runs) % (SEED_MAX + 1))
     const verdict = { ...held, runs: ++this.#runs }
@@ -115,10 +123,10 @@ export class Inquiry {
     }
     if (trial.outcome === 'undecided') this.#undecided++
     if (verdict.runs < held.runsMax) return verdict
-    const judged = search.runs - this.#undecided
+    const decided = search.runs - this.#undecided
     const sentence = {
-      en: `${held.sentence.en} A search with random faults judged ${judged} more ${judged === 1 ? 'run' : 'runs'}, and found no counterexample.`,
-      zh: `${held.sentence.zh}随机故障搜索又判定了 ${judged} 次运行，没有找到反例。`,
+      en: `${held.sentence.en} A search with random faults judged ${decided} more ${decided === 1 ? 'run' : 'runs'}, and found no counterexample.`,
+      zh: `${held.sentence.zh}随机故障搜索又判定了 ${decided} 次运行，没有找到反例。`,
     }
     return { ...verdict, isDone: true, asExpected: true, sentence }
   }
@@ -129,7 +137,7 @@ export class Inquiry {
     return verdict
   }
 
-  /** Takes a run that was made elsewhere, such as on real processes. Returns the verdict so far. */
+  /** Adds a finished run, which may have been made elsewhere, such as on real processes. Returns the verdict so far. */
   add(trial: Trial): Verdict {
     this.#runs++
     this.#last = trial
@@ -180,24 +188,24 @@ export class Inquiry {
         ? { en: '', zh: '' }
         : { en: `; it took ${runs} runs, up to seed ${trial.seed}`, zh: `；共运行 ${runs} 次，直到种子 ${trial.seed}` }
     const { assumptions, breaks } = this.scenario
-    const isTaken =
+    const isRemoved =
       'without' in breaks && Object.entries(breaks.settings).every(([id, value]) => this.settings[id] === value)
-    const taken = isTaken && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
-    if (taken)
+    const removed = isRemoved && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
+    if (removed)
       return {
-        en: `It breaks without the assumption “${taken.en}”: ${en}${after.en}.`,
-        zh: `去掉假设“${taken.zh}”后不再成立：${zh}${after.zh}。`,
+        en: `It breaks without the assumption “${removed.en}”: ${en}${after.en}.`,
+        zh: `去掉假设“${removed.zh}”后不再成立：${zh}${after.zh}。`,
       }
     return { en: `It breaks: ${en}${after.en}.`, zh: `不成立：${zh}${after.zh}。` }
   }
 }
 
-/** The reason of the first check that says no, on whichever side; else of the first that has one. */
+/** Returns the evidence of the first failed check on any side, or else of the first check that has any. */
 function reasonOf({ findings }: Trial): Reason | null {
-  const against = [...new Set(findings.map(({ check }) => check))].flatMap((check) =>
+  const failed = [...new Set(findings.map(({ check }) => check))].flatMap((check) =>
     findings.filter((finding) => finding.check === check && finding.outcome === 'broken'),
   )
-  return [...against, ...findings].find(({ reason }) => reason !== null)?.reason ?? null
+  return [...failed, ...findings].find(({ reason }) => reason !== null)?.reason ?? null
 }
 
 const withSide = ({ sides }: Trial, side: number, text: Text): Text => {
@@ -205,15 +213,15 @@ const withSide = ({ sides }: Trial, side: number, text: Text): Text => {
   return title ? { en: `${text.en} (${title.en})`, zh: `${text.zh}（${title.zh}）` } : text
 }
 
-/** All clauses of a run that holds, else the first that speaks against it. */
+/** Joins all clauses of a run that holds. For any other run, returns the first clause that explains its outcome. */
 function clausesOf(trial: Trial): Text {
-  const told = trial.findings
+  const relevant = trial.findings
     .filter(({ outcome }) => outcome === trial.outcome)
     .slice(0, trial.outcome === 'kept' ? undefined : 1)
   const isCommon = ({ clause }: Finding): boolean =>
-    told.filter((other) => other.clause.en === clause.en).length === trial.sides.length
+    relevant.filter((other) => other.clause.en === clause.en).length === trial.sides.length
   return joined(
-    told.flatMap((finding) =>
+    relevant.flatMap((finding) =>
       isCommon(finding)
         ? finding.side === 0
           ? [finding.clause]

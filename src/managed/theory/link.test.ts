@@ -6,7 +6,7 @@ const QUORUM = 'quorate://theory/quorum-replication'
 const notesOf = ({ notes }: Opened): string => notes.map(({ en }) => en).join(' ')
 
 describe('a link or a file', () => {
-  it('brings back every scenario as it was shared', () => {
+  it('round-trips every scenario', () => {
     for (const scenario of SCENARIOS) {
       for (const half of ['holds', 'breaks'] as const) {
         const shared = { id: scenario.id, half, seed: 77, settings: settingsOf(scenario, 'breaks') }
@@ -16,7 +16,7 @@ describe('a link or a file', () => {
     }
   })
 
-  it('names only what differs', () => {
+  it('contains only the settings that differ from the defaults', () => {
     const link = linkOf({
       id: 'quorum-replication',
       half: 'holds',
@@ -37,7 +37,7 @@ describe('a link or a file', () => {
     ['v=9&r=3&colour=red', { r: 3 }, 'newer version'],
     ['__proto__=1&constructor=%E0%A4', { n: 3 }, 'left out'],
     ['half=both', { r: 2 }, 'no half “both”'],
-  ])('opens %s with the nearest settings and says so', (query, settings, note) => {
+  ])('opens %s with the nearest settings and a note', (query, settings, note) => {
     const opened = readLink(`${QUORUM}?${query}`)
     expect(opened.shared?.settings).toMatchObject(settings)
     expect(notesOf(opened)).toContain(note)
@@ -48,14 +48,14 @@ describe('a link or a file', () => {
     ['1e99', 2 ** 32 - 1],
     ['2.6', 3],
     ['many', 1],
-  ])('takes the seed %s for %d', (given, seed) => {
+  ])('reads the seed %s as %d', (given, seed) => {
     expect(readLink(`${QUORUM}?seed=${given}`)).toMatchObject({
       shared: { seed },
       notes: [{ en: expect.stringContaining('The seed cannot be') as string }],
     })
   })
 
-  it('opens the cards for an unknown scenario, and quotes little of it', () => {
+  it('opens the catalogue for an unknown scenario, and truncates its name', () => {
     const opened = readLink(`quorate://theory/%1B${'x'.repeat(5_000)}`)
     expect(opened.shared).toBeNull()
     expect(notesOf(opened)).toBe(`This version has no scenario “${'x'.repeat(24)}…”. Choose one from the cards.`)
@@ -63,7 +63,7 @@ describe('a link or a file', () => {
     expect(notesOf(readFile('{"scenario": "cap", '))).toContain('holds no scenario')
   })
 
-  it('gives sensible settings whatever it holds', () => {
+  it('gives valid settings for any input', () => {
     const fields = fc.dictionary(fc.constantFrom('n', 'r', 'w', 'writeBack', 'toString', 'x'), fc.jsonValue())
     fc.assert(
       fc.property(fields, fc.jsonValue(), fc.string(), (settings, other, text) => {

@@ -1,13 +1,16 @@
-/** A scenario with its settings as a link or a file. Reading is total: whatever comes in, something sensible opens. */
+/**
+ * Encodes a theory scenario and its settings as a link or a JSON file, for sharing. Parsing never fails: an invalid
+ * part is replaced by the nearest valid value, with a note for the user.
+ */
 import { scenarioOf } from './catalogue'
 import type { Half, Settings } from './scenario'
-import { numberOf, quoted, SEED_MAX, sensible, settingInWords, settingsOf } from './settings'
+import { numberOf, quoted, SEED_MAX, sensible, formatSetting, settingsOf } from './settings'
 import type { Text } from './text'
 
 const VERSION = 1
 const PREFIX = 'quorate://theory'
 const LINK = /^quorate:\/\/theory(?:\/([^?#]*))?(?:\?([^#]*))?(?:#.*)?$/is
-/** Of a link or a file. */
+/** The maximum length of a link or file. */
 export const SHARED_CHARACTERS_MAX = 16_384
 
 export interface Shared {
@@ -17,19 +20,19 @@ export interface Shared {
   readonly settings: Settings
 }
 
-/** `shared` is null if no scenario is named, or an unknown one: the cards open. The notes say what was changed. */
+/** `shared` is null if the scenario is missing or unknown, which opens the catalogue. `notes` lists the corrections. */
 export interface Opened {
   readonly shared: Shared | null
   readonly notes: readonly Text[]
 }
 
-/** Names only the settings that differ from those of the half. */
+/** Includes only the settings that differ from the defaults of the half ("holds" or "breaks"). */
 export function linkOf({ id, half, seed, settings }: Shared): string {
   const scenario = scenarioOf(id)
-  const usual = scenario ? settingsOf(scenario, half) : {}
+  const defaults = scenario ? settingsOf(scenario, half) : {}
   const changed = Object.entries(settings)
-    .filter(([name, value]) => usual[name] !== value)
-    .map(([name, value]) => `${name}=${encodeURIComponent(settingInWords(value))}`)
+    .filter(([name, value]) => defaults[name] !== value)
+    .map(([name, value]) => `${name}=${encodeURIComponent(formatSetting(value))}`)
   return `${PREFIX}/${id}?${[`v=${VERSION}`, ...(half === 'breaks' ? ['half=breaks'] : []), `seed=${seed}`, ...changed].join('&')}`
 }
 
@@ -64,20 +67,22 @@ export function readLink(text: string): Opened {
     .map((pair) => pair.split('=').map(decoded))
     .map(([name = '', ...value]) => [name, value.join('=')] as const)
   const { v: version, half, seed, ...settings } = Object.fromEntries(pairs)
-  return opened({ version, scenario: id, half, seed, settings })
+  return validate({ version, scenario: id, half, seed, settings })
 }
 
 export function readFile(text: string): Opened {
   try {
     const given: unknown = text.length > SHARED_CHARACTERS_MAX ? null : JSON.parse(text.replace(/^\uFEFF/, ''))
-    if (typeof given === 'object' && given !== null && 'scenario' in given) return opened(given)
+    if (typeof given === 'object' && given !== null && 'scenario' in given) return validate(given)
   } catch {
-    // The note below says all that helps.
+    // The parser's error would add nothing to the note below.
   }
   return unreadable('This file holds no scenario. Choose one from the cards.', '这个文件里没有场景。请从卡片中选择。')
 }
 
-function opened(given: { readonly [Name in 'version' | 'scenario' | 'half' | 'seed' | 'settings']?: unknown }): Opened {
+function validate(given: {
+  readonly [Name in 'version' | 'scenario' | 'half' | 'seed' | 'settings']?: unknown
+}): Opened {
   const scenario = typeof given.scenario === 'string' ? scenarioOf(given.scenario.toLowerCase()) : null
   if (scenario === null)
     return unreadable(
@@ -102,9 +107,9 @@ function opened(given: { readonly [Name in 'version' | 'scenario' | 'half' | 'se
       en: `There is no half ${quoted(given.half)}, so “holds” opens.`,
       zh: `没有${quoted(given.half)}这一半，已打开“成立”。`,
     })
-  const asked = numberOf(given.seed ?? scenario.seed)
-  const seed = Number.isNaN(asked) ? scenario.seed : Math.max(0, Math.min(SEED_MAX, Math.round(asked)))
-  if (seed !== asked)
+  const requested = numberOf(given.seed ?? scenario.seed)
+  const seed = Number.isNaN(requested) ? scenario.seed : Math.max(0, Math.min(SEED_MAX, Math.round(requested)))
+  if (seed !== requested)
     notes.push({
       en: `The seed cannot be ${quoted(given.seed)}, so it is ${seed}.`,
       zh: `种子不能取${quoted(given.seed)}，已改为 ${seed}。`,

@@ -1,4 +1,11 @@
-/** The shape of a scenario. A scenario is plain data: it survives JSON. */
+/**
+ * A scenario is an executable demonstration of one statement of distributed systems theory, such as CAP. It is plain
+ * JSON data.
+ *
+ * - An assumption is a parameter that the user can change, and a setting is its value.
+ * - A scenario has two halves. `holds` runs with all assumptions, and `breaks` removes one to show a violation.
+ * - A side is one of the clusters that a scenario compares. Its `story` is the script of its clients and faults.
+ */
 import type { Story } from '../sim'
 import type { NoisyDaySetup } from './adaptive/noisy-day'
 import type { HiddenFaultSetup } from './anomalies/hidden-fault'
@@ -8,10 +15,10 @@ import type { MeshSetup } from './mesh/traffic'
 import type { BurstSetup } from './serverless/burst'
 import type { ProcessCheck, ProcessSide } from './processes/plan'
 import type { QuantumSetup } from './quantum/experiments'
-import type { ShardCheck, ShardStory } from './shards/types'
+import type { ShardCheck, ShardScript } from './shards/types'
 import type { Text } from './text'
 
-/** In the order of the seed. */
+/** In reading order. */
 export const CHAPTERS = {
   overview: { en: 'What a distributed system is', zh: '概述' },
   models: { en: 'Models of time and faults', zh: '分布式系统模型' },
@@ -28,19 +35,19 @@ export type Setting = boolean | number | string
 /** By the id of the assumption. */
 export type Settings = Readonly<Record<string, Setting>>
 
-interface Named {
+interface AssumptionBase {
   /** Its name in links: letters only, and none of `v`, `seed` and `half`. */
   readonly id: string
-  /** If `breaks` takes the assumption away, this is a statement that the verdict can quote. */
+  /** If `breaks` removes the assumption, this must be a statement that the verdict can quote. */
   readonly label: Text
   readonly hint?: Text
 }
 
 /** `value` is the setting under which the statement holds. */
 export type Assumption =
-  | (Named & { readonly kind: 'switch'; readonly value: boolean })
-  /** `atMost` names an earlier slider that this one cannot pass. */
-  | (Named & {
+  | (AssumptionBase & { readonly kind: 'switch'; readonly value: boolean })
+  /** `atMost` names an earlier slider that this one cannot exceed. */
+  | (AssumptionBase & {
       readonly kind: 'slider'
       readonly value: number
       readonly min: number
@@ -49,20 +56,20 @@ export type Assumption =
       readonly unit?: 'ms' | '%'
       readonly atMost?: string
     })
-  | (Named & {
+  | (AssumptionBase & {
       readonly kind: 'choice'
       readonly value: string
       readonly options: readonly { readonly value: string; readonly label: Text }[]
     })
 
 /**
- * Stands for a value that depends on the assumption named by `$`. If the setting has no case, the field or the item is
- * left out.
+ * A placeholder for a value that depends on the assumption named by `$`. If no case matches the setting, the field or
+ * list item is omitted.
  */
-type Depending<Value> =
+type Placeholder<Value> =
   | { readonly $: string; readonly on?: Tunable<Value>; readonly off?: Tunable<Value> }
   | { readonly $: string; readonly cases: Readonly<Record<string, Tunable<Value>>> }
-  /** The setting itself; of a slider, `setting * times + plus`. */
+  /** The setting itself; for a slider, `setting * times + plus`. */
   | { readonly $: string; readonly times?: number; readonly plus?: number }
 
 type TunableParts<Value> = Value extends readonly (infer Item)[]
@@ -71,8 +78,8 @@ type TunableParts<Value> = Value extends readonly (infer Item)[]
     ? { readonly [Name in keyof Value]: Tunable<Value[Name]> }
     : Value
 
-/** Data in which any part may depend on an assumption. `tuned` puts the settings in. */
-export type Tunable<Value> = Depending<Value> | TunableParts<Value>
+/** Data in which any part may be a placeholder. `applySettings` resolves them. */
+export type Tunable<Value> = Placeholder<Value> | TunableParts<Value>
 
 export interface Side {
   readonly title: Text
@@ -83,9 +90,9 @@ export interface Side {
 export interface SimulationRuns {
   readonly kind: 'simulation'
   readonly sides: readonly Tunable<Side>[]
-  /** They judge every side. The first that says no gives the verdict its reason. */
+  /** Applied to every side. The first that fails supplies the verdict's evidence. */
   readonly checks: readonly Tunable<Check>[]
-  /** Absent: the statement holds if every check is kept. `never-all`: it holds if no side keeps them all. */
+  /** By default the statement holds if every check passes. With `never-all`, it holds if no side passes them all. */
   readonly claim?: 'never-all'
 }
 
@@ -101,9 +108,9 @@ export interface RealRuns {
 export interface ShardRuns {
   readonly kind: 'shards'
   readonly title: Text
-  readonly story: Tunable<ShardStory>
+  readonly story: Tunable<ShardScript>
   readonly checks: readonly ShardCheck[]
-  /** Of the steps of its saga. */
+  /** The names of its saga's steps. */
   readonly names?: readonly Text[]
 }
 
@@ -177,62 +184,60 @@ export type Picture =
 export type Half = 'holds' | 'breaks'
 
 export interface Breaks {
-  /** What the reader will see. */
+  /** Describes the expected result to the user. */
   readonly says: Text
-  /** The id of the assumption that is taken away. */
+  /** The id of the assumption that is removed. */
   readonly without: string
-  /** What the verdict calls it, if the label of its slider is no statement. */
+  /** The assumption's name in the verdict, if its slider's label is not a statement. */
   readonly called?: Text
   readonly settings: Settings
-  /** If a run does not show the break, the following seeds are tried: this limits the number of runs. */
+  /** Consecutive seeds are tried until one shows the violation, up to this many. */
   readonly runsMax: number
 }
 
-/**
- * The second half of a statement that says that something cannot be: it looks for a counterexample, and must find none.
- */
-export interface Search {
+/** The second half of an impossibility result: a search for a counterexample, which must find none. */
+export interface CounterexampleSearch {
   readonly says: Text
   /** Each run takes one of these sides, in turn. */
   readonly among: readonly Tunable<Side>[]
-  /** The switches that each run draws from its seed. */
+  /** The ids of the switches that each run sets at random. */
   readonly draws: readonly string[]
   readonly runsMax: number
 }
 
-/** The runs with drawn faults that follow a story that holds. */
+/** Additional runs with random faults, made after the scripted run has held. */
 export interface FaultSearch {
-  /** As many as fit, with the story, into the 2 s of a verdict. */
+  /** As many as fit, with the scripted run, into the 2 s allowed for a verdict. */
   readonly runs: number
   /**
-   * Absent: busy clients write and read. `adding`: they add to counters. Else the story keeps its own clients, whose
-   * last reads the checks need, and all faults end by this time.
+   * By default, busy clients write and read. With `adding`, they increment counters. With `faultsUntilMs`, the script's
+   * own clients run, because the checks need their final reads, and all faults end by that time.
    */
   readonly clients?: 'adding' | { readonly faultsUntilMs: number }
 }
 
 export interface Scenario {
   readonly id: string
-  /** Its place among the 37 statements of the seed. */
+  /** Its number among the 37 statements in docs/internals/theory.md. */
   readonly number: number
   readonly chapter: Chapter
   readonly title: Text
-  /** As the seed writes it, in Unicode. */
+  /** The statement as a formula, in Unicode. */
   readonly formula: string
   /** Each paragraph can be shown alone. */
   readonly explanation: readonly Text[]
   readonly source: string
-  /** `answer` is the index of the option that is right with the scenario's own settings. */
+  /** A quiz before the run. `answer` is the index of the option that is correct with the default settings. */
   readonly guess: { readonly question: Text; readonly options: readonly Text[]; readonly answer: number }
   readonly runs: Runs
-  /** The same story as steps on real processes, if a simulated scenario has one. */
+  /** The equivalent steps on real processes, if a simulated scenario has them. */
   readonly real?: RealRuns
   readonly seed: number
   readonly picture: Picture
   readonly assumptions: readonly Assumption[]
   /** Runs with the `value` of each assumption. */
   readonly holds: { readonly says: Text; readonly search?: FaultSearch }
-  readonly breaks: Breaks | Search
+  readonly breaks: Breaks | CounterexampleSearch
   /** About how long both halves take together. */
   readonly takesSeconds: number
 }

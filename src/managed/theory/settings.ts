@@ -1,4 +1,4 @@
-/** The settings of a scenario's assumptions, and what they make of its data. */
+/** Validates the values that a user gives a theory scenario's assumptions, and substitutes them into its data. */
 import type { Assumption, Half, Scenario, Setting, Settings, Tunable } from './scenario'
 import type { Text } from './text'
 
@@ -11,7 +11,7 @@ export function settingsOf({ assumptions, breaks }: Scenario, half: Half): Setti
   }
 }
 
-export const settingInWords = (setting: Setting): string =>
+export const formatSetting = (setting: Setting): string =>
   typeof setting === 'boolean' ? (setting ? 'on' : 'off') : String(setting)
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -30,14 +30,15 @@ function resolve(data: unknown, settings: Settings): unknown {
   const setting = settings[id]
   if (setting === undefined) throw new Error(`The scenario has no assumption ${id}.`)
   if (isRecord(cases) || 'on' in data || 'off' in data)
-    return resolve((isRecord(cases) ? cases : data)[settingInWords(setting)], settings)
+    return resolve((isRecord(cases) ? cases : data)[formatSetting(setting)], settings)
   return typeof setting === 'number' ? setting * Number(times) + Number(plus) : setting
 }
 
-/** Returns the data with the settings put in. */
-export const tuned = <Value>(data: Tunable<Value>, settings: Settings): Value => resolve(data, settings) as Value
+/** Replaces every `{ $: id }` placeholder in the data according to the settings. */
+export const applySettings = <Value>(data: Tunable<Value>, settings: Settings): Value =>
+  resolve(data, settings) as Value
 
-const SWITCHED = new Map([
+const BOOLEANS = new Map([
   ['on', true],
   ['true', true],
   ['1', true],
@@ -47,7 +48,7 @@ const SWITCHED = new Map([
 ])
 const QUOTED_CHARACTERS_MAX = 24
 
-/** What a stranger wrote, short and printable. */
+/** Quotes untrusted input, truncated and without control characters. */
 export function quoted(given: unknown): string {
   const characters = [
     ...(typeof given === 'string' ? given : isRecord(given) ? '…' : String(given)).replace(/\p{C}/gu, ''),
@@ -59,12 +60,12 @@ export function quoted(given: unknown): string {
 export const numberOf = (given: unknown): number =>
   typeof given === 'number' ? given : typeof given === 'string' && given.trim() !== '' ? Number(given) : NaN
 
-/** Returns the nearest setting that the assumption offers, and whether that is the given one. */
+/** Returns the nearest valid setting, and whether it equals the given one. */
 function nearest(assumption: Assumption, given: unknown, earlier: Settings): readonly [Setting, boolean] {
   const fallback = earlier[assumption.id] ?? assumption.value
   switch (assumption.kind) {
     case 'switch': {
-      const value = isRecord(given) ? undefined : SWITCHED.get(String(given).toLowerCase())
+      const value = isRecord(given) ? undefined : BOOLEANS.get(String(given).toLowerCase())
       return [value ?? fallback, value !== undefined]
     }
     case 'choice': {
@@ -73,19 +74,19 @@ function nearest(assumption: Assumption, given: unknown, earlier: Settings): rea
     }
     case 'slider': {
       const { min, step, atMost } = assumption
-      const asked = numberOf(given)
+      const requested = numberOf(given)
       const max = Math.min(assumption.max, atMost === undefined ? Infinity : Number(earlier[atMost]))
-      const stepped = min + Math.round(((Number.isNaN(asked) ? Number(fallback) : asked) - min) / step) * step
+      const stepped = min + Math.round(((Number.isNaN(requested) ? Number(fallback) : requested) - min) / step) * step
       // Steps such as 0.1 do not add up exactly.
       const value = Number(Math.max(min, Math.min(max, stepped)).toPrecision(12))
-      return [value, value === asked]
+      return [value, value === requested]
     }
   }
 }
 
 /**
- * Brings any settings to the nearest ones that make sense. What is not given is as in `half`. Each note tells of one
- * change.
+ * Coerces arbitrary input to the nearest valid settings. Missing ones take the defaults of `half`. Each note describes
+ * one correction.
  */
 export function sensible(
   scenario: Scenario,
@@ -96,27 +97,27 @@ export function sensible(
   const notes: Text[] = []
   for (const assumption of scenario.assumptions) {
     const { id, label } = assumption
-    const asked = Object.hasOwn(given, id) ? given[id] : settings[id]
-    const [value, isAsGiven] = nearest(assumption, asked, settings)
+    const requested = Object.hasOwn(given, id) ? given[id] : settings[id]
+    const [value, isAsGiven] = nearest(assumption, requested, settings)
     settings[id] = value
     if (isAsGiven) continue
     const zh = typeof value === 'boolean' ? (value ? '“开”' : '“关”') : ` ${value}`
     notes.push({
-      en: `“${label.en}” cannot be ${quoted(asked)}, so it is ${settingInWords(value)}.`,
-      zh: `“${label.zh}”不能取${quoted(asked)}，已改为${zh}。`,
+      en: `“${label.en}” cannot be ${quoted(requested)}, so it is ${formatSetting(value)}.`,
+      zh: `“${label.zh}”不能取${quoted(requested)}，已改为${zh}。`,
     })
   }
-  const [stranger, ...more] = Object.keys(given).filter((id) => !Object.hasOwn(settings, id))
-  if (stranger !== undefined) {
+  const [unknownId, ...more] = Object.keys(given).filter((id) => !Object.hasOwn(settings, id))
+  if (unknownId !== undefined) {
     notes.push(
       more.length === 0
         ? {
-            en: `This scenario has no setting ${quoted(stranger)}, so it is left out.`,
-            zh: `本场景没有${quoted(stranger)}这项设置，已忽略。`,
+            en: `This scenario has no setting ${quoted(unknownId)}, so it is left out.`,
+            zh: `本场景没有${quoted(unknownId)}这项设置，已忽略。`,
           }
         : {
-            en: `This scenario does not have ${quoted(stranger)} and ${more.length} more of the settings, so they are left out.`,
-            zh: `本场景没有${quoted(stranger)}等 ${more.length + 1} 项设置，已忽略。`,
+            en: `This scenario does not have ${quoted(unknownId)} and ${more.length} more of the settings, so they are left out.`,
+            zh: `本场景没有${quoted(unknownId)}等 ${more.length + 1} 项设置，已忽略。`,
           },
     )
   }

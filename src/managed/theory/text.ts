@@ -1,4 +1,4 @@
-/** A text in both languages. It is never markup. */
+/** A text in English and Chinese. It is never markup. */
 export interface Text {
   readonly en: string
   readonly zh: string

@@ -1,31 +1,34 @@
-/** One run of a scenario with one seed, judged. */
+/**
+ * A trial is one run of a theory scenario with one seed, and the results of its checks. It has one side for each
+ * cluster that the scenario compares.
+ */
 import { present, seededRandom } from '#core/base'
 import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
-import { judgeHiddenFault } from './anomalies/checks'
+import { checkHiddenFault } from './anomalies/checks'
 import { runHiddenFault, type HiddenFaultRecord, type HiddenFaultSetup } from './anomalies/hidden-fault'
-import { invariantsOf, judgeRun, type Check } from './checks'
-import { judgeEdge } from './edge/checks'
+import { invariantsOf, checkRun, type Check } from './checks'
+import { checkEdge } from './edge/checks'
 import { runSite, type EdgeRecord, type EdgeSetup } from './edge/site'
 import type { Finding, Outcome } from './finding'
-import { judgeMesh } from './mesh/checks'
+import { checkMesh } from './mesh/checks'
 import { runMesh, type MeshRecord, type MeshSetup } from './mesh/traffic'
 import type { RealSide } from './processes/record'
-import { judgeQuantum } from './quantum/checks'
+import { checkQuantum } from './quantum/checks'
 import { experiment, type QuantumRecord, type QuantumSetup } from './quantum/experiments'
-import type { Scenario, Search, Settings, ShardRuns, Side } from './scenario'
-import { tuned } from './settings'
-import { judgeFilm } from './shards/checks'
-import { filmOf } from './shards/film'
-import type { ShardFilm, ShardFork, ShardStory } from './shards/types'
+import type { Scenario, CounterexampleSearch, Settings, ShardRuns, Side } from './scenario'
+import { applySettings } from './settings'
+import { checkRecording } from './shards/checks'
+import { recordRun } from './shards/recording'
+import type { ShardFilm, ShardFork, ShardScript } from './shards/types'
 import { runBurst, type BurstRecord, type BurstSetup } from './serverless/burst'
-import { judgeNoisyDay } from './adaptive/checks'
+import { checkNoisyDay } from './adaptive/checks'
 import { runNoisyDay, type NoisyDayRecord, type NoisyDaySetup } from './adaptive/noisy-day'
-import { judgeBurst } from './serverless/checks'
+import { checkBurst } from './serverless/checks'
 import type { Text } from './text'
 
 export interface TrialSide {
   readonly title: Text
-  /** What a run of that kind has recorded. */
+  /** The record of the run. Only the field for the scenario's kind is set. */
   readonly shards?: ShardFilm
   readonly anomalies?: HiddenFaultRecord
   readonly mesh?: MeshRecord
@@ -34,11 +37,11 @@ export interface TrialSide {
   readonly quantum?: QuantumRecord
   readonly edge?: EdgeRecord
   /**
-   * `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not
-   * run it.
+   * `new Simulation(plan)` replays the run, to step through, fork or display it. Absent if the simulator did not run
+   * it.
    */
   readonly plan?: SimulationPlan
-  /** Of a side without a plan that can be played all the same. A step goes to the next stop. */
+  /** Allows playback of a side that has no plan. Stepping advances to the next of `stopsMs`. */
   readonly timeline?: {
     readonly durationMs: number
     readonly stopsMs: readonly number[]
@@ -52,13 +55,13 @@ export type PlannedSide = Required<Pick<TrialSide, 'title' | 'plan'>>
 
 export interface Trial {
   readonly seed: number
-  /** Of the statement, which need not be that of each finding. */
+  /** The outcome of the statement as a whole, which may differ from those of the findings. */
   readonly outcome: Outcome
   readonly sides: readonly TrialSide[]
   readonly findings: readonly Finding[]
 }
 
-/** The outcome of a statement that needs every finding to be kept. */
+/** The outcome of a statement that requires every check to pass. */
 export const outcomeOf = (findings: readonly Finding[]): Outcome =>
   findings.some(({ outcome }) => outcome === 'broken')
     ? 'broken'
@@ -66,6 +69,7 @@ export const outcomeOf = (findings: readonly Finding[]): Outcome =>
       ? 'kept'
       : 'undecided'
 
+/** Whether the statement is an impossibility result, such as CAP, which holds if no side passes every check. */
 export const isNeverAll = ({ runs }: Scenario): boolean => 'claim' in runs
 
 /** The outcome of the statement, from the findings of each side. */
@@ -76,7 +80,7 @@ export function outcomeOfSides(scenario: Scenario, bySide: readonly (readonly Fi
 }
 
 export const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] =>
-  runs.kind === 'simulation' ? tuned<readonly Check[]>(runs.checks, settings) : []
+  runs.kind === 'simulation' ? applySettings<readonly Check[]>(runs.checks, settings) : []
 
 /** Returns the plans of a scenario on the simulator, without running them. */
 export function plansOf(
@@ -86,16 +90,16 @@ export function plansOf(
   sides = scenario.runs.kind === 'simulation' ? scenario.runs.sides : [],
 ): readonly PlannedSide[] {
   const invariants = invariantsOf(checksOf(scenario, settings))
-  return tuned<readonly Side[]>(sides, settings).map(({ title, story }) => ({
+  return applySettings<readonly Side[]>(sides, settings).map(({ title, story: script }) => ({
     title,
-    plan: scriptedPlan(story, seed, invariants),
+    plan: scriptedPlan(script, seed, invariants),
   }))
 }
 
-/** Runs these plans and judges them by the scenario's checks. A fork is judged so, too. */
+/** Runs these plans, which may be forks of an earlier run, and applies the scenario's checks. */
 export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Trial {
   const checks = checksOf(scenario, settings)
-  const bySide = sides.map(({ plan }, side) => judgeRun(plan, checks, side))
+  const bySide = sides.map(({ plan }, side) => checkRun(plan, checks, side))
   return {
     seed: present(sides[0], 'a scenario has a side').plan.seed,
     outcome: outcomeOfSides(scenario, bySide),
@@ -104,22 +108,22 @@ export function judgePlans(scenario: Scenario, settings: Settings, sides: readon
   }
 }
 
-export const alone = (seed: number, side: TrialSide, findings: readonly Finding[]): Trial => ({
+export const singleSideTrial = (seed: number, side: TrialSide, findings: readonly Finding[]): Trial => ({
   seed,
   outcome: outcomeOf(findings),
   sides: [side],
   findings,
 })
 
-/** One run with shards. Up to the first of the `forks`, it is the same as without them. */
+/** One sharded run. `forks` are faults that the user added; the run is unchanged up to the first of them. */
 export function shardTrial(runs: ShardRuns, settings: Settings, seed: number, forks: readonly ShardFork[] = []): Trial {
-  const story = tuned<ShardStory>(runs.story, settings)
-  const shards = filmOf({ ...story, faults: [...(story.faults ?? []), ...forks] }, seed)
+  const script = applySettings<ShardScript>(runs.story, settings)
+  const shards = recordRun({ ...script, faults: [...(script.faults ?? []), ...forks] }, seed)
   const stopsMs = [...shards.steps.map(({ atMs }) => atMs), ...shards.requests.map(({ answeredAtMs }) => answeredAtMs)]
-  return alone(
+  return singleSideTrial(
     seed,
     { title: runs.title, shards, timeline: { durationMs: shards.durationMs, stopsMs } },
-    judgeFilm(shards, runs.checks),
+    checkRecording(shards, runs.checks),
   )
 }
 
@@ -130,28 +134,28 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
     case 'shards':
       return shardTrial(runs, settings, seed)
     case 'anomalies': {
-      const anomalies = runHiddenFault(tuned<HiddenFaultSetup>(runs.setup, settings), seed)
-      return alone(seed, { title: runs.title, anomalies }, judgeHiddenFault(anomalies))
+      const anomalies = runHiddenFault(applySettings<HiddenFaultSetup>(runs.setup, settings), seed)
+      return singleSideTrial(seed, { title: runs.title, anomalies }, checkHiddenFault(anomalies))
     }
     case 'mesh': {
-      const mesh = runMesh(tuned<MeshSetup>(runs.setup, settings), seed)
-      return alone(seed, { title: runs.title, mesh }, judgeMesh(mesh))
+      const mesh = runMesh(applySettings<MeshSetup>(runs.setup, settings), seed)
+      return singleSideTrial(seed, { title: runs.title, mesh }, checkMesh(mesh))
     }
     case 'noisy-day': {
-      const noisyDay = runNoisyDay(tuned<NoisyDaySetup>(runs.setup, settings), seed)
-      return alone(seed, { title: runs.title, noisyDay }, judgeNoisyDay(noisyDay))
+      const noisyDay = runNoisyDay(applySettings<NoisyDaySetup>(runs.setup, settings), seed)
+      return singleSideTrial(seed, { title: runs.title, noisyDay }, checkNoisyDay(noisyDay))
     }
     case 'burst': {
-      const burst = runBurst(tuned<BurstSetup>(runs.setup, settings), seed)
-      return alone(seed, { title: runs.title, burst }, judgeBurst(burst))
+      const burst = runBurst(applySettings<BurstSetup>(runs.setup, settings), seed)
+      return singleSideTrial(seed, { title: runs.title, burst }, checkBurst(burst))
     }
     case 'quantum': {
-      const quantum = experiment(tuned<QuantumSetup>(runs.setup, settings), seed)
-      return alone(seed, { title: runs.title, quantum }, judgeQuantum(quantum))
+      const quantum = experiment(applySettings<QuantumSetup>(runs.setup, settings), seed)
+      return singleSideTrial(seed, { title: runs.title, quantum }, checkQuantum(quantum))
     }
     case 'edge': {
-      const edge = runSite(tuned<EdgeSetup>(runs.setup, settings), seed)
-      return alone(seed, { title: runs.title, edge }, judgeEdge(edge))
+      const edge = runSite(applySettings<EdgeSetup>(runs.setup, settings), seed)
+      return singleSideTrial(seed, { title: runs.title, edge }, checkEdge(edge))
     }
     case 'processes':
       throw new Error(`The scenario ${scenario.id} needs real processes.`)
@@ -160,10 +164,15 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
   }
 }
 
-/** One run of a search: the seed chooses the side and the switches. */
-export function searchTrial(scenario: Scenario, { among, draws }: Search, usual: Settings, seed: number): Trial {
+/** One run of a counterexample search. The seed selects the side and sets the switches. */
+export function searchTrial(
+  scenario: Scenario,
+  { among, draws }: CounterexampleSearch,
+  defaults: Settings,
+  seed: number,
+): Trial {
   const random = seededRandom(seed)
-  const settings = { ...usual, ...Object.fromEntries(draws.map((id) => [id, random.next() < 0.5])) }
-  const place = seed % among.length
-  return judgePlans(scenario, settings, plansOf(scenario, settings, seed, among.slice(place, place + 1)))
+  const settings = { ...defaults, ...Object.fromEntries(draws.map((id) => [id, random.next() < 0.5])) }
+  const index = seed % among.length
+  return judgePlans(scenario, settings, plansOf(scenario, settings, seed, among.slice(index, index + 1)))
 }

@@ -3,23 +3,23 @@
  * breadth-first search.
  */
 
-interface Arrow {
+interface GraphEdge {
   readonly from: number
   readonly to: number
   readonly kind: string
 }
-/** Edges by the node from which they lead. */
+/** Adjacency lists: the outgoing edges of each node. */
 type Graph<Edge> = readonly (readonly Edge[])[]
 
 /** A shortest cycle through one member of the smallest component; null if the graph has no cycle. */
-export function anyCycle<Edge extends Arrow>(graph: Graph<Edge>): Edge[] | null {
+export function anyCycle<Edge extends GraphEdge>(graph: Graph<Edge>): Edge[] | null {
   const [members = []] = components(graph, () => true).sort((a, b) => a.length - b.length)
   const [start] = members
   return start === undefined ? null : shortestPath(graph, start, start, new Set(members), () => true)
 }
 
 /** Components of at least two members, with the edges that `follows` accepts. Iterative: graphs are deep. */
-export function components<Edge extends Arrow>(
+export function components<Edge extends GraphEdge>(
   graph: Graph<Edge>,
   follows: (kind: Edge['kind']) => boolean,
 ): number[][] {
@@ -65,8 +65,8 @@ export function components<Edge extends Arrow>(
   return found
 }
 
-/** The shortest way from one member to another within a component, at most `edgesMax` long. */
-export function shortestPath<Edge extends Arrow>(
+/** Returns a shortest path within a component, of at most `edgesMax` edges; null if there is none. */
+export function shortestPath<Edge extends GraphEdge>(
   graph: Graph<Edge>,
   from: number,
   to: number,
@@ -74,16 +74,16 @@ export function shortestPath<Edge extends Arrow>(
   follows: (kind: Edge['kind']) => boolean,
   edgesMax = Infinity,
 ): Edge[] | null {
-  const arrived = new Map<number, Edge | null>([[from, null]])
+  const reachedBy = new Map<number, Edge | null>([[from, null]])
   let frontier = [from]
   for (let length = 0; frontier.length > 0 && length < edgesMax; length++) {
     const next: number[] = []
     for (const node of frontier) {
       for (const edge of graph[node] ?? []) {
         if (!follows(edge.kind) || !within.has(edge.to)) continue
-        if (edge.to === to) return [...wayTo(arrived, node), edge]
-        if (arrived.has(edge.to)) continue
-        arrived.set(edge.to, edge)
+        if (edge.to === to) return [...pathTo(reachedBy, node), edge]
+        if (reachedBy.has(edge.to)) continue
+        reachedBy.set(edge.to, edge)
         next.push(edge.to)
       }
     }
@@ -92,8 +92,9 @@ export function shortestPath<Edge extends Arrow>(
   return null
 }
 
-function wayTo<Edge extends Arrow>(arrived: ReadonlyMap<number, Edge | null>, node: number): Edge[] {
-  const way: Edge[] = []
-  for (let edge = arrived.get(node); edge !== undefined && edge !== null; edge = arrived.get(edge.from)) way.push(edge)
-  return way.reverse()
+function pathTo<Edge extends GraphEdge>(reachedBy: ReadonlyMap<number, Edge | null>, node: number): Edge[] {
+  const path: Edge[] = []
+  for (let edge = reachedBy.get(node); edge !== undefined && edge !== null; edge = reachedBy.get(edge.from))
+    path.push(edge)
+  return path.reverse()
 }

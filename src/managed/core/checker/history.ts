@@ -1,7 +1,7 @@
 /**
- * Histories: what clients asked for and what they were told, in the order of real time. An operation is an invocation
- * and its completion; one whose completion is `info` or missing has an unknown outcome and may take effect at any later
- * time, or never.
+ * Jepsen-style histories: clients' requests and responses in real-time order. An operation is an invocation and its
+ * completion. If the completion is `info` or missing, the outcome is unknown: the operation may take effect at any
+ * later time, or never.
  */
 import { assert } from '#core/base'
 import { canonical, shown, type Value } from './values'
@@ -12,34 +12,34 @@ export type EventType = 'invoke' | 'ok' | 'fail' | 'info'
 export interface HistoryEvent {
   readonly process: ProcessId
   readonly type: EventType
-  /** Null only for a completion that does not repeat what was invoked. */
+  /** The operation's name, such as `read`. Null only in a completion that does not repeat it. */
   readonly f: string | null
-  /** Null where the history is about one object. */
+  /** Null in a history of a single object. */
   readonly key: Value
-  /** Undefined where the event names none. */
+  /** Undefined if the event has no value. */
   readonly value: Value | undefined
   /** As recorded; for display only, since the order of events is what counts. */
   readonly time: number | null
-  /** Where it stands in its file, from 1; null where it never stood in one. */
+  /** Its line in the file, from 1; null if it did not come from a file. */
   readonly line: number | null
 }
 
 export type Outcome = 'ok' | 'fail' | 'unknown'
 
 export interface Operation {
-  /** Place among the invocations, from 0. */
+  /** Its index among the invocations, from 0. */
   readonly index: number
   readonly process: ProcessId
   readonly f: string
   readonly key: Value
-  /** What was asked. */
+  /** The request's argument. */
   readonly input: Value
-  /** What came back; null for nothing, and where the outcome is not ok. */
+  /** The response; null if there is none, or the outcome is not ok. */
   readonly output: Value
   readonly outcome: Outcome
-  /** Place of the invocation among all events, from 0. */
+  /** The position of the invocation among all events, from 0. */
   readonly invoked: number
-  /** Place of the completion among all events; Infinity where the outcome is unknown. */
+  /** The position of the completion among all events; Infinity if the outcome is unknown. */
   readonly completed: number
   readonly invokedAt: number | null
   readonly completedAt: number | null
@@ -63,7 +63,7 @@ export class HistoryRecorder {
     return this.#operations.length
   }
 
-  /** Answers the id by which the operation is completed. */
+  /** Returns the id to pass to `complete`. */
   invoke(
     process: ProcessId,
     f: string,
@@ -91,7 +91,7 @@ export class HistoryRecorder {
     return index
   }
 
-  /** `info` says that the outcome will never be known, as no completion at all does. */
+  /** `info` leaves the outcome unknown, like a missing completion. */
   complete(id: number, type: 'ok' | 'fail' | 'info', value: Value = null, time: number | null = null): void {
     const operation = this.#operations[id]
     assert(operation !== undefined && this.#open.delete(id), 'an operation that is open completes, once')
@@ -103,21 +103,21 @@ export class HistoryRecorder {
     operation.output = type === 'ok' ? value : null
   }
 
-  /** As of now: what is open has an unknown outcome. Later calls change nothing in it. */
+  /** Returns a snapshot, in which operations in flight have an unknown outcome. */
   history(): History {
     return { operations: this.#operations.map((operation) => ({ ...operation })) }
   }
 }
 
 export interface Mismatch {
-  /** The event that does not fit, by its place. */
+  /** The index of the offending event. */
   readonly at: number
   readonly expected: string
 }
 
 /**
  * Pairs invocations with completions. A completion belongs to the last open invocation of its process; a second
- * invocation before it leaves the first open for ever. Answers a Mismatch for a completion that completes nothing.
+ * invocation before it leaves the first open forever. Returns a Mismatch for a completion that matches no invocation.
  */
 export function pairEvents(events: readonly HistoryEvent[]): History | Mismatch {
   const recorder = new HistoryRecorder()
@@ -129,7 +129,7 @@ export function pairEvents(events: readonly HistoryEvent[]): History | Mismatch 
       continue
     }
     const invocation = open.get(event.process)
-    // An outcome that is unknown anyway adds nothing.
+    // An `info` event without an invocation carries no information.
     if (invocation === undefined && event.type === 'info') continue
     if (invocation === undefined)
       return { at, expected: `an invocation of process ${String(event.process)} before its completion` }

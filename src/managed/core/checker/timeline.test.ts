@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { HistoryRecorder } from './history'
 import { timeline } from './timeline'
 
-test('lanes, bars as long as operations overlap, an open end, and the one that has no place', () => {
+test('draws lanes, overlapping bars, an unknown outcome and the culprit', () => {
   const recorder = new HistoryRecorder()
   const write = recorder.invoke(0, 'write', null, 1)
   const read = recorder.invoke(12, 'read', null, null)
@@ -19,7 +19,7 @@ test('lanes, bars as long as operations overlap, an open end, and the one that h
   ])
 })
 
-test('a drawing that is too wide goes on below', () => {
+test('wraps a drawing that is too wide', () => {
   const recorder = new HistoryRecorder()
   for (let i = 0; i < 8; i++) recorder.complete(recorder.invoke(0, 'write', null, `value ${String(i)}`), 'ok')
   const lines = timeline(recorder.history().operations, null, 60)
@@ -28,7 +28,7 @@ test('a drawing that is too wide goes on below', () => {
   expect(lines.join('').match(/write "value/g)?.length ?? 0).toBeGreaterThanOrEqual(6)
 })
 
-test('a process that goes on after an unknown outcome has a lane for each', () => {
+test('a process that continues after an unknown outcome gets another lane', () => {
   const recorder = new HistoryRecorder()
   recorder.invoke(0, 'write', null, 1)
   recorder.complete(recorder.invoke(0, 'read', null, null), 'ok', 1)

@@ -1,9 +1,6 @@
-/**
- * A part of a history as text: one lane for each process, operations as bars from their beginning to their end, in the
- * order of events.
- */
+/** Draws a history as text: one lane for each process, with each operation as a bar from invocation to completion. */
 import type { Operation, ProcessId } from './history'
-import { phrase } from './linearizability/words'
+import { describeCall } from './linearizability/describe'
 
 const LABEL_CHARACTERS_MAX = 48
 const GAP = 2
@@ -15,14 +12,14 @@ interface Bar {
   until: number
 }
 
-const cut = (text: string): string =>
+const truncate = (text: string): string =>
   text.length <= LABEL_CHARACTERS_MAX ? text : `${text.slice(0, LABEL_CHARACTERS_MAX - 1)}…`
 
-/** Columns for events: in order, and so far apart that each label fits between the beginning and the end of its bar. */
-function placed(operations: readonly Operation[], marked: Operation | null): { bars: Bar[]; width: number } {
+/** Assigns each event a column, in order, leaving room for each label within its bar. */
+function layOut(operations: readonly Operation[], marked: Operation | null): { bars: Bar[]; width: number } {
   const bars = operations.map((operation): Bar => ({
     operation,
-    label: `${operation.index === marked?.index ? '✗ ' : ''}${cut(phrase(operation))}`,
+    label: `${operation.index === marked?.index ? '✗ ' : ''}${truncate(describeCall(operation))}`,
     from: 0,
     until: 0,
   }))
@@ -47,8 +44,8 @@ function placed(operations: readonly Operation[], marked: Operation | null): { b
   return { bars, width }
 }
 
-/** A bar from ├ to ┤; one whose end is not known runs out in dots. */
-function drawn({ operation, label, from, until }: Bar): string {
+/** Draws a bar from ├ to ┤. One with an unknown outcome is dotted, and has no end. */
+function drawBar({ operation, label, from, until }: Bar): string {
   const isOpen = operation.completed === Infinity
   const filling = isOpen ? '┄' : '─'
   const inner = until - from - 1
@@ -56,12 +53,12 @@ function drawn({ operation, label, from, until }: Bar): string {
 }
 
 /**
- * Lines of at most `columns` characters. `marked` is drawn with a cross. A process whose operations overlap, since it
- * went on after an unknown outcome, has several lanes.
+ * Returns lines of at most `columns` characters. `marked` is drawn with a cross. A process that continued after an
+ * unknown outcome has overlapping operations, and so several lanes.
  */
 export function timeline(operations: readonly Operation[], marked: Operation | null, columns: number): string[] {
   if (operations.length === 0) return []
-  const { bars, width } = placed(operations, marked)
+  const { bars, width } = layOut(operations, marked)
   const lanes: { process: ProcessId; end: number; text: string }[] = []
   for (const bar of bars.slice().sort((a, b) => a.from - b.from)) {
     let lane = lanes.find(({ process, end }) => process === bar.operation.process && end < bar.from)
@@ -69,7 +66,7 @@ export function timeline(operations: readonly Operation[], marked: Operation | n
       lane = { process: bar.operation.process, end: -1, text: '' }
       lanes.push(lane)
     }
-    lane.text = `${lane.text.padEnd(bar.from)}${drawn(bar)}`
+    lane.text = `${lane.text.padEnd(bar.from)}${drawBar(bar)}`
     lane.end = bar.until
   }
   const order = [...new Set(lanes.map(({ process }) => process))]

@@ -1,15 +1,12 @@
-/** Values of histories: whatever JSON can say, and integers beyond 2^53. Two values are equal where their texts are. */
+/** The values in a history: JSON, plus integers beyond 2^53. They are compared by their canonical text. */
 export type Value = null | boolean | number | bigint | string | readonly Value[] | { readonly [name: string]: Value }
 
-/** Nested deeper than this, a value is refused by the readers of histories. */
+/** The history parsers reject values that are nested deeper than this. */
 export const VALUE_DEPTH_MAX = 200
 
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value)
 
-/**
- * One text for each value: fields in order, integers of any size by their digits. Equal values, and only they, have
- * equal texts.
- */
+/** Serialises a value with sorted fields and exact integers. Two values are equal if and only if their texts are. */
 export function canonical(value: Value): string {
   if (value === null) return 'null'
   switch (typeof value) {
@@ -29,7 +26,7 @@ export function canonical(value: Value): string {
   return `{${fields.map(([name, each]) => `${JSON.stringify(name)}:${canonical(each)}`).join(',')}}`
 }
 
-/** Small numbers for values, so that a search compares numbers and never texts. */
+/** Interns values as small integers, so that a search never compares texts. */
 export class ValueTable {
   readonly #ids = new Map<string, number>()
   readonly #values: Value[] = []
@@ -53,7 +50,7 @@ export class ValueTable {
   }
 }
 
-/** For sentences: long values are cut in the middle. */
+/** Formats a value for a message, eliding the middle of a long one. */
 export function shown(value: Value, charactersMax = 60): string {
   const text = canonical(value)
   if (text.length <= charactersMax) return text

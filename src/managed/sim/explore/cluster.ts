@@ -1,98 +1,106 @@
 /**
- * States of a cluster as short tuples of numbers: for each seat the state of its node and the set of messages that may
- * reach it, then what is used up of proposals, crashes and beats. The network loses, delays, doubles and changes the
- * order of messages: what was said may arrive at any time, any number of times, or never. So that what costs nothing is
- * said at once: see `#close`.
+ * The model checker's transition system: the initial state and next-state relation of a small cluster.
+ *
+ * An instance is one running copy of a member: a correct member has one, a Byzantine twin has two. A state is a tuple
+ * of integers: the node state of each instance, then the inbox of each (the set of messages that may reach it), then
+ * the number of proposals, crashes and heartbeats used so far.
+ *
+ * As in a TLA+ model, delivery does not remove a message, so it may arrive at any time, any number of times, or never.
+ * That covers loss, delay, duplication and reordering. Replies that change no node are sent eagerly: see `#saturate`.
  */
 import { assert, present } from '#core/base'
 import type { ProtocolMachine } from '../../core/machine'
-import type { Broken, NodeState } from './invariants'
+import type { InvariantViolation, NodeState } from './invariants'
 import { Messages, MessageSets } from './messages'
-import { Naming, renamingsOf } from './naming'
-import { PLACES_MAX, type NodeInput } from './node-run'
-import { NodeStates, type NodeMove } from './node-states'
+import { Symmetry, symmetriesOf } from './symmetry'
+import { ENTRIES_MAX, type NodeInput } from './node-run'
+import { NodeStates, type NodeTransition } from './node-states'
 import { PairMemo } from './pair-memo'
 import type { ExploreScope, Reduction, Subject } from './types'
 
-/** What a member hears and says in one step. */
-export interface Words {
-  readonly seat: number
-  /** The message that it heard, if it was one. */
-  readonly heard: number | null
-  readonly said: readonly number[]
-  readonly words: string
+/** One line of a trace: what an instance received and sent in one step. Messages are given by their numbers. */
+export interface TraceStep {
+  readonly instance: number
+  /** Null if the input was not a message. */
+  readonly received: number | null
+  readonly sent: readonly number[]
+  readonly description: string
 }
 
-/** One step of the cluster. `state` is overwritten by the next. */
-export interface Move {
-  readonly seat: number
+/** One transition of the cluster. `state` is a shared buffer, which the next transition overwrites. */
+export interface Transition {
+  readonly instance: number
   readonly state: Int32Array
-  readonly broken: Broken | null
-  /** The step, and then what members that stay as they are answered to it. */
-  readonly words: () => readonly Words[]
+  readonly broken: InvariantViolation | null
+  /** Returns the step, followed by the eager replies that it triggered. */
+  readonly trace: () => readonly TraceStep[]
 }
 
-/** What a node may hear of a set of messages: answers that leave it as it is, and steps that lead elsewhere. */
-interface Hearing {
-  readonly answers: readonly { readonly message: number; readonly said: readonly number[] }[]
-  readonly steps: readonly { readonly message: number; readonly isLost: boolean; readonly move: NodeMove }[]
+/** The possible deliveries from an inbox: `replies` leave the node unchanged, and `steps` are real transitions. */
+interface Deliveries {
+  readonly replies: readonly { readonly message: number; readonly sent: readonly number[] }[]
+  readonly steps: readonly {
+    readonly message: number
+    readonly isWriteLost: boolean
+    readonly transition: NodeTransition
+  }[]
 }
 
 interface Step {
-  readonly seat: number
-  readonly heard: number | null
-  /** What it uses up. */
+  readonly instance: number
+  readonly received: number | null
+  /** The budget that the step consumes, packed as in a state. */
   readonly used: number
-  readonly move: NodeMove
-  readonly words: () => string
+  readonly transition: NodeTransition
+  readonly description: () => string
 }
 
-/** What is used up stands in one number, each below this. */
+/** The counts of proposals, crashes and heartbeats are packed into one integer, as digits of this base. */
 const USED_MAX = 64
-/** More than the heights of all nodes come to, as a rule. */
+/** The weight of a crash or heartbeat in `progressOf`. It normally exceeds the sum of all nodes' heights. */
 const USED_PROGRESS = 400
-const LOST_WORDS = ', and dies before it is durable'
+const LOST_WRITE_SUFFIX = ', and dies before it is durable'
 
 export class Cluster<Machine extends ProtocolMachine> {
   readonly ids: readonly string[]
-  /** The member that sits there; a twin sits twice. */
-  readonly seats: readonly number[]
-  readonly naming: Naming
+  /** The member index of each instance. A twin appears twice. */
+  readonly instances: readonly number[]
+  readonly symmetry: Symmetry
   readonly messages: Messages
   readonly sets: MessageSets
   readonly nodes: NodeStates<Machine>
   readonly width: number
   readonly #scope: ExploreScope
-  /** By seats: the first is heard at the second. */
-  readonly #isHeard: readonly boolean[]
+  /** Adjacency matrix of the instances, with one row for each sender. */
+  readonly #isLinked: readonly boolean[]
   readonly #isReduced: boolean
   readonly #next: Int32Array
-  readonly #usedUp = new Map<number, readonly number[]>()
-  readonly #hearingOf = new PairMemo()
-  readonly #hearings: Hearing[] = []
+  readonly #budgets = new Map<number, readonly number[]>()
+  readonly #deliveriesMemo = new PairMemo()
+  readonly #deliveries: Deliveries[] = []
 
   constructor(subject: Subject<Machine>, scope: ExploreScope, without: readonly Reduction[]) {
-    assert(scope.proposalsMax + scope.termsMax <= PLACES_MAX, 'limits of machines are far')
+    assert(scope.proposalsMax + scope.termsMax <= ENTRIES_MAX, 'limits of machines are far')
     this.#scope = scope
     this.#isReduced = !without.includes('covering')
     this.ids = Array.from({ length: scope.nodes }, (_, i) => `n${i + 1}`)
     const twins = (scope.twins ?? []).map((id) => this.ids.indexOf(id))
-    this.seats = [...this.ids.keys(), ...twins]
+    this.instances = [...this.ids.keys(), ...twins]
     const isSymmetric = subject.isSymmetric && twins.length === 0 && !without.includes('symmetry')
-    const renamings = renamingsOf(this.ids, isSymmetric, (order) => this.#keepsScope(order))
-    this.messages = new Messages(renamings, without.includes('spent') ? () => null : subject.spent)
-    this.sets = new MessageSets(this.messages, renamings.length)
-    this.nodes = new NodeStates(subject, this.ids, renamings, this.messages, scope)
-    this.naming = new Naming(renamings, this.seats.length, this.nodes, this.sets)
-    this.width = 2 * this.seats.length + 1
-    this.#isHeard = this.seats.flatMap((_, from) =>
-      [...this.seats.keys()].map((to) => areLinked(scope.links, this.#idAt(from), this.#idAt(to))),
+    const permutations = symmetriesOf(this.ids, isSymmetric, (order) => this.#preservesScope(order))
+    this.messages = new Messages(permutations, without.includes('spent') ? () => null : subject.expiry)
+    this.sets = new MessageSets(this.messages, permutations.length)
+    this.nodes = new NodeStates(subject, this.ids, permutations, this.messages, scope)
+    this.symmetry = new Symmetry(permutations, this.instances.length, this.nodes, this.sets)
+    this.width = 2 * this.instances.length + 1
+    this.#isLinked = this.instances.flatMap((_, from) =>
+      [...this.instances.keys()].map((to) => areLinked(scope.links, this.#idAt(from), this.#idAt(to))),
     )
     this.#next = new Int32Array(this.width)
   }
 
-  /** Renaming members must not change who may stand and who hears whom. */
-  #keepsScope(order: readonly number[]): boolean {
+  /** A permutation of members is a symmetry only if it preserves the scope's candidates and links. */
+  #preservesScope(order: readonly number[]): boolean {
     const of = (id: string): string => this.ids[order[this.ids.indexOf(id)] as number] ?? ''
     const { candidates, links } = this.#scope
     return (
@@ -103,48 +111,49 @@ export class Cluster<Machine extends ProtocolMachine> {
 
   start(): Int32Array {
     const state = new Int32Array(this.width)
-    for (const [seat, member] of this.seats.entries()) state[seat] = this.nodes.first(member).number
-    this.#close(state)
+    for (const [instance, member] of this.instances.entries()) state[instance] = this.nodes.first(member).number
+    this.#saturate(state)
     return state
   }
 
-  nodeAt(state: Int32Array, seat: number): NodeState {
-    return this.nodes.get(state[seat] as number)
+  nodeAt(state: Int32Array, instance: number): NodeState {
+    return this.nodes.get(state[instance] as number)
   }
 
-  isHonest(seat: number): boolean {
-    return seat < this.ids.length && !(this.#scope.twins?.includes(this.ids[seat] as string) ?? false)
+  isCorrect(instance: number): boolean {
+    return instance < this.ids.length && !(this.#scope.twins?.includes(this.ids[instance] as string) ?? false)
   }
 
-  #usedIn(state: Int32Array): { proposals: number; crashes: number; beats: number } {
+  #usedIn(state: Int32Array): { proposals: number; crashes: number; heartbeats: number } {
     const used = state[this.width - 1] as number
     return {
       proposals: used % USED_MAX,
       crashes: Math.floor(used / USED_MAX) % USED_MAX,
-      beats: Math.floor(used / USED_MAX / USED_MAX),
+      heartbeats: Math.floor(used / USED_MAX / USED_MAX),
     }
   }
 
   /**
-   * What is used up in `state`, and all that more could be in the scope, as it stands in a state; the first is its own.
+   * Returns the packed budget use of `state`, followed by every use within the scope with more crashes or heartbeats.
    */
-  usedUpFrom(state: Int32Array): readonly number[] {
+  budgetsFrom(state: Int32Array): readonly number[] {
     const used = state[this.width - 1] as number
-    const known = this.#usedUp.get(used)
+    const known = this.#budgets.get(used)
     if (known) return known
-    const { proposals, crashes, beats } = this.#usedIn(state)
+    const { proposals, crashes, heartbeats } = this.#usedIn(state)
     const more: number[] = []
-    for (let b = beats; b <= this.#scope.beatsMax; b++)
+    for (let b = heartbeats; b <= this.#scope.beatsMax; b++)
       for (let c = crashes; c <= this.#scope.crashesMax; c++) more.push(proposals + (c + b * USED_MAX) * USED_MAX)
-    this.#usedUp.set(used, more)
+    this.#budgets.set(used, more)
     return more
   }
 
-  /** How far it has come: what is used up first, then the heights of its nodes. */
+  /** The level of a state in a search by progress: crashes and heartbeats used first, then the heights of its nodes. */
   progressOf(state: Int32Array): number {
-    const { crashes, beats } = this.#usedIn(state)
-    let progress = (crashes + beats) * USED_PROGRESS
-    for (let seat = 0; seat < this.seats.length; seat++) progress += this.nodes.heightOf(state[seat] as number)
+    const { crashes, heartbeats } = this.#usedIn(state)
+    let progress = (crashes + heartbeats) * USED_PROGRESS
+    for (let instance = 0; instance < this.instances.length; instance++)
+      progress += this.nodes.heightOf(state[instance] as number)
     return progress
   }
 
@@ -152,89 +161,107 @@ export class Cluster<Machine extends ProtocolMachine> {
     return Math.floor(used / USED_MAX) % USED_MAX < this.#scope.crashesMax
   }
 
-  /** Somebody crashed. */
+  /** Whether any member has crashed on the path to this state. */
   hasCrashed(state: Int32Array): boolean {
     return this.#usedIn(state).crashes > 0
   }
 
   /**
-   * Says all that members answer without changing. It uses nothing up and takes no way from anyone, so that it may as
-   * well be said at once. Then what means nothing any more to those who have answered it, and who are in the last term,
-   * is dropped. `told` hears of each answer.
+   * Sends every reply that leaves its sender unchanged, up to a fixed point. Such a reply uses no budget and disables
+   * no transition, so it needs no step of its own. Then drops the stale requests that members in the scope's last term
+   * have already replied to. `onReply` is called for each new reply.
    */
-  #close(state: Int32Array, told?: (answer: Words) => void): void {
-    const count = this.seats.length
+  #saturate(state: Int32Array, onReply?: (reply: TraceStep) => void): void {
+    const count = this.instances.length
     if (!this.#isReduced) return
-    for (let seat = 0, quiet = 0; quiet < count; seat = (seat + 1) % count) {
+    for (let instance = 0, quiet = 0; quiet < count; instance = (instance + 1) % count) {
       quiet++
-      const { answers } = this.#hearingAt(state[seat] as number, state[count + seat] as number)
-      for (const { message, said } of answers) {
-        let isNews = false
-        for (const each of said) if (this.#post(state, seat, each)) isNews = true
-        if (!isNews) continue
+      const { replies } = this.#deliveriesAt(state[instance] as number, state[count + instance] as number)
+      for (const { message, sent } of replies) {
+        let isNew = false
+        for (const each of sent) if (this.#send(state, instance, each)) isNew = true
+        if (!isNew) continue
         quiet = 0
-        told?.({ seat, heard: message, said, words: this.#heard(seat, message) })
+        onReply?.({ instance, received: message, sent, description: this.#describeDelivery(instance, message) })
       }
     }
-    for (let seat = 0; seat < count; seat++) {
-      const { epoch } = this.nodeAt(state, seat)
+    for (let instance = 0; instance < count; instance++) {
+      const { epoch } = this.nodeAt(state, instance)
       if (epoch === this.#scope.termsMax)
-        state[count + seat] = this.sets.unanswered(state[count + seat] as number, epoch)
+        state[count + instance] = this.sets.withoutRejected(state[count + instance] as number, epoch)
     }
   }
 
-  /** Looked for once. */
-  #hearingAt(number: number, set: number): Hearing {
-    const index = this.#hearingOf.get(
+  /** Memoised by node state and inbox. */
+  #deliveriesAt(number: number, set: number): Deliveries {
+    const index = this.#deliveriesMemo.get(
       number,
       set,
-      () => this.#hearings.push(this.#hearing(this.nodes.get(number), set)) - 1,
+      () => this.#deliveries.push(this.#computeDeliveries(this.nodes.get(number), set)) - 1,
     )
-    return this.#hearings[index] as Hearing
+    return this.#deliveries[index] as Deliveries
   }
 
-  #hearing(node: NodeState, set: number): Hearing {
+  #computeDeliveries(node: NodeState, set: number): Deliveries {
     const { crashesMax, termsMax } = this.#scope
-    const answers: { message: number; said: readonly number[] }[] = []
-    const steps: { message: number; isLost: boolean; move: NodeMove }[] = []
+    const replies: { message: number; sent: readonly number[] }[] = []
+    const steps: { message: number; isWriteLost: boolean; transition: NodeTransition }[] = []
     for (const message of this.sets.get(set)) {
-      const move = this.nodes.deliver(node, message, false)
-      const isAnswer = move.after === node && move.broken === null
-      if (!isAnswer || (!this.#isReduced && move.sent.length > 0)) steps.push({ message, isLost: false, move })
-      else if (move.sent.length > 0) answers.push({ message, said: move.sent })
-      if (move.hasWritten && crashesMax > 0)
-        steps.push({ message, isLost: true, move: this.nodes.deliver(node, message, true) })
+      const transition = this.nodes.deliver(node, message, false)
+      const isReplyOnly = transition.after === node && transition.broken === null
+      if (!isReplyOnly || (!this.#isReduced && transition.sent.length > 0))
+        steps.push({ message, isWriteLost: false, transition })
+      else if (transition.sent.length > 0) replies.push({ message, sent: transition.sent })
+      if (transition.hasWritten && crashesMax > 0)
+        steps.push({ message, isWriteLost: true, transition: this.nodes.deliver(node, message, true) })
     }
-    return { answers, steps: steps.filter(({ move }) => move.broken !== null || move.after.epoch <= termsMax) }
+    return {
+      replies,
+      steps: steps.filter(({ transition }) => transition.broken !== null || transition.after.epoch <= termsMax),
+    }
   }
 
-  /** Every step that leads somewhere else, and what is answered then. */
-  eachMove(state: Int32Array, visit: (move: Move) => void): void {
-    const count = this.seats.length
+  /** Visits every successor of `state`, with its eager replies already sent. */
+  eachTransition(state: Int32Array, visit: (transition: Transition) => void): void {
+    const count = this.instances.length
     const isCrashLeft = this.isCrashLeft(state[this.width - 1] as number)
-    for (let seat = 0; seat < count; seat++) {
-      const node = this.nodeAt(state, seat)
-      for (const { message, isLost, move } of this.#hearingAt(node.number, state[count + seat] as number).steps) {
-        if (isLost && !isCrashLeft) continue
-        const words = (): string => `${this.#heard(seat, message)}${isLost ? LOST_WORDS : ''}`
-        this.#visit(state, { seat, heard: message, used: isLost ? USED_MAX : 0, move, words }, visit)
+    for (let instance = 0; instance < count; instance++) {
+      const node = this.nodeAt(state, instance)
+      for (const { message, isWriteLost, transition } of this.#deliveriesAt(
+        node.number,
+        state[count + instance] as number,
+      ).steps) {
+        if (isWriteLost && !isCrashLeft) continue
+        const description = (): string =>
+          `${this.#describeDelivery(instance, message)}${isWriteLost ? LOST_WRITE_SUFFIX : ''}`
+        this.#visit(
+          state,
+          { instance, received: message, used: isWriteLost ? USED_MAX : 0, transition, description },
+          visit,
+        )
       }
-      this.#eachInput(state, seat, node, visit)
+      this.#eachInput(state, instance, node, visit)
     }
   }
 
-  #eachInput(state: Int32Array, seat: number, node: NodeState, visit: (move: Move) => void): void {
+  #eachInput(state: Int32Array, instance: number, node: NodeState, visit: (transition: Transition) => void): void {
     const { termsMax, proposalsMax, crashesMax, beatsMax, candidates } = this.#scope
-    const { proposals, crashes, beats } = this.#usedIn(state)
-    const id = this.#idAt(seat)
-    const input = (what: Exclude<NodeInput, { kind: 'deliver' }>, used: number, words: string): void => {
-      const move = this.nodes.take(node, what, false)
-      this.#visit(state, { seat, heard: null, used, move, words: () => words }, visit)
-      if (!move.hasWritten || crashes >= crashesMax) return
-      const lost = this.nodes.take(node, what, true)
+    const { proposals, crashes, heartbeats } = this.#usedIn(state)
+    const id = this.#idAt(instance)
+    const input = (what: Exclude<NodeInput, { kind: 'deliver' }>, used: number, description: string): void => {
+      const transition = this.nodes.take(node, what, false)
+      this.#visit(state, { instance, received: null, used, transition, description: () => description }, visit)
+      if (!transition.hasWritten || crashes >= crashesMax) return
+      const crashed = this.nodes.take(node, what, true)
       this.#visit(
         state,
-        { seat, heard: null, used: used + USED_MAX, move: lost, words: () => `${words}${LOST_WORDS}` },
+        {
+          instance,
+          received: null,
+          used: used + USED_MAX,
+          transition: crashed,
+          description: () => `${description}${LOST_WRITE_SUFFIX}`,
+        },
         visit,
       )
     }
@@ -242,95 +269,103 @@ export class Cluster<Machine extends ProtocolMachine> {
       input({ kind: 'timeout' }, 0, `${id} stands`)
     if (node.isLeader && proposals < proposalsMax)
       input({ kind: 'propose', number: proposals + 1 }, 1, `${id} is asked for c${proposals + 1}`)
-    if (node.isLeader && beats < beatsMax)
+    if (node.isLeader && heartbeats < beatsMax)
       input({ kind: 'beat' }, USED_MAX * USED_MAX, `${id} lets a heartbeat interval pass`)
     if (crashes < crashesMax) {
-      const move = this.nodes.take(node, { kind: 'crash' }, false)
+      const transition = this.nodes.take(node, { kind: 'crash' }, false)
       this.#visit(
         state,
-        { seat, heard: null, used: USED_MAX, move, words: () => `${id} crashes and starts again` },
+        { instance, received: null, used: USED_MAX, transition, description: () => `${id} crashes and starts again` },
         visit,
       )
     }
   }
 
-  #heard(seat: number, message: number): string {
+  #describeDelivery(instance: number, message: number): string {
     const { from, kind } = this.messages.get(message)
-    return `${this.#idAt(seat)} hears ${kind} of ${this.ids[from] ?? ''}`
+    return `${this.#idAt(instance)} hears ${kind} of ${this.ids[from] ?? ''}`
   }
 
-  /** The second half of a twin bears a mark. */
-  #idAt(seat: number): string {
-    const id = present(this.ids[this.seats[seat] as number], 'a seat is of a member')
-    return seat < this.ids.length ? id : `${id}'`
+  /** The second instance of a twin has a prime: n1'. */
+  #idAt(instance: number): string {
+    const id = present(this.ids[this.instances[instance] as number], 'a seat is of a member')
+    return instance < this.ids.length ? id : `${id}'`
   }
 
-  #visit(state: Int32Array, step: Step, visit: (move: Move) => void): void {
+  #visit(state: Int32Array, step: Step, visit: (transition: Transition) => void): void {
     const {
-      seat,
-      move: { after, sent, broken },
+      instance,
+      transition: { after, sent, broken },
     } = step
-    const before = state[seat] as number
+    const before = state[instance] as number
     const isOutside = after.epoch > this.#scope.termsMax || (after.number === before && sent.length === 0)
     if (isOutside && broken === null) return
     const next = this.#next
-    this.#take(state, step, next)
+    this.#apply(state, step, next)
     if (
       after.number === before &&
       broken === null &&
       next.every((value, i) => value === state[i] || i === this.width - 1)
     )
       return
-    this.#close(next)
-    visit({ seat, state: next, broken: this.isHonest(seat) ? broken : null, words: () => this.#wordsOf(state, step) })
+    this.#saturate(next)
+    visit({
+      instance,
+      state: next,
+      broken: this.isCorrect(instance) ? broken : null,
+      trace: () => this.#traceOf(state, step),
+    })
   }
 
-  #take(state: Int32Array, { seat, used, move: { after, sent } }: Step, next: Int32Array): void {
-    const count = this.seats.length
+  #apply(state: Int32Array, { instance, used, transition: { after, sent } }: Step, next: Int32Array): void {
+    const count = this.instances.length
     next.set(state)
-    next[seat] = after.number
+    next[instance] = after.number
     next[this.width - 1] = (state[this.width - 1] as number) + used
-    for (const message of sent) this.#post(next, seat, message)
-    next[count + seat] = this.sets.unspent(next[count + seat] as number, after.epoch, after.isCandidate)
+    for (const message of sent) this.#send(next, instance, message)
+    next[count + instance] = this.sets.withoutStale(next[count + instance] as number, after.epoch, after.isCandidate)
   }
 
-  #wordsOf(state: Int32Array, step: Step): Words[] {
+  #traceOf(state: Int32Array, step: Step): TraceStep[] {
     const {
-      seat,
-      heard,
-      move: { sent },
+      instance,
+      received,
+      transition: { sent },
     } = step
-    const told: Words[] = [{ seat, heard, said: sent, words: step.words() }]
+    const trace: TraceStep[] = [{ instance, received, sent, description: step.description() }]
     const after = state.slice()
-    this.#take(state, step, after)
-    this.#close(after, (answer) => told.push(answer))
-    return told
+    this.#apply(state, step, after)
+    this.#saturate(after, (reply) => trace.push(reply))
+    return trace
   }
 
-  /** True when that was not said before. */
-  #post(next: Int32Array, from: number, message: number): boolean {
-    const count = this.seats.length
+  /** Adds a message to the inboxes of its recipients. Returns true if any inbox changed. */
+  #send(next: Int32Array, from: number, message: number): boolean {
+    const count = this.instances.length
     let isNew = false
-    for (let seat = 0; seat < count; seat++) {
-      if (!this.mayHear(seat, from, message)) continue
-      const { epoch, isCandidate } = this.nodeAt(next, seat)
-      const before = next[count + seat] as number
-      const after = this.sets.unspent(this.sets.with(before, message), epoch, isCandidate)
-      next[count + seat] = after
+    for (let instance = 0; instance < count; instance++) {
+      if (!this.canReceive(instance, from, message)) continue
+      const { epoch, isCandidate } = this.nodeAt(next, instance)
+      const before = next[count + instance] as number
+      const after = this.sets.withoutStale(this.sets.with(before, message), epoch, isCandidate)
+      next[count + instance] = after
       if (after !== before) isNew = true
     }
     return isNew
   }
 
-  /** What is said at the seat `from` may reach `seat`. */
-  mayHear(seat: number, from: number, message: number): boolean {
-    return this.seats[seat] === this.messages.get(message).to && this.#isHeard[from * this.seats.length + seat] === true
+  /** Whether the message is addressed to `instance`, and a link leads there from the instance `from`. */
+  canReceive(instance: number, from: number, message: number): boolean {
+    return (
+      this.instances[instance] === this.messages.get(message).to &&
+      this.#isLinked[from * this.instances.length + instance] === true
+    )
   }
 
-  /** The smallest name of the nodes, and of `used`: see naming.ts. */
-  nameInto(state: Int32Array, used: number, key: Int32Array): void {
-    this.naming.nameInto(state, this.isCrashLeft(used), key)
-    key[this.seats.length] = used
+  /** Writes the state's key: the canonical form of its nodes (see symmetry.ts), followed by `used`. */
+  canonicalise(state: Int32Array, used: number, key: Int32Array): void {
+    this.symmetry.canonicalise(state, this.isCrashLeft(used), key)
+    key[this.instances.length] = used
   }
 }
 

@@ -1,41 +1,43 @@
 /**
- * States that no other one makes needless. One covers another where its nodes are the same and at least as much was
- * said: what was said may be heard or not, so that every way on from the covered state is one from the covering one,
- * and leads to a state that is covered again.
+ * The model checker's set of visited states, with subsumption. State A covers state B if their nodes are equal and each
+ * inbox of A is a superset of B's. No message has to be delivered, so every transition of B is also enabled in A, and
+ * leads to a covered state again. B therefore need not be explored.
+ *
+ * States with equal nodes share a key. Each key has a linked list of entries, none of which covers another.
  */
 import { grown, Tuples } from '#core/base'
 import type { MessageSets } from './messages'
 
 const FIRST_CAPACITY = 1 << 10
 const NONE = -1
-/** An entry that stands for no state to go on from: it only covers. */
+/** The state number of an entry that only covers others, and is not explored itself. */
 export const NO_STATE = -1
 
 export class Covering {
   readonly #keys: Tuples
   readonly #sets: MessageSets
-  readonly #seats: number
-  /** By key: its newest entry. */
+  readonly #instances: number
+  /** The newest entry of each key. */
   #heads = new Int32Array(FIRST_CAPACITY).fill(NONE)
-  /** By entry: the next one of its key, its state, and by seat what may reach it. */
+  /** One row for each entry: the next entry of its key, its state number, and the inbox of each instance. */
   #entries: Int32Array
   readonly #width: number
   #count = 0
-  /** Entries given up, to be used again. */
+  /** Head of the free list of entries. */
   #free = NONE
-  /** Entries that no other one covers. */
+  /** The number of entries that are not covered. */
   size = 0
 
-  /** `keyWidth`: what must be equal; `seats`: sets of messages beside it. */
-  constructor(keyWidth: number, seats: number, sets: MessageSets) {
+  /** Keys have `keyWidth` integers and compare by equality. The inboxes of the `instances` compare by inclusion. */
+  constructor(keyWidth: number, instances: number, sets: MessageSets) {
     this.#keys = new Tuples(keyWidth)
     this.#sets = sets
-    this.#seats = seats
-    this.#width = seats + 2
+    this.#instances = instances
+    this.#width = instances + 2
     this.#entries = new Int32Array(FIRST_CAPACITY * this.#width)
   }
 
-  /** Different keys. */
+  /** The number of distinct keys. */
   get keys(): number {
     return this.#keys.count
   }
@@ -49,21 +51,21 @@ export class Covering {
     return number
   }
 
-  isCovered(key: number, said: Int32Array): boolean {
+  isCovered(key: number, inboxes: Int32Array): boolean {
     for (let at = this.#heads[key] as number; at !== NONE; at = this.#entries[at * this.#width] as number) {
-      if (this.#isWithin(said, at)) return true
+      if (this.#isCoveredBy(inboxes, at)) return true
     }
     return false
   }
 
-  /** Notes an entry that is not covered; `covers` is called with each state that it covers, which is forgotten. */
-  add(key: number, said: Int32Array, state: number, covers: (state: number) => void): void {
+  /** Adds an entry that is not covered. Removes the entries that it covers, and calls `onCovered` with their states. */
+  add(key: number, inboxes: Int32Array, state: number, onCovered: (state: number) => void): void {
     let before = NONE
     for (let at = this.#heads[key] as number; at !== NONE;) {
       const next = this.#entries[at * this.#width] as number
-      if (this.#holds(said, at)) {
+      if (this.#covers(inboxes, at)) {
         const covered = this.#entries[at * this.#width + 1] as number
-        if (covered !== NO_STATE) covers(covered)
+        if (covered !== NO_STATE) onCovered(covered)
         if (before === NONE) this.#heads[key] = next
         else this.#entries[before * this.#width] = next
         this.#entries[at * this.#width] = this.#free
@@ -75,7 +77,8 @@ export class Covering {
     const entry = this.#newEntry()
     this.#entries[entry * this.#width] = this.#heads[key] as number
     this.#entries[entry * this.#width + 1] = state
-    for (let seat = 0; seat < this.#seats; seat++) this.#entries[entry * this.#width + 2 + seat] = said[seat] as number
+    for (let instance = 0; instance < this.#instances; instance++)
+      this.#entries[entry * this.#width + 2 + instance] = inboxes[instance] as number
     this.#heads[key] = entry
     this.size++
   }
@@ -90,21 +93,21 @@ export class Covering {
     return this.#count++
   }
 
-  #isWithin(said: Int32Array, entry: number): boolean {
+  #isCoveredBy(inboxes: Int32Array, entry: number): boolean {
     const from = entry * this.#width + 2
-    for (let seat = 0; seat < this.#seats; seat++)
-      if (!this.#sets.mayBeWithin(said[seat] as number, this.#entries[from + seat] as number)) return false
-    for (let seat = 0; seat < this.#seats; seat++)
-      if (!this.#sets.isWithin(said[seat] as number, this.#entries[from + seat] as number)) return false
+    for (let instance = 0; instance < this.#instances; instance++)
+      if (!this.#sets.mayBeSubset(inboxes[instance] as number, this.#entries[from + instance] as number)) return false
+    for (let instance = 0; instance < this.#instances; instance++)
+      if (!this.#sets.isSubset(inboxes[instance] as number, this.#entries[from + instance] as number)) return false
     return true
   }
 
-  #holds(said: Int32Array, entry: number): boolean {
+  #covers(inboxes: Int32Array, entry: number): boolean {
     const from = entry * this.#width + 2
-    for (let seat = 0; seat < this.#seats; seat++)
-      if (!this.#sets.mayBeWithin(this.#entries[from + seat] as number, said[seat] as number)) return false
-    for (let seat = 0; seat < this.#seats; seat++)
-      if (!this.#sets.isWithin(this.#entries[from + seat] as number, said[seat] as number)) return false
+    for (let instance = 0; instance < this.#instances; instance++)
+      if (!this.#sets.mayBeSubset(this.#entries[from + instance] as number, inboxes[instance] as number)) return false
+    for (let instance = 0; instance < this.#instances; instance++)
+      if (!this.#sets.isSubset(this.#entries[from + instance] as number, inboxes[instance] as number)) return false
     return true
   }
 }

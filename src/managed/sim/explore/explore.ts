@@ -1,20 +1,24 @@
-/** The search: breadth first, so that the first violation found has the shortest way there. */
+/**
+ * An explicit-state model checker for the real protocol machines: it visits every reachable state of a small cluster,
+ * and checks the safety invariants in each. The default order is breadth first, so the first violation has a shortest
+ * trace. docs/internals/exhaustive.md explains the reductions.
+ */
 import { assert, grown, present } from '#core/base'
 import type { ProtocolMachine } from '../../core/machine'
-import { Agenda } from './agenda'
-import { Cluster, type Move, type Words } from './cluster'
+import { BucketQueue } from './bucket-queue'
+import { Cluster, type Transition, type TraceStep } from './cluster'
 import { Covering, NO_STATE } from './covering'
-import { brokenBetween, type Broken } from './invariants'
+import { checkPair, type InvariantViolation } from './invariants'
 import type { NodeState } from './invariants'
-import { toldIn } from './telling'
+import { formatTrace } from './trace'
 import { PairMemo } from './pair-memo'
 import type { Explored, ExploredViolation, ExploreOptions } from './types'
 
-/** States between two looks at `onProgress`. */
+/** The number of states between two calls of `onProgress`. */
 const PROGRESS_STATES = 4096
 const FIRST_CAPACITY = 1 << 10
 
-interface Met {
+interface Coverage {
   elected: number
   committed: number
   crashed: number
@@ -29,69 +33,73 @@ class Search<Machine extends ProtocolMachine> {
   readonly #options: ExploreOptions<Machine>
   readonly #cluster: Cluster<Machine>
   readonly #covering: Covering
-  readonly #isCoveringAll: boolean
+  readonly #usesCovering: boolean
   readonly #isByProgress: boolean
   /**
-   * By number: each state, the one from which it was reached, and whether another one of its level or of one before
-   * makes it needless.
+   * Parallel arrays by state number: the state, its predecessor, its depth, and whether a state of the same or a lower
+   * depth covers it.
    */
   #states: Int32Array
   #parents = new Int32Array(FIRST_CAPACITY)
-  #steps = new Int32Array(FIRST_CAPACITY)
+  #depths = new Int32Array(FIRST_CAPACITY)
   #isCovered = new Int32Array(FIRST_CAPACITY)
   #count = 0
-  #longest = 0
-  readonly #agenda = new Agenda()
-  readonly #sound = new PairMemo()
-  readonly #met: Met = { elected: 0, committed: 0, crashed: 0, secondTerm: 0 }
+  #depthMax = 0
+  readonly #queue = new BucketQueue()
+  readonly #safePairs = new PairMemo()
+  readonly #coverage: Coverage = { elected: 0, committed: 0, crashed: 0, secondTerm: 0 }
   readonly #key: Int32Array
-  readonly #said: Int32Array
+  readonly #inboxes: Int32Array
   #transitions = 0
-  #violation: { readonly broken: Broken; readonly from: number; readonly words: readonly Words[] } | null = null
+  #violation: {
+    readonly broken: InvariantViolation
+    readonly from: number
+    readonly trace: readonly TraceStep[]
+  } | null = null
 
   constructor(options: ExploreOptions<Machine>) {
     this.#options = options
     const without = options.without ?? []
     this.#isByProgress = options.order === 'progress'
-    this.#isCoveringAll = !without.includes('covering')
+    this.#usesCovering = !without.includes('covering')
     this.#cluster = new Cluster(options.subject, options.scope, without)
-    const { width, seats, sets } = this.#cluster
-    // Without covering all that was said is part of the key.
-    this.#covering = this.#isCoveringAll
-      ? new Covering(seats.length + 1, seats.length, sets)
+    const { width, instances, sets } = this.#cluster
+    // Without the covering reduction, the inboxes are part of the key.
+    this.#covering = this.#usesCovering
+      ? new Covering(instances.length + 1, instances.length, sets)
       : new Covering(width, 0, sets)
     this.#states = new Int32Array(FIRST_CAPACITY * width)
     this.#key = new Int32Array(width)
-    this.#said = new Int32Array(seats.length)
+    this.#inboxes = new Int32Array(instances.length)
   }
 
   run(): Explored {
     const { scope, onProgress, isAudited } = this.#options
     const cluster = this.#cluster
-    this.#reach(cluster.start(), -1)
+    this.#addState(cluster.start(), -1)
     let isStopped = false
     let taken = 0
-    for (let at = this.#agenda.take(); at !== null; at = this.#violation ? null : this.#agenda.take()) {
+    for (let at = this.#queue.take(); at !== null; at = this.#violation ? null : this.#queue.take()) {
       if (
         this.#count >= scope.statesMax ||
-        (taken++ % PROGRESS_STATES === 0 && onProgress?.(this.#count, this.#agenda.level) === true)
+        (taken++ % PROGRESS_STATES === 0 && onProgress?.(this.#count, this.#queue.level) === true)
       ) {
         isStopped = true
         break
       }
       if (this.#isCovered[at] === 0) this.#expand(at)
     }
-    const violation = this.#violation && this.#told(this.#violation)
+    const violation = this.#violation && this.#withTrace(this.#violation)
     return {
       states: this.#count,
       transitions: this.#transitions,
       nodeStates: cluster.nodes.all.length,
       nodeSteps: cluster.nodes.steps,
       messages: cluster.messages.all.length,
-      depth: isStopped ? (this.#isByProgress ? 0 : this.#agenda.level) : this.#longest,
+      depth: isStopped ? (this.#isByProgress ? 0 : this.#queue.level) : this.#depthMax,
       isComplete: !isStopped && !violation,
-      renamings: cluster.naming.renamings.length,
-      met: this.#met,
+      renamings: cluster.symmetry.permutations.length,
+      met: this.#coverage,
       violation,
       audit: isAudited === true ? cluster.nodes.audit() : null,
     }
@@ -103,99 +111,99 @@ class Search<Machine extends ProtocolMachine> {
   }
 
   #expand(number: number): void {
-    this.#cluster.eachMove(this.#stateAt(number), (move) => {
+    this.#cluster.eachTransition(this.#stateAt(number), (transition) => {
       if (this.#violation) return
       this.#transitions++
-      const isNew = this.#reach(move.state, number)
-      const broken = move.broken ?? (isNew ? this.#brokenIn(move.state, move.seat) : null)
-      if (broken) this.#violation = { broken, from: number, words: move.words() }
+      const isNew = this.#addState(transition.state, number)
+      const broken = transition.broken ?? (isNew ? this.#checkInvariants(transition.state, transition.instance) : null)
+      if (broken) this.#violation = { broken, from: number, trace: transition.trace() }
     })
   }
 
-  /** Notes the state unless another one covers it. */
-  #reach(state: Int32Array, parent: number): boolean {
+  /** Stores and enqueues the state unless a visited one covers it. Returns whether it was new. */
+  #addState(state: Int32Array, parent: number): boolean {
     const cluster = this.#cluster
-    const { width, naming } = cluster
-    const used = cluster.usedUpFrom(state)
+    const { width, symmetry } = cluster
+    const used = cluster.budgetsFrom(state)
     const key = this.#keyOf(state, used[0] as number)
-    if (this.#isHeld(state, key)) return false
+    if (this.#isSubsumed(state, key)) return false
     const number = this.#count++
     if (this.#count * width > this.#states.length) this.#states = grown(this.#states)
     if (this.#count > this.#parents.length) {
       this.#parents = grown(this.#parents)
-      this.#steps = grown(this.#steps)
+      this.#depths = grown(this.#depths)
       this.#isCovered = grown(this.#isCovered)
     }
     this.#states.set(state, number * width)
     this.#parents[number] = parent
-    const steps = parent < 0 ? 0 : (this.#steps[parent] as number) + 1
-    this.#steps[number] = steps
-    if (steps > this.#longest) this.#longest = steps
-    this.#agenda.put(number, this.#isByProgress ? cluster.progressOf(state) : steps)
-    this.#note(state, key, number, steps)
-    // Who may still do more covers who may not.
-    for (let i = 1; i < used.length && this.#isCoveringAll; i++) {
+    const steps = parent < 0 ? 0 : (this.#depths[parent] as number) + 1
+    this.#depths[number] = steps
+    if (steps > this.#depthMax) this.#depthMax = steps
+    this.#queue.put(number, this.#isByProgress ? cluster.progressOf(state) : steps)
+    this.#markVisited(state, key, number, steps)
+    // A state with more crashes or heartbeats left also covers the same state with fewer.
+    for (let i = 1; i < used.length && this.#usesCovering; i++) {
       const more = this.#keyOf(state, used[i] as number)
-      if (!this.#isHeld(state, more)) this.#note(state, more, NO_STATE, steps)
+      if (!this.#isSubsumed(state, more)) this.#markVisited(state, more, NO_STATE, steps)
     }
-    this.#tally(state)
-    this.#options.onNodes?.(naming.allOf(state))
+    this.#countCoverage(state)
+    this.#options.onNodes?.(symmetry.fingerprintsOf(state))
     return true
   }
 
   #keyOf(state: Int32Array, used: number): number {
-    const { seats, naming } = this.#cluster
-    this.#cluster.nameInto(state, used, this.#key)
-    if (!this.#isCoveringAll) {
-      naming.saidInto(state, 0, this.#said)
-      this.#key.set(this.#said, seats.length + 1)
+    const { instances, symmetry } = this.#cluster
+    this.#cluster.canonicalise(state, used, this.#key)
+    if (!this.#usesCovering) {
+      symmetry.writeInboxes(state, 0, this.#inboxes)
+      this.#key.set(this.#inboxes, instances.length + 1)
     }
     return this.#covering.keyOf(this.#key)
   }
 
-  #isHeld(state: Int32Array, key: number): boolean {
-    const { naming } = this.#cluster
-    for (let way = 0; way < naming.ways; way++) {
-      naming.saidInto(state, way, this.#said)
-      if (this.#covering.isCovered(key, this.#said)) return true
+  #isSubsumed(state: Int32Array, key: number): boolean {
+    const { symmetry } = this.#cluster
+    for (let tie = 0; tie < symmetry.ties; tie++) {
+      symmetry.writeInboxes(state, tie, this.#inboxes)
+      if (this.#covering.isCovered(key, this.#inboxes)) return true
     }
     return false
   }
 
-  /** Breadth first, one of a level before goes on: else the way through what covers it might be longer. */
-  #note(state: Int32Array, key: number, number: number, steps: number): void {
-    this.#cluster.naming.saidInto(state, 0, this.#said)
-    this.#covering.add(key, this.#said, number, (covered) => {
-      if (this.#isByProgress || (this.#steps[covered] as number) >= steps) this.#isCovered[covered] = 1
+  /** Breadth first, a covered state of a lower depth is still expanded: a trace through its cover might be longer. */
+  #markVisited(state: Int32Array, key: number, number: number, steps: number): void {
+    this.#cluster.symmetry.writeInboxes(state, 0, this.#inboxes)
+    this.#covering.add(key, this.#inboxes, number, (covered) => {
+      if (this.#isByProgress || (this.#depths[covered] as number) >= steps) this.#isCovered[covered] = 1
     })
   }
 
-  #brokenIn(state: Int32Array, seat: number): Broken | null {
+  #checkInvariants(state: Int32Array, instance: number): InvariantViolation | null {
     const cluster = this.#cluster
-    if (!cluster.isHonest(seat)) return null
-    const changed = cluster.nodeAt(state, seat)
-    for (let other = 0; other < cluster.seats.length; other++) {
-      if (other === seat || !cluster.isHonest(other)) continue
+    if (!cluster.isCorrect(instance)) return null
+    const changed = cluster.nodeAt(state, instance)
+    for (let other = 0; other < cluster.instances.length; other++) {
+      if (other === instance || !cluster.isCorrect(other)) continue
       const node = cluster.nodeAt(state, other)
       const [one, two] = changed.number < node.number ? [changed, node] : [node, changed]
-      const isSound = this.#sound.get(one.number, two.number, () => (this.#between(one, two) ? 0 : 1))
-      if (isSound === 0) return this.#between(one, two)
+      const isSafe = this.#safePairs.get(one.number, two.number, () => (this.#checkPair(one, two) ? 0 : 1))
+      if (isSafe === 0) return this.#checkPair(one, two)
     }
     return null
   }
 
-  #between(one: NodeState, two: NodeState): Broken | null {
-    return brokenBetween(one, two, this.#cluster.ids, this.#options.subject)
+  #checkPair(one: NodeState, two: NodeState): InvariantViolation | null {
+    return checkPair(one, two, this.#cluster.ids, this.#options.subject)
   }
 
-  #tally(state: Int32Array): void {
-    const { seats } = this.#cluster
+  #countCoverage(state: Int32Array): void {
+    const { instances } = this.#cluster
     let isElected = false
     let isCommitted = false
     let latest = 0
     let earliest = Infinity
-    for (let seat = 0; seat < seats.length; seat++) {
-      const { led, committed } = this.#cluster.nodeAt(state, seat)
+    for (let instance = 0; instance < instances.length; instance++) {
+      const { led, committed } = this.#cluster.nodeAt(state, instance)
       if (committed.length > 0) isCommitted = true
       for (const term of led) {
         isElected = true
@@ -203,35 +211,35 @@ class Search<Machine extends ProtocolMachine> {
         if (term < earliest) earliest = term
       }
     }
-    if (isElected) this.#met.elected++
-    if (isCommitted) this.#met.committed++
-    if (this.#cluster.hasCrashed(state)) this.#met.crashed++
-    if (latest > earliest) this.#met.secondTerm++
+    if (isElected) this.#coverage.elected++
+    if (isCommitted) this.#coverage.committed++
+    if (this.#cluster.hasCrashed(state)) this.#coverage.crashed++
+    if (latest > earliest) this.#coverage.secondTerm++
   }
 
-  /** The actions on the way there, found again from state to state. */
-  #told({
+  /** Rebuilds the trace to a violation, by finding again the transition between each state and its predecessor. */
+  #withTrace({
     broken,
     from,
-    words,
+    trace,
   }: {
-    readonly broken: Broken
+    readonly broken: InvariantViolation
     readonly from: number
-    readonly words: readonly Words[]
+    readonly trace: readonly TraceStep[]
   }): ExploredViolation {
-    const steps = [words]
+    const steps = [trace]
     for (let at = from; (this.#parents[at] as number) >= 0; at = this.#parents[at] as number)
-      steps.push(this.#wordsOf(at))
-    return { ...broken, path: toldIn(steps.reverse(), this.#cluster) }
+      steps.push(this.#traceOf(at))
+    return { ...broken, path: formatTrace(steps.reverse(), this.#cluster) }
   }
 
-  #wordsOf(number: number): readonly Words[] {
+  #traceOf(number: number): readonly TraceStep[] {
     const wanted = this.#stateAt(number)
-    let found: readonly Words[] | null = null
-    this.#cluster.eachMove(this.#stateAt(this.#parents[number] as number), (move: Move) => {
-      if (found === null && move.state.every((value, i) => value === wanted[i])) found = move.words()
+    let found: readonly TraceStep[] | null = null
+    this.#cluster.eachTransition(this.#stateAt(this.#parents[number] as number), (transition: Transition) => {
+      if (found === null && transition.state.every((value, i) => value === wanted[i])) found = transition.trace()
     })
     assert(found !== null, 'a state was reached from the one before it')
-    return present<readonly Words[]>(found, 'a step has words')
+    return present<readonly TraceStep[]>(found, 'a step has words')
   }
 }

@@ -1,44 +1,49 @@
 /**
- * What must hold in every state, over what two members were ever seen to lead and to commit: each is a claim about a
- * pair, so that a pair of node states is looked at once, however many states of the cluster it is in.
+ * The safety invariants of the model checker, over everything that members have ever led, committed and sent. Each
+ * concerns at most two members, so a pair of node states is checked once, however many cluster states contain it.
  */
 import type { NodeStep } from './node-run'
 import type { Claim, Subject } from './types'
 
 export interface NodeState {
   readonly number: number
-  /** Position in the order of members. */
+  /** The member index. */
   readonly member: number
-  /** The first way found here. */
+  /** The predecessor and the step by which this state was first reached. Null in an initial state. */
   readonly before: NodeState | null
   readonly step: NodeStep | null
   readonly isLeader: boolean
   readonly isCandidate: boolean
   readonly term: number
-  /** The term, ballot round or view, from 1 on. */
+  /** The term, ballot round or view, counted from 1. */
   readonly epoch: number
-  /** Terms in which this node was ever seen to lead. */
+  /** The terms in which this node has been leader. */
   readonly led: readonly number[]
-  /** `term:command` of the places 1, 2, ... as far as this node was ever seen to know them as committed. */
+  /** `term:command` for the indexes 1, 2, ..., up to the highest commit index that this node has ever had. */
   readonly committed: readonly string[]
-  /** The same of all places that it holds now. */
+  /** `term:command` for every entry of its current log. */
   readonly log: readonly string[]
-  /** What it said of the term that it is in, and of later ones. */
+  /** The votes and other binding statements that it has sent for its current term or later ones. */
   readonly claims: readonly Claim[]
-  /** By renaming, the identity first: the number of the state's name with what is on disk, and without. */
-  readonly names: Int32Array
-  readonly namesBeforeCrash: Int32Array
+  /** The id of the state's fingerprint under each permutation, identity first: with the durable state, and without. */
+  readonly fingerprints: Int32Array
+  readonly volatileFingerprints: Int32Array
 }
 
-export interface Broken {
+export interface InvariantViolation {
   readonly invariant: string
   readonly message: string
 }
 
-/** What a subject is held to beside what all are. */
-export type Claims = Pick<Subject, 'leaderIsComplete' | 'logsMatch'>
+/** The invariants that apply only to some protocols. */
+export type OptionalInvariants = Pick<Subject, 'leaderIsComplete' | 'logsMatch'>
 
-export function brokenBetween(one: NodeState, other: NodeState, ids: readonly string[], claims: Claims): Broken | null {
+export function checkPair(
+  one: NodeState,
+  other: NodeState,
+  ids: readonly string[],
+  claims: OptionalInvariants,
+): InvariantViolation | null {
   return (
     electionSafety(one, other, ids) ??
     stateMachineSafety(one, other, ids) ??
@@ -47,34 +52,34 @@ export function brokenBetween(one: NodeState, other: NodeState, ids: readonly st
   )
 }
 
-const nameOf = (state: NodeState, ids: readonly string[]): string => ids[state.member] ?? ''
-/** Terms differ where a value is decided anew in a later ballot or view. */
+const idOf = (state: NodeState, ids: readonly string[]): string => ids[state.member] ?? ''
+/** Strips the term, which differs when a value is chosen again in a later ballot or view. */
 const valueOf = (entry: string | undefined): string | undefined => entry?.slice(entry.indexOf(':') + 1)
 
 /** At most one leader in a term, ballot or view. */
-function electionSafety(one: NodeState, other: NodeState, ids: readonly string[]): Broken | null {
+function electionSafety(one: NodeState, other: NodeState, ids: readonly string[]): InvariantViolation | null {
   const term = one.led.find((each) => other.led.includes(each))
   return term === undefined
     ? null
-    : { invariant: 'Election Safety', message: `${nameOf(one, ids)} and ${nameOf(other, ids)} both led in ${term}.` }
+    : { invariant: 'Election Safety', message: `${idOf(one, ids)} and ${idOf(other, ids)} both led in ${term}.` }
 }
 
-/** What two members know as committed in one place (index, slot, sequence number) is the same value. */
-function stateMachineSafety(one: NodeState, other: NodeState, ids: readonly string[]): Broken | null {
+/** No two members commit different values at the same index, slot or sequence number. */
+function stateMachineSafety(one: NodeState, other: NodeState, ids: readonly string[]): InvariantViolation | null {
   const length = Math.min(one.committed.length, other.committed.length)
   for (let at = 0; at < length; at++) {
     const [a, b] = [valueOf(one.committed[at]), valueOf(other.committed[at])]
     if (a === b) continue
     return {
       invariant: 'State Machine Safety',
-      message: `At ${at + 1} ${nameOf(one, ids)} committed ${words(a)} and ${nameOf(other, ids)} ${words(b)}.`,
+      message: `At ${at + 1} ${idOf(one, ids)} committed ${formatValue(a)} and ${idOf(other, ids)} ${formatValue(b)}.`,
     }
   }
   return null
 }
 
-/** Where two logs have an entry of the same term in one place, they are equal up to there (Raft, section 5.3). */
-function logMatching(one: NodeState, other: NodeState, ids: readonly string[]): Broken | null {
+/** If two logs have an entry with the same index and term, they are equal up to that index (Raft, section 5.3). */
+function logMatching(one: NodeState, other: NodeState, ids: readonly string[]): InvariantViolation | null {
   const termOf = (entry: string | undefined): string | undefined => entry?.slice(0, entry.indexOf(':'))
   let at = Math.min(one.log.length, other.log.length) - 1
   while (at >= 0 && termOf(one.log[at]) !== termOf(other.log[at])) at--
@@ -82,49 +87,50 @@ function logMatching(one: NodeState, other: NodeState, ids: readonly string[]): 
     if (one.log[at] === other.log[at]) continue
     return {
       invariant: 'Log Matching',
-      message: `At ${at + 1} ${nameOf(one, ids)} and ${nameOf(other, ids)} differ, although their logs agree after it.`,
+      message: `At ${at + 1} ${idOf(one, ids)} and ${idOf(other, ids)} differ, although their logs agree after it.`,
     }
   }
   return null
 }
 
 /**
- * A leader holds all that one who is in its term or an earlier one knows as committed. What a term committed, it
- * committed before anyone led in a later one could be elected without it.
+ * A leader has every entry that a member in the same or an earlier term knows to be committed: once a term has
+ * committed an entry, no later leader can be elected without it.
  */
-function leaderCompleteness(leader: NodeState, other: NodeState, ids: readonly string[]): Broken | null {
+function leaderCompleteness(leader: NodeState, other: NodeState, ids: readonly string[]): InvariantViolation | null {
   if (!leader.isLeader || other.term > leader.term) return null
   for (const [at, entry] of other.committed.entries()) {
     if (valueOf(leader.log[at]) === valueOf(entry)) continue
-    const message = `${nameOf(leader, ids)} leads in ${leader.term} without entry ${at + 1}, which ${nameOf(other, ids)} knows as committed.`
+    const message = `${idOf(leader, ids)} leads in ${leader.term} without entry ${at + 1}, which ${idOf(other, ids)} knows as committed.`
     return { invariant: 'Leader Completeness', message }
   }
   return null
 }
 
-/** What a member once knew as committed stays what it was. It may forget it in a crash, and learn it again. */
-export function lostEntry(id: string, before: readonly string[], now: readonly string[]): Broken | null {
+/** A committed entry never changes. A member may forget in a crash that it is committed, and learn that again. */
+export function committedIsFinal(
+  id: string,
+  before: readonly string[],
+  now: readonly string[],
+): InvariantViolation | null {
   const at = now.findIndex((entry, i) => i < before.length && valueOf(entry) !== valueOf(before[i]))
   if (at < 0) return null
   return {
     invariant: 'Committed Is Final',
-    message: `At ${at + 1} ${id} knew ${words(valueOf(before[at]))} as committed, and now ${words(valueOf(now[at]))}.`,
+    message: `At ${at + 1} ${id} knew ${formatValue(valueOf(before[at]))} as committed, and now ${formatValue(valueOf(now[at]))}.`,
   }
 }
 
-/**
- * Terms, promised ballots and views never go back, over a crash neither: what means nothing in a later one is dropped
- * because of that.
- */
-export function lostEpoch(id: string, before: number, now: number): Broken | null {
+/** Terms, promised ballots and views never decrease, even across a crash. Dropping stale messages relies on this. */
+export function termsOnlyRise(id: string, before: number, now: number): InvariantViolation | null {
   return now < before
     ? { invariant: 'Terms Only Rise', message: `${id} was in ${before}, and now is in ${now}.` }
     : null
 }
 
-/** A vote, an acceptance, a signature: nobody says two things of one matter. */
-export function contradiction(id: string, said: readonly Claim[], now: Claim): Broken | null {
-  const other = said.find(({ about, value }) => about === now.about && value !== now.value)
+/** No equivocation: a member never sends two different values for the same vote, acceptance or signed statement. */
+export function noContradiction(id: string, earlier: readonly Claim[], now: Claim): InvariantViolation | null {
+  const other = earlier.find(({ about, value }) => about === now.about && value !== now.value)
   return other
     ? {
         invariant: 'No Contradiction',
@@ -133,8 +139,8 @@ export function contradiction(id: string, said: readonly Claim[], now: Claim): B
     : null
 }
 
-/** Commands are in hexadecimal digits. */
-function words(value: string | undefined): string {
+/** Decodes the hexadecimal commands in a value, for display. */
+function formatValue(value: string | undefined): string {
   if (value === undefined || value === '') return 'nothing'
   return value.replaceAll(/\b(?:[0-9a-f]{2})+\b/g, (digits) =>
     String.fromCodePoint(...(digits.match(/../g) ?? []).map((pair) => Number.parseInt(pair, 16))),

@@ -1,34 +1,40 @@
-/** Messages as numbers, and sets of them as numbers: what is under way to a member is one small integer. */
+/**
+ * Interns messages and sets of messages, so that the model checker stores all messages in flight to a member as one
+ * small integer.
+ */
 import { grown, present, toHex } from '#core/base'
 import { PairMemo } from './pair-memo'
-import type { Spent } from './types'
+import type { Expiry } from './types'
 
 export interface Message {
-  /** Positions in the order of members. */
+  /** Member indexes. */
   readonly from: number
   readonly to: number
   readonly kind: string
   readonly bytes: Uint8Array
   readonly key: string
-  readonly spent: Spent | null
+  readonly expiry: Expiry | null
 }
 
-const NOT_YET = -1
-const MARKS_FIRST = 1 << 10
+const NOT_CACHED = -1
+const FIRST_CAPACITY = 1 << 10
 const BITS = 31
 
 export class Messages {
   readonly all: Message[] = []
   readonly #byName = new Map<string, number>()
-  /** By renaming and number. */
-  readonly #renamed: number[][]
-  readonly #renamings: readonly (readonly number[])[]
-  readonly #spent: (kind: string, bytes: Uint8Array) => Spent | null
+  /** Cache of `permuted`, by permutation and message number. */
+  readonly #permuted: number[][]
+  readonly #permutations: readonly (readonly number[])[]
+  readonly #expiry: (kind: string, bytes: Uint8Array) => Expiry | null
 
-  constructor(renamings: readonly (readonly number[])[], spent: (kind: string, bytes: Uint8Array) => Spent | null) {
-    this.#renamings = renamings
-    this.#renamed = renamings.map(() => [])
-    this.#spent = spent
+  constructor(
+    permutations: readonly (readonly number[])[],
+    expiry: (kind: string, bytes: Uint8Array) => Expiry | null,
+  ) {
+    this.#permutations = permutations
+    this.#permuted = permutations.map(() => [])
+    this.#expiry = expiry
   }
 
   of(from: number, to: number, kind: string, bytes: Uint8Array, key = toHex(bytes)): number {
@@ -36,7 +42,7 @@ export class Messages {
     const known = this.#byName.get(name)
     if (known !== undefined) return known
     const number = this.all.length
-    this.all.push({ from, to, kind, bytes, key, spent: this.#spent(kind, bytes) })
+    this.all.push({ from, to, kind, bytes, key, expiry: this.#expiry(kind, bytes) })
     this.#byName.set(name, number)
     return number
   }
@@ -45,37 +51,37 @@ export class Messages {
     return present(this.all[number], 'a message is known by its number')
   }
 
-  renamed(renaming: number, number: number): number {
-    const row = this.#renamed[renaming] as number[]
+  permuted(permutation: number, number: number): number {
+    const row = this.#permuted[permutation] as number[]
     const known = row[number]
     if (known !== undefined) return known
     const { from, to, kind, bytes, key } = this.get(number)
-    const names = this.#renamings[renaming] as readonly number[]
-    const result = this.of(names[from] as number, names[to] as number, kind, bytes, key)
+    const order = this.#permutations[permutation] as readonly number[]
+    const result = this.of(order[from] as number, order[to] as number, kind, bytes, key)
     row[number] = result
     return result
   }
 }
 
-/** Sets of messages, each once. The empty one is 0. */
+/** Immutable sets of messages, identified by number. Equal sets have the same number, and the empty set is 0. */
 export class MessageSets {
   readonly #messages: Messages
   readonly #sets: Int32Array[] = []
-  /** By set: a bit for each of its messages, several of which share one. */
-  #marks = new Int32Array(MARKS_FIRST)
+  /** A one-word Bloom filter of each set. */
+  #filters = new Int32Array(FIRST_CAPACITY)
   readonly #byName = new Map<string, number>()
-  readonly #renamed: number[][]
+  readonly #permuted: number[][]
   readonly #with = new PairMemo()
-  readonly #without = new PairMemo()
-  readonly #unanswered = new PairMemo()
+  readonly #withoutStale = new PairMemo()
+  readonly #withoutRejected = new PairMemo()
 
-  constructor(messages: Messages, renamings: number) {
+  constructor(messages: Messages, permutations: number) {
     this.#messages = messages
-    this.#renamed = Array.from({ length: renamings }, () => [])
-    this.#of(new Int32Array(0))
+    this.#permuted = Array.from({ length: permutations }, () => [])
+    this.#intern(new Int32Array(0))
   }
 
-  /** Its messages, in rising order. */
+  /** Returns the set's message numbers in ascending order. */
   get(set: number): Int32Array {
     return present(this.#sets[set], 'a set is known by its number')
   }
@@ -87,17 +93,17 @@ export class MessageSets {
       const after = new Int32Array(before.length + 1)
       after.set(before)
       after[before.length] = message
-      return this.#of(after.sort())
+      return this.#intern(after.sort())
     })
   }
 
-  /** False: it is surely not; a quick look before `isWithin`. */
-  mayBeWithin(part: number, whole: number): boolean {
-    return ((this.#marks[part] as number) & ~(this.#marks[whole] as number)) === 0
+  /** A fast filter before `isSubset`: false is definite. */
+  mayBeSubset(part: number, whole: number): boolean {
+    return ((this.#filters[part] as number) & ~(this.#filters[whole] as number)) === 0
   }
 
   /** Every message of `part` is in `whole`. */
-  isWithin(part: number, whole: number): boolean {
+  isSubset(part: number, whole: number): boolean {
     if (part === whole) return true
     const few = this.#sets[part] as Int32Array
     const many = this.#sets[whole] as Int32Array
@@ -111,56 +117,58 @@ export class MessageSets {
     return true
   }
 
-  /** Without what one in `epoch` ignores for ever. */
-  unspent(set: number, epoch: number, isCandidate: boolean): number {
-    return this.#without.get(set, epoch * 2 + (isCandidate ? 1 : 0), () =>
-      this.#of(
+  /** Removes the messages that a member in `epoch` will ignore forever. */
+  withoutStale(set: number, epoch: number, isCandidate: boolean): number {
+    return this.#withoutStale.get(set, epoch * 2 + (isCandidate ? 1 : 0), () =>
+      this.#intern(
         this.get(set).filter((number) => {
-          const { spent } = this.#messages.get(number)
+          const { expiry } = this.#messages.get(number)
           return (
-            spent === null ||
-            spent.isAnswered ||
-            epoch < spent.epoch ||
-            (epoch === spent.epoch && (isCandidate || !spent.isForCandidates))
+            expiry === null ||
+            expiry.getsReply ||
+            epoch < expiry.epoch ||
+            (epoch === expiry.epoch && (isCandidate || !expiry.isForCandidates))
           )
         }),
       ),
     )
   }
 
-  /** Without what one in `epoch`, which is the last one, has answered for ever. */
-  unanswered(set: number, epoch: number): number {
-    return this.#unanswered.get(set, epoch, () =>
-      this.#of(
+  /**
+   * Removes the requests of earlier epochs. `epoch` must be the scope's last, so that the replies to them are final.
+   */
+  withoutRejected(set: number, epoch: number): number {
+    return this.#withoutRejected.get(set, epoch, () =>
+      this.#intern(
         this.get(set).filter((number) => {
-          const { spent } = this.#messages.get(number)
-          return spent === null || !spent.isAnswered || epoch <= spent.epoch
+          const { expiry } = this.#messages.get(number)
+          return expiry === null || !expiry.getsReply || epoch <= expiry.epoch
         }),
       ),
     )
   }
 
-  renamed(renaming: number, set: number): number {
-    if (renaming === 0) return set
-    const row = this.#renamed[renaming] as number[]
-    const known = row[set] ?? NOT_YET
-    if (known !== NOT_YET) return known
-    const result = this.#of(
+  permuted(permutation: number, set: number): number {
+    if (permutation === 0) return set
+    const row = this.#permuted[permutation] as number[]
+    const known = row[set] ?? NOT_CACHED
+    if (known !== NOT_CACHED) return known
+    const result = this.#intern(
       this.get(set)
-        .map((number) => this.#messages.renamed(renaming, number))
+        .map((number) => this.#messages.permuted(permutation, number))
         .sort(),
     )
     row[set] = result
     return result
   }
 
-  #of(sorted: Int32Array): number {
+  #intern(sorted: Int32Array): number {
     const name = sorted.join(',')
     const known = this.#byName.get(name)
     if (known !== undefined) return known
     this.#sets.push(sorted)
-    if (this.#sets.length > this.#marks.length) this.#marks = grown(this.#marks)
-    this.#marks[this.#sets.length - 1] = sorted.reduce((marks, message) => marks | (1 << (message % BITS)), 0)
+    if (this.#sets.length > this.#filters.length) this.#filters = grown(this.#filters)
+    this.#filters[this.#sets.length - 1] = sorted.reduce((filter, message) => filter | (1 << (message % BITS)), 0)
     this.#byName.set(name, this.#sets.length - 1)
     return this.#sets.length - 1
   }

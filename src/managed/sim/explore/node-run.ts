@@ -1,4 +1,7 @@
-/** One node run from its first start through a history, with its disk. */
+/**
+ * Drives one protocol machine through a sequence of inputs, with an in-memory log as its disk. The model checker
+ * restores a node's state by replaying its inputs here from the first start.
+ */
 import { assert, present, utf8Encode, type Random } from '#core/base'
 import type {
   Frame,
@@ -13,7 +16,7 @@ import type { Subject } from './types'
 
 export type NodeInput =
   | { readonly kind: 'deliver'; readonly from: string; readonly bytes: Uint8Array }
-  /** Nothing heard for an election timeout. */
+  /** The election timeout expires. */
   | { readonly kind: 'timeout' }
   /** A heartbeat interval passes at a leader. */
   | { readonly kind: 'beat' }
@@ -22,11 +25,13 @@ export type NodeInput =
 
 export interface NodeStep {
   readonly input: NodeInput
-  /** The process dies before what this input made it write is durable; what it said without a write has been said. */
-  readonly isLost: boolean
+  /**
+   * The process crashes before this input's write is durable. Messages that do not wait for the write are still sent.
+   */
+  readonly isWriteLost: boolean
 }
 
-/** Far more than a search fills: fingerprints do not say how near a limit is. */
+/** Far beyond what a search can reach, because fingerprints do not record how close a limit is. */
 const LIMITS: MachineLimits = {
   commandBytesMax: 1024,
   readsWaitingMax: 16,
@@ -40,30 +45,30 @@ const LIMITS: MachineLimits = {
   snapshotChunkBytes: 1024,
   snapshotBytesMax: 4096,
 }
-/** Terms and proposals of a scope at most: no log fills a window then. */
-export const PLACES_MAX = 16
+/** The limit on a scope's terms plus proposals. Below it, no log fills a window of `LIMITS`. */
+export const ENTRIES_MAX = 16
 const HEARTBEAT_TICKS = 1
-/** A time-out that moves nothing within so many ticks is none. */
+/** A timeout input that has had no effect after this many ticks is abandoned. */
 const TIMEOUT_TICKS_MAX = 64
-/** Turns until a machine must have come to rest. */
+/** A machine must run out of effects within this many drains. */
 const TURNS_MAX = 100
 const NO_SNAPSHOTS: SnapshotSource = { latest: () => null, read: () => null }
-/** Draws the largest number always: when a node stands for election is an action of the search, not chance. */
-const LAST: Random = { next: () => 0, integer: (low, high) => Math.max(low, high - 1) }
+/** Always returns the largest integer, so that the search, not chance, decides when a node campaigns. */
+const LARGEST: Random = { next: () => 0, integer: (low, high) => Math.max(low, high - 1) }
 
 export class NodeRun<Machine extends ProtocolMachine> {
   readonly #subject: Subject<Machine>
   readonly #config: MachineConfig
   readonly #ids: readonly string[]
-  /** All that was ever durable; locations are places in it. */
+  /** Every durable record. A record's location is its index here. */
   readonly #records: LogRecord[] = []
   machine: Machine
   /** Sent by the last step. */
   sent: Frame[] = []
-  /** The last step asked for a write. */
+  /** Whether the last step requested a write. */
   hasWritten = false
-  /** The last step brought a message that no correct member can have sent to this one. */
-  hasRefused = false
+  /** Whether the last step delivered a message that no correct member could have sent to this one. */
+  hasRejected = false
   #token = 0
 
   constructor(subject: Subject<Machine>, ids: readonly string[], nodeId: string) {
@@ -74,21 +79,21 @@ export class NodeRun<Machine extends ProtocolMachine> {
       nodeId,
       members: ids.map((id) => ({ id, name: id, address: id, voter: true })),
       timing: { tickMs: 1, electionTicks: subject.electionTicks, heartbeatTicks: HEARTBEAT_TICKS },
-      random: LAST,
+      random: LARGEST,
       storage: { read: (location) => present(this.#records[location], 'a location is of a record') },
       snapshots: NO_SNAPSHOTS,
       limits: LIMITS,
     }
-    this.machine = this.#open()
-    this.#awake()
+    this.machine = this.#recover()
+    this.#drainRecovery()
   }
 
-  /** What a start would make of the disk as it is. */
+  /** A new machine, recovered from the current contents of the disk. */
   get restarted(): Machine {
-    return this.#open()
+    return this.#recover()
   }
 
-  #open(): Machine {
+  #recover(): Machine {
     const recovery = this.#subject.protocol(this.#config.nodeId).recover(this.#config)
     for (const [location, record] of this.#records.entries()) {
       const found: RecoveredRecord = { ...record, location }
@@ -99,10 +104,10 @@ export class NodeRun<Machine extends ProtocolMachine> {
     return finished.value
   }
 
-  take({ input, isLost }: NodeStep): void {
+  take({ input, isWriteLost }: NodeStep): void {
     this.sent = []
     this.hasWritten = false
-    this.hasRefused = false
+    this.hasRejected = false
     switch (input.kind) {
       case 'deliver':
         this.machine.receive(input.from, input.bytes)
@@ -119,36 +124,37 @@ export class NodeRun<Machine extends ProtocolMachine> {
       case 'crash':
         break
     }
-    this.#drain(isLost)
-    if (isLost || input.kind === 'crash') {
-      this.machine = this.#open()
-      this.#awake()
+    this.#drain(isWriteLost)
+    if (isWriteLost || input.kind === 'crash') {
+      this.machine = this.#recover()
+      this.#drainRecovery()
     }
-    this.#settle()
+    this.#expireStickiness()
   }
 
-  /** Ticks until the node has moved on to another term, or asks for one. */
+  /** Ticks until the node enters a new term or starts a pre-vote. */
   #timeOut(): void {
-    const { answer, encourage, isQuietUntilTimeout } = this.#subject
+    const { preVoteReply, campaignMessages, isQuietUntilTimeout } = this.#subject
     const { nodeId } = this.#config
     const before = this.machine.status()
     for (let ticks = 0; ticks < TIMEOUT_TICKS_MAX; ticks++) {
-      for (const { from, bytes } of encourage?.(this.#ids, nodeId) ?? []) this.machine.receive(from, bytes)
+      for (const { from, bytes } of campaignMessages?.(this.#ids, nodeId) ?? []) this.machine.receive(from, bytes)
       this.machine.tick()
       const { role, term } = this.machine.status()
       if (term !== before.term || (role !== before.role && role !== 'follower')) break
       if (isQuietUntilTimeout && this.machine.hasEffects) break
     }
-    if (!answer) return
-    const asked = this.machine.drain()
-    assert(asked.persist === null, 'who asks first writes nothing')
-    for (const { to, kind, bytes } of asked.send) {
-      const reply = answer(kind, bytes)
+    if (!preVoteReply) return
+    const effects = this.machine.drain()
+    assert(effects.persist === null, 'who asks first writes nothing')
+    for (const { to, kind, bytes } of effects.send) {
+      const reply = preVoteReply(kind, bytes)
       if (reply) this.machine.receive(to, reply)
     }
   }
 
-  #settle(): void {
+  /** Ticks until a follower's leader stickiness has expired, so that it would grant a vote again. */
+  #expireStickiness(): void {
     const ticksMax = 2 * this.#config.timing.electionTicks
     for (let ticks = 0; this.machine.status().role === 'follower' && this.#subject.isTrusting(this.machine); ticks++) {
       assert(ticks < ticksMax, 'trust ends with an election timeout')
@@ -157,28 +163,28 @@ export class NodeRun<Machine extends ProtocolMachine> {
     }
   }
 
-  /** What a machine that was just opened does, if anything. */
-  #awake(): void {
+  /** Runs the effects of a newly recovered machine, if it has any. */
+  #drainRecovery(): void {
     if (this.machine.hasEffects) this.#drain(false)
   }
 
   /**
-   * As the driver does: takes effects once after every input and every write, and then until there are none. Where
-   * `isLost`, no write becomes durable, and what waits for one is never said.
+   * Drains effects as the real driver does: once after every input and write, then until none are left. With
+   * `isWriteLost`, no write becomes durable, and the messages that wait for one are never sent.
    */
-  #drain(isLost: boolean): void {
+  #drain(isWriteLost: boolean): void {
     for (let turns = 0, isDue = true; isDue; turns++) {
       assert(turns < TURNS_MAX, 'a machine comes to rest')
       const { persist, send, apply, install, events } = this.machine.drain()
       assert(install === null, 'there are no snapshots in this scope')
       this.sent.push(...send)
-      this.hasRefused ||= events.some((event) => event.kind === 'misbehaviour' && event.refusal !== undefined)
+      this.hasRejected ||= events.some((event) => event.kind === 'misbehaviour' && event.refusal !== undefined)
       const last = apply.at(-1)
       if (last) this.machine.applied(last.index)
       isDue = persist !== null || this.machine.hasEffects
       if (!persist) continue
       this.hasWritten = true
-      if (isLost) return
+      if (isWriteLost) return
       const first = this.#records.length
       this.#records.push(...persist.records)
       if (persist.records.length > 0)

@@ -1,34 +1,34 @@
 /**
- * States of single nodes and the steps between them: each step is run once, however many states of the cluster it is
- * part of.
+ * The state graph of single nodes, built lazily for the model checker. States are interned by fingerprint and
+ * transitions are memoised, so each step runs on a real machine once, however many cluster states contain it.
  */
 import { AssertionError, present, toHex } from '#core/base'
 import type { ProtocolMachine } from '../../core/machine'
-import { contradiction, lostEntry, lostEpoch, type Broken, type NodeState } from './invariants'
+import { noContradiction, committedIsFinal, termsOnlyRise, type InvariantViolation, type NodeState } from './invariants'
 import type { Messages } from './messages'
 import { NodeRun, type NodeInput, type NodeStep } from './node-run'
 import { PairMemo } from './pair-memo'
 import type { Audit, Claim, ExploreScope, Subject } from './types'
 
-/** Where a step of one node leads. */
-export interface NodeMove {
+/** The result of one step of one node. */
+export interface NodeTransition {
   readonly after: NodeState
-  /** Numbers of messages, each once. */
+  /** Message numbers, without duplicates. */
   readonly sent: readonly number[]
   readonly hasWritten: boolean
-  readonly broken: Broken | null
+  readonly broken: InvariantViolation | null
 }
 
-/** Inputs that are no messages, as numbers below all messages. */
+/** Memo codes of the inputs other than messages. They are negative, so they cannot collide with a message number. */
 const INPUTS = { timeout: -1, beat: -2, crash: -3, propose: -4 } as const
 
-/** Other ways into one state that an audit looks at. */
-const OTHER_WAYS_MAX = 3
+/** The number of additional edges into a state that are retained for `audit`. */
+const OTHER_EDGES_MAX = 3
 
-/** Higher than any node comes but by going in circles. */
+/** Only a cycle in the graph reaches this height. */
 const HEIGHT_MAX = 400
 
-interface Way {
+interface Edge {
   readonly before: NodeState
   readonly step: NodeStep
 }
@@ -40,24 +40,24 @@ export class NodeStates<Machine extends ProtocolMachine> {
   readonly #messages: Messages
   readonly #rename: readonly ((id: string) => string)[]
   readonly #crashesMax: number
-  readonly #beats: boolean
-  readonly #byName = new Map<string, NodeState>()
-  readonly #names = new Map<string, number>()
+  readonly #hasHeartbeats: boolean
+  readonly #byKey = new Map<string, NodeState>()
+  readonly #fingerprintIds = new Map<string, number>()
   readonly #texts: string[] = []
-  readonly #moves: NodeMove[] = []
-  /** Of each move, where it began. */
-  readonly #ways: Way[] = []
-  /** By the state's number: ways into it beside the first. */
-  readonly #otherWays: Way[][] = []
-  readonly #moveOf = new PairMemo()
-  /** By the state's number: see `heightOf`, and the states that a step leads to. */
+  readonly #transitions: NodeTransition[] = []
+  /** The source state and step of each transition. */
+  readonly #edges: Edge[] = []
+  /** By state number: the edges into it, other than the first. */
+  readonly #otherEdges: Edge[][] = []
+  readonly #transitionOf = new PairMemo()
+  /** By state number: its height (see `heightOf`) and its successors. */
   readonly #heights: number[] = []
-  readonly #nexts: number[][] = []
+  readonly #successors: number[][] = []
 
   constructor(
     subject: Subject<Machine>,
     ids: readonly string[],
-    renamings: readonly (readonly number[])[],
+    permutations: readonly (readonly number[])[],
     messages: Messages,
     scope: ExploreScope,
   ) {
@@ -65,23 +65,23 @@ export class NodeStates<Machine extends ProtocolMachine> {
     this.#ids = ids
     this.#messages = messages
     this.#crashesMax = scope.crashesMax
-    this.#beats = scope.beatsMax > 0
-    this.#rename = renamings.map((order) => (id) => ids[order[ids.indexOf(id)] as number] ?? id)
+    this.#hasHeartbeats = scope.beatsMax > 0
+    this.#rename = permutations.map((order) => (id) => ids[order[ids.indexOf(id)] as number] ?? id)
   }
 
-  /** The most steps known to lead here from the start, but for crashes: a node that has come further is higher. */
+  /** The length of the longest known path to this state, without crashes. It measures how far the node has advanced. */
   heightOf(number: number): number {
     return this.#heights[number] as number
   }
 
-  /** A way from one to the other was found. */
-  #raise(from: number, to: number): void {
-    ;(this.#nexts[from] ??= []).push(to)
+  /** Adds an edge, and propagates the increase in height. */
+  #addEdge(from: number, to: number): void {
+    ;(this.#successors[from] ??= []).push(to)
     const raised = [from]
     for (let at = raised.pop(); at !== undefined; at = raised.pop()) {
       const height = (this.#heights[at] as number) + 1
       if (height > HEIGHT_MAX) continue
-      for (const next of this.#nexts[at] ?? []) {
+      for (const next of this.#successors[at] ?? []) {
         if ((this.#heights[next] as number) >= height) continue
         this.#heights[next] = height
         raised.push(next)
@@ -90,46 +90,47 @@ export class NodeStates<Machine extends ProtocolMachine> {
   }
 
   get steps(): number {
-    return this.#moves.length
+    return this.#transitions.length
   }
 
   get(number: number): NodeState {
     return present(this.all[number], 'a state is known by its number')
   }
 
-  /** In full, by its number. */
-  nameOf(name: number): string {
-    return present(this.#texts[name], 'a name is known by its number')
+  /** Returns the full text of a fingerprint id. */
+  fingerprintOf(key: number): string {
+    return present(this.#texts[key], 'a name is known by its number')
   }
 
   first(member: number): NodeState {
     return this.#intern(new NodeRun(this.#subject, this.#ids, this.#ids[member] as string), member, null, null).after
   }
 
-  deliver(state: NodeState, message: number, isLost: boolean): NodeMove {
-    return this.#move(state, message, isLost, () => {
+  deliver(state: NodeState, message: number, isWriteLost: boolean): NodeTransition {
+    return this.#transition(state, message, isWriteLost, () => {
       const { from, bytes } = this.#messages.get(message)
       return { kind: 'deliver', from: this.#ids[from] as string, bytes }
     })
   }
 
-  take(state: NodeState, input: Exclude<NodeInput, { kind: 'deliver' }>, isLost: boolean): NodeMove {
+  take(state: NodeState, input: Exclude<NodeInput, { kind: 'deliver' }>, isWriteLost: boolean): NodeTransition {
     const code = input.kind === 'propose' ? INPUTS.propose - input.number : INPUTS[input.kind]
-    return this.#move(state, code, isLost, () => input)
+    return this.#transition(state, code, isWriteLost, () => input)
   }
 
-  #move(state: NodeState, code: number, isLost: boolean, input: () => NodeInput): NodeMove {
-    const number = this.#moveOf.get(state.number, code * 2 + (isLost ? 1 : 0), () => {
-      const step: NodeStep = { input: input(), isLost }
-      this.#ways.push({ before: state, step })
-      const move = this.#run(state, step)
-      if (move.after !== state && !isLost && step.input.kind !== 'crash') this.#raise(state.number, move.after.number)
-      return this.#moves.push(move) - 1
+  #transition(state: NodeState, code: number, isWriteLost: boolean, input: () => NodeInput): NodeTransition {
+    const number = this.#transitionOf.get(state.number, code * 2 + (isWriteLost ? 1 : 0), () => {
+      const step: NodeStep = { input: input(), isWriteLost }
+      this.#edges.push({ before: state, step })
+      const transition = this.#run(state, step)
+      if (transition.after !== state && !isWriteLost && step.input.kind !== 'crash')
+        this.#addEdge(state.number, transition.after.number)
+      return this.#transitions.push(transition) - 1
     })
-    return present(this.#moves[number], 'a move is known by its number')
+    return present(this.#transitions[number], 'a move is known by its number')
   }
 
-  #run(state: NodeState, step: NodeStep): NodeMove {
+  #run(state: NodeState, step: NodeStep): NodeTransition {
     const id = this.#ids[state.member] as string
     const run = this.#replay(state)
     try {
@@ -153,38 +154,38 @@ export class NodeStates<Machine extends ProtocolMachine> {
   }
 
   /**
-   * Takes every step that was taken once more, from the other ways into the state where it begins: if fingerprints hold
-   * all that matters, it leads to the same state and says the same.
+   * Checks that fingerprints capture all relevant state. Repeats every step after other histories with the same
+   * fingerprint: it must reach the same state and send the same messages.
    */
   audit(): Audit {
-    const ways = [...this.#ways]
-    const otherWays = this.#otherWays.map((each) => [...each])
+    const edges = [...this.#edges]
+    const otherEdges = this.#otherEdges.map((each) => [...each])
     let compared = 0
-    for (const [number, { before, step }] of ways.entries()) {
-      const move = this.#moves[number] as NodeMove
-      if (move.broken) continue
-      for (const other of otherWays[before.number] ?? []) {
+    for (const [number, { before, step }] of edges.entries()) {
+      const transition = this.#transitions[number] as NodeTransition
+      if (transition.broken) continue
+      for (const other of otherEdges[before.number] ?? []) {
         const run = this.#replay(other.before)
         run.take(other.step)
         run.take(step)
         const again = this.#intern(run, before.member, before, step)
         compared++
         const isSame =
-          again.after === move.after &&
-          again.hasWritten === move.hasWritten &&
-          again.sent.length === move.sent.length &&
-          again.sent.every((message) => move.sent.includes(message))
+          again.after === transition.after &&
+          again.hasWritten === transition.hasWritten &&
+          again.sent.length === transition.sent.length &&
+          again.sent.every((message) => transition.sent.includes(message))
         if (!isSame)
           return {
             compared,
-            difference: `${this.#ids[before.member] ?? ''} in state ${before.number}, ${step.input.kind}${step.isLost ? ', lost' : ''}`,
+            difference: `${this.#ids[before.member] ?? ''} in state ${before.number}, ${step.input.kind}${step.isWriteLost ? ', lost' : ''}`,
           }
       }
     }
     return { compared, difference: null }
   }
 
-  #intern(run: NodeRun<Machine>, member: number, before: NodeState | null, step: NodeStep | null): NodeMove {
+  #intern(run: NodeRun<Machine>, member: number, before: NodeState | null, step: NodeStep | null): NodeTransition {
     const status = run.machine.status()
     const led =
       status.isLeader && !before?.led.includes(status.term)
@@ -196,17 +197,18 @@ export class NodeStates<Machine extends ProtocolMachine> {
     const epoch = this.#subject.epochOf(status.term)
     const { claims, broken: contradicts } = this.#claimsOf(run, id, before, epoch)
     const broken =
-      contradicts ?? (before && (lostEpoch(id, before.epoch, epoch) ?? lostEntry(id, before.committed, known)))
+      contradicts ??
+      (before && (termsOnlyRise(id, before.epoch, epoch) ?? committedIsFinal(id, before.committed, known)))
     const committed = known.length > (before?.committed.length ?? 0) ? known : (before?.committed ?? [])
-    const names = this.#namesOf(run, `${led.join('.')}#${committed.join('.')}`, claims)
-    const move = { sent: this.#sentBy(run, member), hasWritten: run.hasWritten, broken }
-    const name = `${member}@${names.whole[0] ?? ''}`
-    const met = this.#byName.get(name)
-    if (met && before && step) {
-      const others = (this.#otherWays[met.number] ??= [])
-      if (others.length < OTHER_WAYS_MAX) others.push({ before, step })
+    const fingerprints = this.#fingerprintsOf(run, `${led.join('.')}#${committed.join('.')}`, claims)
+    const transition = { sent: this.#sentBy(run, member), hasWritten: run.hasWritten, broken }
+    const key = `${member}@${fingerprints.full[0] ?? ''}`
+    const existing = this.#byKey.get(key)
+    if (existing && before && step) {
+      const others = (this.#otherEdges[existing.number] ??= [])
+      if (others.length < OTHER_EDGES_MAX) others.push({ before, step })
     }
-    if (met) return { ...move, after: met }
+    if (existing) return { ...transition, after: existing }
     const state: NodeState = {
       number: this.all.length,
       member,
@@ -220,19 +222,20 @@ export class NodeStates<Machine extends ProtocolMachine> {
       committed,
       log,
       claims,
-      names: this.#numbersOf(names.whole),
-      namesBeforeCrash: this.#numbersOf(names.now),
+      fingerprints: this.#idsOf(fingerprints.full),
+      volatileFingerprints: this.#idsOf(fingerprints.volatile),
     }
     this.all.push(state)
     this.#heights.push(0)
-    this.#byName.set(name, state)
-    return { ...move, after: state }
+    this.#byKey.set(key, state)
+    return { ...transition, after: state }
   }
 
   #sentBy(run: NodeRun<Machine>, member: number): readonly number[] {
     const sent = new Set<number>()
     for (const { to, kind, bytes } of run.sent) {
-      if (!this.#subject.lost.includes(kind)) sent.add(this.#messages.of(member, this.#ids.indexOf(to), kind, bytes))
+      if (!this.#subject.lostKinds.includes(kind))
+        sent.add(this.#messages.of(member, this.#ids.indexOf(to), kind, bytes))
     }
     return [...sent]
   }
@@ -242,44 +245,46 @@ export class NodeStates<Machine extends ProtocolMachine> {
     id: string,
     before: NodeState | null,
     epoch: number,
-  ): { claims: readonly Claim[]; broken: Broken | null } {
+  ): { claims: readonly Claim[]; broken: InvariantViolation | null } {
     let claims = before?.claims ?? []
-    let broken: Broken | null = null
+    let broken: InvariantViolation | null = null
     for (const { to, kind, bytes } of run.sent) {
       for (const claim of this.#subject.claims(kind, to, bytes)) {
-        broken ??= contradiction(id, claims, claim)
+        broken ??= noContradiction(id, claims, claim)
         if (!claims.some(({ about }) => about === claim.about)) claims = [...claims, claim]
       }
     }
     return { claims: claims.filter((claim) => claim.epoch >= epoch), broken }
   }
 
-  /** What the state is told apart by under each renaming: with what a crash would leave, and without. */
-  #namesOf(
+  /**
+   * The state's fingerprint under each permutation: `volatile` omits what a restart would recover, and `full` has it.
+   */
+  #fingerprintsOf(
     run: NodeRun<Machine>,
-    seen: string,
+    history: string,
     claims: readonly Claim[],
-  ): { now: readonly string[]; whole: readonly string[] } {
+  ): { volatile: readonly string[]; full: readonly string[] } {
     const { fingerprint } = this.#subject
-    const beats = this.#beats
+    const beats = this.#hasHeartbeats
     const isCrashAhead = this.#crashesMax > 0
     const restarted = isCrashAhead ? run.restarted : null
-    const now: string[] = []
-    const whole: string[] = []
+    const volatile: string[] = []
+    const full: string[] = []
     for (const rename of this.#rename) {
-      const said = `#${seen}#${claims
+      const suffix = `#${history}#${claims
         .map(({ about, value }) => `${about}=${rename(value)}`)
         .sort()
         .join(',')}`
-      now.push(`${fingerprint(run.machine, rename, { crash: false, beats })}${said}`)
+      volatile.push(`${fingerprint(run.machine, rename, { crash: false, beats })}${suffix}`)
       if (!restarted) continue
-      const found = fingerprint(restarted, rename, { crash: this.#crashesMax > 1, beats })
-      whole.push(`${fingerprint(run.machine, rename, { crash: true, beats })}${said}#${found}`)
+      const recovered = fingerprint(restarted, rename, { crash: this.#crashesMax > 1, beats })
+      full.push(`${fingerprint(run.machine, rename, { crash: true, beats })}${suffix}#${recovered}`)
     }
-    return { now, whole: restarted ? whole : now }
+    return { volatile, full: restarted ? full : volatile }
   }
 
-  /** One string for each place; a batch of several commands is one place. */
+  /** Returns `term:command` for each index. A batch of commands shares one index. */
   #logOf(machine: Machine): string[] {
     const { firstIndex, lastIndex } = machine.status()
     const log: string[] = []
@@ -291,12 +296,12 @@ export class NodeStates<Machine extends ProtocolMachine> {
     return log
   }
 
-  #numbersOf(names: readonly string[]): Int32Array {
-    return Int32Array.from(names, (name) => {
-      const known = this.#names.get(name)
+  #idsOf(fingerprints: readonly string[]): Int32Array {
+    return Int32Array.from(fingerprints, (key) => {
+      const known = this.#fingerprintIds.get(key)
       if (known !== undefined) return known
-      this.#names.set(name, this.#names.size)
-      return this.#texts.push(name) - 1
+      this.#fingerprintIds.set(key, this.#fingerprintIds.size)
+      return this.#texts.push(key) - 1
     })
   }
 }

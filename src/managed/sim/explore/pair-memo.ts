@@ -1,6 +1,6 @@
 import { Tuples } from '#core/base'
 
-/** A function of two small integers, each value computed once. */
+/** Memoises a function of two small integers. */
 export class PairMemo {
   readonly #pairs = new Tuples(2)
   readonly #pair = new Int32Array(2)

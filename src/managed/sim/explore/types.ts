@@ -1,120 +1,121 @@
-/** What is explored, and what was found. */
+/** The model checker's inputs (the bounds of a search and the adapter for a protocol) and its results. */
 import type { Protocol, ProtocolMachine } from '../../core/machine'
 
 export interface ExploreScope {
   /** Members, n1 to n<nodes>. */
   readonly nodes: number
-  /** Terms, ballot rounds or views above this are not entered; the first one counts as 1. */
+  /** The highest term, ballot round or view to enter, counted from 1. */
   readonly termsMax: number
   readonly proposalsMax: number
   readonly crashesMax: number
-  /** How often leaders may let a heartbeat interval pass, all together. */
+  /** The number of heartbeat intervals that may pass, summed over all leaders. */
   readonly beatsMax: number
-  /** Members that may ever stand for election; all where it is left out. */
+  /** The members that may campaign. Default: all. */
   readonly candidates?: readonly string[]
-  /** Members that hear each other; all do where it is left out. The second half of a twin is called n1', n2', ... */
+  /** The pairs of members that can communicate. Default: all. The second instance of a twin is n1', n2', ... */
   readonly links?: readonly (readonly [string, string])[]
   /**
-   * Members that run twice under one name and key: such a member says one thing to some and another to others, as a
-   * liar would, while both of its halves are correct machines (Bano and others, "Twins", 2020). They are left out of
-   * the invariants.
+   * Members that run as two instances with the same id and key. Each instance is a correct machine, but together they
+   * equivocate like a Byzantine member (Bano and others, "Twins", 2020). The invariants do not apply to them.
    */
   readonly twins?: readonly string[]
-  /** The search stops here and says that it is not complete. */
+  /** The search stops at this many states, and reports that it is incomplete. */
   readonly statesMax: number
 }
 
-/** One message under way, or an answer that a machine is given. */
-export interface Spoken {
+/** A message to deliver to a machine. */
+export interface InboundMessage {
   readonly from: string
   readonly bytes: Uint8Array
 }
 
-export interface Spent {
-  /** In a later term, ballot round or view than this (from 1 on) it means nothing. */
+/** When a message becomes stale, so that the search can drop it. */
+export interface Expiry {
+  /** It is stale in any later term, ballot round or view than this one (counted from 1). */
   readonly epoch: number
-  /** In this one it means nothing either but to a candidate. */
+  /** In that epoch itself, only a candidate handles it. */
   readonly isForCandidates: boolean
-  /** In a later one it changes nothing, but is answered, by what depends on the later one alone. */
-  readonly isAnswered: boolean
+  /** In a later epoch it changes no state, but still gets a reply, which depends only on that epoch. */
+  readonly getsReply: boolean
 }
 
-/** What a member said, of which it may never say anything else. */
+/** A binding statement, such as a vote. A member must never send two values with the same `about`. */
 export interface Claim {
   readonly about: string
   readonly value: string
-  /** The term, ballot round or view (from 1 on) that it is of. */
+  /** Its term, ballot round or view, counted from 1. */
   readonly epoch: number
 }
 
-/** What may still happen to a member. */
-export interface Ahead {
+/** The inputs that are still possible. A fingerprint may omit state that matters only to the others. */
+export interface PossibleInputs {
   readonly crash: boolean
-  /** Leaders' clocks go on. */
+  /** Heartbeat intervals may pass at a leader. */
   readonly beats: boolean
 }
 
 /**
- * What makes a search small, to be left away: one that finds the same without it says that nothing is lost. See
+ * State space reductions; `spent` drops stale messages. Tests disable them to check that they lose no state. See
  * docs/internals/exhaustive.md.
  */
 export type Reduction = 'symmetry' | 'spent' | 'covering'
 
-/** A machine, and what else makes it take part in a search. */
+/** Adapts one protocol to the model checker. */
 export interface Subject<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly protocol: (nodeId: string) => Protocol<Machine>
   /**
-   * All that decides a machine's behaviour in what is ahead but its timers, with every member named through `rename`.
+   * Serialises all state that determines the machine's future behaviour, except timers. Every member id must pass
+   * through `rename`.
    */
-  readonly fingerprint: (machine: Machine, rename: (id: string) => string, ahead: Ahead) => string
-  /** Members are equal but for their names, and messages carry none: states that differ in names only are one. */
+  readonly fingerprint: (machine: Machine, rename: (id: string) => string, ahead: PossibleInputs) => string
+  /** Members are interchangeable and messages contain no member ids, so symmetry reduction is sound. */
   readonly isSymmetric: boolean
   readonly electionTicks: number
   /** Kinds of message that are always lost. */
-  readonly lost: readonly string[]
-  /** What is said to a member before each tick of its time-out, so that it stands. */
-  readonly encourage?: (ids: readonly string[], nodeId: string) => readonly Spoken[]
-  /** Whoever stands is answered this at once by everyone, before anything else is heard. */
-  readonly answer?: (kind: string, bytes: Uint8Array) => Uint8Array | null
-  /** A tick of a member that does not lead does nothing before it stands. */
+  readonly lostKinds: readonly string[]
+  /** Messages that a member must receive before each tick of its timeout in order to campaign. */
+  readonly campaignMessages?: (ids: readonly string[], nodeId: string) => readonly InboundMessage[]
+  /** Returns the reply that every peer gives to a pre-vote request. It is delivered before any other message. */
+  readonly preVoteReply?: (kind: string, bytes: Uint8Array) => Uint8Array | null
+  /** Ticks have no effects at a non-leader until its election timeout expires. */
   readonly isQuietUntilTimeout: boolean
-  /** Still helps no one to depose the leader that it heard of: time passes until that is over. */
+  /** Whether leader stickiness still makes the member ignore candidates. The search ticks it until that ends. */
   readonly isTrusting: (machine: Machine) => boolean
-  /** The term, ballot round or view (from 1 on) that a status speaks of. */
+  /** Converts the `term` of a machine's status to a term, ballot round or view, counted from 1. */
   readonly epochOf: (term: number) => number
-  /** When a member ignores the message for ever; null where it never does. */
-  readonly spent: (kind: string, bytes: Uint8Array) => Spent | null
+  /** When the message becomes stale; null if it never does. */
+  readonly expiry: (kind: string, bytes: Uint8Array) => Expiry | null
   readonly claims: (kind: string, to: string, bytes: Uint8Array) => readonly Claim[]
-  /** Whoever leads holds everything that others know as committed at the time of its election. */
+  /** Whether to check Leader Completeness: a new leader has every committed entry. */
   readonly leaderIsComplete: boolean
-  /** Logs that have one entry in common have all before it in common. */
+  /** Whether to check Log Matching: logs that share an entry share all earlier ones. */
   readonly logsMatch: boolean
 }
 
 export interface Audit {
-  /** Steps that were taken once more, from another history with the same fingerprint. */
+  /** The number of steps that were repeated after another history with the same fingerprint. */
   readonly compared: number
-  /** What was different, in words; null: nothing ever. */
+  /** Describes the first mismatch; null if there was none. */
   readonly difference: string | null
 }
 
 export interface Explored {
-  /** States of the cluster that were looked at, of which none covered another when it was met. */
+  /** The cluster states visited, not counting those that were already covered when they were reached. */
   readonly states: number
-  /** Steps that led somewhere else than where they began. */
+  /** The steps that changed the state. */
   readonly transitions: number
   /** Distinct states of one node. */
   readonly nodeStates: number
-  /** Steps of one node: so often a machine was really run. */
+  /** Distinct steps of one node, each of which ran on a real machine. */
   readonly nodeSteps: number
   readonly messages: number
-  /** Every state within so many steps of the start was looked at; 0 where a search by progress ended before its end. */
+  /** Every state within this many steps of the start was visited. 0 if a search by progress stopped early. */
   readonly depth: number
   readonly isComplete: boolean
   readonly renamings: number
   /**
-   * States in which some leader had been elected, something was committed, somebody had crashed: a search that met none
-   * proves little.
+   * Coverage: the number of states with an elected leader, a committed entry, a crash, and leaders in two terms. A
+   * search that reached none of them proves little.
    */
   readonly met: {
     readonly elected: number
@@ -129,20 +130,20 @@ export interface Explored {
 export interface ExploredViolation {
   readonly invariant: string
   readonly message: string
-  /** The shortest way there, as actions in words. */
+  /** The trace to the violation, one line for each step. It is a shortest one if the search was breadth first. */
   readonly path: readonly string[]
 }
 
 export interface ExploreOptions<Machine extends ProtocolMachine> {
   readonly subject: Subject<Machine>
   readonly scope: ExploreScope
-  /** Looks in the end whether fingerprints hold all that matters, over all steps that were taken. */
+  /** After the search, check on every step taken that fingerprints capture all relevant state. */
   readonly isAudited?: boolean
   readonly without?: readonly Reduction[]
-  /** Breadth first where it is left out: what is found then is the shortest. By progress fewer states are looked at. */
+  /** `breadth` (the default) finds a shortest trace. `progress` visits fewer states. */
   readonly order?: 'breadth' | 'progress'
-  /** Hears of the nodes of every state, in full and by all names. */
-  readonly onNodes?: (names: readonly string[]) => void
-  /** Called now and then; true ends the search. */
+  /** Called for every state, with the full fingerprints of its nodes under every permutation. */
+  readonly onNodes?: (fingerprints: readonly string[]) => void
+  /** Called periodically. Returning true stops the search. */
   readonly onProgress?: (states: number, depth: number) => boolean
 }

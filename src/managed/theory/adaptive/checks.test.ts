@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { judgeNoisyDay } from './checks'
+import { checkNoisyDay } from './checks'
 import { runNoisyDay, type NoisyDayRecord } from './noisy-day'
 
 const brokenChecks = (record: NoisyDayRecord) =>
-  judgeNoisyDay(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
+  checkNoisyDay(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
 
 it('is accurate with a learnt timeout, however noisy the link becomes', () =>
   expect(

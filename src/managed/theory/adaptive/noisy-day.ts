@@ -1,4 +1,7 @@
-/** A model of one day of polls over a link that grows noisy. At its end the member hangs. */
+/**
+ * A model for the scenario on adaptive timeouts: a failure detector polls a member for one day, over a link whose
+ * pauses grow longer. At the end of the day the member hangs.
+ */
 import { seededRandom, UNIT_MS } from '#core/base'
 import { AdaptiveTimeout, normal } from '#core/foresight'
 

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
 import { Simulation } from '../../sim'
 import scenario from '../scenarios/anomaly-detection'
-import { judgeHiddenFault } from './checks'
+import { checkHiddenFault } from './checks'
 import { hiddenFaultPlan, runHiddenFault } from './hidden-fault'
 
 const SETUP = { struck: 1, durationMs: 20_000 }
 
-it('judges by the plan: a member without a fault, a missed fault and a finding without any are all wrong', () => {
+it('fails if the detector blames a healthy member, misses a fault or reports one that does not exist', () => {
   const record = runHiddenFault(SETUP, scenario.seed)
   const elsewhere = record.faults.map((fault) => ({ ...fault, node: 'n9' }))
   const changes = [{}, { faults: [], findings: [] }, { faults: elsewhere }, { findings: [] }, { faults: [] }]
-  expect(changes.map((change) => judgeHiddenFault({ ...record, ...change })[0]?.outcome)).toEqual([
+  expect(changes.map((change) => checkHiddenFault({ ...record, ...change })[0]?.outcome)).toEqual([
     'kept',
     'kept',
     'broken',

@@ -1,8 +1,8 @@
-/** Compares the detectors' findings with the fault plan, which they never see. */
+/** Checks that the anomaly detectors identify the member with the injected fault. They never see the fault plan. */
 import { changedFirst } from '#core/foresight'
 import { faultInWords } from '../../sim'
 import { findingOf } from '../checks'
-import { broken, kept, labels, step, trace, type Judged } from '../checks/observed'
+import { fail, pass, labels, step, trace, type CheckResult } from '../checks/observed'
 import { faultInChinese } from '../checks/steps'
 import type { Finding } from '../finding'
 import type { HiddenFaultRecord } from './hidden-fault'
@@ -10,7 +10,7 @@ import type { HiddenFaultRecord } from './hidden-fault'
 export const listedChanges = ({ faults: [fault], findings }: HiddenFaultRecord) =>
   fault === undefined ? findings : changedFirst(findings, fault.untilMs, null)
 
-function namesTheMember(record: HiddenFaultRecord): Judged {
+function identifiesFaultyMember(record: HiddenFaultRecord): CheckResult {
   const { faults } = record
   const [first] = listedChanges(record)
   const name = first?.nodeId ?? ''
@@ -20,23 +20,28 @@ function namesTheMember(record: HiddenFaultRecord): Judged {
   ])
   if (first === undefined)
     return faults.length === 0
-      ? kept('there is no fault, and the detector is silent', '没有故障，检测器保持沉默')
-      : broken(
+      ? pass('there is no fault, and the detector is silent', '没有故障，检测器保持沉默')
+      : fail(
           `the fault strikes ${faults.length} of 5 members, and none is unlike its siblings`,
           `故障影响 5 个成员中的 ${faults.length} 个，却没有成员显得与众不同`,
           reason,
         )
   const fault = faults.find(({ node }) => node === name)
   if (fault === undefined)
-    return broken(`the detector names ${name}, which has no fault`, `检测器指出 ${name}，但它没有故障`, reason)
+    return fail(`the detector names ${name}, which has no fault`, `检测器指出 ${name}，但它没有故障`, reason)
   const seconds = Math.round((first.noticedAtMs - fault.atMs) / 1_000)
-  return kept(
+  return pass(
     `the detector names ${name} ${seconds} s after its fault began`,
     `故障开始 ${seconds} 秒后，检测器指出了 ${name}`,
     reason,
   )
 }
 
-export const judgeHiddenFault = (record: HiddenFaultRecord): readonly Finding[] => [
-  findingOf('matches-the-plan', 0, namesTheMember(record), labels('as planned', '与计划一致', 'not found', '未能找出')),
+export const checkHiddenFault = (record: HiddenFaultRecord): readonly Finding[] => [
+  findingOf(
+    'matches-the-plan',
+    0,
+    identifiesFaultyMember(record),
+    labels('as planned', '与计划一致', 'not found', '未能找出'),
+  ),
 ]

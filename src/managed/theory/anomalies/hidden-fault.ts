@@ -1,4 +1,7 @@
-/** Five Raft members under changing load, with a fault that the seed draws. The detectors see only their metrics. */
+/**
+ * The run of the scenario on anomaly detection: five simulated Raft members under varying load, with a fault generated
+ * from the seed. The detectors see only the members' metrics.
+ */
 import { seededRandom, type Random } from '#core/base'
 import { ClusterWatch, median, readingsOf, type MetricAnomaly, type SignalName } from '#core/foresight'
 import type { NodeObservation } from '#core/observation'
@@ -9,14 +12,14 @@ export const HIDDEN_FAULT_KINDS = ['slow-disk', 'lossy-link', 'pause'] as const
 export type HiddenFault = Extract<FaultEvent, { kind: (typeof HIDDEN_FAULT_KINDS)[number] }>
 
 export interface HiddenFaultSetup {
-  /** How many members the fault strikes. */
+  /** The number of members that have the fault. */
   readonly struck: number
   readonly durationMs: number
 }
 
 export interface HiddenFaultRecord {
   readonly durationMs: number
-  /** From the plan. */
+  /** The injected faults: the ground truth. */
   readonly faults: readonly HiddenFault[]
   readonly findings: readonly MetricAnomaly[]
   /** For each member, a value per second; null if it is unknown. */
@@ -31,12 +34,13 @@ const PHASE_MS = [3_000, 12_000] as const
 const WRITES_PER_SECOND = [1, 20] as const
 
 /** Uniform on a logarithmic scale. */
-const between = (random: Random, [low, high]: readonly [number, number]): number => low * (high / low) ** random.next()
+const logUniform = (random: Random, [low, high]: readonly [number, number]): number =>
+  low * (high / low) ** random.next()
 
-function drawLoad(random: Random, durationMs: number): ScriptedClient[] {
+function generateLoad(random: Random, durationMs: number): ScriptedClient[] {
   const clients: ScriptedClient[] = []
   for (let fromMs = 0; fromMs < durationMs;) {
-    const [forMs, pauseMs] = [between(random, PHASE_MS), 1_000 / between(random, WRITES_PER_SECOND)]
+    const [forMs, pauseMs] = [logUniform(random, PHASE_MS), 1_000 / logUniform(random, WRITES_PER_SECOND)]
     const [steps, rounds] = [[{ f: 'write', key: 'k' } as const], Math.round(forMs / pauseMs)]
     clients.push({ name: `c${clients.length + 1}`, fromMs, steps, rounds, pauseMs })
     fromMs += forMs
@@ -44,12 +48,12 @@ function drawLoad(random: Random, durationMs: number): ScriptedClient[] {
   return clients
 }
 
-function drawFaults(random: Random, { struck, durationMs }: HiddenFaultSetup): HiddenFault[] {
-  const atMs = Math.round(durationMs - between(random, FAULT_BEFORE_END_MS))
-  const time = { atMs, untilMs: Math.round(atMs + between(random, FAULT_MS)) }
+function generateFaults(random: Random, { struck, durationMs }: HiddenFaultSetup): HiddenFault[] {
+  const atMs = Math.round(durationMs - logUniform(random, FAULT_BEFORE_END_MS))
+  const time = { atMs, untilMs: Math.round(atMs + logUniform(random, FAULT_MS)) }
   const kinds = [
-    { kind: 'slow-disk', byMs: Math.round(between(random, [8, 100])) },
-    { kind: 'lossy-link', share: Math.round(between(random, [10, 50])) / 100 },
+    { kind: 'slow-disk', byMs: Math.round(logUniform(random, [8, 100])) },
+    { kind: 'lossy-link', share: Math.round(logUniform(random, [10, 50])) / 100 },
     { kind: 'pause' },
   ] as const
   const [fault = kinds[0], first] = [kinds[random.integer(0, kinds.length)], random.integer(0, MEMBER_IDS.length)]
@@ -62,15 +66,15 @@ export function hiddenFaultPlan(
 ): SimulationPlan & Pick<HiddenFaultRecord, 'faults'> {
   const random = seededRandom(seed)
   const { durationMs } = setup
-  const [faults, clients] = [drawFaults(random, setup), drawLoad(random, durationMs)]
-  const delay = { shape: 'exponential', minMs: 0.2, meanMs: between(random, [0.5, 5]) } as const
+  const [faults, clients] = [generateFaults(random, setup), generateLoad(random, durationMs)]
+  const delay = { shape: 'exponential', minMs: 0.2, meanMs: logUniform(random, [0.5, 5]) } as const
   const timing = { tickMs: 100, electionTicks: 10, heartbeatTicks: 2 }
   const plan = scriptedPlan(
     { protocol: 'raft', nodes: MEMBER_IDS.length, durationMs, clients, delay, timing },
     seed,
     [],
   )
-  return { ...plan, faults, disk: { ...plan.disk, flushMeanMs: between(random, [1, 4]) } }
+  return { ...plan, faults, disk: { ...plan.disk, flushMeanMs: logUniform(random, [1, 4]) } }
 }
 
 export function runHiddenFault(setup: HiddenFaultSetup, seed: number): HiddenFaultRecord {

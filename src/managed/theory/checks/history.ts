@@ -1,19 +1,22 @@
-/** Judges what the clients of a run were told. */
+/**
+ * The theory scenarios' checks of a client history: consistency, availability, progress and durability. Each returns an
+ * outcome with an explanation in English and Chinese.
+ */
 import { checkConsistency, checkLinearizable, shown, type Operation, type Value } from '../../core/checker'
 import { cutsOf, type ScriptedOperation } from '../../sim'
 import { seconds, type Text } from '../text'
-import { broken, history, kept, undecided, type Judged, type Observed } from './observed'
+import { fail, history, pass, undecided, type CheckResult, type ObservedRun } from './observed'
 
 const BUDGET_STEPS = 500_000
 
-const done = ({ operations }: Observed, f: string): readonly ScriptedOperation[] =>
+const succeeded = ({ operations }: ObservedRun, f: string): readonly ScriptedOperation[] =>
   operations.filter((each) => each.f === f && each.outcome === 'ok')
 const valuesOf = ({ output }: Operation): readonly Value[] =>
   Array.isArray(output) ? (output as readonly Value[]) : [output]
 const NO_READS = undecided('no read was answered', '没有任何读取得到答复')
 
 /** As in "Ben read x = 1 at n3". */
-function told({ operations }: Observed, { index, process, f, key, input, output }: Operation): Text {
+function describe({ operations }: ObservedRun, { index, process, f, key, input, output }: Operation): Text {
   const [who, name, node] = [String(process), shown(key).replaceAll('"', ''), operations[index]?.node ?? '?']
   if (f !== 'read')
     return {
@@ -27,8 +30,8 @@ function told({ operations }: Observed, { index, process, f, key, input, output 
   }
 }
 
-/** Says of a read which earlier operation of the evidence it contradicts. */
-function contradiction(observed: Observed, evidence: readonly Operation[], culprit: Operation): Judged {
+/** Fails the check, naming the offending read and the earlier operation of the evidence that it contradicts. */
+function contradiction(observed: ObservedRun, evidence: readonly Operation[], culprit: Operation): CheckResult {
   const before = evidence
     .filter(
       (each) =>
@@ -36,28 +39,28 @@ function contradiction(observed: Observed, evidence: readonly Operation[], culpr
         shown(each.f === 'read' ? each.output : each.input) !== shown(culprit.output),
     )
     .at(-1)
-  const read = told(observed, culprit)
+  const read = describe(observed, culprit)
   if (!before)
-    return broken(
+    return fail(
       `${read.en}, which no order of the operations explains`,
       `${read.zh}，任何操作顺序都无法解释这一结果`,
       history(evidence, culprit),
     )
-  const earlier = told(observed, before)
-  return broken(`${read.en} after ${earlier.en}`, `${earlier.zh} 之后，${read.zh}`, history(evidence, culprit))
+  const earlier = describe(observed, before)
+  return fail(`${read.en} after ${earlier.en}`, `${earlier.zh} 之后，${read.zh}`, history(evidence, culprit))
 }
 
-/** `mayBeSilent`: a store that answers nothing counts as consistent, as it does in CAP. */
-export function linearizable(observed: Observed, mayBeSilent: boolean): Judged {
+/** With `mayBeSilent`, a system that responds to no read counts as consistent, as it does in CAP. */
+export function linearizable(observed: ObservedRun, mayBeSilent: boolean): CheckResult {
   const { operations } = observed
-  if (!mayBeSilent && done(observed, 'read').length === 0) return NO_READS
+  if (!mayBeSilent && succeeded(observed, 'read').length === 0) return NO_READS
   const { verdict, failure } = checkLinearizable({ operations }, 'register', {
     budget: BUDGET_STEPS,
     explainBudget: BUDGET_STEPS,
   })
   if (failure?.culprit) return contradiction(observed, failure.smallest, failure.culprit)
   if (failure)
-    return broken(
+    return fail(
       'no order of the operations explains the answers',
       '任何操作顺序都无法解释这些答复',
       history(failure.smallest),
@@ -65,7 +68,7 @@ export function linearizable(observed: Observed, mayBeSilent: boolean): Judged {
   if (verdict !== 'linearizable')
     return undecided('the search for an order of the operations took too long', '寻找操作顺序耗时过长')
   const { length } = operations.filter(({ outcome }) => outcome === 'ok')
-  return kept(`one order in time explains all ${length} answers`, `全部 ${length} 个答复都能用同一个时间顺序解释`)
+  return pass(`one order in time explains all ${length} answers`, `全部 ${length} 个答复都能用同一个时间顺序解释`)
 }
 
 const LEVELS = {
@@ -73,40 +76,40 @@ const LEVELS = {
   'read-your-writes': { en: 'misses a write of its own client', zh: '漏掉客户端自己的写入' },
 } as const
 
-export function keepsLevel(observed: Observed, level: keyof typeof LEVELS): Judged {
+export function satisfiesLevel(observed: ObservedRun, level: keyof typeof LEVELS): CheckResult {
   const { verdict, evidence } = checkConsistency(observed, 'kv', level)
   const culprit = evidence.at(-1)
   if (verdict === 'violated' && culprit) return contradiction(observed, evidence, culprit)
-  const { length } = done(observed, 'read')
+  const { length } = succeeded(observed, 'read')
   if (verdict !== 'ok' || length === 0) return NO_READS
-  return kept(`none of ${length} reads ${LEVELS[level].en}`, `${length} 次读取中没有一次${LEVELS[level].zh}`)
+  return pass(`none of ${length} reads ${LEVELS[level].en}`, `${length} 次读取中没有一次${LEVELS[level].zh}`)
 }
 
-export function converged(observed: Observed): Judged {
+export function converged(observed: ObservedRun): CheckResult {
   const { verdict, evidence } = checkConsistency(observed, 'kv', 'eventual-convergence')
-  const [one, other] = evidence.map((each) => told(observed, each))
+  const [one, other] = evidence.map((each) => describe(observed, each))
   if (one && other)
-    return broken(
+    return fail(
       `long after the last write, ${one.en} and ${other.en}`,
       `最后一次写入过去很久，${one.zh}，而 ${other.zh}`,
       history(evidence, evidence.at(-1)),
     )
-  if (verdict !== 'ok' || done(observed, 'write').length === 0)
+  if (verdict !== 'ok' || succeeded(observed, 'write').length === 0)
     return undecided('too few members were read after the last write', '最后一次写入之后被读取的节点太少')
-  return kept(
+  return pass(
     'after the last write has spread, all readers get the same value',
     '最后一次写入传开之后，所有读者都读到同一个值',
   )
 }
 
-/** Every request is answered before its client gives up. */
-export function available({ operations }: Observed): Judged {
+/** Every request succeeds before its client times out. */
+export function available({ operations }: ObservedRun): CheckResult {
   const ended = operations.filter(({ completedAt }) => completedAt !== null)
   const missed = ended.filter(({ outcome }) => outcome !== 'ok')
   const [first] = missed
   if (ended.length === 0) return undecided('nobody asked anything', '没有任何请求')
-  if (!first) return kept(`all ${ended.length} requests were answered`, `全部 ${ended.length} 个请求都得到答复`)
-  return broken(
+  if (!first) return pass(`all ${ended.length} requests were answered`, `全部 ${ended.length} 个请求都得到答复`)
+  return fail(
     `${missed.length} of ${ended.length} requests got no result, the first at ${first.node}`,
     `${ended.length} 个请求中有 ${missed.length} 个没有结果，第一个在 ${first.node}`,
     history([first], first),
@@ -114,10 +117,10 @@ export function available({ operations }: Observed): Judged {
 }
 
 /**
- * The P of CAP, as Gilbert and Lynch use it: during one cut, a write is asked for on one side, and afterwards a read on
- * the other.
+ * The P of CAP, as Gilbert and Lynch use it: during one partition, a write is requested on one side, and afterwards a
+ * read on the other.
  */
-export function partitioned({ operations, events, plan }: Observed): Judged {
+export function partitioned({ operations, events, plan }: ObservedRun): CheckResult {
   const ids = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
   for (const began of events) {
     if (
@@ -138,37 +141,34 @@ export function partitioned({ operations, events, plan }: Observed): Judged {
       (write.completedAt ?? Infinity) < (read.invokedAt ?? 0) &&
       cuts.some(([from, to]) => from === write.node && to === read.node)
     if (within.some((write) => within.some((read) => isAcross(write, read))))
-      return kept('a cut lay between a write and a later read', '一次写入和随后的读取被分区隔开')
+      return pass('a cut lay between a write and a later read', '一次写入和随后的读取被分区隔开')
   }
-  return broken('no cut lay between a write and a later read', '没有分区把写入和随后的读取隔开', null)
+  return fail('no cut lay between a write and a later read', '没有分区把写入和随后的读取隔开', null)
 }
 
-/** A write is acknowledged within the time. */
-export function progress({ operations }: Observed, fromMs: number, untilMs: number): Judged {
+/** Some write is acknowledged between `fromMs` and `untilMs`. */
+export function progress({ operations }: ObservedRun, fromMs: number, untilMs: number): CheckResult {
   const within = operations.filter(
     ({ f, completedAt }) => f !== 'read' && completedAt !== null && completedAt >= fromMs && completedAt <= untilMs,
   )
   const first = within.find(({ outcome }) => outcome === 'ok')
   const [from, until, at] = [seconds(fromMs), seconds(untilMs), seconds(first?.completedAt ?? 0)]
   if (first)
-    return kept(
+    return pass(
       `a write was acknowledged at ${at.en}, within the promised ${from.en} to ${until.en}`,
       `${at.zh}时有写入得到确认，在承诺的 ${from.zh}至 ${until.zh}之内`,
     )
-  return broken(
+  return fail(
     `no write was acknowledged from ${from.en} to ${until.en}`,
     `从 ${from.zh}到 ${until.zh}没有任何写入得到确认`,
     history(within.slice(0, 3), within[0]),
   )
 }
 
-/**
- * For keys whose writers have not seen each other: the last read of a key shows every write of it that was
- * acknowledged.
- */
-export function nothingLost(observed: Observed): Judged {
-  const reads = done(observed, 'read')
-  const pairs = done(observed, 'write').map((write) => ({
+/** The last read of a key returns every acknowledged write to it. Only for keys whose writes are all concurrent. */
+export function nothingLost(observed: ObservedRun): CheckResult {
+  const reads = succeeded(observed, 'read')
+  const pairs = succeeded(observed, 'write').map((write) => ({
     write,
     read: reads.findLast((read) => read.key === write.key && read.invoked > write.completed),
   }))
@@ -177,9 +177,9 @@ export function nothingLost(observed: Observed): Judged {
   )
   const [first] = lost
   if (first) {
-    const [write, read] = [told(observed, first.write), told(observed, first.read)]
+    const [write, read] = [describe(observed, first.write), describe(observed, first.read)]
     const evidence = [...pairs.map((pair) => pair.write).filter(({ key }) => key === first.write.key), first.read]
-    return broken(
+    return fail(
       `${write.en}, later ${read.en}, and in all ${lost.length} of ${pairs.length} acknowledged writes are lost`,
       `${write.zh}，后来 ${read.zh}，${pairs.length} 个已确认的写入共丢失 ${lost.length} 个`,
       history(evidence, first.read),
@@ -187,18 +187,18 @@ export function nothingLost(observed: Observed): Judged {
   }
   if (pairs.length === 0 || pairs.some(({ read }) => !read))
     return undecided('not every acknowledged write could be read back', '未能读回每一个已确认的写入')
-  return kept(`all ${pairs.length} acknowledged writes are still there`, `${pairs.length} 个已确认的写入全都还在`)
+  return pass(`all ${pairs.length} acknowledged writes are still there`, `${pairs.length} 个已确认的写入全都还在`)
 }
 
 /**
- * For a key with one writer, whose values rise: no read is older than a write that had ended before it began (a regular
- * register, Lamport 1986). A write without an answer never ends, so it may take effect after later ones.
+ * For a key with one writer and increasing values: no read is older than a write that completed before it began (a
+ * regular register, Lamport 1986). A write without a response never completes, so it may take effect after later ones.
  */
-export function seesFinishedWrites(observed: Observed): Judged {
-  const [reads, writes] = [done(observed, 'read'), done(observed, 'write')]
-  const unanswered = observed.operations.filter(({ f, outcome }) => f === 'write' && outcome === 'unknown')
+export function seesFinishedWrites(observed: ObservedRun): CheckResult {
+  const [reads, writes] = [succeeded(observed, 'read'), succeeded(observed, 'write')]
+  const indeterminate = observed.operations.filter(({ f, outcome }) => f === 'write' && outcome === 'unknown')
   for (const read of reads) {
-    if (unanswered.some(({ key, input }) => key === read.key && input === read.output)) continue
+    if (indeterminate.some(({ key, input }) => key === read.key && input === read.output)) continue
     const missed = writes.findLast(
       (write) => write.key === read.key && write.completed < read.invoked && Number(write.input) > Number(read.output),
     )
@@ -207,11 +207,11 @@ export function seesFinishedWrites(observed: Observed): Judged {
   }
   return reads.length === 0
     ? NO_READS
-    : kept(`none of ${reads.length} reads misses a finished write`, `${reads.length} 次读取没有一次漏掉已完成的写入`)
+    : pass(`none of ${reads.length} reads misses a finished write`, `${reads.length} 次读取没有一次漏掉已完成的写入`)
 }
 
-/** PBFT: each result rests on f + 1 equal replies, and no two correct replicas answer one request differently. */
-export function equalReplies({ operations, plan }: Observed): Judged {
+/** PBFT: each result has f + 1 matching replies, and correct replicas never reply differently to one request. */
+export function equalReplies({ operations, plan }: ObservedRun): CheckResult {
   const needed = Math.floor((plan.nodes - 1) / 3) + 1
   const accepted = operations.filter(({ outcome, f }) => outcome === 'ok' && f !== 'read')
   for (const operation of accepted) {
@@ -219,20 +219,20 @@ export function equalReplies({ operations, plan }: Observed): Judged {
     const replies = Object.entries(operation.replies).map(([node, value]) => ({ node, value: shown(value) }))
     const { length } = replies.filter(({ value }) => value === result)
     const other = replies.find(
-      ({ node, value }) => value !== result && !plan.byzantine.some((liar) => liar.node === node),
+      ({ node, value }) => value !== result && !plan.byzantine.some((byzantine) => byzantine.node === node),
     )
     const reason = history(
       accepted.filter(({ output, key }) => key === operation.key && shown(output) === result),
       operation,
     )
     if (length < needed)
-      return broken(
+      return fail(
         `${who} believed ${length} equal replies, and ${needed} are needed`,
         `${who} 只凭 ${length} 个相同的答复就相信了结果，而至少需要 ${needed} 个`,
         reason,
       )
     if (other) {
-      return broken(
+      return fail(
         `${who} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
         `${who} 从 ${length} 个副本得到结果 ${result}，而正确的副本 ${other.node} 对同一请求算出了 ${other.value}`,
         reason,
@@ -240,7 +240,7 @@ export function equalReplies({ operations, plan }: Observed): Judged {
     }
   }
   if (accepted.length === 0) return undecided('no request was answered', '没有任何请求得到答复')
-  return kept(
+  return pass(
     `each of ${accepted.length} results rests on at least ${needed} equal replies`,
     `${accepted.length} 个结果各有至少 ${needed} 个相同的答复作依据`,
   )

@@ -1,4 +1,4 @@
-/** The checkers by name, and one simulated run under their eyes. */
+/** Lists the checks that a theory scenario can name, runs a simulation, and applies them to it. */
 import type { ClusterMoment } from '#core/observation'
 import { Simulation, type SimulationPlan, type TraceEvent } from '../../sim'
 import type { Finding } from '../finding'
@@ -6,7 +6,7 @@ import {
   available,
   converged,
   equalReplies,
-  keepsLevel,
+  satisfiesLevel,
   linearizable,
   nothingLost,
   partitioned,
@@ -14,16 +14,16 @@ import {
   seesFinishedWrites,
 } from './history'
 import {
-  keepsPromise,
+  checkSafetyProperty,
   namesLink,
-  PROMISES,
+  SAFETY_PROPERTIES,
   suspectsOnlyTheDead,
   unlessEndedEarly,
   withinDelta,
   withLag,
-  type PromiseName,
+  type SafetyPropertyName,
 } from './members'
-import { labels, type Judged, type Observed } from './observed'
+import { labels, type CheckResult, type ObservedRun } from './observed'
 
 export type Check =
   | { readonly name: 'linearizable'; readonly mayBeSilent?: true }
@@ -36,10 +36,10 @@ export type Check =
         | 'read-your-writes'
         | 'sees-finished-writes'
         | 'equal-replies'
-        | PromiseName
+        | SafetyPropertyName
     }
   | { readonly name: 'progress'; readonly fromMs: number; readonly untilMs: number }
-  /** `node`: whose lag is told beside the loss. */
+  /** With `node`, a loss is reported together with that member's replication lag at `lookAtMs`. */
   | { readonly name: 'nothing-lost' }
   | { readonly name: 'nothing-lost'; readonly lookAtMs: number; readonly node: string }
   | { readonly name: 'within-delta'; readonly deltaMs: number }
@@ -80,10 +80,10 @@ const LABELS: Readonly<Record<Check['name'], ReturnType<typeof labels>>> = {
   'exactly-once': labels('exactly once', '恰好一次', 'carried out twice', '重复执行'),
 }
 
-const isPromise = (name: Check['name']): name is PromiseName => Object.hasOwn(PROMISES, name)
+const isSafetyProperty = (name: Check['name']): name is SafetyPropertyName => Object.hasOwn(SAFETY_PROPERTIES, name)
 
-export function judge(check: Check, observed: Observed): Judged {
-  const early = isPromise(check.name) ? null : unlessEndedEarly(observed)
+export function applyCheck(check: Check, observed: ObservedRun): CheckResult {
+  const early = isSafetyProperty(check.name) ? null : unlessEndedEarly(observed)
   if (early) return early
   switch (check.name) {
     case 'linearizable':
@@ -96,7 +96,7 @@ export function judge(check: Check, observed: Observed): Judged {
       return converged(observed)
     case 'causal':
     case 'read-your-writes':
-      return keepsLevel(observed, check.name)
+      return satisfiesLevel(observed, check.name)
     case 'nothing-lost':
       return 'node' in check ? withLag(nothingLost(observed), observed, check) : nothingLost(observed)
     case 'sees-finished-writes':
@@ -112,15 +112,15 @@ export function judge(check: Check, observed: Observed): Judged {
     case 'names-link':
       return namesLink(observed, check)
     default:
-      return keepsPromise(observed, check.name)
+      return checkSafetyProperty(observed, check.name)
   }
 }
 
-/** Returns the invariants of the simulator that these checks rest on. */
+/** Returns the simulator invariants that these checks depend on. */
 export const invariantsOf = (checks: readonly Check[]): readonly string[] =>
-  checks.flatMap(({ name }) => (isPromise(name) ? PROMISES[name].invariants : []))
+  checks.flatMap(({ name }) => (isSafetyProperty(name) ? SAFETY_PROPERTIES[name].invariants : []))
 
-export function observe(plan: SimulationPlan, checks: readonly Check[]): Observed {
+export function observe(plan: SimulationPlan, checks: readonly Check[]): ObservedRun {
   const events: TraceEvent[] = []
   const simulation = new Simulation(plan, {
     onEvent: (event) => {
@@ -138,22 +138,22 @@ export function observe(plan: SimulationPlan, checks: readonly Check[]): Observe
   return { plan, events, moments, violation, operations: simulation.script?.operations() ?? [] }
 }
 
-/** `names`: for a checker that is not among those of simulated runs. */
+/** Labels a check's result. Checks other than those of `Check` must pass their own labels as `names`. */
 export function findingOf(
   check: string,
   side: number,
-  judged: Judged,
+  result: CheckResult,
   names = LABELS[check as Check['name']],
 ): Finding {
   return {
     check,
     side,
-    ...judged,
-    label: judged.outcome === 'undecided' ? { en: 'undecided', zh: '无法判定' } : names[judged.outcome],
+    ...result,
+    label: result.outcome === 'undecided' ? { en: 'undecided', zh: '无法判定' } : names[result.outcome],
   }
 }
 
-export function judgeRun(plan: SimulationPlan, checks: readonly Check[], side: number): readonly Finding[] {
+export function checkRun(plan: SimulationPlan, checks: readonly Check[], side: number): readonly Finding[] {
   const observed = observe(plan, checks)
-  return checks.map((check) => findingOf(check.name, side, judge(check, observed)))
+  return checks.map((check) => findingOf(check.name, side, applyCheck(check, observed)))
 }

@@ -1,30 +1,33 @@
-/** Judges the members of a run and the messages between them. */
+/**
+ * The theory scenarios' checks of a simulated cluster's internals: safety properties, message delays and failure
+ * detection.
+ */
 import { derive } from '#core/observe'
 import type { TraceEvent } from '../../sim'
 import { seconds, type Text } from '../text'
-import { broken, kept, step, trace, undecided, type Judged, type Observed } from './observed'
+import { fail, pass, step, trace, undecided, type CheckResult, type ObservedRun } from './observed'
 import { stepsOf } from './steps'
 
-interface Promised {
-  /** The invariants of the simulator that make up the promise. */
+interface SafetyProperty {
+  /** The simulator invariants that make up the property. */
   readonly invariants: readonly string[]
   readonly kept: Text
-  /** `{node}` is the member at which it was noticed. */
+  /** `{node}` is replaced by the member at which the violation was detected. */
   readonly broken: Text
-  /** The events that lead to a violation. A run without the first kind has not tried the promise. */
-  readonly told: readonly [TraceEvent['kind'], ...TraceEvent['kind'][]]
+  /** The kinds of event to show before a violation. A run without the first kind has not exercised the property. */
+  readonly eventKinds: readonly [TraceEvent['kind'], ...TraceEvent['kind'][]]
 }
 
-export const PROMISES = {
+export const SAFETY_PROPERTIES = {
   'one-leader': {
     invariants: ['Election Safety'],
-    told: ['role'],
+    eventKinds: ['role'],
     kept: { en: 'no term had two leaders', zh: '没有任何任期出现两个领导者' },
     broken: { en: '{node} became the second leader of one term', zh: '{node} 成了同一任期里的第二个领导者' },
   },
   'logs-match': {
     invariants: ['Log Matching', 'Leader Completeness'],
-    told: ['applied', 'role'],
+    eventKinds: ['applied', 'role'],
     kept: {
       en: 'the logs match, and each leader held all that was committed',
       zh: '各日志彼此匹配，每个领导者都持有全部已提交的条目',
@@ -36,7 +39,7 @@ export const PROMISES = {
   },
   'one-lease': {
     invariants: ['Leader Lease'],
-    told: ['role'],
+    eventKinds: ['role'],
     kept: { en: 'each lease had ended before the next leader was elected', zh: '每份租约都在下一任领导者当选之前到期' },
     broken: {
       en: '{node} was elected while the old leader still trusted its lease, so two led at once',
@@ -45,7 +48,7 @@ export const PROMISES = {
   },
   'one-value': {
     invariants: ['Consistency'],
-    told: ['invoked', 'restart', 'role'],
+    eventKinds: ['invoked', 'restart', 'role'],
     kept: { en: 'only one value was chosen in each slot', zh: '每个槽位只选定了一个值' },
     broken: {
       en: 'a second value was chosen in a slot that had one already',
@@ -54,7 +57,7 @@ export const PROMISES = {
   },
   agreement: {
     invariants: ['Agreement'],
-    told: ['invoked', 'misbehaviour', 'applied'],
+    eventKinds: ['invoked', 'misbehaviour', 'applied'],
     kept: {
       en: 'all correct replicas executed the same requests in the same order',
       zh: '所有正确的副本按同一顺序执行了相同的请求',
@@ -66,7 +69,7 @@ export const PROMISES = {
   },
   certificates: {
     invariants: ['Certificates'],
-    told: ['applied'],
+    eventKinds: ['applied'],
     kept: { en: 'every certificate held the words of 2f + 1 replicas', zh: '每份证书都包含 2f + 1 个副本的表态' },
     broken: {
       en: '{node} trusted a certificate that too few replicas had signed',
@@ -75,7 +78,7 @@ export const PROMISES = {
   },
   'same-state': {
     invariants: ['State Equality', 'State Machine Safety'],
-    told: ['applied'],
+    eventKinds: ['applied'],
     kept: {
       en: 'all members had equal fingerprints after equal numbers of commands',
       zh: '执行了同样多的命令之后，所有节点的状态指纹都相同',
@@ -87,39 +90,40 @@ export const PROMISES = {
   },
   'exactly-once': {
     invariants: ['Exactly-Once'],
-    told: ['applied'],
+    eventKinds: ['applied'],
     kept: { en: 'no command took effect twice', zh: '没有命令生效两次' },
     broken: { en: '{node} carried out one command twice', zh: '{node} 把同一条命令执行了两次' },
   },
-} as const satisfies Record<string, Promised>
-export type PromiseName = keyof typeof PROMISES
+} as const satisfies Record<string, SafetyProperty>
+export type SafetyPropertyName = keyof typeof SAFETY_PROPERTIES
 
 const ENDED_EARLY = undecided('another check ended the run', '另一项检查提前结束了这次运行')
 
-export function keepsPromise({ violation, events }: Observed, name: PromiseName): Judged {
-  const promise: Promised = PROMISES[name]
+export function checkSafetyProperty({ violation, events }: ObservedRun, name: SafetyPropertyName): CheckResult {
+  const property: SafetyProperty = SAFETY_PROPERTIES[name]
   if (violation === null)
-    return events.some(({ kind }) => kind === promise.told[0])
-      ? kept(promise.kept.en, promise.kept.zh)
+    return events.some(({ kind }) => kind === property.eventKinds[0])
+      ? pass(property.kept.en, property.kept.zh)
       : undecided('too little happened', '发生的事情太少')
-  if (!promise.invariants.includes(violation.invariant.split(':')[0] ?? '')) return ENDED_EARLY
-  const [en, zh] = [promise.broken.en, promise.broken.zh].map((text) =>
+  if (!property.invariants.includes(violation.invariant.split(':')[0] ?? '')) return ENDED_EARLY
+  const [en, zh] = [property.broken.en, property.broken.zh].map((text) =>
     text.replace('{node}', violation.nodeId ?? '?'),
   ) as [string, string]
-  return broken(
+  return fail(
     en,
     zh,
     trace([
-      ...stepsOf(events, promise.told),
+      ...stepsOf(events, property.eventKinds),
       step(violation.atMs, `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, `${zh}。`),
     ]),
   )
 }
 
-/** A violation ends a run before its clients are done. */
-export const unlessEndedEarly = ({ violation }: Observed): Judged | null => (violation === null ? null : ENDED_EARLY)
+/** An invariant violation ends a run before its clients finish, which leaves the other checks undecided. */
+export const unlessEndedEarly = ({ violation }: ObservedRun): CheckResult | null =>
+  violation === null ? null : ENDED_EARLY
 
-export function withinDelta({ events }: Observed, deltaMs: number): Judged {
+export function withinDelta({ events }: ObservedRun, deltaMs: number): CheckResult {
   const sent = events.flatMap((event) =>
     event.kind === 'sent' ? [{ ...event, tookMs: event.deliverAtMs - event.atMs }] : [],
   )
@@ -128,11 +132,11 @@ export function withinDelta({ events }: Observed, deltaMs: number): Judged {
   const { from, to, atMs, deliverAtMs } = slowest
   const ms = Math.ceil(slowest.tookMs)
   if (ms <= deltaMs)
-    return kept(
+    return pass(
       `none of ${sent.length} messages took longer than Δ = ${deltaMs} ms`,
       `${sent.length} 条消息没有一条超过 Δ = ${deltaMs} 毫秒`,
     )
-  return broken(
+  return fail(
     `a message from ${from} to ${to} took ${ms} ms, more than Δ = ${deltaMs} ms`,
     `${from} 发往 ${to} 的一条消息用了 ${ms} 毫秒，超过 Δ = ${deltaMs} 毫秒`,
     trace([
@@ -143,30 +147,30 @@ export function withinDelta({ events }: Observed, deltaMs: number): Judged {
 }
 
 /** A failure detector on every link: a member suspects another one after `timeoutMs` without a message from it. */
-export function suspectsOnlyTheDead({ events, plan }: Observed, timeoutMs: number): Judged {
+export function suspectsOnlyTheDead({ events, plan }: ObservedRun, timeoutMs: number): CheckResult {
   const isUp = (node: string, atMs: number): boolean =>
     events.findLast(
       (event) => (event.kind === 'crash' || event.kind === 'restart') && event.node === node && event.atMs <= atMs,
     )?.kind !== 'crash'
-  const heard = events.flatMap((event) => (event.kind === 'delivered' ? [event] : []))
+  const deliveries = events.flatMap((event) => (event.kind === 'delivered' ? [event] : []))
   const next = new Map<string, number>()
-  const suspicions = heard
+  const suspicions = deliveries
     .toReversed()
-    .flatMap(({ from, to, atMs: heardAtMs }) => {
-      const [atMs, untilMs] = [heardAtMs + timeoutMs, next.get(`${from} ${to}`)]
-      next.set(`${from} ${to}`, heardAtMs)
-      return atMs < (untilMs ?? plan.durationMs) && isUp(to, atMs) ? [{ from, to, heardAtMs, atMs, untilMs }] : []
+    .flatMap(({ from, to, atMs: receivedAtMs }) => {
+      const [atMs, untilMs] = [receivedAtMs + timeoutMs, next.get(`${from} ${to}`)]
+      next.set(`${from} ${to}`, receivedAtMs)
+      return atMs < (untilMs ?? plan.durationMs) && isUp(to, atMs) ? [{ from, to, receivedAtMs, atMs, untilMs }] : []
     })
     .reverse()
   const wrong = suspicions.find(({ from, atMs }) => isUp(from, atMs))
-  if (heard.length === 0) return undecided('no message arrived', '没有任何消息到达')
+  if (deliveries.length === 0) return undecided('no message arrived', '没有任何消息到达')
   if (wrong) {
-    const { from, to, heardAtMs, atMs, untilMs } = wrong
-    return broken(
+    const { from, to, receivedAtMs, atMs, untilMs } = wrong
+    return fail(
       `after ${timeoutMs} ms of silence ${to} took ${from} for dead, although it was running`,
       `${timeoutMs} 毫秒没有音讯之后，${to} 认定 ${from} 已经崩溃，其实它仍在运行`,
       trace([
-        step(heardAtMs, `${to} hears from ${from}.`, `${to} 收到 ${from} 的消息。`),
+        step(receivedAtMs, `${to} hears from ${from}.`, `${to} 收到 ${from} 的消息。`),
         step(atMs, `The time-out ends: ${to} suspects ${from}.`, `超时：${to} 怀疑 ${from} 已崩溃。`),
         ...(untilMs === undefined
           ? []
@@ -181,7 +185,7 @@ export function suspectsOnlyTheDead({ events, plan }: Observed, timeoutMs: numbe
         zh: `，并在 ${seconds(right.atMs).zh}时发现 ${right.from} 已崩溃`,
       }
     : { en: '', zh: '' }
-  return kept(
+  return pass(
     `a time-out of ${timeoutMs} ms suspected no living member${found.en}`,
     `${timeoutMs} 毫秒的超时没有误判任何存活的节点${found.zh}`,
   )
@@ -189,17 +193,17 @@ export function suspectsOnlyTheDead({ events, plan }: Observed, timeoutMs: numbe
 
 /** The console's health issues name this direction of this link, and no other link. */
 export function namesLink(
-  { moments }: Observed,
+  { moments }: ObservedRun,
   { lookAtMs, from, to }: { readonly lookAtMs: number; readonly from: string; readonly to: string },
-): Judged {
+): CheckResult {
   const moment = moments.get(lookAtMs)
   if (!moment) return undecided('nobody looked at the cluster', '没有观测集群')
   const named = derive(moment, lookAtMs)
     .issues.filter(({ code }) => code === 'link-failed')
     .map(({ key }) => key.slice('link-failed:'.length))
   if (named.join() === `${from}>${to}`)
-    return kept(`the health issue names the link from ${from} to ${to}`, `健康问题准确指出了从 ${from} 到 ${to} 的链路`)
-  return broken(
+    return pass(`the health issue names the link from ${from} to ${to}`, `健康问题准确指出了从 ${from} 到 ${to} 的链路`)
+  return fail(
     `the health issues do not name just the link from ${from} to ${to}`,
     `健康问题没有准确指出从 ${from} 到 ${to} 的链路`,
     trace([
@@ -212,18 +216,18 @@ export function namesLink(
   )
 }
 
-/** Adds to a finding of lost writes how many the member itself had said to be on its disk alone. */
+/** Adds to a result with lost writes how many updates the member had reported as not yet replicated. */
 export function withLag(
-  judged: Judged,
-  { moments }: Observed,
+  result: CheckResult,
+  { moments }: ObservedRun,
   { lookAtMs, node }: { readonly lookAtMs: number; readonly node: string },
-): Judged {
+): CheckResult {
   const lag = moments.get(lookAtMs)?.observations.find(({ nodeId }) => nodeId === node)?.groups[0]?.store
     ?.onlyHere.updates
-  if (judged.outcome !== 'broken' || typeof lag !== 'number') return judged
-  return broken(
-    `${judged.clause.en}, where ${node} had reported a lag of ${lag}`,
-    `${judged.clause.zh}，而 ${node} 此前报告的复制延迟是 ${lag} 个写入`,
-    judged.reason,
+  if (result.outcome !== 'broken' || typeof lag !== 'number') return result
+  return fail(
+    `${result.clause.en}, where ${node} had reported a lag of ${lag}`,
+    `${result.clause.zh}，而 ${node} 此前报告的复制延迟是 ${lag} 个写入`,
+    result.reason,
   )
 }

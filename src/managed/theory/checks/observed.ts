@@ -1,32 +1,32 @@
-/** What the checkers see of one simulated run, and how they answer. */
+/** The input of the theory scenarios' checks (one recorded simulation), and constructors for their results. */
 import type { Operation } from '../../core/checker'
 import type { ClusterMoment } from '#core/observation'
 import type { ScriptedOperation, SimulationPlan, TraceEvent, Violation } from '../../sim'
 import type { Finding, Reason, Step } from '../finding'
 import type { Text } from '../text'
 
-export interface Observed {
+export interface ObservedRun {
   readonly plan: SimulationPlan
   readonly operations: readonly ScriptedOperation[]
   readonly events: readonly TraceEvent[]
-  /** What the members said at the times that the checks name as `lookAtMs`. */
+  /** The members' observations at each `lookAtMs` that a check specifies. */
   readonly moments: ReadonlyMap<number, ClusterMoment>
   readonly violation: Violation | null
 }
 
-export type Judged = Pick<Finding, 'outcome' | 'clause' | 'reason'>
+export type CheckResult = Pick<Finding, 'outcome' | 'clause' | 'reason'>
 
-export const kept = (en: string, zh: string, reason: Reason | null = null): Judged => ({
+export const pass = (en: string, zh: string, reason: Reason | null = null): CheckResult => ({
   outcome: 'kept',
   clause: { en, zh },
   reason,
 })
-export const broken = (en: string, zh: string, reason: Reason | null): Judged => ({
+export const fail = (en: string, zh: string, reason: Reason | null): CheckResult => ({
   outcome: 'broken',
   clause: { en, zh },
   reason,
 })
-export const undecided = (en: string, zh: string): Judged => ({
+export const undecided = (en: string, zh: string): CheckResult => ({
   outcome: 'undecided',
   clause: { en, zh },
   reason: null,
@@ -40,13 +40,13 @@ export const history = (operations: readonly Operation[], marked: Operation | nu
 export const trace = (steps: readonly Step[]): Reason => ({ kind: 'trace', steps })
 export const step = (atMs: number, en: string, zh: string): Step => ({ atMs, text: { en, zh } })
 
-/** What a checker's finding is called if it is kept, and if it is broken. */
+/** The short labels of a check when it passes (`kept`) and when it fails (`broken`). */
 export const labels = (
-  keptEn: string,
-  keptZh: string,
-  brokenEn: string,
-  brokenZh: string,
+  passedEn: string,
+  passedZh: string,
+  failedEn: string,
+  failedZh: string,
 ): Readonly<Record<'kept' | 'broken', Text>> => ({
-  kept: { en: keptEn, zh: keptZh },
-  broken: { en: brokenEn, zh: brokenZh },
+  kept: { en: passedEn, zh: passedZh },
+  broken: { en: failedEn, zh: failedZh },
 })

@@ -1,9 +1,9 @@
-/** Events of a run as the steps of a short trace, in both languages. */
+/** Formats simulator events as the short trace that explains a failed check, in English and Chinese. */
 import { faultInWords, type FaultEvent, type TraceEvent } from '../../sim'
 import type { Step } from '../finding'
 import { step } from './observed'
 
-/** How many of the last events are shown beside the faults. */
+/** The number of most recent events shown in addition to the faults. */
 const EVENTS_MAX = 4
 const FAULTS_MAX = 5
 
@@ -23,7 +23,7 @@ export function faultInChinese(fault: FaultEvent): string {
   if (fault.kind === 'lossy-link') return `${fault.node} 收发的消息有 ${Math.round(fault.share * 100)}% 丢失`
   if (fault.kind === 'power-loss') return '所有节点同时断电'
   if (fault.kind === 'clog') return `从 ${fault.from} 到 ${fault.to} 的链路堵塞`
-  const told: Partial<Record<FaultEvent['kind'], string>> = {
+  const verbs: Partial<Record<FaultEvent['kind'], string>> = {
     crash: '崩溃',
     pause: '暂停',
     'disk-stall': '的磁盘停止响应',
@@ -32,7 +32,7 @@ export function faultInChinese(fault: FaultEvent): string {
     'memory-flip': '的内存翻转了一个比特',
   }
   return 'node' in fault
-    ? `${fault.node} ${told[fault.kind] ?? `发生故障（${fault.kind}）`}`
+    ? `${fault.node} ${verbs[fault.kind] ?? `发生故障（${fault.kind}）`}`
     : `发生故障（${fault.kind}）`
 }
 
@@ -67,6 +67,6 @@ function stepOf(event: TraceEvent): Step | null {
 export function stepsOf(events: readonly TraceEvent[], kinds: readonly TraceEvent['kind'][]): readonly Step[] {
   const last = (of: readonly TraceEvent['kind'][], count: number): readonly TraceEvent[] =>
     events.filter((event) => of.includes(event.kind) && stepOf(event) !== null).slice(-count)
-  const told = new Set([...last(['fault-began'], FAULTS_MAX), ...last(kinds, EVENTS_MAX)])
-  return events.flatMap((event) => (told.has(event) ? (stepOf(event) ?? []) : []))
+  const selected = new Set([...last(['fault-began'], FAULTS_MAX), ...last(kinds, EVENTS_MAX)])
+  return events.flatMap((event) => (selected.has(event) ? (stepOf(event) ?? []) : []))
 }

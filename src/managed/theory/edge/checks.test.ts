@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { judgeEdge } from './checks'
+import { checkEdge } from './checks'
 import { runSite } from './site'
 
 const SETUP = { cutSeconds: 600, bufferSeconds: 900, alertsAt: 'site', sends: 'changes' } as const
 const brokenChecks = (record) =>
-  judgeEdge(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
+  checkEdge(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
 
-it('keeps all three promises through a cut, although acknowledgements are lost', () => {
+it('passes all three checks through an outage, although acknowledgements are lost', () => {
   const records = [1, 2, 3, 4, 5].map((seed) => runSite(SETUP, seed))
   expect(records.flatMap(brokenChecks)).toEqual([])
   expect(records.some(({ duplicates }) => duplicates > 0)).toBe(true)
@@ -16,7 +16,7 @@ it.each([
   [{ bufferSeconds: 300 }, 'keeps-history'],
   [{ alertsAt: 'centre' }, 'alerts-in-time'],
   [{ sends: 'samples' }, 'filters'],
-] as const)('breaks only one promise with %o', (change, check) => {
+] as const)('fails only one check with %o', (change, check) => {
   expect(brokenChecks(runSite({ ...SETUP, ...change }, 1))).toEqual([check])
 })
 

@@ -30,7 +30,7 @@ export interface EdgeRecord {
   readonly samples: readonly Sample[]
   /** What the centre stored, in the order of arrival. */
   readonly history: readonly { readonly second: number; readonly sample: Sample; readonly arrivedAtSecond: number }[]
-  /** What the centre knows that it will never get. */
+  /** The ranges that the centre knows to be lost. */
   readonly gaps: readonly Span[]
   readonly cut: Span
   readonly failedAtSecond: number
@@ -39,11 +39,11 @@ export interface EdgeRecord {
   /** Pages that arrived again, because their acknowledgement was lost. */
   readonly duplicates: number
   readonly sentBytes: number
-  /** Of sending each sample once, whole. */
+  /** The bytes needed to send each sample once, in full. */
   readonly rawBytes: number
 }
 
-/** `patches` has the difference to the sample before, by the offset in the page. The first is a whole sample. */
+/** A batch of samples. `patches` maps an offset to its difference from the previous sample. The first is complete. */
 interface Page extends Span {
   readonly patches: Readonly<Record<number, Patch>>
 }

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { judgeMesh } from './checks'
+import { checkMesh } from './checks'
 import { runMesh, type MeshRecord } from './traffic'
 
 const SETUP = { rule: 'deny', trusts: 'certificate', renews: 'early', percent: 20 } as const
 const brokenChecks = (record: MeshRecord) =>
-  judgeMesh(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
+  checkMesh(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
 
-it('keeps all three promises, at any share', () => {
+it('passes all three checks at any traffic split', () => {
   expect([0, 5, 20, 50].flatMap((percent) => brokenChecks(runMesh({ ...SETUP, percent }, percent + 1)))).toEqual([])
 })
 
@@ -14,7 +14,7 @@ it.each([
   [{ rule: 'none' }, 'keeps-out'],
   [{ trusts: 'claim' }, 'keeps-out'],
   [{ renews: 'at-expiry' }, 'serves'],
-] as const)('breaks only one promise with %o', (change, check) => {
+] as const)('fails only one check with %o', (change, check) => {
   expect(brokenChecks(runMesh({ ...SETUP, ...change }, 1))).toEqual([check])
 })
 

@@ -10,7 +10,7 @@ export interface MeshSetup {
   /** What the proxy takes as the caller's identity. */
   readonly trusts: 'certificate' | 'claim'
   readonly renews: 'early' | 'at-expiry'
-  /** Of the requests, the percentage that is meant for version 2. */
+  /** The percentage of requests to route to version 2. */
   readonly percent: number
 }
 

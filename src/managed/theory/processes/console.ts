@@ -1,12 +1,15 @@
-/** Judges what the console makes of the members' answers: events, figures and health issues. */
+/**
+ * Checks for theory scenarios on real processes: the events, metrics and alerts that the console derives must agree
+ * with the injected faults and the members' raw responses.
+ */
 import { isUnknown, knownOr, type NodeObservation } from '#core/observation'
 import { samplesOf } from '#core/observe'
 import { undecided } from '../checks/observed'
 import { joined, seconds, type Text } from '../text'
 import type { ProcessStep } from './plan'
-import { answersIn, leaderIn, verdictOn, type Line, type Sheeted } from './reading'
-import type { Noted, RunRecord, Sight } from './record'
-import { percent, stepInWords, text } from './words'
+import { responsesIn, leaderIn, resultOf, type Comparison, type TabularResult } from './check-helpers'
+import type { RecordedEvent, RunRecord, Sight } from './record'
+import { percent, describeStep, text } from './describe'
 
 const EFFECTS: Readonly<Record<string, Text>> = {
   'member-added': text('joined', '加入'),
@@ -15,7 +18,9 @@ const EFFECTS: Readonly<Record<string, Text>> = {
   'node-up': text('answers', '恢复应答'),
   'leader-elected': text('is agreed on as leader', '被一致推为领导者'),
 }
-/** The event that records a step, and the one that the members' answers must give. */
+/**
+ * For each kind of step: the key of the event that records it, and the kind of event that polling must then produce.
+ */
 const RECORDED: Readonly<Partial<Record<ProcessStep['do'], { readonly key: string; readonly effect?: string }>>> = {
   add: { key: 'event.members-add' },
   remove: { key: 'event.members-remove' },
@@ -23,18 +28,18 @@ const RECORDED: Readonly<Partial<Record<ProcessStep['do'], { readonly key: strin
   heal: { key: 'event.fault-healed' },
 }
 
-/** Each change has exactly one event. A kill is also seen by the console's observer, once, and after its cause. */
-export function oneEventEach(record: RunRecord): Sheeted {
-  const deeds = record.deeds.filter(({ step }) => RECORDED[step.do])
-  const lines = deeds.map(({ step, nodeId, atMs, afterEvent }, i): Line => {
+/** Each change has exactly one event. A kill is also detected by polling, exactly once and after its cause. */
+export function oneEventEach(record: RunRecord): TabularResult {
+  const changes = record.deeds.filter(({ step }) => RECORDED[step.do])
+  const lines = changes.map(({ step, nodeId, atMs, afterEvent }, i): Comparison => {
     const { key, effect } = RECORDED[step.do] ?? {}
-    const events = record.events.filter(({ id }) => id > afterEvent && id <= (deeds[i + 1]?.afterEvent ?? Infinity))
+    const events = record.events.filter(({ id }) => id > afterEvent && id <= (changes[i + 1]?.afterEvent ?? Infinity))
     const [own, seen] = [
       events.filter((each) => each.key === key),
       events.filter((each) => each.kind === effect && each.nodeId === nodeId),
     ]
-    const { en, zh } = stepInWords(step)
-    const flaw =
+    const { en, zh } = describeStep(step)
+    const error =
       own.length !== 1
         ? text(`the step “${en}” has ${own.length} events`, `步骤“${zh.trim()}”有 ${own.length} 个事件`)
         : effect === undefined
@@ -47,7 +52,7 @@ export function oneEventEach(record: RunRecord): Sheeted {
             : (seen[0]?.id ?? 0) < (own[0]?.id ?? 0)
               ? text(`the failure of ${nodeId} is listed before its cause`, `${nodeId} 的故障排在了它的原因之前`)
               : null
-    const effects = events.flatMap(({ kind, nodeId: who }: Noted) =>
+    const effects = events.flatMap(({ kind, nodeId: who }: RecordedEvent) =>
       EFFECTS[kind] ? [text(`${who} ${EFFECTS[kind].en}`, `${who} ${EFFECTS[kind].zh}`)] : [],
     )
     return {
@@ -59,11 +64,11 @@ export function oneEventEach(record: RunRecord): Sheeted {
       ],
       nodeIds: nodeId === null ? [] : [nodeId],
       atMs,
-      flaw,
+      error,
     }
   })
   if (lines.length === 0) return undecided('nothing was changed', '没有做任何改动')
-  return verdictOn(
+  return resultOf(
     record,
     [
       text('Time', '时间'),
@@ -82,34 +87,34 @@ export function oneEventEach(record: RunRecord): Sheeted {
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0)
 const rateOf = (links: readonly { readonly messagesPerSecond: Readonly<Record<string, number>> }[]): string =>
   `${Math.round(sum(links.flatMap(({ messagesPerSecond }) => Object.values(messagesPerSecond))))}/s`
-const shown = (value: unknown, unit = ''): string =>
+const format = (value: unknown, unit = ''): string =>
   typeof value === 'number' ? `${Number(value.toFixed(2))}${unit}` : typeof value === 'bigint' ? `${value}${unit}` : '?'
 
-type Figure = readonly [name: Text, derived: string, raw: string, sources: readonly NodeObservation[]]
+type Metric = readonly [name: Text, derived: string, raw: string, sources: readonly NodeObservation[]]
 
-function figuresOf(sight: Sight, leader: NodeObservation): readonly Figure[] {
+function metricsOf(snapshot: Sight, leader: NodeObservation): readonly Metric[] {
   const {
     derivation: { topology, margin, lag, positions },
     moment,
-  } = sight
-  const answers = answersIn(sight)
-  const links = answers.flatMap((each) => each.links)
+  } = snapshot
+  const responses = responsesIn(snapshot)
+  const links = responses.flatMap((each) => each.links)
   const members = knownOr(leader.groups[0]?.members ?? [], [])
   const largest = (all: readonly unknown[]): string =>
-    shown(Math.max(...all.flatMap((each) => (typeof each === 'bigint' ? [Number(each)] : []))))
+    format(Math.max(...all.flatMap((each) => (typeof each === 'bigint' ? [Number(each)] : []))))
   return [
-    [text('number of members', '节点数量'), shown(topology.nodes.length), shown(members.length), [leader]],
+    [text('number of members', '节点数量'), format(topology.nodes.length), format(members.length), [leader]],
     [
       text('number of connections', '连接数量'),
-      shown(topology.links.filter(({ state }) => state === 'up').length),
-      shown(links.filter(({ connected }) => connected === true).length),
-      answers,
+      format(topology.links.filter(({ state }) => state === 'up').length),
+      format(links.filter(({ connected }) => connected === true).length),
+      responses,
     ],
-    [text('rate of messages', '消息数量'), rateOf(topology.links), rateOf(links), answers],
+    [text('rate of messages', '消息数量'), rateOf(topology.links), rateOf(links), responses],
     [
       text('consensus latency', '共识延迟'),
-      shown(samplesOf(leader).find(({ metric }) => metric === 'commit-p50-ms')?.value, ' ms'),
-      shown(leader.vitals?.['commit-p50-ms'], ' ms'),
+      format(samplesOf(leader).find(({ metric }) => metric === 'commit-p50-ms')?.value, ' ms'),
+      format(leader.vitals?.['commit-p50-ms'], ' ms'),
       [leader],
     ],
     [
@@ -121,51 +126,51 @@ function figuresOf(sight: Sight, leader: NodeObservation): readonly Figure[] {
     [
       text('availability', '可用性'),
       percent(margin.answering / margin.voters),
-      percent(answers.length / members.length),
-      answers,
+      percent(responses.length / members.length),
+      responses,
     ],
     ...moment.observations
-      .filter((each) => !answers.includes(each))
-      .flatMap((silent): Figure[] => {
+      .filter((each) => !responses.includes(each))
+      .flatMap((silent): Metric[] => {
         const applied = positions.find(({ nodeId }) => nodeId === silent.nodeId)?.applied
-        const [derived, told] = [
+        const [derived, reported] = [
           lag.find(({ nodeId }) => nodeId === silent.nodeId)?.entries,
           leader.groups[0]?.peers.find(({ id }) => id === silent.nodeId)?.lag.entries,
         ]
         return [
           [
             text(`position of ${silent.nodeId}`, `${silent.nodeId} 的日志位置`),
-            shown(applied === undefined || isUnknown(applied) ? null : applied.value),
+            format(applied === undefined || isUnknown(applied) ? null : applied.value),
             '?',
             [silent],
           ],
-          [text(`lag of ${silent.nodeId}`, `${silent.nodeId} 的复制延迟`), shown(derived), shown(told), [leader]],
+          [text(`lag of ${silent.nodeId}`, `${silent.nodeId} 的复制延迟`), format(derived), format(reported), [leader]],
         ]
       }),
   ]
 }
 
-/** The figures that the console derived equal those that the raw answers give. Of a silent member they are unknown. */
-export function recomputed(record: RunRecord, sight: Sight): Sheeted {
-  const leader = answersIn(sight).find(({ nodeId }) => nodeId === leaderIn(sight))
+/** The console's metrics equal those recomputed from the raw responses. An unreachable member's position is unknown. */
+export function recomputed(record: RunRecord, snapshot: Sight): TabularResult {
+  const leader = responsesIn(snapshot).find(({ nodeId }) => nodeId === leaderIn(snapshot))
   if (leader === undefined) return undecided('no leader answered', '没有领导者应答')
-  const inWords = (figure: string): Text => (figure === '?' ? text('unknown', '未知') : text(figure, figure))
-  const lines = figuresOf(sight, leader).map(([name, derived, raw, sources]): Line => {
+  const toText = (value: string): Text => (value === '?' ? text('unknown', '未知') : text(value, value))
+  const lines = metricsOf(snapshot, leader).map(([name, derived, raw, sources]): Comparison => {
     const nodeIds = sources.map(({ nodeId }) => nodeId)
-    const ageMs = Math.max(0, ...sources.map(({ atMs }) => sight.moment.atMs - atMs))
+    const ageMs = Math.max(0, ...sources.map(({ atMs }) => snapshot.moment.atMs - atMs))
     return {
-      cells: [name, inWords(derived), inWords(raw), nodeIds.join(', '), `${Math.round(ageMs)} ms`],
+      cells: [name, toText(derived), toText(raw), nodeIds.join(', '), `${Math.round(ageMs)} ms`],
       nodeIds,
-      flaw:
+      error:
         derived === raw
           ? null
           : text(
-              `the ${name.en} is shown as ${inWords(derived).en}, and the raw answers give ${inWords(raw).en}`,
-              `${name.zh}显示为 ${inWords(derived).zh}，而按原始答复算出的是 ${inWords(raw).zh}`,
+              `the ${name.en} is shown as ${toText(derived).en}, and the raw answers give ${toText(raw).en}`,
+              `${name.zh}显示为 ${toText(derived).zh}，而按原始答复算出的是 ${toText(raw).zh}`,
             ),
     }
   })
-  return verdictOn(
+  return resultOf(
     record,
     [
       text('Figure', '指标'),
@@ -182,22 +187,24 @@ export function recomputed(record: RunRecord, sight: Sight): Sheeted {
   )
 }
 
-/** These issues tell of the machine, and are true if it is busy. */
-const OF_THE_MACHINE = /^(slow-disk|leader-changes|clock-offset|host-)/
-export const alarming = (keys: readonly string[]): readonly string[] =>
-  keys.filter((key) => !OF_THE_MACHINE.test(key)).sort()
+/** A busy host legitimately raises these issues, so the checks ignore them. */
+const HOST_ISSUES = /^(slow-disk|leader-changes|clock-offset|host-)/
+export const withoutHostIssues = (keys: readonly string[]): readonly string[] =>
+  keys.filter((key) => !HOST_ISSUES.test(key)).sort()
 
-/** At each look that waited for exactly some issues, these are the open alerts, and the first came in time. */
-export function issuesNamed(record: RunRecord, withinMs: number): Sheeted {
+/**
+ * At each checkpoint that waited for an exact set of issues, just those alerts are open, and the first came in time.
+ */
+export function issuesNamed(record: RunRecord, withinMs: number): TabularResult {
   const lines = record.looks.flatMap(({ until, alerts, afterMs, moment, derivation }) =>
-    until.flatMap((state): Line[] => {
+    until.flatMap((state): Comparison[] => {
       if (state.is !== 'only') return []
       const { keys } = state
       const [missed, extra] = [
         keys.find((key) => !alerts.includes(key)),
-        alarming(alerts).find((key) => !keys.includes(key)),
+        withoutHostIssues(alerts).find((key) => !keys.includes(key)),
       ]
-      const flaw =
+      const error =
         missed !== undefined
           ? text(`the fault was in force, and no alert said ${missed}`, `故障已经生效，却没有告警指出 ${missed}`)
           : extra !== undefined
@@ -215,18 +222,18 @@ export function issuesNamed(record: RunRecord, withinMs: number): Sheeted {
         {
           cells: [
             keys.join(', ') || text('healed', '已恢复'),
-            alarming(alerts).join(', ') || '–',
+            withoutHostIssues(alerts).join(', ') || '–',
             keys.length === 0 || missed !== undefined || afterMs === null ? '' : seconds(afterMs),
           ],
           nodeIds,
           atMs: moment.atMs,
-          flaw,
+          error,
         },
       ]
     }),
   )
   if (lines.length === 0) return undecided('nobody looked at the issues', '没有查看健康问题')
-  return verdictOn(
+  return resultOf(
     record,
     [text('Expected', '预期'), text('Alerts', '告警'), text('Seen after', '发现用时')],
     lines,

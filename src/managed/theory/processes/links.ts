@@ -1,31 +1,34 @@
-/** Judges what the members measured and counted on their links. */
+/**
+ * Checks for theory scenarios on real processes: the latency, loss and duplication that members measure on their links
+ * must match the injected faults.
+ */
 import { undecided } from '../checks/observed'
 import type { Text } from '../text'
-import type { Ends } from './plan'
+import type { LinkEnds } from './plan'
 import {
-  answersIn,
+  responsesIn,
   arrow,
-  ledgerOf,
+  frameCountsOf,
   linkIn,
   pairsOf,
   rttOf,
   runningIn,
-  verdictOn,
-  type Line,
-  type Sheeted,
-} from './reading'
+  resultOf,
+  type Comparison,
+  type TabularResult,
+} from './check-helpers'
 import type { RunRecord, Sight } from './record'
-import { percent, text } from './words'
+import { percent, text } from './describe'
 
 const TOLERANCE = 0.2
-/** A share of fewer frames says little. */
+/** The smallest sample from which a loss rate is computed. */
 const FRAMES_MIN = 40
 
 const LINK = text('Link', '连接')
 const UNKNOWN = text('unknown', '未知')
 const inMs = (ms: number | null): string | Text => (ms === null ? UNKNOWN : `${Math.round(ms)} ms`)
 
-interface Measurement extends Ends {
+interface Measurement extends LinkEnds {
   readonly set: string
   /** Null if there is none yet. */
   readonly measured: string | null
@@ -33,21 +36,21 @@ interface Measurement extends Ends {
 }
 
 /**
- * One for each delay and each loss that is set. A busy machine adds to every round trip, so the fastest link is taken
- * off before the upper bound is applied.
+ * Returns one measurement for each injected delay or loss. A busy machine adds to every round trip, so that of the
+ * fastest link is subtracted before the upper bound is applied.
  */
-export function measurementsOf(first: Sight, sight: Sight): readonly Measurement[] {
-  const fastestMs = Math.min(...pairsOf(runningIn(sight)).map((ends) => rttOf(sight, ends) ?? Infinity))
-  return sight.linkFaults.map(({ from, to, latencyMs, loss }) => {
+export function measurementsOf(first: Sight, snapshot: Sight): readonly Measurement[] {
+  const fastestMs = Math.min(...pairsOf(runningIn(snapshot)).map((ends) => rttOf(snapshot, ends) ?? Infinity))
+  return snapshot.linkFaults.map(({ from, to, latencyMs, loss }) => {
     if (latencyMs > 0) {
-      const ms = rttOf(sight, { from, to })
+      const ms = rttOf(snapshot, { from, to })
       const isClose =
         ms !== null &&
         ms >= latencyMs * (1 - TOLERANCE) &&
         ms - (fastestMs < ms ? fastestMs : 0) <= latencyMs * (1 + TOLERANCE)
       return { from, to, set: `${latencyMs} ms`, measured: ms === null ? null : `${Math.round(ms)} ms`, isClose }
     }
-    const ledger = ledgerOf(first, sight, { from, to })
+    const ledger = frameCountsOf(first, snapshot, { from, to })
     const share = ledger === null || ledger.sent < FRAMES_MIN ? null : ledger.missing / ledger.sent
     return {
       from,
@@ -59,15 +62,15 @@ export function measurementsOf(first: Sight, sight: Sight): readonly Measurement
   })
 }
 
-export function measuredAsSet(record: RunRecord, sight: Sight): Sheeted {
-  const all = measurementsOf(record.first, sight)
+export function matchesInjectedFaults(record: RunRecord, snapshot: Sight): TabularResult {
+  const all = measurementsOf(record.first, snapshot)
   if (all.length === 0) return undecided('no link had a fault', '没有任何连接被设置故障')
-  const lines = all.map(({ set, measured, isClose, ...ends }): Line => {
-    const [name, bytes] = [arrow(ends), linkIn(sight, ends)?.bytesPerSecond]
+  const lines = all.map(({ set, measured, isClose, ...ends }): Comparison => {
+    const [name, bytes] = [arrow(ends), linkIn(snapshot, ends)?.bytesPerSecond]
     return {
       cells: [name, set, measured ?? UNKNOWN, typeof bytes === 'number' ? `${Math.round(bytes)} B/s` : UNKNOWN],
       nodeIds: [ends.from, ends.to],
-      flaw: isClose
+      error: isClose
         ? null
         : text(
             `${name} was set to ${set}, and the measurement is ${measured ?? 'unknown'}`,
@@ -75,7 +78,7 @@ export function measuredAsSet(record: RunRecord, sight: Sight): Sheeted {
           ),
     }
   })
-  return verdictOn(
+  return resultOf(
     record,
     [LINK, text('Delay or loss set', '设定的延迟或丢包'), text('Measured', '测量值'), text('Traffic', '流量')],
     lines,
@@ -86,17 +89,17 @@ export function measuredAsSet(record: RunRecord, sight: Sight): Sheeted {
   )
 }
 
-/** A link has a round trip if it is connected, and only then. No real one is 0. */
-export function unknownNotZero(record: RunRecord, sight: Sight): Sheeted {
-  const running = runningIn(sight)
-  const lines = answersIn(sight).flatMap(({ nodeId: from, links }) =>
-    links.map(({ peerId: to, connected }): Line => {
-      const [name, ms] = [arrow({ from, to }), rttOf(sight, { from, to })]
+/** Only a connected link may report a round-trip time, and a real one is never 0. */
+export function unknownNotZero(record: RunRecord, snapshot: Sight): TabularResult {
+  const running = runningIn(snapshot)
+  const lines = responsesIn(snapshot).flatMap(({ nodeId: from, links }) =>
+    links.map(({ peerId: to, connected }): Comparison => {
+      const [name, ms] = [arrow({ from, to }), rttOf(snapshot, { from, to })]
       const isInvented = ms !== null && (ms <= 0 || connected !== true || !running.includes(to))
       return {
         cells: [name, connected === true ? text('connected', '已连接') : text('disconnected', '已断开'), inMs(ms)],
         nodeIds: [from, to],
-        flaw: isInvented
+        error: isInvented
           ? text(
               `${from} reports a round trip of ${Math.round(ms)} ms to ${to}, which it cannot have measured`,
               `${from} 报告到 ${to} 的往返时间为 ${Math.round(ms)} 毫秒，而它不可能测到这个值`,
@@ -105,9 +108,9 @@ export function unknownNotZero(record: RunRecord, sight: Sight): Sheeted {
       }
     }),
   )
-  const isAnyDown = answersIn(sight).some(({ links }) => links.some(({ connected }) => connected !== true))
-  if (!isAnyDown && lines.every(({ flaw }) => flaw === null)) return undecided('no link was down', '没有任何连接断开')
-  return verdictOn(
+  const isAnyDown = responsesIn(snapshot).some(({ links }) => links.some(({ connected }) => connected !== true))
+  if (!isAnyDown && lines.every(({ error }) => error === null)) return undecided('no link was down', '没有任何连接断开')
+  return resultOf(
     record,
     [LINK, text('State', '状态'), text('Round trip', '往返时间')],
     lines,
@@ -125,25 +128,25 @@ const TYPES: readonly (readonly [Text, RegExp])[] = [
   [text('Replication/s', '复制/秒'), REPLICATION],
 ]
 
-function ratesOf(sight: Sight, ends: Ends): readonly string[] {
-  const rates = Object.entries(linkIn(sight, ends)?.messagesPerSecond ?? {})
+function ratesOf(snapshot: Sight, ends: LinkEnds): readonly string[] {
+  const rates = Object.entries(linkIn(snapshot, ends)?.messagesPerSecond ?? {})
   return TYPES.map(([, pattern]) => rates.filter(([kind]) => pattern.test(kind))).map((own) =>
     own.length === 0 ? '–' : String(Math.round(own.reduce((sum, [, rate]) => sum + rate, 0))),
   )
 }
 
 /** No link delivers a message twice, and gaps are found on the links that lose messages, and only there. */
-export function ledger(record: RunRecord, sight: Sight): Sheeted {
+export function ledger(record: RunRecord, snapshot: Sight): TabularResult {
   const gaps: Text[] = []
-  const lines = pairsOf(runningIn(sight)).map((ends): Line => {
-    const [name, counts, nodeIds] = [arrow(ends), ledgerOf(record.first, sight, ends), [ends.from, ends.to]]
+  const lines = pairsOf(runningIn(snapshot)).map((ends): Comparison => {
+    const [name, counts, nodeIds] = [arrow(ends), frameCountsOf(record.first, snapshot, ends), [ends.from, ends.to]]
     if (counts === null)
-      return { cells: [name, UNKNOWN], nodeIds, flaw: text(`${name} has no ledger`, `${name} 没有账目`) }
+      return { cells: [name, UNKNOWN], nodeIds, error: text(`${name} has no ledger`, `${name} 没有账目`) }
     const { sent, received, missing, doubled } = counts
-    const loses = sight.linkFaults.some(({ from, to, loss }) => from === ends.from && to === ends.to && loss > 0)
+    const loses = snapshot.linkFaults.some(({ from, to, loss }) => from === ends.from && to === ends.to && loss > 0)
     if (missing > 0)
       gaps.push(text(`${missing} of ${sent} missing on ${name}`, `${name} 的 ${sent} 条中缺少 ${missing} 条`))
-    const flaw =
+    const error =
       doubled > 0
         ? text(
             `${ends.to} received ${received} messages where ${ends.from} had sent ${sent}, so ${doubled} came twice`,
@@ -157,9 +160,13 @@ export function ledger(record: RunRecord, sight: Sight): Sheeted {
                 `${missing} messages are missing on ${name}, which has no fault`,
                 `${name} 没有故障，却缺少 ${missing} 条消息`,
               )
-    return { cells: [name, ...[sent, received, missing, doubled].map(String), ...ratesOf(sight, ends)], nodeIds, flaw }
+    return {
+      cells: [name, ...[sent, received, missing, doubled].map(String), ...ratesOf(snapshot, ends)],
+      nodeIds,
+      error,
+    }
   })
-  return verdictOn(
+  return resultOf(
     record,
     [
       LINK,

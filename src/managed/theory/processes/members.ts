@@ -1,12 +1,25 @@
-/** Judges the members of a real cluster: what it is made of, their lives, and their restarts. */
+/**
+ * Checks for theory scenarios on real processes: a cluster's composition, and its members' validation, life cycle and
+ * rolling restart. The supervisor is the part of the console that starts the processes and injects the faults.
+ */
 import { isUnknown, knownOr } from '#core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
-import { broken, history, kept, undecided } from '../checks/observed'
+import { fail, history, pass, undecided } from '../checks/observed'
 import { seconds, type Text } from '../text'
-import type { Ends } from './plan'
-import { answersIn, arrow, leaderIn, pairsOf, rttOf, runningIn, verdictOn, type Line, type Sheeted } from './reading'
-import type { Noted, RunRecord, Sight } from './record'
-import { stepInWords, text } from './words'
+import type { LinkEnds } from './plan'
+import {
+  responsesIn,
+  arrow,
+  leaderIn,
+  pairsOf,
+  rttOf,
+  runningIn,
+  resultOf,
+  type Comparison,
+  type TabularResult,
+} from './check-helpers'
+import type { RecordedEvent, RunRecord, Sight } from './record'
+import { describeStep, text } from './describe'
 
 interface Element {
   readonly set: string
@@ -19,20 +32,20 @@ const element = (set: string, name: string | Text, ...nodeIds: readonly string[]
   name: typeof name === 'string' ? text(name, name) : name,
   nodeIds,
 })
-const link = (ends: Ends): Element => element('C', arrow(ends), ends.from, ends.to)
+const link = (ends: LinkEnds): Element => element('C', arrow(ends), ends.from, ends.to)
 const down = (id: string): Element => element('F', text(`${id} is down`, `${id} 已停止工作`), id)
 const SERVICE = element('S', text('key-value store', '键值存储'))
 
-function slow({ from, to }: Ends): Element {
+function slow({ from, to }: LinkEnds): Element {
   const ids = [from, to].sort()
   return element('F', text(`${ids.join(' – ')} is slow`, `${ids.join(' – ')} 变慢`), ...ids)
 }
 
-function listedIn(sight: Sight, slowFromMs: number): readonly Element[] {
-  const { processes, protocol, hasLoad, linkFaults } = sight
+function supervisorElements(snapshot: Sight, slowFromMs: number): readonly Element[] {
+  const { processes, protocol, hasLoad, linkFaults } = snapshot
   return [
     ...processes.map(({ nodeId }) => element('N', nodeId, nodeId)),
-    ...pairsOf(runningIn(sight)).map(link),
+    ...pairsOf(runningIn(snapshot)).map(link),
     ...(hasLoad ? [SERVICE] : []),
     element('P', protocol),
     ...processes.flatMap(({ nodeId, state }) => (state === 'running' ? [] : [down(nodeId)])),
@@ -40,35 +53,36 @@ function listedIn(sight: Sight, slowFromMs: number): readonly Element[] {
   ]
 }
 
-/** From the members' answers alone. */
-function seenIn(sight: Sight, slowFromMs: number): readonly Element[] {
-  const answers = answersIn(sight)
-  const groups = answers.flatMap((each) => each.groups)
+/** The elements of the five sets according to the members' responses alone. */
+function observedElements(snapshot: Sight, slowFromMs: number): readonly Element[] {
+  const responses = responsesIn(snapshot)
+  const groups = responses.flatMap((each) => each.groups)
   const ids = [...new Set(groups.flatMap(({ members }) => knownOr(members, []).map(({ id }) => id)))]
-  const links = answers.flatMap(({ nodeId: from, links: own }) =>
+  const links = responses.flatMap(({ nodeId: from, links: own }) =>
     own.flatMap(({ peerId: to, connected }) => (connected === true ? [{ from, to }] : [])),
   )
   return [
     ...ids.map((id) => element('N', id, id)),
     ...links.map(link),
-    ...(answers.some(({ extras }) => Number(extras['clients']) > 0) ? [SERVICE] : []),
+    ...(responses.some(({ extras }) => Number(extras['clients']) > 0) ? [SERVICE] : []),
     ...PROTOCOL_NAMES.filter((name) =>
       groups.some(({ fence }) => !isUnknown(fence) && fence.kind === PROTOCOLS[name].epoch),
     ).map((name) => element('P', name)),
-    ...ids.filter((id) => !answers.some(({ nodeId }) => nodeId === id)).map(down),
-    ...links.filter((ends) => (rttOf(sight, ends) ?? 0) >= slowFromMs).map(slow),
+    ...ids.filter((id) => !responses.some(({ nodeId }) => nodeId === id)).map(down),
+    ...links.filter((ends) => (rttOf(snapshot, ends) ?? 0) >= slowFromMs).map(slow),
   ]
 }
 
-export function fiveSets(record: RunRecord, sight: Sight, slowFromMs: number): Sheeted {
-  const [listed, seen] = [listedIn(sight, slowFromMs), seenIn(sight, slowFromMs)]
+/** The supervisor and the members agree on the nodes (N), links (C), services (S), protocols (P) and faults (F). */
+export function fiveSets(record: RunRecord, snapshot: Sight, slowFromMs: number): TabularResult {
+  const [listed, seen] = [supervisorElements(snapshot, slowFromMs), observedElements(snapshot, slowFromMs)]
   const all = [...new Map([...listed, ...seen].map((each) => [each.name.en, each])).values()]
   // Faults come first: they explain the other differences.
   const lines = [...'FNCSP']
     .flatMap((letter) => all.filter(({ set }) => set === letter))
-    .map(({ set, name: { en, zh }, nodeIds }): Line => {
+    .map(({ set, name: { en, zh }, nodeIds }): Comparison => {
       const [isListed, isSeen] = [listed, seen].map((among) => among.some(({ name }) => name.en === en))
-      const flaw =
+      const error =
         isListed === isSeen
           ? null
           : isSeen
@@ -80,12 +94,12 @@ export function fiveSets(record: RunRecord, sight: Sight, slowFromMs: number): S
                 `the supervisor lists “${en}” in ${set}, and no member shows it`,
                 `监管者的清单在 ${set} 中列有“${zh}”，却没有节点能证实`,
               )
-      return { cells: [set, { en, zh }, isListed ? '✓' : '–', isSeen ? '✓' : '–'], nodeIds, flaw }
+      return { cells: [set, { en, zh }, isListed ? '✓' : '–', isSeen ? '✓' : '–'], nodeIds, error }
     })
   const sizes = [...'NCSPF']
     .map((letter) => `|${letter}| = ${all.filter(({ set }) => set === letter).length}`)
     .join(', ')
-  return verdictOn(
+  return resultOf(
     record,
     [
       text('Set', '集合'),
@@ -101,30 +115,30 @@ export function fiveSets(record: RunRecord, sight: Sight, slowFromMs: number): S
   )
 }
 
-/** The field that a refusal has to name. */
+/** The field that the validation error must name. */
 const FIELDS = { id: 'nodeId', address: 'host.name', port: 'port' } as const
 
-export function validated(record: RunRecord): Sheeted {
-  const lines = record.deeds.flatMap(({ step, atMs, refusal }): Line[] => {
+export function rejectsInvalidMembers(record: RunRecord): TabularResult {
+  const lines = record.deeds.flatMap(({ step, atMs, refusal }): Comparison[] => {
     if (step.do !== 'offer') return []
-    const [field, asked] = [FIELDS[step.flaw], stepInWords(step)]
+    const [field, request] = [FIELDS[step.flaw], describeStep(step)]
     const isRefused = refusal?.code === 'invalid-input' && refusal.message.includes(field)
     return [
       {
         cells: [
-          asked,
+          request,
           isRefused ? text(`refused: ${field}`, `已拒绝：${field}`) : (refusal?.code ?? text('accepted', '被接受')),
         ],
         nodeIds: [],
         atMs,
-        flaw: isRefused
+        error: isRefused
           ? null
           : text(`a bad member was not refused for its ${field}`, `一个无效节点没有因为 ${field} 而被拒绝`),
       },
     ]
   })
   if (lines.length === 0) return undecided('no bad member was offered', '没有提交任何无效节点')
-  return verdictOn(
+  return resultOf(
     record,
     [text('Request', '请求'), text('Answer', '答复')],
     lines,
@@ -133,8 +147,8 @@ export function validated(record: RunRecord): Sheeted {
 }
 
 const FAILED = text('failed', '故障')
-/** The supervisor's states: the name in the theory, what may follow, and the events that are a cause. */
-const LIFE: Readonly<
+/** For each process state: its name in the theory, its legal successors, and the events that can cause it. */
+const LIFE_CYCLE: Readonly<
   Record<string, { readonly name: Text; readonly next: readonly string[]; readonly causes: readonly string[] }>
 > = {
   stopped: { name: text('inactive', '非活跃'), next: ['starting'], causes: ['event.node-stop'] },
@@ -161,27 +175,24 @@ const CAUSES: Readonly<Record<string, Text>> = {
   'event.node-up': text('it answers again', '恢复应答'),
 }
 
-/**
- * The member that joined changes its state only in allowed ways, and each state has a recorded event of its own as its
- * cause.
- */
-export function life(record: RunRecord): Sheeted {
+/** The added member makes only legal state transitions, and each has its own recorded event as a cause. */
+export function lifeCycle(record: RunRecord): TabularResult {
   const id = record.deeds.find(({ step }) => step.do === 'add')?.nodeId ?? null
   const listed = record.lists.flatMap(({ atMs, processes }) =>
     processes.flatMap(({ nodeId, state }) => (nodeId === id ? [{ atMs, state }] : [])),
   )
-  // Before its first start it is only a name in the list.
+  // It is listed as stopped before its first start, which is not a transition.
   const states = listed.filter(({ state }, i) => state !== (listed[i - 1]?.state ?? 'stopped'))
   if (id === null || states.length === 0) return undecided('no member joined', '没有节点加入')
-  const unused = new Set<Noted>(record.events.filter(({ nodeId }) => nodeId === id))
-  const lines = states.map(({ atMs, state }, i): Line => {
+  const unused = new Set<RecordedEvent>(record.events.filter(({ nodeId }) => nodeId === id))
+  const lines = states.map(({ atMs, state }, i): Comparison => {
     const [before, { name = text(state, state), causes = [] } = {}] = [
-      LIFE[states[i - 1]?.state ?? 'stopped'],
-      LIFE[state],
+      LIFE_CYCLE[states[i - 1]?.state ?? 'stopped'],
+      LIFE_CYCLE[state],
     ]
     const cause = [...unused].find(({ key }) => causes.includes(key))
     if (cause) unused.delete(cause)
-    const flaw =
+    const error =
       before?.next.includes(state) !== true
         ? text(
             `${id} went from ${before?.name.en ?? '?'} to ${name.en}, which is not allowed`,
@@ -197,10 +208,10 @@ export function life(record: RunRecord): Sheeted {
       cells: [seconds(atMs - record.first.moment.atMs), id, name, CAUSES[cause?.key ?? ''] ?? '–'],
       nodeIds: [id],
       atMs,
-      flaw,
+      error,
     }
   })
-  return verdictOn(
+  return resultOf(
     record,
     [text('Time', '时间'), text('Member', '节点'), text('State', '状态'), text('Cause', '原因')],
     lines,
@@ -211,23 +222,23 @@ export function life(record: RunRecord): Sheeted {
   )
 }
 
-export function noFailedWrite({ operations }: RunRecord): Sheeted {
+export function noFailedWrite({ operations }: RunRecord): TabularResult {
   const writes = operations.filter(({ f }) => f === 'write')
   const failed = writes.filter(({ outcome }) => outcome !== 'ok')
   const [first] = failed
   if (first)
-    return broken(
+    return fail(
       `writes stopped, and ${String(first.process)} gave up`,
       `写入停止，${String(first.process)} 只好放弃`,
       history(failed.slice(0, 3), first),
     )
   return writes.length === 0
     ? undecided('nobody wrote', '没有任何写入')
-    : kept(`all ${writes.length} writes were acknowledged`, `${writes.length} 次写入全部得到确认`)
+    : pass(`all ${writes.length} writes were acknowledged`, `${writes.length} 次写入全部得到确认`)
 }
 
 /** Every member is restarted, and a majority runs at all times. */
-export function quorumKept(record: RunRecord): Sheeted {
+export function quorumMaintained(record: RunRecord): TabularResult {
   const { first, lists } = record
   const needed = Math.floor(first.processes.length / 2) + 1
   const leader = leaderIn(first)
@@ -243,9 +254,9 @@ export function quorumKept(record: RunRecord): Sheeted {
       }
     })
     .sort((one, other) => one.fromMs - other.fromMs)
-  const lines = restarts.map(({ id, fromMs, backMs, fewest }): Line => {
+  const lines = restarts.map(({ id, fromMs, backMs, fewest }): Comparison => {
     if (backMs === undefined)
-      return { cells: [id, '–', '–', '–'], nodeIds: [id], flaw: text(`${id} was not restarted`, `${id} 没有被重启`) }
+      return { cells: [id, '–', '–', '–'], nodeIds: [id], error: text(`${id} was not restarted`, `${id} 没有被重启`) }
     return {
       cells: [
         id === leader ? text(`${id} (led at first)`, `${id}（起初的领导者）`) : id,
@@ -255,7 +266,7 @@ export function quorumKept(record: RunRecord): Sheeted {
       ],
       nodeIds: [id],
       atMs: fromMs,
-      flaw:
+      error:
         fewest >= needed
           ? null
           : text(
@@ -265,7 +276,7 @@ export function quorumKept(record: RunRecord): Sheeted {
     }
   })
   const order = restarts.map(({ id }) => id)
-  return verdictOn(
+  return resultOf(
     record,
     [
       text('Member', '节点'),

@@ -1,9 +1,9 @@
-/** Which scenarios run on real processes, and with which steps. It does not import the simulator. */
+/** Which theory scenarios can run on real processes, and with which steps. It does not import the simulator. */
 import type { Half, Scenario, Settings } from '../scenario'
-import { settingsOf, tuned } from '../settings'
+import { settingsOf, applySettings } from '../settings'
 import type { Text } from '../text'
 import type { Procedure } from './plan'
-import { stagesOf } from './words'
+import { stagesOf } from './describe'
 
 export const needsProcesses = ({ runs }: Scenario): boolean => runs.kind === 'processes'
 
@@ -12,12 +12,12 @@ export function procedureOf({ runs, real }: Scenario, settings: Settings): Proce
   const data = runs.kind === 'processes' ? runs : real
   if (data === undefined || Object.entries(data.needs ?? {}).some(([id, value]) => settings[id] !== value)) return null
   return {
-    sides: tuned<Procedure['sides']>(data.sides, settings),
-    checks: tuned<Procedure['checks']>(data.checks, settings),
+    sides: applySettings<Procedure['sides']>(data.sides, settings),
+    checks: applySettings<Procedure['checks']>(data.checks, settings),
   }
 }
 
-/** A search is for the simulator alone. */
+/** A counterexample search runs only on the simulator. */
 export const canRunOnProcesses = (
   scenario: Scenario,
   settings = settingsOf(scenario, 'holds'),

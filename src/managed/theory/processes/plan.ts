@@ -1,93 +1,93 @@
-/** What a scenario does on real processes: steps from a small vocabulary, and the checks that judge the record. */
+/** The script of a theory scenario on real processes: the steps to execute, and the checks to apply to their record. */
 import type { Level, ProtocolName } from '../../core/machine'
 import type { ProtocolOptions } from '../../core/protocols'
 import type { Text } from '../text'
 
 /** The id of a member, or `new`: the one that joined last. */
-export type Who = string
+export type MemberRef = string
 
-export interface Ends {
+export interface LinkEnds {
   readonly from: string
   readonly to: string
 }
 
-/** A state that the console shows. */
+/** A condition on the console's view of the cluster, which a `look` step waits for. */
 export type Awaited =
-  /** Every member answers and votes, and every link is up. */
+  /** Every member responds and votes, and every link is up. */
   | { readonly is: 'whole' }
-  /** This member is silent, the links to it are down, and all others answer and are linked. */
-  | { readonly is: 'silent'; readonly node: Who }
-  /** A member leads, and has clients. */
+  /** This member is unreachable and its links are down, while all others respond and are connected. */
+  | { readonly is: 'silent'; readonly node: MemberRef }
+  /** `led`: there is a leader. `served`: some member has clients. */
   | { readonly is: 'led' | 'served' }
-  /** The rates of messages, which lag by a moment, show that the leader sends entries to all others. */
+  /** The message rates, which lag slightly, show that the leader sends entries to all followers. */
   | { readonly is: 'replicating' }
   /** The leader commits writes that this member lacks, or may lack. */
-  | { readonly is: 'lagging'; readonly node: Who }
+  | { readonly is: 'lagging'; readonly node: MemberRef }
   /** All members hold the same data. */
   | { readonly is: 'level' }
-  | (Ends & { readonly is: 'slow'; readonly atLeastMs: number })
-  /** The measurements of the links agree with the faults that were set. */
+  | (LinkEnds & { readonly is: 'slow'; readonly atLeastMs: number })
+  /** The links' measurements match the injected faults. */
   | { readonly is: 'measured' }
-  | (Ends & { readonly is: 'counted'; readonly what: 'missing' | 'doubled' })
+  | (LinkEnds & { readonly is: 'counted'; readonly what: 'missing' | 'doubled' })
   | { readonly is: 'issue'; readonly key: string }
-  /** These are all issues, and the alerts have followed. */
+  /** Exactly these issues exist, and the alerts match them. */
   | { readonly is: 'only'; readonly keys: readonly string[] }
 
 export interface Ask {
   readonly do: 'ask'
   readonly client: string
-  /** A write gets a number that no other write has. */
+  /** Each write uses a unique number as its value. */
   readonly f: 'write' | 'read'
   readonly keys: readonly string[]
-  /** Absent: the client looks for the leader. */
+  /** The member to contact. By default the client finds the leader. */
   readonly at?: string
-  /** Absent: the strongest that the cluster gives. */
+  /** Default: the strongest level that the cluster supports. */
   readonly level?: Level
   readonly hasSession?: boolean
-  /** No answer may be possible, so the client soon gives up. */
+  /** The cluster may be unable to respond, so the client uses a short timeout. */
   readonly mayFail?: boolean
   /** The read is repeated until the key holds something. */
   readonly untilFound?: true
 }
 
-/** Changes one thing in the record before it is judged. */
-export interface Alter {
+/** Falsifies one part of the record before it is checked, to show that the check notices. */
+export interface AlterStep {
   readonly do: 'alter'
   readonly text: Text
-  /** Names of fields. An object chooses the items of a list that have these fields. */
+  /** A string selects a field. An object selects the list items that match its fields. */
   readonly path: readonly (string | Readonly<Record<string, string>>)[]
-  /** Absent: the items are removed. */
+  /** The new value. Without it, the selected items are removed. */
   readonly value?: number
 }
 
 export type ProcessStep =
   /**
-   * Waits until all states hold at once and each member has answered `rounds` times. Then it keeps what the console
-   * shows, under `name`.
+   * Waits until all conditions hold at once and each member has responded to `rounds` polls. Then records the console's
+   * view as the checkpoint `name`.
    */
   | { readonly do: 'look'; readonly name?: string; readonly until: readonly Awaited[]; readonly rounds?: number }
-  /** `freeze` is SIGSTOP, sent past the console. */
-  | { readonly do: 'kill' | 'stop' | 'start' | 'freeze' | 'lead' | 'remove'; readonly node: Who }
+  /** `freeze` sends SIGSTOP without the console's knowledge. `lead` transfers leadership to the member. */
+  | { readonly do: 'kill' | 'stop' | 'start' | 'freeze' | 'lead' | 'remove'; readonly node: MemberRef }
   /**
-   * `write-on`: one client writes until the last step has ended. `raise-option`: a new value of an option that needs a
+   * `write-on`: one client writes until the last step has ended. `raise-option`: changes an option that needs a
    * restart.
    */
   | { readonly do: 'add' | 'heal' | 'load' | 'write-on' | 'raise-option' | 'stop-all' | 'start-all' }
-  /** A fault in one direction. A cut is in both, unless `isOneWay`. */
-  | (Ends & { readonly do: 'slow'; readonly latencyMs: number })
-  | (Ends & { readonly do: 'lose' | 'double'; readonly share: number })
-  | (Ends & { readonly do: 'cut'; readonly isOneWay?: true })
+  /** Link faults act in one direction; `double` duplicates messages. A cut acts in both, unless `isOneWay`. */
+  | (LinkEnds & { readonly do: 'slow'; readonly latencyMs: number })
+  | (LinkEnds & { readonly do: 'lose' | 'double'; readonly share: number })
+  | (LinkEnds & { readonly do: 'cut'; readonly isOneWay?: true })
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
-  /** Asks for a member with an empty id, an empty address or port 0. */
+  /** Tries to add an invalid member, with an empty id, an empty address or port 0. */
   | { readonly do: 'offer'; readonly flaw: 'id' | 'address' | 'port' }
-  /** Alerts of these rules end as soon as their cause does. */
+  /** Configures these alert rules. Their alerts resolve as soon as the cause ends. */
   | { readonly do: 'rules'; readonly codes: readonly string[]; readonly isOff?: true; readonly limit?: number }
-  /** A client looks up the names of the cluster. `isPinned`: it keeps the first answer that it got. */
+  /** A client resolves the cluster's service names. With `isPinned`, it reuses its first result. */
   | { readonly do: 'resolve'; readonly isPinned?: boolean }
   | Ask
-  | Alter
+  | AlterStep
 
-/** `look` is the name of a look. */
+/** `look` and `untilLook` name checkpoints, which `look` steps record. */
 export type ProcessCheck =
   | { readonly name: 'five-sets'; readonly look: string; readonly slowFromMs: number }
   | { readonly name: 'measured-as-set' | 'unknown-not-zero' | 'ledger' | 'recomputed'; readonly look: string }
@@ -112,12 +112,12 @@ export interface ProcessSide {
 }
 
 export interface Procedure {
-  /** They run one after the other. */
+  /** The clusters to compare. They run one after the other. */
   readonly sides: readonly ProcessSide[]
   readonly checks: readonly ProcessCheck[]
 }
 
-/** The cluster that the console's own claims are tried on. */
+/** The cluster of the scenarios that test the console's own observations. */
 export const RAFT_OF_THREE = {
   title: { en: 'Raft, three processes', zh: 'Raft，三个进程' },
   cluster: { protocol: 'raft', nodes: 3 },

@@ -1,50 +1,51 @@
-/** What a run on real processes leaves for the checkers. Times are on the console's clock. */
+/** The record of a theory scenario's run on real processes, which its checks read. Times are on the console's clock. */
 import type { Failure } from '#core/base'
 import type { Operation } from '../../core/checker'
 import type { ClusterMoment } from '#core/observation'
 import type { ClusterDerivation, Thresholds } from '#core/observe'
 import type { Text } from '../text'
-import type { Alter, Awaited, ClusterShape, Ends, ProcessStep } from './plan'
+import type { AlterStep, Awaited, ClusterShape, LinkEnds, ProcessStep } from './plan'
 
-/** A process in the supervisor's list. */
-export interface Supervised {
+/** A process as listed by the supervisor, the part of the console that starts members and injects faults. */
+export interface SupervisedProcess {
   readonly nodeId: string
   readonly state: string
   readonly reason?: string
 }
 
-export interface LinkFaultSet extends Ends {
+export interface InjectedLinkFault extends LinkEnds {
   readonly latencyMs: number
   readonly loss: number
 }
 
-/** What the console shows at one time. */
+/** The console's view of the cluster at one time. */
 export interface Sight {
   readonly moment: ClusterMoment
   readonly derivation: ClusterDerivation
   readonly thresholds: Thresholds
-  /** These four are the supervisor's word. */
-  readonly processes: readonly Supervised[]
-  readonly linkFaults: readonly LinkFaultSet[]
+  /** These four fields come from the supervisor, not from polling the members. */
+  readonly processes: readonly SupervisedProcess[]
+  readonly linkFaults: readonly InjectedLinkFault[]
   readonly protocol: string
   readonly hasLoad: boolean
   /** The keys of the issues that have an open alert. */
   readonly alerts: readonly string[]
 }
 
+/** The snapshot that a `look` step recorded after waiting for the conditions `until`. */
 export interface Look extends Sight {
   readonly name: string
   readonly until: readonly Awaited[]
   /**
-   * How long the first of the states took to appear, counted in rounds of answers, so that a stall adds nothing. Null:
-   * it did not appear.
+   * How long the first condition took to hold, counted in polling rounds so that a stall adds nothing. Null if it never
+   * held.
    */
   readonly afterMs: number | null
 }
 
 export interface Deed {
   readonly step: ProcessStep
-  /** The member that it was about. */
+  /** The member that the step acted on. */
   readonly nodeId: string | null
   readonly atMs: number
   /** The id of the last event before it began. */
@@ -52,12 +53,12 @@ export interface Deed {
   readonly refusal: Failure | null
 }
 
-export interface Noted {
+export interface RecordedEvent {
   readonly id: number
   readonly atMs: number
   readonly nodeId: string | null
   readonly kind: string
-  /** Of its sentence. */
+  /** The i18n key of its message. */
   readonly key: string
 }
 
@@ -71,22 +72,24 @@ export interface Lookup {
 }
 
 export interface RealOperation extends Operation {
-  /** The member that answered, or else the one that was asked. Its times count from the start of the run, in ms. */
+  /**
+   * The member that responded, or else the one contacted. The operation's times are in ms since the start of the run.
+   */
   readonly node: string
 }
 
 export interface RunRecord {
   readonly cluster: ClusterShape
-  /** The whole cluster, before the first step. */
+  /** The healthy cluster, before the first step. */
   readonly first: Sight
   readonly last: Sight
   readonly looks: readonly Look[]
   readonly deeds: readonly Deed[]
   readonly lookups?: readonly Lookup[]
   /** Oldest first. */
-  readonly events: readonly Noted[]
+  readonly events: readonly RecordedEvent[]
   /** The supervisor's list, after each of its changes. */
-  readonly lists: readonly { readonly atMs: number; readonly processes: readonly Supervised[] }[]
+  readonly lists: readonly { readonly atMs: number; readonly processes: readonly SupervisedProcess[] }[]
   readonly operations: readonly RealOperation[]
 }
 
@@ -103,24 +106,24 @@ export interface Table {
   readonly rows: readonly Row[]
 }
 
-/** What the page draws of a side. */
+/** What the window displays for one of a scenario's clusters. */
 export interface RealSide {
-  /** The last look, or else the end of the run. */
+  /** From the last named checkpoint, or else the end of the run. */
   readonly moment: ClusterMoment
   readonly operations: readonly RealOperation[]
   readonly sheet: readonly Table[]
 }
 
-function changed(data: unknown, [next, ...rest]: Alter['path'], value: Alter['value']): unknown {
+function replaceAt(data: unknown, [next, ...rest]: AlterStep['path'], value: AlterStep['value']): unknown {
   if (next === undefined) return value
   const fields = data as Readonly<Record<string, unknown>>
-  if (typeof next === 'string') return { ...fields, [next]: changed(fields[next], rest, value) }
+  if (typeof next === 'string') return { ...fields, [next]: replaceAt(fields[next], rest, value) }
   const isChosen = (item: Readonly<Record<string, unknown>>): boolean =>
     Object.entries(next).every(([name, wanted]) => item[name] === wanted)
   return (data as readonly (typeof fields)[]).flatMap((item) =>
-    isChosen(item) ? (changed(item, rest, value) ?? []) : [item],
+    isChosen(item) ? (replaceAt(item, rest, value) ?? []) : [item],
   )
 }
 
-export const altered = (record: RunRecord, { path, value }: Pick<Alter, 'path' | 'value'>): RunRecord =>
-  changed(record, path, value) as RunRecord
+export const altered = (record: RunRecord, { path, value }: Pick<AlterStep, 'path' | 'value'>): RunRecord =>
+  replaceAt(record, path, value) as RunRecord

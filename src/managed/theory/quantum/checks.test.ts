@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { judgeQuantum } from './checks'
+import { checkQuantum } from './checks'
 import { experiment, type QuantumRecord, type QuantumSetup } from './experiments'
 import { keyFigures } from './figures'
 
-const CALM: QuantumSetup = {
+const IDEAL: QuantumSetup = {
   photons: 2_000,
   interceptedShare: 0,
   elections: 1_000,
@@ -11,9 +11,9 @@ const CALM: QuantumSetup = {
   qubits: 2_000,
   noiseShare: 0,
 }
-const RIGHT = experiment(CALM, 1)
-const against = (record: QuantumRecord): string[] =>
-  judgeQuantum(record)
+const CORRECT = experiment(IDEAL, 1)
+const notPassed = (record: QuantumRecord): string[] =>
+  checkQuantum(record)
     .filter(({ outcome }) => outcome !== 'kept')
     .map(({ check, outcome }) => `${check} ${outcome}`)
 
@@ -21,30 +21,30 @@ it.each<readonly [string, Partial<QuantumRecord>]>([
   [
     'shares-key',
     {
-      photons: RIGHT.photons.map((photon, at) =>
+      photons: CORRECT.photons.map((photon, at) =>
         at % 5 === 0 ? { ...photon, bob: { ...photon.bob, bit: photon.bob.bit === 0 ? 1 : 0 } } : photon,
       ),
     },
   ],
-  ['elects-one', { elections: RIGHT.elections.with(500, []) }],
-  ['elects-one', { elections: RIGHT.elections.with(500, [0, 2]) }],
-  ['elects-one', { elections: RIGHT.elections.map((leaders, at) => (at % 4 === 0 ? [0] : leaders)) }],
+  ['elects-one', { elections: CORRECT.elections.with(500, []) }],
+  ['elects-one', { elections: CORRECT.elections.with(500, [0, 2]) }],
+  ['elects-one', { elections: CORRECT.elections.map((leaders, at) => (at % 4 === 0 ? [0] : leaders)) }],
   ['beats-copying', { relay: { qubits: 300, teleported: 200, copied: 200 } }],
-])('%s says no to a wrong result', (check, wrong) => {
-  expect([against(RIGHT), against({ ...RIGHT, ...wrong })]).toEqual([[], [`${check} broken`]])
+])('%s fails on a wrong result', (check, wrong) => {
+  expect([notPassed(CORRECT), notPassed({ ...CORRECT, ...wrong })]).toEqual([[], [`${check} broken`]])
 })
 
-it('no checker says yes if nothing was measured', () => {
-  expect(against(experiment({ ...CALM, photons: 0, elections: 0, qubits: 0 }, 1))).toHaveLength(3)
+it('no check passes if nothing was measured', () => {
+  expect(notPassed(experiment({ ...IDEAL, photons: 0, elections: 0, qubits: 0 }, 1))).toHaveLength(3)
 })
 
-it('the draws come near the figures of the papers', () => {
+it('the samples approach the published values', () => {
   const record = experiment(
-    { ...CALM, photons: 20_000, interceptedShare: 1, state: 'separate', qubits: 10_000, noiseShare: 1 },
+    { ...IDEAL, photons: 20_000, interceptedShare: 1, state: 'separate', qubits: 10_000, noiseShare: 1 },
     1,
   )
   expect(keyFigures(record.photons).errorRate).toBeCloseTo(0.25, 1)
   expect(record.relay.teleported / 10_000).toBeCloseTo(0.5, 1)
   expect(record.relay.copied / 10_000).toBeCloseTo(2 / 3, 1)
-  expect(against(record)).toEqual(['shares-key broken', 'elects-one broken', 'beats-copying broken'])
+  expect(notPassed(record)).toEqual(['shares-key broken', 'elects-one broken', 'beats-copying broken'])
 })

@@ -1,10 +1,13 @@
-/** Draws the measurements of the three experiments. */
+/**
+ * Samples three quantum experiments from the probabilities in tables.ts: BB84 key distribution, leader election with a
+ * W state, and teleportation over a noisy relay.
+ */
 import { present, seededRandom, type Random } from '#core/base'
 import { AXES, ELECTIONS, ERRORS, MEMBERS, SAME_BIT, TELEPORTED, type Axis } from './tables'
 
 export interface QuantumSetup {
   readonly photons: number
-  /** The share of the photons that Eve measures and sends on, from 0 to 1. */
+  /** The fraction of photons that Eve intercepts and resends, from 0 to 1. */
   readonly interceptedShare: number
   readonly elections: number
   readonly state: keyof typeof ELECTIONS
@@ -22,13 +25,13 @@ export interface Photon {
   readonly alice: Polarised
   readonly eve: Polarised | null
   readonly bob: Polarised
-  /** `dropped`: the bases differ. `compared`: Alice and Bob tell each other the bit, to count errors. */
+  /** `dropped`: the bases differ. `compared`: Alice and Bob disclose the bit, to estimate the error rate. */
   readonly use: 'dropped' | 'compared' | 'key'
 }
 
 export interface QuantumRecord {
   readonly photons: readonly Photon[]
-  /** Of each election: the members that measured 1. */
+  /** For each election, the members that measured 1. */
   readonly elections: readonly (readonly number[])[]
   /**
    * Of `qubits`, how many passed Bob's test for the prepared state: after teleportation, and after Alice measured them
@@ -75,7 +78,7 @@ function sendQubits(random: Random, { qubits, noiseShare }: QuantumSetup): Quant
   return { qubits, teleported, copied }
 }
 
-/** Each experiment draws from a stream of its own, so a setting of one leaves the others as they are. */
+/** Each experiment has its own random stream, so changing one does not affect the others. */
 export function experiment(setup: QuantumSetup, seed: number): QuantumRecord {
   const seeds = seededRandom(seed)
   const stream = (): Random => seededRandom(seeds.integer(0, 2 ** 32))

@@ -1,4 +1,4 @@
-/** What is counted in the measurements, for the checkers and for the picture. */
+/** Statistics of the quantum experiments, for their checks and their chart. */
 import type { Photon, QuantumRecord } from './experiments'
 import { MEMBERS } from './tables'
 

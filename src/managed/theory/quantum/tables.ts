@@ -1,4 +1,4 @@
-/** The probabilities of all circuits that the experiments use. */
+/** The outcome probabilities of the quantum experiments' circuits. tables.test.ts derives them from state vectors. */
 
 /** A qubit is prepared or measured along an axis. Photons use z (0° and 90°) and x (45° and 135°). */
 export const AXES = ['z', 'x', 'y'] as const
@@ -22,7 +22,7 @@ export const ELECTIONS = {
   separate: [81, 27, 27, 9, 27, 9, 9, 3, 27, 9, 9, 3, 9, 3, 3, 1].map((share) => share / 256),
 } as const
 
-/** A qubit that noise has replaced by a random one has met one of these four Pauli operations, each equally likely. */
+/** Depolarising noise applies one of these four Pauli operations, each equally likely. */
 export const ERRORS = ['none', ...AXES] as const
 /** By the error at the relay and the axis of the qubit: the chance that the teleported qubit gives the prepared bit. */
 export const TELEPORTED: Readonly<Record<(typeof ERRORS)[number], Readonly<Record<Axis, number>>>> = {

@@ -1,3 +1,4 @@
+/** Theory scenario: an adaptive failure detector stays accurate on a noisy link, where a fixed timeout does not. */
 import type { Scenario } from '../scenario'
 
 export default {

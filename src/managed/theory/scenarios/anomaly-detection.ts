@@ -1,3 +1,4 @@
+/** Theory scenario: comparing replicas' metrics finds a faulty member, as long as the majority is healthy. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario (FLP): with unbounded delays Raft stays safe, but makes progress only once delays are bounded. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: four PBFT replicas agree despite one Byzantine member, but not despite two. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,8 +1,9 @@
+/** Theory scenario (CAP): in a partition, Raft gives up availability, and a multi-primary register consistency. */
 import type { Story } from '../../sim'
 import type { ProcessStep } from '../processes/plan'
 import type { Scenario, Tunable } from '../scenario'
 
-const STORY = {
+const SCRIPT = {
   nodes: 5,
   durationMs: 12_000,
   patienceMs: 600,
@@ -177,8 +178,8 @@ export default {
     claim: 'never-all',
     checks: [{ name: 'linearizable', mayBeSilent: true }, { name: 'available' }, { name: 'partitioned' }],
     sides: [
-      { title: RAFT, story: { ...STORY, protocol: 'raft' } },
-      { title: GOSSIP, story: { ...STORY, protocol: 'multi-primary' } },
+      { title: RAFT, story: { ...SCRIPT, protocol: 'raft' } },
+      { title: GOSSIP, story: { ...SCRIPT, protocol: 'multi-primary' } },
     ],
   },
   real: {

@@ -1,3 +1,4 @@
+/** Theory scenario: a causal read never shows an effect without its cause, but an eventual read can. */
 import type { Scenario } from '../scenario'
 
 export default {

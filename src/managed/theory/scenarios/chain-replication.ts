@@ -1,3 +1,4 @@
+/** Theory scenario: chain replication is linearizable with reads at the tail, but not with reads in the middle. */
 import type { Scenario } from '../scenario'
 
 export default {

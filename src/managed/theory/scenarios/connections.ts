@@ -1,3 +1,6 @@
+/**
+ * Theory scenario on real processes: members measure injected delay and loss, and report no latency for a dead link.
+ */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

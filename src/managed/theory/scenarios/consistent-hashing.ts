@@ -1,3 +1,4 @@
+/** Theory scenario: consistent hashing balances load and moves few keys, unless all keys share one hash tag. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: Raft loses no acknowledged write in crashes, unless a disk acknowledges flushes falsely. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: store and forward preserves an edge site's history, as long as the buffer outlasts the outage. */
 import type { Scenario } from '../scenario'
 
 export default {

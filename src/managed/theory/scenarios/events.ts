@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: each change to a cluster produces exactly one event, in causal order. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

@@ -1,3 +1,4 @@
+/** Theory scenario: multi-primary replicas converge after writes stop, provided that every partition heals. */
 import type { Scenario } from '../scenario'
 
 export default {

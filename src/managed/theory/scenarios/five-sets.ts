@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: a system consists of nodes, links, services, protocols and faults. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: each of four faults raises exactly its own alert, unless its rule is disabled. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

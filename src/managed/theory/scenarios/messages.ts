@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: sequence numbers reveal lost and duplicated messages on each link. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

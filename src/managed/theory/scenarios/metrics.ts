@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: six cluster metrics can be recomputed from the members' raw responses. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

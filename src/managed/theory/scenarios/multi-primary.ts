@@ -1,3 +1,4 @@
+/** Theory scenario: siblings preserve concurrent writes, whereas last-writer-wins loses acknowledged ones. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: Raft stays linearizable under partitions, loss and delay, and quorums with R = W = 1 do not. */
 import type { Scenario } from '../scenario'
 
 export default {

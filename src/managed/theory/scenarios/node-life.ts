@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: members are validated, and each state transition is legal and has a cause. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

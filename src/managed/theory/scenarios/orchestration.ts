@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: a rolling restart fails no write, whereas restarting all members at once does. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

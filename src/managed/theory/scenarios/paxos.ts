@@ -1,3 +1,4 @@
+/** Theory scenario: Paxos chooses one value for each slot, unless an acceptor loses its durable state. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: PBFT's phases and view change give consistent replies with f Byzantine replicas, but not f + 1. */
 import type { Scenario } from '../scenario'
 
 export default {

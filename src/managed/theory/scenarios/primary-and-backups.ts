@@ -1,3 +1,4 @@
+/** Theory scenario: synchronous backups survive the primary's loss, whereas asynchronous ones lose their lag. */
 import type { Scenario } from '../scenario'
 
 export default {

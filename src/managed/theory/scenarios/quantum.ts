@@ -1,3 +1,4 @@
+/** Theory scenario: quantum key distribution (BB84), leader election, teleportation and post-quantum TLS. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: with R + W > N reads see every completed write, and with write-back they are linearizable. */
 import type { Scenario } from '../scenario'
 
 export default {

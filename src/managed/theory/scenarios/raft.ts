@@ -1,3 +1,4 @@
+/** Theory scenario: Raft's elections and logs are safe with any clocks, but its leases need bounded clock drift. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: a session token lets a client read its own writes at any replica. */
 import type { Scenario } from '../scenario'
 
 export default {

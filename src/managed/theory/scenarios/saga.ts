@@ -1,3 +1,4 @@
+/** Theory scenario: a saga completes or is compensated in reverse order, but is not isolated from readers. */
 import type { Scenario } from '../scenario'
 
 const READ = { kind: 'transact', body: { read: ['orders', 'payments', 'parcels'] } } as const

@@ -1,3 +1,4 @@
+/** Theory scenario: a function scales from zero and back, and handles every event if interrupted runs are retried. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario on real processes: names with health checks follow a failover, and cached addresses do not. */
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 

@@ -1,3 +1,4 @@
+/** Theory scenario: a mesh proxy authenticates and authorises callers, splits traffic and renews certificates. */
 import type { Scenario } from '../scenario'
 
 export default {

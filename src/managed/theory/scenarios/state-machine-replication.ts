@@ -1,7 +1,8 @@
+/** Theory scenario: under Raft, Paxos and PBFT, equal logs give equal states, unless a member's memory is corrupted. */
 import type { Story } from '../../sim'
 import type { Scenario, Tunable } from '../scenario'
 
-const STORY = {
+const SCRIPT = {
   durationMs: 6_000,
   patienceMs: 3_000,
   faults: [
@@ -76,9 +77,9 @@ export default {
     kind: 'simulation',
     checks: [{ name: 'same-state' }, { name: 'exactly-once' }],
     sides: [
-      { title: { en: 'Raft', zh: 'Raft' }, story: { ...STORY, protocol: 'raft', nodes: 3 } },
-      { title: { en: 'Multi-Paxos', zh: 'Multi-Paxos' }, story: { ...STORY, protocol: 'paxos', nodes: 3 } },
-      { title: { en: 'PBFT', zh: 'PBFT' }, story: { ...STORY, protocol: 'pbft', nodes: 4 } },
+      { title: { en: 'Raft', zh: 'Raft' }, story: { ...SCRIPT, protocol: 'raft', nodes: 3 } },
+      { title: { en: 'Multi-Paxos', zh: 'Multi-Paxos' }, story: { ...SCRIPT, protocol: 'paxos', nodes: 3 } },
+      { title: { en: 'PBFT', zh: 'PBFT' }, story: { ...SCRIPT, protocol: 'pbft', nodes: 4 } },
     ],
   },
   holds: {

@@ -1,3 +1,4 @@
+/** Theory scenario: strong reads are linearizable at every Raft member, whereas eventual reads can be stale. */
 import type { Scenario } from '../scenario'
 
 export default {

@@ -1,3 +1,4 @@
+/** Theory scenario: a timeout is a perfect failure detector only if message delays are bounded. */
 import type { Scenario } from '../scenario'
 
 export default {

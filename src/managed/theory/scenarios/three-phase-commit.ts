@@ -1,3 +1,4 @@
+/** Theory scenario: three-phase commit does not block on a coordinator's crash, but loses atomicity in a partition. */
 import type { Scenario } from '../scenario'
 
 const TRANSFER = {

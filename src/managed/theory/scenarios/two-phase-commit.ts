@@ -1,3 +1,4 @@
+/** Theory scenario: two-phase commit blocks without its coordinator, and is atomic only if the decision is durable. */
 import type { Scenario } from '../scenario'
 
 const TRANSFER = {

@@ -1,4 +1,7 @@
-/** A model of a burst of events for one function, scheduled by the console's own backlog. One crash interrupts it. */
+/**
+ * A model for the serverless scenario: a burst of events invokes one function, scheduled by the console's real backlog.
+ * One crash interrupts the running instances.
+ */
 import { Backlog, backoffMs, type BacklogItem } from '#core/backlog'
 import { seededRandom } from '#core/base'
 
@@ -21,7 +24,7 @@ export interface BurstRecord {
   readonly runs: readonly BurstRun[]
   /** One for each step. */
   readonly samples: readonly { readonly instances: number; readonly waiting: number }[]
-  /** The meter counts the instances at each step, and knows nothing of the runs. */
+  /** Metered from the instance count at each step, independently of `runs`. */
   readonly billedMs: number
 }
 

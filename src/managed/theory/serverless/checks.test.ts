@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { runBurst, type BurstRecord } from './burst'
-import { judgeBurst } from './checks'
+import { checkBurst } from './checks'
 
 const brokenChecks = (record: BurstRecord) =>
-  judgeBurst(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
+  checkBurst(record).flatMap(({ check, outcome }) => (outcome === 'broken' ? [check] : []))
 const burst = (limit: number) => runBurst({ limit, interrupted: 'retried' }, limit)
 
-it('keeps all three promises, at any limit', () => {
+it('passes all three checks at any limit', () => {
   expect([4, 16, 40].flatMap((limit) => brokenChecks(burst(limit)))).toEqual([])
 })
 

@@ -1,11 +1,11 @@
-/** Each checker gets a right result and says yes, then a wrong one and says no. */
+/** Each check must pass on a correct recording and fail on an incorrect one. */
 import { expect, it } from 'vitest'
-import { judgeFilm, judgeShards } from './checks'
+import { checkRecording, applyShardCheck } from './checks'
 import type { ShardCheck, ShardFilm } from './types'
 
 type Part = Partial<ShardFilm>
 const TEXT = { en: 'text', zh: '文字' }
-const NOTHING: ShardFilm = {
+const EMPTY: ShardFilm = {
   durationMs: 20_000,
   faultsUntilMs: 20_000,
   frames: [],
@@ -14,12 +14,12 @@ const NOTHING: ShardFilm = {
   outages: [],
   requests: [],
   resizes: [],
-  rests: [],
+  quiescentFrames: [],
   transactions: { committed: 0, aborted: 0, mixed: 0 },
   answered: 0,
   violations: [],
 }
-const told = (
+const request = (
   outcome: string,
   is?: 'first' | 'last' | 'between',
   ...values: (string | null)[]
@@ -34,14 +34,14 @@ const told = (
   ...(is && { is }),
 })
 const holding = (...counts: number[]): Part => ({
-  rests: [{ atMs: 0, groups: counts.map((keys, at) => ({ id: at + 1, slots: '', state: 'going', keys })) }],
+  quiescentFrames: [{ atMs: 0, groups: counts.map((keys, at) => ({ id: at + 1, slots: '', state: 'going', keys })) }],
 })
 const moving = (moved: number): Part => ({
   resizes: [{ fromMs: 0, untilMs: 1, from: 9, to: 10, keys: 1_000, moved, movedByModulo: 900 }],
 })
 const accounts = (mixed: number, ...balances: string[]): Part => ({
   transactions: { committed: 1, aborted: 0, mixed },
-  requests: balances.map((balance) => told('ok', 'last', balance)),
+  requests: balances.map((balance) => request('ok', 'last', balance)),
 })
 const locked = (kind: 'down' | 'cut', untilMs: number | null): Part => ({
   locks: [
@@ -50,9 +50,9 @@ const locked = (kind: 'down' | 'cut', untilMs: number | null): Part => ({
   ],
   outages: [{ group: 1, kind, fromMs: 10, untilMs: 9_000 }],
 })
-/** A small letter is a step that is done, a capital one is undone. */
+/** In `steps`, a lower-case letter is a saga step, and its capital is the compensation. */
 const saga = (outcome: string, steps: string, ...values: (string | null)[]): Part => ({
-  requests: [told(outcome), told('committed', 'last', ...values)],
+  requests: [request(outcome), request('committed', 'last', ...values)],
   steps: [...steps].map((key, atMs) => ({
     atMs,
     text: TEXT,
@@ -78,23 +78,23 @@ const CASES: readonly (readonly [ShardCheck, Part, Part])[] = [
   [{ name: 'done-or-undone' }, saga('done', 'ab', 'x', 'y'), saga('done', 'a', 'x', null)],
   [
     { name: 'isolated' },
-    { requests: [told('committed', 'between', null, null), told('committed', 'last', 'x', 'y')] },
-    { requests: [told('committed', 'between', 'x', null)] },
+    { requests: [request('committed', 'between', null, null), request('committed', 'last', 'x', 'y')] },
+    { requests: [request('committed', 'between', 'x', null)] },
   ],
 ]
 
 it.each(['Assertion', 'No Exception', 'One Owner'])(
-  'does not say yes to a run that violates %s, and still says no to one that breaks the statement',
+  'does not pass a run that violates %s, and still fails one that breaks the statement',
   (invariant) => {
     const violations = [{ invariant, source: '', message: '', atMs: 1, nodeId: null }]
     const outcomeOf = (part: Part) =>
-      judgeFilm({ ...NOTHING, ...part, violations }, [{ name: 'few-moves', times: 1.3 }])[0]?.outcome
+      checkRecording({ ...EMPTY, ...part, violations }, [{ name: 'few-moves', times: 1.3 }])[0]?.outcome
     expect([moving(130), moving(131)].map(outcomeOf)).toEqual(['undecided', 'broken'])
   },
 )
 
-it.each(CASES)('%o tells a right result from a wrong one, and both from none', (check, right, wrong) => {
-  expect([right, wrong, {}].map((part) => judgeShards(check, { ...NOTHING, ...part }).outcome)).toEqual([
+it.each(CASES)('%o distinguishes correct, incorrect and empty recordings', (check, right, wrong) => {
+  expect([right, wrong, {}].map((part) => applyShardCheck(check, { ...EMPTY, ...part }).outcome)).toEqual([
     'kept',
     'broken',
     'undecided',
@@ -105,13 +105,16 @@ it.each<readonly [string, ShardCheck, Part]>([
   [
     'an account was never filled',
     { name: 'all-or-none', sum: 200 },
-    { ...accounts(0), requests: [told('unknown', 'first'), told('ok', 'last', '90'), told('ok', 'last', '10')] },
+    {
+      ...accounts(0),
+      requests: [request('unknown', 'first'), request('ok', 'last', '90'), request('ok', 'last', '10')],
+    },
   ],
   [
     'the last read came before the end of the saga',
     { name: 'done-or-undone' },
-    { requests: [{ ...told('done'), answeredAtMs: 9 }, told('committed', 'last', 'x', null)] },
+    { requests: [{ ...request('done'), answeredAtMs: 9 }, request('committed', 'last', 'x', null)] },
   ],
 ])('blames no protocol if %s', (_why, check, part) => {
-  expect(judgeShards(check, { ...NOTHING, ...part }).outcome).toBe('undecided')
+  expect(applyShardCheck(check, { ...EMPTY, ...part }).outcome).toBe('undecided')
 })

@@ -1,11 +1,11 @@
-/** The events and answers of a sharded cluster in both languages. */
+/** Describes a simulated sharded cluster's events and responses in English and Chinese, for the theory scenarios. */
 import type { ScriptAnswer, ShardEvent } from '../../sim'
 import type { Text } from '../text'
 import type { ShardFilm, ShardRequest } from './types'
 
-type Told = ShardFilm['steps'][number]
+type RecordedStep = ShardFilm['steps'][number]
 
-function faultInWords({ kind, fault, group }: ShardEvent): Text | null {
+function describeFault({ kind, fault, group }: ShardEvent): Text | null {
   if (fault === undefined) return null
   const nodes = [...fault.nodes].sort()
   const [en, zh] = [`${nodes.join(', ')} of group ${group}`, `第 ${group} 组的 ${nodes.join('、')} `]
@@ -20,14 +20,19 @@ function faultInWords({ kind, fault, group }: ShardEvent): Text | null {
     return kind === 'fault'
       ? { en: `The network cuts group ${group} off.`, zh: `网络把第 ${group} 组隔开。` }
       : { en: 'The cut heals.', zh: '网络恢复。' }
-  const s = fault.nodes.length === 1
-  if (kind === 'healed') return { en: `${en} ${s ? 'starts' : 'start'} again.`, zh: `${zh}重新启动。` }
+  const isSingular = fault.nodes.length === 1
+  if (kind === 'healed') return { en: `${en} ${isSingular ? 'starts' : 'start'} again.`, zh: `${zh}重新启动。` }
   return fault.kind === 'power-loss'
-    ? { en: `${en} ${s ? 'loses' : 'lose'} power.`, zh: `${zh}断电。` }
-    : { en: `${en} ${s ? 'crashes' : 'crash'}.`, zh: `${zh}崩溃。` }
+    ? { en: `${en} ${isSingular ? 'loses' : 'lose'} power.`, zh: `${zh}断电。` }
+    : { en: `${en} ${isSingular ? 'crashes' : 'crash'}.`, zh: `${zh}崩溃。` }
 }
 
-function wordsOf({ step, group, outcome, keys = [] }: ShardEvent): readonly [Told['is'], string, string] | null {
+function describeEvent({
+  step,
+  group,
+  outcome,
+  keys = [],
+}: ShardEvent): readonly [RecordedStep['is'], string, string] | null {
   const [en, zh] = [keys.join(', '), keys.join('、')]
   if (outcome)
     return [
@@ -64,13 +69,13 @@ function wordsOf({ step, group, outcome, keys = [] }: ShardEvent): readonly [Tol
   return null
 }
 
-/** Returns null for an event that a student need not see. */
-export function stepOf(event: ShardEvent): Told | null {
+/** Returns null for an event that is too minor to show. */
+export function stepOf(event: ShardEvent): RecordedStep | null {
   const { atMs, keys = [] } = event
-  const fault = faultInWords(event)
+  const fault = describeFault(event)
   if (fault) return { atMs, keys, text: fault, is: event.kind === 'fault' ? 'fault' : 'other' }
-  const words = wordsOf(event)
-  return words && { atMs, keys, is: words[0], text: { en: words[1], zh: words[2] } }
+  const description = describeEvent(event)
+  return description && { atMs, keys, is: description[0], text: { en: description[1], zh: description[2] } }
 }
 
 const OUTCOMES: Readonly<Record<string, Text>> = {
@@ -82,7 +87,7 @@ const OUTCOMES: Readonly<Record<string, Text>> = {
   locked: { en: 'refused: locked', zh: '被拒绝：键已锁定' },
 }
 
-export function answerInWords({ outcome, values }: ScriptAnswer, { asks }: ShardRequest): Text {
+export function describeResponse({ outcome, values }: ScriptAnswer, { asks }: ShardRequest): Text {
   if (values.length === 0) return OUTCOMES[outcome] ?? { en: `failed (${outcome})`, zh: `失败（${outcome}）` }
   const keys = 'key' in asks ? [asks.key] : (asks.body.read ?? [])
   const found = values.flatMap((value, at) => (value === null ? [] : [`${keys[at]} = ${value}`]))

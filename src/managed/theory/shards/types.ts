@@ -1,12 +1,12 @@
-/** The plan of a scenario with shards, and the record of its run. All of it is plain data. */
+/** The script of a theory scenario on a sharded cluster, and the recording of its run. Both are plain data. */
 import type { Move, SagaSummary } from '#core/observation'
 import type { ShardGroup, TransactionInDoubt } from '#core/observe'
 import type { ScriptAnswer, ShardFigures, ShardOverrides, Violation } from '../../sim'
 import type { Text } from '../text'
 
 /**
- * A request of a client. `is` says what the checkers expect of it: `first` writes the state at the start, `last` reads
- * it at the end, `between` reads while others write.
+ * A scripted client request. `is` gives its role in the checks: `first` writes the initial state, `last` reads the
+ * final state, and `between` reads while others write.
  */
 export interface ShardRequest {
   readonly label: Text
@@ -26,9 +26,9 @@ export interface ShardRequest {
     | { readonly kind: 'count'; readonly key: string }
 }
 
-export type ShardStory = ShardOverrides & { readonly requests?: readonly ShardRequest[] }
+export type ShardScript = ShardOverrides & { readonly requests?: readonly ShardRequest[] }
 
-/** A fault that a reader adds to a run: it meets the leader, a majority or all members of one group. */
+/** A fault that the user adds to a run. It affects the leader, a majority or all members of one group. */
 export interface ShardFork {
   readonly kind: 'crash' | 'cut'
   readonly whom: { readonly group: number; readonly who: 'leader' | 'majority' | 'all' }
@@ -37,9 +37,9 @@ export interface ShardFork {
 }
 
 export type ShardCheck =
-  /** `times`: of the mean number of keys in a group. */
+  /** `times`: the limit, as a multiple of the mean number of keys in a group. */
   | { readonly name: 'even-load' | 'few-moves'; readonly times: number }
-  /** `sum`: of the counters that the last requests read. */
+  /** `sum`: the expected total of the counters that the final requests read. */
   | { readonly name: 'all-or-none'; readonly sum: number }
   | { readonly name: 'never-blocks'; readonly withinMs: number }
   | { readonly name: 'no-read-misses' | 'done-or-undone' | 'isolated' }
@@ -60,7 +60,7 @@ export interface GroupSpan {
   readonly untilMs: number | null
 }
 
-/** From a group's yes to its outcome. */
+/** The time from a group's yes vote until it commits or aborts. */
 export interface Lock extends GroupSpan {
   readonly outcome: 'commit' | 'abort' | null
 }
@@ -80,7 +80,7 @@ export interface Resize {
 
 export interface ShardFilm {
   readonly durationMs: number
-  /** No fault begins after this time. The film goes on while a move does. */
+  /** No fault begins after this time. The recording continues while slots are moving. */
   readonly faultsUntilMs: number
   readonly frames: readonly ShardFrame[]
   readonly steps: readonly {
@@ -90,16 +90,16 @@ export interface ShardFilm {
     readonly keys: readonly string[]
   }[]
   readonly locks: readonly Lock[]
-  /** The faults that were aimed at a majority of a group. */
+  /** The faults that affected a majority of a group. */
   readonly outages: readonly (GroupSpan & { readonly kind: 'down' | 'cut' })[]
   readonly requests: readonly (ScriptAnswer & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Text })[]
   readonly resizes: readonly Resize[]
   /**
-   * The frames in which all keys were written and none was under way: before each change of the table, and at the end.
+   * The quiescent frames, with all keys written and none moving: before each change of the slot table, and at the end.
    */
-  readonly rests: readonly Pick<ShardFrame, 'atMs' | 'groups'>[]
+  readonly quiescentFrames: readonly Pick<ShardFrame, 'atMs' | 'groups'>[]
   readonly transactions: ShardFigures['transactions']
-  /** The requests of the drawn clients that were answered. */
+  /** The number of successful requests of the generated clients. */
   readonly answered: number
   readonly violations: readonly Violation[]
 }

@@ -3,45 +3,46 @@
  * be negative.
  */
 import type { History, Operation } from '../history'
-import { described } from '../linearizability/words'
+import { described } from '../linearizability/describe'
 import { fieldOf, type Value } from '../values'
-import { fine, unclear, violated, type ConsistencyReport } from './report'
+import { satisfied, inconclusive, violated, type ConsistencyReport } from './report'
 
 const CHECK = 'constant-sum'
-const isWhole = (value: Value | undefined): value is number | bigint =>
+const isInteger = (value: Value | undefined): value is number | bigint =>
   typeof value === 'bigint' || Number.isInteger(value)
 const balancesOf = (output: Value): readonly Value[] | null =>
   typeof output === 'object' && output !== null ? Object.values<Value>(output) : null
 
-/** What was expected in the place of this operation; null if it is one of a bank. */
+/** Validates an operation of the bank workload. Returns what was expected instead, or null if it is valid. */
 export function bankExpects({ f, input, output, outcome }: Operation): string | null {
-  if (f === 'transfer') return isWhole(fieldOf(input, 'amount')) ? null : 'a transfer with from, to and a whole amount'
+  if (f === 'transfer')
+    return isInteger(fieldOf(input, 'amount')) ? null : 'a transfer with from, to and a whole amount'
   if (f !== 'read') return 'read or transfer'
-  return outcome !== 'ok' || balancesOf(output)?.every((each) => each === null || isWhole(each)) === true
+  return outcome !== 'ok' || balancesOf(output)?.every((each) => each === null || isInteger(each)) === true
     ? null
     : 'a read that answers the whole balance of each account'
 }
 
-/** Without `total`, the sum that most reads show is taken for the right one. */
+/** Without `total`, the most common sum is assumed to be correct. */
 export function checkBank({ operations }: History, total?: bigint): ConsistencyReport {
   const bySum = new Map<bigint, { readonly first: Operation; readonly count: number }>()
   for (const read of operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
     const balances = balancesOf(read.output) ?? []
-    if (!balances.every(isWhole)) return violated(CHECK, `${described(read)}: an account has no balance.`, [read])
+    if (!balances.every(isInteger)) return violated(CHECK, `${described(read)}: an account has no balance.`, [read])
     const sum = balances.reduce<bigint>((all, each) => all + BigInt(each), 0n)
     const { first = read, count = 0 } = bySum.get(sum) ?? {}
     bySum.set(sum, { first, count: count + 1 })
   }
-  const [usual] = [...bySum].sort(([, one], [, other]) => other.count - one.count)
-  if (usual === undefined) return unclear(CHECK, 'Nobody read the accounts.')
-  const right = total ?? usual[0]
+  const [commonest] = [...bySum].sort(([, one], [, other]) => other.count - one.count)
+  if (commonest === undefined) return inconclusive(CHECK, 'Nobody read the accounts.')
+  const expected = total ?? commonest[0]
   for (const [sum, { first }] of bySum) {
-    if (sum !== right)
+    if (sum !== expected)
       return violated(
         CHECK,
-        `${described(first)}: the accounts hold ${sum} together, not ${right}.`,
-        total === undefined ? [usual[1].first, first] : [first],
+        `${described(first)}: the accounts hold ${sum} together, not ${expected}.`,
+        total === undefined ? [commonest[1].first, first] : [first],
       )
   }
-  return fine(CHECK)
+  return satisfied(CHECK)
 }

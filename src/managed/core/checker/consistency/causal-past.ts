@@ -1,16 +1,16 @@
 /**
- * The causal order of a history: what a process did before, and the write of each value that it read, with everything
- * before that write. A read whose writer cannot be told adds nothing.
+ * The causal (happens-before) order of a history, as vector clocks: the transitive closure of program order and
+ * reads-from. A read whose writer cannot be identified adds no edge.
  */
 import type { ProcessId } from '../history'
 import type { Access, Writers } from './report'
 
-/** Operations times processes, at most: a clock for each operation. */
+/** The limit on operations × processes, since each operation has a vector clock. */
 const CLOCKS_MAX = 64_000_000
 export const TOO_LARGE = 'The history is too large: it has too many operations of too many processes.'
 
-/** Operations of unknown outcome took effect only if somebody read what they wrote. */
-export function happened(accesses: readonly Access[], writers: Writers): readonly Access[] {
+/** Returns the accesses known to have taken effect. One of unknown outcome counts only if its value was read. */
+export function effectiveAccesses(accesses: readonly Access[], writers: Writers): readonly Access[] {
   const read = new Set(accesses.map((access) => writers.sourceOf(access)))
   return accesses.filter((access) => access.operation.outcome === 'ok' || read.has(access))
 }
@@ -24,26 +24,26 @@ export function causalPastOf(present: readonly Access[], writers: Writers): Caus
 }
 
 /**
- * What happened in one order: the operations of a process, or one of unknown outcome, which comes at any time after
- * those before it.
+ * A totally ordered sequence with its own clock component: the completed operations of a process, or a single operation
+ * of unknown outcome, which may take effect at any time after its predecessors.
  */
 interface Lane {
   readonly number: number
   readonly accesses: Access[]
-  /** By key, the places of its writes. */
+  /** By key, the indexes of its writes in `accesses`. */
   readonly writes: Map<string, number[]>
-  /** The last operation of its process before an operation of unknown outcome. */
+  /** For an operation of unknown outcome: the preceding operation of its process. */
   readonly after: Access | undefined
 }
 
 /** For each operation, how many operations of each lane are in its causal past, itself included. */
 export class CausalPast {
   readonly #lanes = new Map<ProcessId | Access, Lane>()
-  readonly #places = new Map<Access, { readonly lane: number; readonly at: number }>()
+  readonly #positions = new Map<Access, { readonly lane: number; readonly at: number }>()
   readonly #clocks = new Map<Access, Int32Array>()
   readonly #writers: Writers
   readonly #byNumber: readonly Lane[]
-  /** An operation that no order of causes can place. */
+  /** A read that a causal cycle leaves without a clock; null if the order is acyclic. */
   readonly cycle: Access | null
 
   constructor(accesses: readonly Access[], writers: Writers) {
@@ -59,7 +59,7 @@ export class CausalPast {
         after,
       }
       this.#lanes.set(name, lane)
-      this.#places.set(access, { lane: lane.number, at: lane.accesses.length })
+      this.#positions.set(access, { lane: lane.number, at: lane.accesses.length })
       lane.accesses.push(access)
       if (access.written === undefined) continue
       const writes = lane.writes.get(access.key)
@@ -67,11 +67,11 @@ export class CausalPast {
       else writes.push(lane.accesses.length - 1)
     }
     this.#byNumber = [...this.#lanes.values()]
-    this.cycle = this.#fill()
+    this.cycle = this.#assignClocks()
   }
 
-  /** Each process goes on as far as what it read has a clock. */
-  #fill(): Access | null {
+  /** Assigns clocks in topological order: a lane advances until it reads from a write that has no clock yet. */
+  #assignClocks(): Access | null {
     const lanes = this.#byNumber
     const next = lanes.map(() => 0)
     const waiting = new Map<Access, number[]>()
@@ -115,47 +115,45 @@ export class CausalPast {
   }
 
   /**
-   * Whether `earlier` is in the causal past of `later`. What is in its own causal past, or comes after it, has none
-   * that is known.
+   * Whether `earlier` is in the causal past of `later`. False if `later` is on or after a cycle, and so has no clock.
    */
   isBefore(earlier: Access, later: Access): boolean {
-    const place = this.#places.get(earlier)
-    return earlier !== later && place !== undefined && (this.#clocks.get(later)?.[place.lane] ?? 0) > place.at
+    const position = this.#positions.get(earlier)
+    return earlier !== later && position !== undefined && (this.#clocks.get(later)?.[position.lane] ?? 0) > position.at
   }
 
   /**
-   * How `to` came after `from`: both, and the operations between them at which the chain of causes passes from one
-   * process to another.
+   * Returns a causal chain from `from` to `to`: both ends, and the operations at which it crosses between processes.
    */
   chain(from: Access, to: Access): Access[] {
-    const later = new Map<Access, { readonly access: Access; readonly isOrder: boolean } | null>([[to, null]])
+    const later = new Map<Access, { readonly access: Access; readonly isProgramOrder: boolean } | null>([[to, null]])
     for (const access of later.keys()) {
       if (access === from) break
       const before = this.#before(access)
-      if (before !== undefined && !later.has(before)) later.set(before, { access, isOrder: true })
+      if (before !== undefined && !later.has(before)) later.set(before, { access, isProgramOrder: true })
       const source = this.#writers.sourceOf(access)
-      if (source !== undefined && !later.has(source)) later.set(source, { access, isOrder: false })
+      if (source !== undefined && !later.has(source)) later.set(source, { access, isProgramOrder: false })
     }
     const chain = [from]
     for (let step = later.get(from); step !== undefined && step !== null; step = later.get(step.access)) {
       const next = later.get(step.access)
-      if (!step.isOrder || next?.isOrder !== true) chain.push(step.access)
+      if (!step.isProgramOrder || next?.isProgramOrder !== true) chain.push(step.access)
     }
     return chain
   }
 
   #before(access: Access): Access | undefined {
-    const { lane, at } = this.#places.get(access) as { lane: number; at: number }
+    const { lane, at } = this.#positions.get(access) as { lane: number; at: number }
     const { accesses, after } = this.#byNumber[lane] as Lane
     return at === 0 ? after : accesses[at - 1]
   }
 
-  /** The operation of its process before it, and the write that it read. */
+  /** The direct predecessors: the previous operation of the process, and the write that it read. */
   causesOf(access: Access): Access[] {
     return [this.#before(access), this.#writers.sourceOf(access)].filter((each) => each !== undefined)
   }
 
-  /** Of each process, the last write of the key in the causal past of a read. */
+  /** Returns each process's last write to the key in the causal past of a read. */
   latestWrites(access: Access): Access[] {
     const clock = this.#clocks.get(access) as Int32Array
     const found: Access[] = []
@@ -167,8 +165,8 @@ export class CausalPast {
     return found
   }
 
-  /** A write of the key in the causal past of a read that came causally after the write which it read. */
-  replacementOf(access: Access): Access | null {
+  /** Returns a write in the read's causal past that has overwritten the value read; null if there is none. */
+  overwriterOf(access: Access): Access | null {
     const source = this.#writers.sourceOf(access)
     return this.latestWrites(access).find((last) => source === undefined || this.isBefore(source, last)) ?? null
   }

@@ -1,17 +1,26 @@
 /**
- * Causal consistency of registers, where each value is written once: the patterns that Bouajjani, Enea, Guerraoui and
- * Hamza, "On Verifying Causal Consistency" (POPL 2017), show to be the only ways to violate it. What a process did
- * before, and what was written before what it read, is its causal past; no read may answer with what another write of
- * that past has replaced.
+ * Checks causal consistency of registers whose values are each written once. It looks for the bad patterns that
+ * Bouajjani, Enea, Guerraoui and Hamza, "On Verifying Causal Consistency" (POPL 2017), prove to be the only violations.
+ * An operation's causal past follows program order and reads-from. No read may return a value that another write in its
+ * causal past has overwritten.
  */
 import { anyCycle } from '../cycles'
 import type { History } from '../history'
-import { described } from '../linearizability/words'
-import { causalPastOf, happened, TOO_LARGE, type CausalPast } from './causal-past'
-import { accessesOf, fine, INITIAL, unclear, violated, Writers, type Access, type ConsistencyReport } from './report'
+import { described } from '../linearizability/describe'
+import { causalPastOf, effectiveAccesses, TOO_LARGE, type CausalPast } from './causal-past'
+import {
+  accessesOf,
+  satisfied,
+  INITIAL,
+  inconclusive,
+  violated,
+  Writers,
+  type Access,
+  type ConsistencyReport,
+} from './report'
 
-/** A read of a value that nobody wrote, or whose write failed. */
-export function inventedRead(
+/** Finds a read of a value that was never written, or whose write failed. */
+export function thinAirRead(
   all: readonly Access[],
   writers: Writers,
   check: ConsistencyReport['check'],
@@ -27,16 +36,16 @@ export function inventedRead(
 export function checkCausal(history: History, check: 'causal' | 'causal-convergence'): ConsistencyReport {
   const all = accessesOf(history)
   if (all === null)
-    return unclear(check, 'The history has operations that are neither reads nor writes of whole values.')
+    return inconclusive(check, 'The history has operations that are neither reads nor writes of whole values.')
   const writers = new Writers(all)
   const ambiguous = writers.ambiguous
   if (ambiguous !== undefined)
-    return unclear(check, `Who wrote ${ambiguous.written ?? ''} cannot be told: it was written more than once.`)
-  const invented = inventedRead(all, writers, check)
-  if (invented !== null) return invented
-  const present = happened(all, writers)
+    return inconclusive(check, `Who wrote ${ambiguous.written ?? ''} cannot be told: it was written more than once.`)
+  const thinAir = thinAirRead(all, writers, check)
+  if (thinAir !== null) return thinAir
+  const present = effectiveAccesses(all, writers)
   const past = causalPastOf(present, writers)
-  if (past === null) return unclear(check, TOO_LARGE)
+  if (past === null) return inconclusive(check, TOO_LARGE)
   if (past.cycle !== null) {
     return violated(check, `${described(past.cycle.operation)}: it is in its own causal past.`, [
       past.cycle.operation,
@@ -44,39 +53,36 @@ export function checkCausal(history: History, check: 'causal' | 'causal-converge
     ])
   }
   for (const access of present) {
-    const replaced = access.read === undefined ? null : past.replacementOf(access)
-    if (replaced === null) continue
+    const overwriter = access.read === undefined ? null : past.overwriterOf(access)
+    if (overwriter === null) continue
     const source = writers.sourceOf(access)
-    const chain = [...(source === undefined ? [] : past.chain(source, replaced)), ...past.chain(replaced, access)]
+    const chain = [...(source === undefined ? [] : past.chain(source, overwriter)), ...past.chain(overwriter, access)]
     return violated(
       check,
-      `${described(access.operation)}, although ${described(replaced.operation)} was in its causal past and had replaced ${
+      `${described(access.operation)}, although ${described(overwriter.operation)} was in its causal past and had replaced ${
         source === undefined ? 'the initial value' : 'it'
       }.`,
       chain.map(({ operation }) => operation),
     )
   }
-  return (check === 'causal' ? null : divergence(present, past, writers)) ?? fine(check)
+  return (check === 'causal' ? null : divergence(present, past, writers)) ?? satisfied(check)
 }
 
-interface Order {
+interface Edge {
   readonly from: number
   readonly to: number
   readonly kind: 'cause' | 'conflict'
-  /** Of a conflict: the read that knew both writes and answered with the second. */
+  /** For a conflict: the read that had both writes in its causal past, and returned the second. */
   readonly by: Access
 }
 
-/**
- * Causal convergence asks for one order of the writes that all processes share: causes and settled conflicts together
- * have no cycle.
- */
+/** Causal convergence requires one order of writes for all processes: causal and conflict edges must form no cycle. */
 function divergence(present: readonly Access[], past: CausalPast, writers: Writers): ConsistencyReport | null {
-  const places = new Map(present.map((access, at) => [access, at]))
-  const graph = present.map((): Order[] => [])
-  const link = (earlier: Access, later: Access, kind: Order['kind'], by: Access): void => {
-    const from = places.get(earlier) as number
-    graph[from]?.push({ from, to: places.get(later) as number, kind, by })
+  const indexes = new Map(present.map((access, at) => [access, at]))
+  const graph = present.map((): Edge[] => [])
+  const link = (earlier: Access, later: Access, kind: Edge['kind'], by: Access): void => {
+    const from = indexes.get(earlier) as number
+    graph[from]?.push({ from, to: indexes.get(later) as number, kind, by })
   }
   for (const access of present) {
     for (const cause of past.causesOf(access)) link(cause, access, 'cause', access)

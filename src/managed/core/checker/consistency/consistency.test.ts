@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest'
 import { seededRandom, type Random } from '#core/base'
 import { HistoryRecorder, type History, type Operation } from '../history'
 import { checkLinearizable } from '../linearizability/check'
-import { described } from '../linearizability/words'
+import { described } from '../linearizability/describe'
 import { canonical, type Value } from '../values'
 import { checkConsistency, CONSISTENCY_CHECKS, type WeakerName } from './index'
 import { judgeLevel } from './levels'
 
 type Line = readonly [process: number, f: 'write' | 'read', key: string, value: Value, outcome?: 'ok' | 'info' | 'fail']
 
-/** One operation after the other. */
+/** A history without overlapping operations. */
 function serial(...lines: readonly Line[]): History {
   const recorder = new HistoryRecorder()
   for (const [process, f, key, value, outcome = 'ok'] of lines) {
@@ -22,8 +22,8 @@ function serial(...lines: readonly Line[]): History {
   return recorder.history()
 }
 
-/** All processes at once, each one operation after the other: real time says nothing between them. */
-function sideBySide(...lines: readonly Line[]): History {
+/** The processes run concurrently, in lockstep, so real time does not order the operations of one round. */
+function concurrent(...lines: readonly Line[]): History {
   const recorder = new HistoryRecorder()
   const processes = [...new Set(lines.map(([process]) => process))]
   const lanes = processes.map((process) => lines.filter((line) => line[0] === process))
@@ -41,7 +41,7 @@ const verdict = (history: History, check: WeakerName): string => checkConsistenc
 const verdicts = (history: History): Record<string, string> =>
   Object.fromEntries(CONSISTENCY_CHECKS.map((check) => [check, verdict(history, check)]))
 
-describe('stories', () => {
+describe('examples', () => {
   test('an old value, read by another process after the write was acknowledged: sequential, not linearizable', () => {
     const history = serial([0, 'write', 'x', 1], [1, 'read', 'x', null], [1, 'read', 'x', 1], [0, 'read', 'x', 1])
     expect(checkLinearizable(history, 'register').verdict).toBe('not-linearizable')
@@ -73,7 +73,7 @@ describe('stories', () => {
     )
   })
 
-  test('two writes that do not know of each other may take effect in either order, whatever the clock says', () => {
+  test('concurrent writes may take effect in either order, regardless of real time', () => {
     const history = serial(
       [1, 'write', 'x', 1],
       [2, 'write', 'x', 2],
@@ -89,15 +89,15 @@ describe('stories', () => {
     })
   })
 
-  test('a version is older by what its reader did on another key too', () => {
-    const told = serial(
+  test('versions are also ordered by dependencies through other keys', () => {
+    const history = serial(
       [0, 'write', 'x', 1],
       [0, 'write', 'y', 1],
       [1, 'read', 'y', 1],
       [1, 'write', 'x', 2],
       [1, 'read', 'x', 1],
     )
-    const report = checkConsistency(told, 'register', 'read-your-writes')
+    const report = checkConsistency(history, 'register', 'read-your-writes')
     expect(report.verdict).toBe('violated')
     expect(report.evidence.map(({ f, key }) => `${f} ${canonical(key)}`)).toEqual([
       'write "x"',
@@ -108,7 +108,7 @@ describe('stories', () => {
     ])
   })
 
-  test('where a read comes before its write nothing is older for certain', () => {
+  test('a causal cycle makes a session guarantee inconclusive', () => {
     const future = serial([0, 'read', 'x', 1], [0, 'write', 'x', 1], [0, 'write', 'x', 2], [0, 'read', 'x', 1])
     expect(verdicts(future)).toMatchObject({ causal: 'violated', 'read-your-writes': 'inconclusive' })
   })
@@ -133,7 +133,7 @@ describe('stories', () => {
   })
 
   test('writes of one client seen in the other order', () => {
-    const swapped = sideBySide([0, 'write', 'x', 1], [0, 'write', 'x', 2], [1, 'read', 'x', 2], [1, 'read', 'x', 1])
+    const swapped = concurrent([0, 'write', 'x', 1], [0, 'write', 'x', 2], [1, 'read', 'x', 2], [1, 'read', 'x', 1])
     expect(verdicts(swapped)).toMatchObject({
       'monotonic-writes': 'violated',
       'writes-follow-reads': 'ok',
@@ -141,8 +141,8 @@ describe('stories', () => {
     })
   })
 
-  test('an answer seen before its question', () => {
-    const swapped = sideBySide(
+  test('a write seen before the write that it depends on', () => {
+    const swapped = concurrent(
       [0, 'write', 'x', 1],
       [1, 'read', 'x', 1],
       [1, 'write', 'x', 2],
@@ -156,8 +156,8 @@ describe('stories', () => {
     })
   })
 
-  test('the same across keys is the matter of causality alone', () => {
-    const photo = sideBySide(
+  test('the same reordering across keys violates only causal consistency', () => {
+    const photo = concurrent(
       [0, 'write', 'photo', 1],
       [0, 'write', 'album', 2],
       [1, 'read', 'album', 2],
@@ -169,14 +169,14 @@ describe('stories', () => {
     ).toEqual(['write "photo"', 'read "album"', 'write "album"', 'read "photo"'])
   })
 
-  test('two that each write and do not see the other: causal, not sequential', () => {
+  test('two writers that miss the write of the other: causal, not sequential', () => {
     const dekker = serial([0, 'write', 'x', 1], [1, 'write', 'y', 1], [0, 'read', 'y', null], [1, 'read', 'x', null])
     expect(verdicts(dekker)).toMatchObject({ causal: 'ok', sequential: 'violated' })
     expect(checkConsistency(dekker, 'register', 'sequential').evidence).toHaveLength(4)
   })
 
   test('independent readers that disagree on the order of independent writes: causal, not sequential', () => {
-    const iriw = sideBySide(
+    const iriw = concurrent(
       [0, 'write', 'x', 1],
       [1, 'write', 'y', 1],
       [2, 'read', 'x', 1],
@@ -214,7 +214,7 @@ describe('stories', () => {
     ).toBe('violated')
   })
 
-  test('what nobody wrote is nowhere consistent; what somebody wrote twice cannot be told apart', () => {
+  test('reading an unwritten value is a violation; a value written twice is inconclusive', () => {
     expect(verdicts(serial([0, 'read', 'x', 7]))).toMatchObject({ causal: 'violated', sequential: 'violated' })
     const twice = serial([0, 'write', 'x', 1], [1, 'write', 'x', 1], [2, 'read', 'x', 1])
     expect(verdicts(twice)).toMatchObject({
@@ -224,7 +224,7 @@ describe('stories', () => {
     })
   })
 
-  test('a write of unknown outcome that was read did happen, one that was not may never', () => {
+  test('a write of unknown outcome may be read, and a failed write may not', () => {
     expect(verdicts(serial([0, 'write', 'x', 1, 'info'], [1, 'read', 'x', null], [1, 'read', 'x', 1]))).toMatchObject({
       causal: 'ok',
       sequential: 'ok',
@@ -236,7 +236,7 @@ describe('stories', () => {
   })
 })
 
-/** Replicas that hear of writes in any order: few of the histories are linearizable. */
+/** Replicas that receive writes in any order, so few of the histories are linearizable. */
 function randomHistory(random: Random): History {
   const recorder = new HistoryRecorder()
   const processes = random.integer(1, 4)
@@ -246,10 +246,10 @@ function randomHistory(random: Random): History {
   const open = new Map<number, { id: number; answer: Value }>()
   for (let i = 0; i < lines * 2; i++) {
     const process = random.integer(0, processes)
-    const flight = open.get(process)
-    if (flight !== undefined) {
+    const pending = open.get(process)
+    if (pending !== undefined) {
       open.delete(process)
-      if (random.next() < 0.9) recorder.complete(flight.id, 'ok', flight.answer)
+      if (random.next() < 0.9) recorder.complete(pending.id, 'ok', pending.answer)
       continue
     }
     const key = 'xy'[random.integer(0, 2)] as string
@@ -266,10 +266,10 @@ function randomHistory(random: Random): History {
   return recorder.history()
 }
 
-/** Every order that keeps the order of each process. */
-function isSequentialByForce(
+/** Tries every interleaving that preserves program order. */
+function hasSequentialOrder(
   lanes: readonly (readonly Operation[])[],
-  loose: readonly (readonly [Operation, number, number])[],
+  indeterminate: readonly (readonly [Operation, number, number])[],
   store: ReadonlyMap<string, Value>,
   done: readonly number[],
 ): boolean {
@@ -285,20 +285,20 @@ function isSequentialByForce(
       const after = next === undefined ? null : run(next)
       return (
         after !== null &&
-        isSequentialByForce(
+        hasSequentialOrder(
           lanes,
-          loose,
+          indeterminate,
           after,
           done.map((each, j) => each + Number(i === j)),
         )
       )
     }) ||
-    loose.some((each) => {
-      const [operation, lane, place] = each
-      if ((done[lane] as number) < place) return false
-      return isSequentialByForce(
+    indeterminate.some((each) => {
+      const [operation, lane, position] = each
+      if ((done[lane] as number) < position) return false
+      return hasSequentialOrder(
         lanes,
-        loose.filter((other) => other !== each),
+        indeterminate.filter((other) => other !== each),
         run(operation) as ReadonlyMap<string, Value>,
         done,
       )
@@ -306,12 +306,12 @@ function isSequentialByForce(
   )
 }
 
-function sequentialByForce({ operations }: History): boolean {
+function sequentialByBruteForce({ operations }: History): boolean {
   const processes = [...new Set(operations.map(({ process }) => process))]
   const lanes = processes.map((process) =>
     operations.filter((each) => each.process === process && each.outcome === 'ok'),
   )
-  const loose = operations
+  const indeterminate = operations
     .filter(({ outcome, f }) => outcome === 'unknown' && f === 'write')
     .map(
       (each) =>
@@ -323,15 +323,15 @@ function sequentialByForce({ operations }: History): boolean {
           ).length,
         ] as const,
     )
-  return isSequentialByForce(
+  return hasSequentialOrder(
     lanes,
-    loose,
+    indeterminate,
     new Map(),
     processes.map(() => 0),
   )
 }
 
-/** On a matrix: causes are the order of each process and who wrote what was read, and what follows from the two. */
+/** The causal order as a matrix: the transitive closure of program order and reads-from. */
 function causesOf({ operations }: History): {
   source: (read: Operation) => Operation | undefined
   present: readonly Operation[]
@@ -387,8 +387,8 @@ function causalByDefinition(history: History): boolean {
 }
 
 /**
- * Every pair of operations of one process on one key, the second a read: does it see something older than the first
- * wrote or saw?
+ * Checks each read against every earlier operation of its process on the same key: it must not return an older version
+ * than that operation wrote or read.
  */
 function sessionByDefinition(history: History, check: WeakerName): boolean {
   const { source, present, causes } = causesOf(history)
@@ -422,10 +422,7 @@ function sessionByDefinition(history: History, check: WeakerName): boolean {
 
 const SESSION_GUARANTEES = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'] as const
 
-/**
- * Replicas that take over each other's writes in causal order, each in an order of its own: a process asks its own
- * replica.
- */
+/** Each replica applies the others' writes in its own causal order. Each process uses only its own replica. */
 function causalHistory(random: Random): History {
   const recorder = new HistoryRecorder()
   const replicas = Array.from({ length: random.integer(2, 5) }, () => ({
@@ -440,10 +437,10 @@ function causalHistory(random: Random): History {
     const ready = writes.flatMap(({ after }, id) =>
       !applied.has(id) && [...after].every((each) => applied.has(each)) ? [id] : [],
     )
-    const heard = ready[random.integer(0, ready.length + 1)]
-    if (heard !== undefined) {
-      applied.add(heard)
-      store.set((writes[heard] as { key: string }).key, heard)
+    const received = ready[random.integer(0, ready.length + 1)]
+    if (received !== undefined) {
+      applied.add(received)
+      store.set((writes[received] as { key: string }).key, received)
     } else if (random.next() < 0.4) {
       const value = writes.push({ key, after: new Set(applied) }) - 1
       applied.add(value)
@@ -454,8 +451,8 @@ function causalHistory(random: Random): History {
   return recorder.history()
 }
 
-/** Reads answer with any version that there ever was. */
-function looseHistory(random: Random): History {
+/** Reads return any version written so far. */
+function staleReadHistory(random: Random): History {
   const versions: Value[] = [null]
   return serial(
     ...Array.from({ length: 12 }, (_, step): Line => {
@@ -475,25 +472,25 @@ test('a causal history violates no session guarantee', () => {
   }
 })
 
-test('a session guarantee is found violated exactly where its definition says so', () => {
-  const breaches = new Map<WeakerName, number>()
+test('the session checkers agree with the definitions', () => {
+  const violations = new Map<WeakerName, number>()
   for (let seed = 0; seed < 1_000; seed++) {
-    const history = looseHistory(seededRandom(seed))
+    const history = staleReadHistory(seededRandom(seed))
     for (const check of SESSION_GUARANTEES) {
       const holds = sessionByDefinition(history, check)
       expect(verdict(history, check), `${check}, seed ${seed}`).toBe(holds ? 'ok' : 'violated')
-      if (!holds) breaches.set(check, (breaches.get(check) ?? 0) + 1)
+      if (!holds) violations.set(check, (violations.get(check) ?? 0) + 1)
     }
   }
-  for (const check of SESSION_GUARANTEES) expect(breaches.get(check), check).toBeGreaterThan(20)
+  for (const check of SESSION_GUARANTEES) expect(violations.get(check), check).toBeGreaterThan(20)
 })
 
-test('small histories are judged as by trying every order, and as the definition of causality says', () => {
+test('verdicts on small histories agree with brute force and the definition of causality', () => {
   const counts = { sequential: 0, causal: 0, cases: 3_000 }
   for (let seed = 0; seed < counts.cases; seed++) {
     const history = randomHistory(seededRandom(seed))
     const text = `seed ${seed}\n${history.operations.map((each) => `${each.invoked}-${each.completed} ${canonical(each.key)} ${described(each)}`).join('\n')}`
-    const sequential = sequentialByForce(history)
+    const sequential = sequentialByBruteForce(history)
     const causal = causalByDefinition(history)
     expect(verdict(history, 'sequential'), text).toBe(sequential ? 'ok' : 'violated')
     expect(verdict(history, 'causal'), text).toBe(causal ? 'ok' : 'violated')
@@ -505,7 +502,7 @@ test('small histories are judged as by trying every order, and as the definition
     }
     const { evidence } = checkConsistency(history, 'register', 'sequential')
     const shown = `${text}\n\n${evidence.map(described).join('\n')}`
-    if (!sequential) expect(sequentialByForce({ operations: evidence }), shown).toBe(false)
+    if (!sequential) expect(sequentialByBruteForce({ operations: evidence }), shown).toBe(false)
     if (!causal)
       expect(causalByDefinition({ operations: checkConsistency(history, 'register', 'causal').evidence }), shown).toBe(
         false,
@@ -519,10 +516,10 @@ test('small histories are judged as by trying every order, and as the definition
 })
 
 /**
- * Tries every order of the writes that keeps their causes: each read must answer with the last one of its key in its
- * past.
+ * Tries every total order of writes that extends the causal order. Each read must return the last write to its key in
+ * its causal past.
  */
-function convergesByForce(history: History): boolean {
+function convergesByBruteForce(history: History): boolean {
   const { source, present, causes } = causesOf(history)
   const isCause = (a: Operation, b: Operation): boolean => causes[present.indexOf(a)]?.[present.indexOf(b)] === true
   const explains = (order: readonly Operation[], left: readonly Operation[]): boolean =>
@@ -549,7 +546,7 @@ function convergesByForce(history: History): boolean {
   )
 }
 
-test('causal convergence is judged as by trying every order of the writes, and its evidence convicts by itself', () => {
+test('causal convergence agrees with brute force, and its evidence alone is a violation', () => {
   const random = seededRandom(14)
   let onlyCausal = 0
   for (let round = 0; round < 1_500; round++) {
@@ -564,7 +561,7 @@ test('causal convergence is judged as by trying every order of the writes, and i
     }
     const history = serial(...lines)
     const report = checkConsistency(history, 'register', 'causal-convergence')
-    expect(report.verdict, JSON.stringify(lines)).toBe(convergesByForce(history) ? 'ok' : 'violated')
+    expect(report.verdict, JSON.stringify(lines)).toBe(convergesByBruteForce(history) ? 'ok' : 'violated')
     if (report.verdict === 'ok' || verdict(history, 'causal') !== 'ok') continue
     onlyCausal++
     expect(verdicts({ operations: report.evidence })).toMatchObject({ causal: 'ok', 'causal-convergence': 'violated' })
@@ -598,8 +595,8 @@ describe('siblings', () => {
     ['are hidden from their writer', 3, [put(0, 'a'), get(0), get(0, 'a')]],
     ['are lost to a writer that had not seen them', 4, [put(0, 'a'), put(1, 'b'), get(2, 'b')]],
     ['stay beside what replaced them', 4, [put(0, 'a'), put(0, 'b', 'a'), get(1, 'a', 'b')]],
-    ['come from nobody', 4, [put(0, 'a'), get(1, 'a', 'z')]],
-  ])('that %s break the %i strongest levels', (_story, broken, lines) => {
+    ['were never written', 4, [put(0, 'a'), get(1, 'a', 'z')]],
+  ])('that %s break the %i strongest levels', (_title, broken, lines) => {
     expect(LEVELS.map((level) => judgeLevel(serial(...lines), level).verdict)).toEqual(
       LEVELS.map((_, i) => (i < broken ? 'violated' : 'ok')),
     )

@@ -1,28 +1,28 @@
 /**
- * Eventual convergence: once nobody writes any more, all processes come to read the same value of each key, and one
- * that was written.
+ * Checks eventual convergence: once writes stop, all processes read the same value of each key, and that value was
+ * written.
  */
 import type { History } from '../history'
-import { described } from '../linearizability/words'
-import { inventedRead } from './causal'
-import { accessesOf, fine, unclear, violated, Writers, type Access, type ConsistencyReport } from './report'
+import { described } from '../linearizability/describe'
+import { thinAirRead } from './causal'
+import { accessesOf, satisfied, inconclusive, violated, Writers, type Access, type ConsistencyReport } from './report'
 
 const CHECK = 'eventual-convergence'
 
-/** Judges the last read of each process among those that began after the last write of the key had ended. */
+/** For each key, compares the last read of each process among those invoked after the last write completed. */
 export function checkConvergence(history: History): ConsistencyReport {
   const accesses = accessesOf(history)
   if (accesses === null)
-    return unclear(CHECK, 'The history has operations that are neither reads nor writes of whole values.')
-  const invented = inventedRead(accesses, new Writers(accesses), CHECK)
-  if (invented !== null) return invented
+    return inconclusive(CHECK, 'The history has operations that are neither reads nor writes of whole values.')
+  const thinAir = thinAirRead(accesses, new Writers(accesses), CHECK)
+  if (thinAir !== null) return thinAir
   const keys = new Map<string, Access[]>()
   for (const access of accesses) {
     const known = keys.get(access.key)
     if (known === undefined) keys.set(access.key, [access])
     else known.push(access)
   }
-  let doubt: string | null = null
+  let inconclusiveReason: string | null = null
   for (const [key, all] of keys) {
     const writes = all.filter(({ written }) => written !== undefined)
     if (writes.length === 0) continue
@@ -40,7 +40,7 @@ export function checkConvergence(history: History): ConsistencyReport {
     const [first, ...others] = last.values()
     const other = others.find(({ read }) => read !== first?.read)
     if (first === undefined || others.length === 0)
-      doubt ??= `Key ${key} was not read by two processes after the last write of it.`
+      inconclusiveReason ??= `Key ${key} was not read by two processes after the last write of it.`
     else if (other !== undefined && pending === undefined) {
       return violated(
         CHECK,
@@ -48,8 +48,8 @@ export function checkConvergence(history: History): ConsistencyReport {
         [first.operation, other.operation],
       )
     } else if (other !== undefined && pending !== undefined) {
-      doubt ??= `Key ${key} was read differently after the last write, but ${described(pending.operation)} may have taken effect in between.`
+      inconclusiveReason ??= `Key ${key} was read differently after the last write, but ${described(pending.operation)} may have taken effect in between.`
     }
   }
-  return doubt === null ? fine(CHECK) : unclear(CHECK, doubt)
+  return inconclusiveReason === null ? satisfied(CHECK) : inconclusive(CHECK, inconclusiveReason)
 }

@@ -1,12 +1,12 @@
-/** The operations that show that no order explains a history, where it is short enough to leave them out one by one. */
+/** Shrinks a short history that is not sequentially consistent to a small counterexample, one operation at a time. */
 import type { Operation } from '../history'
 import { accessesOf } from './report'
 
 const OPERATIONS_MAX = 80
 
 /**
- * Leaves out what can be left out: a read at any time, a write together with every read of its value. Both keep a
- * history that some order explains explainable. Empty where the history is long or has other operations.
+ * Greedily removes a read, or a write with every read of its value, while the violation remains. Neither removal can
+ * make a valid history invalid. Returns no operations if the history is too long, or has other kinds of operation.
  */
 export function evidenceOf(
   operations: readonly Operation[],
@@ -14,15 +14,15 @@ export function evidenceOf(
 ): readonly Operation[] {
   const all = accessesOf({ operations })
   if (all === null || all.length > OPERATIONS_MAX) return []
-  let kept = all
-  for (const victim of [...all].reverse()) {
-    const gone = new Set([victim])
-    for (const each of gone) {
+  let remaining = all
+  for (const candidate of [...all].reverse()) {
+    const removed = new Set([candidate])
+    for (const each of removed) {
       if (each.written === undefined) continue
-      for (const reader of kept) if (reader.key === each.key && reader.read === each.written) gone.add(reader)
+      for (const reader of remaining) if (reader.key === each.key && reader.read === each.written) removed.add(reader)
     }
-    const rest = kept.filter((each) => !gone.has(each))
-    if (isViolated(rest.map(({ operation }) => operation))) kept = rest
+    const rest = remaining.filter((each) => !removed.has(each))
+    if (isViolated(rest.map(({ operation }) => operation))) remaining = rest
   }
-  return kept.map(({ operation }) => operation)
+  return remaining.map(({ operation }) => operation)
 }

@@ -1,4 +1,4 @@
-/** Every check weaker than linearizability, by name. */
+/** The entry point of the checkers for models weaker than linearizability. */
 import type { History } from '../history'
 import type { ModelName } from '../models'
 import { checkCausal } from './causal'
@@ -12,8 +12,8 @@ export { CONSISTENCY_CHECKS, type ConsistencyName, type ConsistencyReport, type 
 const SEQUENTIAL_STEPS_DEFAULT = 20_000_000
 
 /**
- * Judges a history of a register or of keys. `budget` counts the steps of the sequential search; the others take about
- * as many as there are operations.
+ * Checks a register or key-value history. `budget` limits the steps of the sequential search. The other checks take
+ * about one step for each operation.
  */
 export function checkConsistency(
   history: History,

@@ -1,4 +1,4 @@
-/** What a consistency check answers. */
+/** Shared by the consistency checkers: their report, and a view of a history as reads and writes. */
 import type { History, Operation } from '../history'
 import { canonical, isList, type Value } from '../values'
 
@@ -19,19 +19,19 @@ export type ConsistencyName = WeakerName | 'linearizable' | 'constant-sum'
 export interface ConsistencyReport {
   readonly check: ConsistencyName
   readonly verdict: 'ok' | 'violated' | 'inconclusive'
-  /** Why, in words; null where it is ok. */
+  /** The explanation; null if the verdict is ok. */
   readonly sentence: string | null
   /** The operations that show a violation, in the order of their invocations. */
   readonly evidence: readonly Operation[]
 }
 
-export const fine = (check: ConsistencyName): ConsistencyReport => ({
+export const satisfied = (check: ConsistencyName): ConsistencyReport => ({
   check,
   verdict: 'ok',
   sentence: null,
   evidence: [],
 })
-export const unclear = (check: ConsistencyName, sentence: string): ConsistencyReport => ({
+export const inconclusive = (check: ConsistencyName, sentence: string): ConsistencyReport => ({
   check,
   verdict: 'inconclusive',
   sentence,
@@ -52,7 +52,7 @@ export const violated = (
 export interface Access {
   readonly operation: Operation
   readonly key: string
-  /** Canonical text of what was read; undefined where nothing was, or where it is not known. */
+  /** The canonical text of the value read; undefined if nothing was read, or the value is unknown. */
   readonly read: string | undefined
   readonly written: string | undefined
 }
@@ -62,7 +62,7 @@ export const INITIAL = 'null'
 const READS = ['read', 'get']
 const WRITES = ['write', 'put']
 
-/** Null where the history has operations that are neither reads nor writes of whole values. */
+/** Returns null if the history has operations other than reads and writes of whole values. */
 export function accessesOf({ operations }: History): readonly Access[] | null {
   const accesses: Access[] = []
   const text = (value: Value): string => (value === '' ? INITIAL : canonical(value))
@@ -85,7 +85,7 @@ export function accessesOf({ operations }: History): readonly Access[] | null {
   return accesses
 }
 
-/** Who wrote what. */
+/** Indexes writes by key and value, to recover the reads-from relation. */
 export class Writers {
   readonly #all = new Map<string, Access[]>()
 
@@ -99,18 +99,18 @@ export class Writers {
     }
   }
 
-  /** Of the value that the access read; none where it read the initial value and nobody wrote that. */
+  /** Returns all writes of the value that the access read. The initial value has none, unless it was also written. */
   of({ key, read }: Access): readonly Access[] {
     return read === undefined ? [] : (this.#all.get(`${key} ${read}`) ?? [])
   }
 
-  /** Who wrote what the access read; undefined if that is the initial value, or nobody or several wrote it. */
+  /** Returns the write that the access read from; undefined for the initial value, or if there is no unique writer. */
   sourceOf(access: Access): Access | undefined {
     const all = this.of(access)
     return all.length === 1 && access.read !== INITIAL ? all[0] : undefined
   }
 
-  /** A value that two operations wrote, or that was there before any. */
+  /** A write that a read could not identify: its value is written twice, or equals the initial value. */
   get ambiguous(): Access | undefined {
     for (const writers of this.#all.values())
       if (writers.length > 1 || writers[0]?.written === INITIAL) return writers[0]

@@ -1,18 +1,17 @@
 /**
- * The session guarantees of Terry et al., "Session Guarantees for Weakly Consistent Replicated Data" (PDIS 1994), as
- * far as a history of reads and writes shows them. A session is a process. A version is older than another only if it
- * is causally before it: real time says nothing, since two writes that do not know of each other may take effect in
- * either order. So a causally consistent history violates none of them. Where the writer of a value cannot be told, the
- * reading is taken that excuses.
+ * Checks the session guarantees of Terry et al., "Session Guarantees for Weakly Consistent Replicated Data" (PDIS
+ * 1994), as far as a history of reads and writes reveals them. A session is a process. A version is older than another
+ * only if it causally precedes it. Real time is ignored, since concurrent writes may take effect in either order. So a
+ * causally consistent history violates no guarantee. A read with an ambiguous writer never counts as a violation.
  */
 import type { History } from '../history'
-import { described } from '../linearizability/words'
-import { causalPastOf, happened, TOO_LARGE, type CausalPast } from './causal-past'
+import { described } from '../linearizability/describe'
+import { causalPastOf, effectiveAccesses, TOO_LARGE, type CausalPast } from './causal-past'
 import {
   accessesOf,
-  fine,
+  satisfied,
   INITIAL,
-  unclear,
+  inconclusive,
   violated,
   Writers,
   type Access,
@@ -22,8 +21,8 @@ import {
 
 export type SessionGuarantee = 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads'
 
-/** A version that a session knows, and the operation by which it does. */
-interface Known {
+/** A version that a session has observed, and the operation that read or wrote it. */
+interface ObservedVersion {
   readonly version: Access
   readonly by: Access
 }
@@ -32,50 +31,52 @@ interface Sessions {
   readonly accesses: readonly Access[]
   readonly writers: Writers
   /** Whether some value that was read has several writers. */
-  hazy: boolean
+  isAmbiguous: boolean
 }
 
-/** The write of the version that a read saw; null for the initial one; undefined where it cannot be told. */
+/** Returns the write that a read saw: null for the initial value, undefined if it cannot be identified. */
 function versionOf(sessions: Sessions, access: Access): Access | null | undefined {
   const source = sessions.writers.sourceOf(access)
   if (source !== undefined) return source
   if (sessions.writers.of(access).length === 0) return access.read === INITIAL ? null : undefined
-  sessions.hazy = true
+  sessions.isAmbiguous = true
   return undefined
 }
 
 export function checkSession(history: History, check: SessionGuarantee): ConsistencyReport {
   const accesses = accessesOf(history)
   if (accesses === null)
-    return unclear(check, 'The history has operations that are neither reads nor writes of whole values.')
+    return inconclusive(check, 'The history has operations that are neither reads nor writes of whole values.')
   const writers = new Writers(accesses)
-  const sessions: Sessions = { accesses, writers, hazy: false }
+  const sessions: Sessions = { accesses, writers, isAmbiguous: false }
   if (check === 'monotonic-writes' || check === 'writes-follow-reads')
-    return reorderedWrites(sessions, check) ?? unlessHazy(sessions, check)
-  const past = causalPastOf(happened(accesses, writers), writers)
-  if (past === null) return unclear(check, TOO_LARGE)
+    return reorderedWrites(sessions, check) ?? unlessAmbiguous(sessions, check)
+  const past = causalPastOf(effectiveAccesses(accesses, writers), writers)
+  if (past === null) return inconclusive(check, TOO_LARGE)
   const found = staleRead(sessions, past, check)
   if (found !== null) return found
   return past.cycle === null
-    ? unlessHazy(sessions, check)
-    : unclear(
+    ? unlessAmbiguous(sessions, check)
+    : inconclusive(
         check,
         `${described(past.cycle.operation)}: it is in its own causal past, so what is older cannot be told.`,
       )
 }
 
-const unlessHazy = ({ hazy }: Sessions, check: ConsistencyName): ConsistencyReport =>
-  hazy ? unclear(check, 'Nothing speaks against it, but some values that were read have several writers.') : fine(check)
+const unlessAmbiguous = ({ isAmbiguous }: Sessions, check: ConsistencyName): ConsistencyReport =>
+  isAmbiguous
+    ? inconclusive(check, 'Nothing speaks against it, but some values that were read have several writers.')
+    : satisfied(check)
 
 /** A read of something older than what the session wrote (read-your-writes) or read (monotonic-reads) before. */
 function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName): ConsistencyReport | null {
-  // By process and key: the newest versions. There are several where none of them is causally before another.
-  const known = new Map<string, readonly Known[]>()
+  // By process and key: the newest versions observed. There are several if they are concurrent.
+  const known = new Map<string, readonly ObservedVersion[]>()
   for (const access of sessions.accesses) {
     const { operation, key, read, written } = access
     if (operation.outcome !== 'ok') continue
-    const place = `${String(operation.process)} ${key}`
-    const before = known.get(place) ?? []
+    const sessionKey = `${String(operation.process)} ${key}`
+    const before = known.get(sessionKey) ?? []
     const version = read === undefined ? undefined : versionOf(sessions, access)
     const newer =
       version === undefined
@@ -93,7 +94,7 @@ function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName)
     }
     const learnt = check === 'monotonic-reads' ? version : written === undefined ? undefined : access
     if (learnt)
-      known.set(place, [
+      known.set(sessionKey, [
         ...before.filter((each) => each.version !== learnt && !past.isBefore(each.version, learnt)),
         { version: learnt, by: access },
       ])
@@ -101,27 +102,27 @@ function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName)
   return null
 }
 
-/** Operations of one process end in the order in which they begin, but for those that never do. */
+/** The completed operations of one process complete in the order of their invocations. */
 const byCompletion = (accesses: readonly Access[]): Access[] =>
   accesses
     .filter(({ operation }) => operation.outcome === 'ok')
     .sort((a, b) => a.operation.completed - b.operation.completed)
 
 /**
- * A process that sees a write must also see what its writer had written (monotonic-writes) or read
- * (writes-follow-reads) of the same key before: a later read of that key by the same process that answers with the
- * earlier version convicts. Orders between keys are the matter of causal.ts.
+ * A process that sees a write must also see what its writer had earlier written (monotonic-writes) or read
+ * (writes-follow-reads) of the same key. It is a violation if that process later reads the earlier version.
+ * Dependencies across keys are checked in causal.ts.
  */
 function reorderedWrites(sessions: Sessions, check: ConsistencyName): ConsistencyReport | null {
   const predecessors = predecessorsOf(sessions, check)
-  const seen = new Map<string, Known[]>()
+  const seen = new Map<string, ObservedVersion[]>()
   for (const access of byCompletion(sessions.accesses)) {
     const { operation, key, read } = access
     if (read === undefined) continue
     const version = versionOf(sessions, access)
     if (version === undefined || version === null) continue
-    const place = `${String(operation.process)} ${key}`
-    const before = seen.get(place) ?? []
+    const sessionKey = `${String(operation.process)} ${key}`
+    const before = seen.get(sessionKey) ?? []
     for (const { version: write, by } of before) {
       if (by.operation.completed >= operation.invoked || predecessors.get(write)?.(version) !== true) continue
       return violated(
@@ -130,25 +131,25 @@ function reorderedWrites(sessions: Sessions, check: ConsistencyName): Consistenc
         [operation, by.operation, write.operation, version.operation],
       )
     }
-    if (predecessors.has(version)) seen.set(place, [...before.slice(-SEEN_MAX), { version, by: access }])
+    if (predecessors.has(version)) seen.set(sessionKey, [...before.slice(-SEEN_MAX), { version, by: access }])
   }
   return null
 }
 
-/** Versions that a process remembers to have seen, of each key. */
+/** The number of recently read versions tracked for each process and key. */
 const SEEN_MAX = 64
 
-/** By write: whether its own process had written, or read, a version of its key before. */
+/** Maps each write to a predicate: had its process already written (or read) the given version of the key? */
 function predecessorsOf(sessions: Sessions, check: ConsistencyName): Map<Access, (version: Access) => boolean> {
   // By process and key: each version, numbered in the order in which it became known.
   const history = new Map<string, Map<Access, number>>()
   const predecessors = new Map<Access, (version: Access) => boolean>()
   for (const access of sessions.accesses) {
     const { operation, key, read, written } = access
-    const place = `${String(operation.process)} ${key}`
-    const known = history.get(place) ?? new Map<Access, number>()
+    const sessionKey = `${String(operation.process)} ${key}`
+    const known = history.get(sessionKey) ?? new Map<Access, number>()
     const { size } = known
-    history.set(place, known)
+    history.set(sessionKey, known)
     if (written !== undefined)
       predecessors.set(access, (version) => version !== access && (known.get(version) ?? size) < size)
     if (check === 'monotonic-writes') {

@@ -1,12 +1,12 @@
 /**
- * Keys that keep siblings: a read answers a list of values, and a write says `{value, replaces: [values]}`. Every
- * acknowledged value is shown in the end, or was replaced by a writer that had seen it. Before the end, a read owes the
- * values that its level promises.
+ * Checks keys that retain concurrent values as siblings, as in Dynamo. A read returns a list of values, and a write's
+ * input is `{value, replaces: [values]}`. Every acknowledged value must be in the final reads, unless a writer that had
+ * seen it replaced it. An earlier read must reflect the writes that its consistency level requires.
  */
 import type { History, Operation, ProcessId } from '../history'
-import { described } from '../linearizability/words'
+import { described } from '../linearizability/describe'
 import { canonical, fieldOf, isList, type Value } from '../values'
-import { fine, unclear, violated, type ConsistencyName, type ConsistencyReport } from './report'
+import { satisfied, inconclusive, violated, type ConsistencyName, type ConsistencyReport } from './report'
 
 export const SIBLING_CHECKS = [
   'linearizable',
@@ -19,26 +19,26 @@ export type SiblingCheck = (typeof SIBLING_CHECKS)[number]
 /** How many of a process's latest writes to a key each of its reads is checked against. */
 const OWN_WRITES_MAX = 16
 
-/** For each process, where the latest write of it that is known was invoked. */
+/** A vector clock: for each process, the invocation position of its latest known write. */
 type Past = ReadonlyMap<ProcessId, number>
 interface Write {
   readonly operation: Operation
   readonly replaces: readonly Write[]
   readonly past: Past
 }
-/** What one process has to do with one key. */
+/** The state of one process for one key. */
 interface Reader {
-  /** Acknowledged writes that it has not been owed yet: those of the key from `next` on, and `pending`. */
+  /** The acknowledged writes that it is not yet required to see: those of the key from index `next`, and `pending`. */
   next: number
   pending: readonly Write[]
   own: readonly Write[]
-  last: { readonly read: Operation; readonly shown: readonly Write[] } | null
+  last: { readonly read: Operation; readonly visible: readonly Write[] } | null
 }
 interface Key {
   readonly writes: Map<string, Write>
   readonly acknowledged: Write[]
   readonly readers: Map<ProcessId, Reader>
-  quietFrom: number
+  lastWriteAt: number
 }
 type Finding = readonly [sentence: string, evidence: readonly Operation[]]
 
@@ -53,24 +53,29 @@ export const hasSiblings = ({ operations }: History): boolean =>
       isRead(each) || (fieldOf(each.input, 'value') !== undefined && isList(fieldOf(each.input, 'replaces') ?? null)),
   )
 
-/** What `shown` has replaced, directly or not, back to the oldest of `sought`. */
-function replacedBy(shown: readonly Write[], sought: readonly Write[]): ReadonlySet<Write> {
+/** Returns the writes that `visible` has transitively replaced, back to the oldest of `sought`. */
+function replacedBy(visible: readonly Write[], sought: readonly Write[]): ReadonlySet<Write> {
   const oldest = sought.reduce((least, { operation }) => Math.min(least, operation.invoked), Infinity)
-  const found = new Set(shown.flatMap(({ replaces }) => replaces))
+  const found = new Set(visible.flatMap(({ replaces }) => replaces))
   for (const { operation, replaces } of found)
     if (operation.invoked > oldest) for (const each of replaces) found.add(each)
   return found
 }
 
-function missing(shown: readonly Write[], owed: readonly Write[]): Write | undefined {
-  const hidden = owed.filter((each) => !shown.includes(each))
-  const replaced = replacedBy(shown, hidden)
+function findMissing(visible: readonly Write[], required: readonly Write[]): Write | undefined {
+  const hidden = required.filter((each) => !visible.includes(each))
+  const replaced = replacedBy(visible, hidden)
   return hidden.find((each) => !replaced.has(each))
 }
 
-const lost = (read: Operation, shown: readonly Write[], write: Write, more: readonly Operation[] = []): Finding => [
+const lostWrite = (
+  read: Operation,
+  visible: readonly Write[],
+  write: Write,
+  more: readonly Operation[] = [],
+): Finding => [
   `${described(read)}: the value of ${described(write.operation)} is missing, and no writer of what is shown had seen it.`,
-  [read, write.operation, ...shown.map(({ operation }) => operation), ...more],
+  [read, write.operation, ...visible.map(({ operation }) => operation), ...more],
 ]
 
 class Siblings {
@@ -84,7 +89,7 @@ class Siblings {
 
   #of(operation: Operation): { readonly key: Key; readonly reader: Reader; readonly past: Map<ProcessId, number> } {
     const name = canonical(operation.key)
-    const key: Key = this.keys.get(name) ?? { writes: new Map(), acknowledged: [], readers: new Map(), quietFrom: 0 }
+    const key: Key = this.keys.get(name) ?? { writes: new Map(), acknowledged: [], readers: new Map(), lastWriteAt: 0 }
     const reader = key.readers.get(operation.process) ?? { next: 0, pending: [], own: [], last: null }
     const past = new Map(this.#pasts.get(operation.process))
     this.keys.set(name, key)
@@ -105,7 +110,7 @@ class Siblings {
       replaces: listOf(fieldOf(input, 'replaces')).flatMap((each) => key.writes.get(canonical(each)) ?? []),
     }
     key.writes.set(value, write)
-    key.quietFrom = Math.max(key.quietFrom, outcome === 'ok' ? completed : invoked)
+    key.lastWriteAt = Math.max(key.lastWriteAt, outcome === 'ok' ? completed : invoked)
     if (outcome !== 'ok') return true
     key.acknowledged.push(write)
     reader.own = [...reader.own, write].slice(-OWN_WRITES_MAX)
@@ -115,60 +120,63 @@ class Siblings {
   read(read: Operation): Finding | null {
     const { key, reader, past } = this.#of(read)
     const values = listOf(read.output)
-    const shown = values.flatMap((each) => key.writes.get(canonical(each)) ?? [])
-    if (shown.length < values.length) return [`${described(read)}: nobody wrote that.`, [read]]
-    const replaced = replacedBy(shown, shown)
-    const stale = shown.find((each) => replaced.has(each))
+    const visible = values.flatMap((each) => key.writes.get(canonical(each)) ?? [])
+    if (visible.length < values.length) return [`${described(read)}: nobody wrote that.`, [read]]
+    const replaced = replacedBy(visible, visible)
+    const stale = visible.find((each) => replaced.has(each))
     if (stale)
       return [
         `${described(read)}: one of these values had replaced that of ${described(stale.operation)}.`,
-        [read, ...shown.map(({ operation }) => operation)],
+        [read, ...visible.map(({ operation }) => operation)],
       ]
-    for (const write of shown)
+    for (const write of visible)
       for (const [process, at] of write.past) past.set(process, Math.max(at, past.get(process) ?? at))
     const { last } = reader
-    const absent = missing(shown, this.#owed(key, reader, read, past))
-    reader.last = { read, shown }
+    const absent = findMissing(visible, this.#required(key, reader, read, past))
+    reader.last = { read, visible }
     return absent === undefined
       ? null
-      : lost(read, shown, absent, last?.shown.includes(absent) === true ? [last.read] : [])
+      : lostWrite(read, visible, absent, last?.visible.includes(absent) === true ? [last.read] : [])
   }
 
-  /** At the two stronger levels, the last read stands for all that was owed before it. */
-  #owed({ acknowledged }: Key, reader: Reader, read: Operation, past: Past): readonly Write[] {
+  /**
+   * The writes that the read must reflect. At the two strongest levels, the previous read stands for all earlier ones.
+   */
+  #required({ acknowledged }: Key, reader: Reader, read: Operation, past: Past): readonly Write[] {
     if (this.#check === 'eventual-convergence') return []
     if (this.#check === 'read-your-writes') return reader.own
-    const isOwed = ({ operation: { process, invoked, completed } }: Write): boolean =>
+    const isRequired = ({ operation: { process, invoked, completed } }: Write): boolean =>
       invoked <= (past.get(process) ?? -1) || (this.#check === 'linearizable' && completed < read.invoked)
     const open = [...reader.pending, ...acknowledged.slice(reader.next)]
     reader.next = acknowledged.length
-    reader.pending = open.filter((each) => !isOwed(each))
-    return [...(reader.last?.shown ?? []), ...open.filter(isOwed)]
+    reader.pending = open.filter((each) => !isRequired(each))
+    return [...(reader.last?.visible ?? []), ...open.filter(isRequired)]
   }
 }
 
 /** The last read of a process counts as final if it began after the last write of its key. */
 export function checkSiblings({ operations }: History, check: SiblingCheck): ConsistencyReport {
   const siblings = new Siblings(check)
-  // A value can be shown once its write has begun, and is known to a reader once the read has ended.
+  // A value can be visible once its write is invoked, and is known to a reader once the read completes.
   const momentOf = (operation: Operation): number => (isRead(operation) ? operation.completed : operation.invoked)
   for (const operation of operations
     .filter((each) => (isRead(each) ? each.outcome === 'ok' : each.outcome !== 'fail'))
     .sort((a, b) => momentOf(a) - momentOf(b))) {
     const found = isRead(operation) ? siblings.read(operation) : siblings.write(operation)
-    if (found === false) return unclear(check, `${described(operation)}: that value was written more than once.`)
+    if (found === false) return inconclusive(check, `${described(operation)}: that value was written more than once.`)
     if (found !== null && found !== true) return violated(check, ...found)
   }
-  let doubt: string | null = null
-  for (const [name, { acknowledged, readers, quietFrom }] of siblings.keys) {
+  let inconclusiveReason: string | null = null
+  for (const [name, { acknowledged, readers, lastWriteAt }] of siblings.keys) {
     const finals = [...readers.values()].flatMap(({ last }) =>
-      last !== null && last.read.invoked > quietFrom ? [last] : [],
+      last !== null && last.read.invoked > lastWriteAt ? [last] : [],
     )
-    if (finals.length === 0 && acknowledged.length > 0) doubt ??= `Key ${name} was not read after the last write of it.`
-    for (const { read, shown } of finals) {
-      const absent = missing(shown, acknowledged)
-      if (absent !== undefined) return violated(check, ...lost(read, shown, absent))
+    if (finals.length === 0 && acknowledged.length > 0)
+      inconclusiveReason ??= `Key ${name} was not read after the last write of it.`
+    for (const { read, visible } of finals) {
+      const absent = findMissing(visible, acknowledged)
+      if (absent !== undefined) return violated(check, ...lostWrite(read, visible, absent))
     }
   }
-  return doubt === null ? fine(check) : unclear(check, doubt)
+  return inconclusiveReason === null ? satisfied(check) : inconclusive(check, inconclusiveReason)
 }

@@ -1,4 +1,4 @@
-/** EDN as values of histories: keywords keep their colon, sets are sorted lists, tags go. */
+/** Converts EDN to history values. Keywords retain their colon, sets become sorted lists, and tags are dropped. */
 import { canonical, isList, VALUE_DEPTH_MAX, type Value } from '../values'
 import { EdnMap, EdnSet, EdnTagged, EdnWord, type Edn } from './edn'
 

@@ -1,6 +1,6 @@
 /**
- * A total reader of EDN (github.com/edn-format/edn) with what Clojure prints beyond it: records, namespaced maps,
- * metadata, ##Inf.
+ * A parser for EDN (github.com/edn-format/edn), the format of Jepsen's histories. It also accepts what else Clojure
+ * prints: records, namespaced maps, metadata and ##Inf. Invalid input gives an error result, never an exception.
  */
 import { fail, ok, type Result } from '#core/base'
 import { VALUE_DEPTH_MAX } from '../values'
@@ -24,7 +24,7 @@ export class EdnMap {
     this.line = line
   }
 
-  /** The value of a keyword; undefined where there is none. */
+  /** Looks up a keyword; undefined if it is absent. */
   get(keyword: string): Edn | undefined {
     return this.entries.find(([key]) => key instanceof EdnWord && key.kind === 'keyword' && key.name === keyword)?.[1]
   }
@@ -48,13 +48,13 @@ export class EdnTagged {
 
 export type Edn = null | boolean | number | bigint | string | EdnWord | EdnMap | EdnSet | EdnTagged | readonly Edn[]
 
-class Unreadable extends Error {}
+class EdnSyntaxError extends Error {}
 
 const SPACE = /[\s,]/
 const ENDS_ATOM = /[\s,;"()[\]{}]/
 const CLOSERS: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '#{': '}' }
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', b: '\b', f: '\f', '\\': '\\', '"': '"' }
-/** What a discard (#_) or metadata leaves behind. */
+/** The result of parsing a discard (#_) or metadata. */
 const NOTHING = Symbol('nothing')
 
 class EdnReader {
@@ -81,12 +81,12 @@ class EdnReader {
     return forms
   }
 
-  #refuse(expected: string): never {
+  #fail(expected: string): never {
     const found =
       this.#at >= this.#text.length
         ? 'the end of the file'
         : JSON.stringify(this.#text.slice(this.#at, this.#at + 12).split('\n')[0])
-    throw new Unreadable(`Line ${String(this.#line)}: expected ${expected}, found ${found}.`)
+    throw new EdnSyntaxError(`Line ${String(this.#line)}: expected ${expected}, found ${found}.`)
   }
 
   #skipSpace(): void {
@@ -101,7 +101,7 @@ class EdnReader {
   }
 
   #form(): Edn | typeof NOTHING {
-    if (++this.#depth > VALUE_DEPTH_MAX) this.#refuse(`values nested at most ${String(VALUE_DEPTH_MAX)} deep`)
+    if (++this.#depth > VALUE_DEPTH_MAX) this.#fail(`values nested at most ${String(VALUE_DEPTH_MAX)} deep`)
     try {
       return this.#formOf(this.#text[this.#at] as string)
     } finally {
@@ -123,27 +123,27 @@ class EdnReader {
       case '#':
         return this.#dispatch()
       case '^':
-        return this.#ignored(1)
+        return this.#skipForm(1)
       case ')':
       case ']':
       case '}':
-        return this.#refuse('a value')
+        return this.#fail('a value')
       default:
         return this.#atom()
     }
   }
 
-  /** The next form that is one. */
+  /** Parses the next form, skipping discards and metadata. */
   #value(expected: string): Edn {
     for (;;) {
       this.#skipSpace()
-      if (this.#at >= this.#text.length) this.#refuse(expected)
+      if (this.#at >= this.#text.length) this.#fail(expected)
       const form = this.#form()
       if (form !== NOTHING) return form
     }
   }
 
-  #ignored(characters: number): typeof NOTHING {
+  #skipForm(characters: number): typeof NOTHING {
     this.#at += characters
     this.#value('a value to skip')
     return NOTHING
@@ -155,7 +155,7 @@ class EdnReader {
     this.#at += open.length
     for (;;) {
       this.#skipSpace()
-      if (this.#at >= this.#text.length) this.#refuse(`${close} at the end of what begins with ${open}`)
+      if (this.#at >= this.#text.length) this.#fail(`${close} at the end of what begins with ${open}`)
       if (this.#text[this.#at] === close) break
       const form = this.#form()
       if (form !== NOTHING) items.push(form)
@@ -166,7 +166,7 @@ class EdnReader {
 
   #map(line: number): EdnMap {
     const items = this.#sequence('{')
-    if (items.length % 2 === 1) this.#refuse(`a value for each key of the map that begins on line ${String(line)}`)
+    if (items.length % 2 === 1) this.#fail(`a value for each key of the map that begins on line ${String(line)}`)
     return new EdnMap(
       Array.from({ length: items.length / 2 }, (_, i) => [items[i * 2] as Edn, items[i * 2 + 1] as Edn] as const),
       line,
@@ -189,12 +189,12 @@ class EdnReader {
       const escape = this.#text[++this.#at] ?? ''
       if (escape === 'u') {
         const digits = this.#text.slice(this.#at + 1, this.#at + 5)
-        if (!/^[0-9a-fA-F]{4}$/.test(digits)) this.#refuse('four hexadecimal digits after \\u')
+        if (!/^[0-9a-fA-F]{4}$/.test(digits)) this.#fail('four hexadecimal digits after \\u')
         text += String.fromCharCode(Number.parseInt(digits, 16))
         this.#at += 4
-      } else text += ESCAPES[escape] ?? this.#refuse('one of \\t \\r \\n \\b \\f \\\\ \\" \\uXXXX')
+      } else text += ESCAPES[escape] ?? this.#fail('one of \\t \\r \\n \\b \\f \\\\ \\" \\uXXXX')
     }
-    return this.#refuse('" at the end of a string')
+    return this.#fail('" at the end of a string')
   }
 
   #token(from: number): string {
@@ -206,7 +206,7 @@ class EdnReader {
   #character(): string {
     const name = this.#token(this.#at + 2)
     const text = characterNamed(`${this.#text[this.#at + 1] ?? ''}${name}`)
-    if (text === null) this.#refuse('a character')
+    if (text === null) this.#fail('a character')
     this.#at += 2 + name.length
     return text
   }
@@ -214,25 +214,25 @@ class EdnReader {
   #dispatch(): Edn | typeof NOTHING {
     const next = this.#text[this.#at + 1]
     if (next === '{') return new EdnSet(this.#sequence('#{'))
-    if (next === '_') return this.#ignored(2)
+    if (next === '_') return this.#skipForm(2)
     if (next === '#') {
       const name = this.#token(this.#at + 2)
       const number = { Inf: Infinity, '-Inf': -Infinity, NaN }[name]
-      if (number === undefined) this.#refuse('##Inf, ##-Inf or ##NaN')
+      if (number === undefined) this.#fail('##Inf, ##-Inf or ##NaN')
       this.#at += 2 + name.length
       return number
     }
     const tag = this.#token(this.#at + 1)
-    if (tag === '') this.#refuse('a tag, a set or #_')
+    if (tag === '') this.#fail('a tag, a set or #_')
     this.#at += 1 + tag.length
     const value = this.#value(`a value after #${tag}`)
-    // #:ns{:a 1} is a map whose keys have a namespace; what matters here is its keys.
+    // #:ns{:a 1} is a namespaced map. The namespace is ignored.
     return tag.startsWith(':') ? value : new EdnTagged(tag, value)
   }
 
   #atom(): Edn {
     const token = this.#token(this.#at)
-    if (token === '') this.#refuse('a value')
+    if (token === '') this.#fail('a value')
     const value = this.#atomOf(token)
     this.#at += token.length
     return value
@@ -242,18 +242,18 @@ class EdnReader {
     if (token === 'nil') return null
     if (token === 'true' || token === 'false') return token === 'true'
     if (token.startsWith(':'))
-      return token.length > 1 ? new EdnWord('keyword', token.slice(1)) : this.#refuse('a keyword')
-    if (/^[+-]?\d/.test(token)) return numberOf(token) ?? this.#refuse('a number')
+      return token.length > 1 ? new EdnWord('keyword', token.slice(1)) : this.#fail('a keyword')
+    if (/^[+-]?\d/.test(token)) return numberOf(token) ?? this.#fail('a number')
     return new EdnWord('symbol', token)
   }
 }
 
-/** Every form of a text, or the line and what was expected there. */
+/** Parses all forms of a text. An error gives the line and what was expected there. */
 export function readEdn(text: string): Result<readonly Edn[], 'bad-history'> {
   try {
     return ok(new EdnReader(text).forms())
   } catch (error) {
-    if (error instanceof Unreadable) return fail('bad-history', error.message)
+    if (error instanceof EdnSyntaxError) return fail('bad-history', error.message)
     throw error
   }
 }

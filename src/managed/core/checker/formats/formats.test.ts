@@ -12,11 +12,11 @@ const read = (text: string): History => {
   if (!result.ok) throw new Error(result.error.message)
   return result.value
 }
-const complaint = (text: string): string => {
+const errorOf = (text: string): string => {
   const result = readHistory(text)
   return result.ok ? 'readable' : result.error.message
 }
-const told = (text: string): unknown[] =>
+const operationsOf = (text: string): unknown[] =>
   read(text).operations.map(({ process, f, key, input, output, outcome }) => [process, f, key, input, output, outcome])
 
 const EVENTS = `
@@ -41,7 +41,7 @@ const OPERATIONS = [
 
 describe('NDJSON', () => {
   test('an operation is an invocation and the completion of its process', () => {
-    expect(told(EVENTS)).toEqual(OPERATIONS)
+    expect(operationsOf(EVENTS)).toEqual(OPERATIONS)
     expect(read(EVENTS).operations[1]).toMatchObject({
       invoked: 1,
       completed: 3,
@@ -51,10 +51,10 @@ describe('NDJSON', () => {
     })
   })
 
-  test('line ends of Windows, a byte order mark and one list of events are read too', () => {
-    expect(told(`\uFEFF${EVENTS.replaceAll('\n', '\r\n')}`)).toEqual(OPERATIONS)
+  test('accepts CRLF, a byte order mark and a single list of events', () => {
+    expect(operationsOf(`\uFEFF${EVENTS.replaceAll('\n', '\r\n')}`)).toEqual(OPERATIONS)
     expect(
-      told(
+      operationsOf(
         `[\n${EVENTS.trim()
           .split('\n')
           .filter((line) => line !== '')
@@ -69,18 +69,19 @@ describe('NDJSON', () => {
       .map((line) => ({ ...(JSON.parse(line) as object), note: '}"]\\' }))
     const indented = events.map((each) => JSON.stringify(each, null, 2)).join('\n')
     const twoLists = JSON.stringify(events.slice(0, 3)) + JSON.stringify(events.slice(3))
-    for (const text of [indented, JSON.stringify(events, null, '\t'), twoLists]) expect(told(text)).toEqual(OPERATIONS)
+    for (const text of [indented, JSON.stringify(events, null, '\t'), twoLists])
+      expect(operationsOf(text)).toEqual(OPERATIONS)
     expect(read(indented).operations[1]?.line).toBe(9)
-    expect(complaint(JSON.stringify(events).slice(0, -1))).toBe('Line 1: expected ] to end the list of events.')
-    expect(complaint(`${indented}\n{"process": 1,\n${indented}`)).toMatch(/^Line 74: expected an event/)
+    expect(errorOf(JSON.stringify(events).slice(0, -1))).toBe('Line 1: expected ] to end the list of events.')
+    expect(errorOf(`${indented}\n{"process": 1,\n${indented}`)).toMatch(/^Line 74: expected an event/)
   })
 
   test('a misnamed field is refused, also in a part of the file', () => {
-    expect(complaint(EVENTS.replaceAll('"value"', '"val"'))).toBe('No event has a "value": line 2 has "val" instead.')
-    expect(complaint(EVENTS.replace('"value": 1, "time": 30', '"result": 1'))).toBe(
+    expect(errorOf(EVENTS.replaceAll('"value"', '"val"'))).toBe('No event has a "value": line 2 has "val" instead.')
+    expect(errorOf(EVENTS.replace('"value": 1, "time": 30', '"result": 1'))).toBe(
       'Line 6: expected the field "value", found "result".',
     )
-    expect(complaint(EVENTS.replaceAll('"f"', '"Key": 1, "f"'))).toMatch(/^No event has a "key"/)
+    expect(errorOf(EVENTS.replaceAll('"f"', '"Key": 1, "f"'))).toMatch(/^No event has a "key"/)
   })
 
   test.each([
@@ -90,7 +91,7 @@ describe('NDJSON', () => {
     [EVENTS.replace('"value": 1, "time": 30', '"seen": 1'), [/^No completed read has a "value"/]],
     [EVENTS.replace('"value": 9', '"new": 9'), [/^The write at line 9 has no "value"/]],
     [EVENTS.replaceAll('"ok"', '"info"'), [/^No operation has an "ok" event/]],
-  ])('what may mislead is a warning: %#', (text, warnings) => {
+  ])('warns of misleading input: %#', (text, warnings) => {
     expect(readHistory(text)).toMatchObject({
       value: { warnings: warnings.map((each) => expect.stringMatching(each) as unknown) },
     })
@@ -103,7 +104,7 @@ describe('NDJSON', () => {
   test('a second invocation leaves the first open for ever', () => {
     const text =
       '{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"invoke","f":"write","value":2}\n{"process":0,"type":"ok","f":"write"}'
-    expect(told(text)).toEqual([
+    expect(operationsOf(text)).toEqual([
       [0, 'write', null, 1, null, 'unknown'],
       [0, 'write', null, 2, null, 'ok'],
     ])
@@ -112,20 +113,20 @@ describe('NDJSON', () => {
   test('keys of any form, and completions that do not repeat them', () => {
     const text =
       '{"process":"a","type":"invoke","f":"get","key":{"b":[1],"a":2}}\n{"process":"a","type":"ok","value":"x"}'
-    expect(told(text)).toEqual([['a', 'get', { b: [1], a: 2 }, null, 'x', 'ok']])
+    expect(operationsOf(text)).toEqual([['a', 'get', { b: [1], a: 2 }, null, 'x', 'ok']])
     const repeated =
       '{"process":0,"type":"invoke","f":"get","key":{"b":1,"a":2}}\n{"process":0,"type":"ok","key":{"a":2,"b":1},"value":"x"}'
-    expect(told(repeated)).toEqual([[0, 'get', { b: 1, a: 2 }, null, 'x', 'ok']])
+    expect(operationsOf(repeated)).toEqual([[0, 'get', { b: 1, a: 2 }, null, 'x', 'ok']])
   })
 
   test('a process may be a number of any size', () => {
     const text = ['invoke', 'ok']
       .map((type) => `{"process":8446744073709551616,"type":"${type}","f":"read"}`)
       .join('\n')
-    expect(told(text)).toEqual([['8446744073709551616', 'read', null, null, null, 'ok']])
+    expect(operationsOf(text)).toEqual([['8446744073709551616', 'read', null, null, null, 'ok']])
   })
 
-  test('whole numbers beyond 2^53 stay apart', () => {
+  test('integers beyond 2^53 stay distinct', () => {
     const of = (digits: string): Value =>
       read(`{"process":0,"type":"invoke","f":"write","value":[${digits}]}`).operations[0]?.input ?? null
     expect(canonical(of('9007199254740993'))).toBe('[9007199254740993]')
@@ -179,8 +180,8 @@ describe('NDJSON', () => {
       `{"process":0,"type":"invoke","f":"read"}\n${'['.repeat(50_000)}${']'.repeat(50_000)}`,
       /^Line 2: expected values nested at most 200 deep/,
     ],
-  ])('a line that is no event is refused: %#', (text, message) => {
-    expect(complaint(text)).toMatch(message)
+  ])('rejects an invalid event: %#', (text, message) => {
+    expect(errorOf(text)).toMatch(message)
   })
 })
 
@@ -199,15 +200,15 @@ describe("Jepsen's EDN", () => {
 
   test('one form after the other, or all in one vector', () => {
     expect(formatOf(EDN)).toBe('edn')
-    expect(told(EDN)).toEqual(OPERATIONS)
-    expect(told(`[${EDN}]`)).toEqual(OPERATIONS)
-    expect(told(`; header\n(${EDN})`)).toEqual(OPERATIONS)
+    expect(operationsOf(EDN)).toEqual(OPERATIONS)
+    expect(operationsOf(`[${EDN}]`)).toEqual(OPERATIONS)
+    expect(operationsOf(`; header\n(${EDN})`)).toEqual(OPERATIONS)
     expect(read(EDN).operations[1]?.line).toBe(4)
   })
 
-  test('pairs of an independent test are taken apart; values that are pairs are not', () => {
+  test('splits the [key value] pairs of an independent test, but not values that are pairs', () => {
     expect(
-      told(`{:process 0 :type :invoke :f :read :value [7 nil]} {:process 1 :type :invoke :f :write :value [8 3]}
+      operationsOf(`{:process 0 :type :invoke :f :read :value [7 nil]} {:process 1 :type :invoke :f :write :value [8 3]}
       {:process 0 :type :ok :f :read :value [7 nil]} {:process 1 :type :ok :f :write :value [8 3]}
       {:process 0 :type :invoke :f :cas :value [7 [1 2]]} {:process 0 :type :fail :f :cas :value [7 [1 2]]}`),
     ).toEqual([
@@ -216,9 +217,9 @@ describe("Jepsen's EDN", () => {
       [0, 'cas', 7, [1, 2], null, 'fail'],
     ])
     expect(
-      told('{:process 0 :type :invoke :f :cas :value [7 8]} {:process 1 :type :invoke :f :read :value nil}')[0],
+      operationsOf('{:process 0 :type :invoke :f :cas :value [7 8]} {:process 1 :type :invoke :f :read :value nil}')[0],
     ).toEqual([0, 'cas', null, [7, 8], null, 'unknown'])
-    expect(told('{:process 0 :type :invoke :f :txn :value [[:r 1 nil] [:append 1 2]]}')[0]).toEqual([
+    expect(operationsOf('{:process 0 :type :invoke :f :txn :value [[:r 1 nil] [:append 1 2]]}')[0]).toEqual([
       0,
       'txn',
       null,
@@ -233,14 +234,14 @@ describe("Jepsen's EDN", () => {
 
   test("transactions that are not named, as in Elle's own histories", () => {
     expect(
-      told(
+      operationsOf(
         '{:process 0 :type :invoke :value [[:append 1 2]]} {:process 0 :type :ok :value [[:append 1 2]]} {:process 1 :type :invoke :f nil :value []}',
       ),
     ).toEqual([
       [0, 'txn', null, [[':append', 1, 2]], [[':append', 1, 2]], 'ok'],
       [1, 'txn', null, [], null, 'unknown'],
     ])
-    expect(complaint('{:process 0 :type :invoke :value [1 2]}')).toMatch(/^Line 1: expected "f"/)
+    expect(errorOf('{:process 0 :type :invoke :value [1 2]}')).toMatch(/^Line 1: expected "f"/)
   })
 
   test.each([
@@ -254,8 +255,8 @@ describe("Jepsen's EDN", () => {
     ['{:process 0} ]', /^Line 1: expected a value, found "]"/],
     ['{:process 0 :type :huh :f :read}', /expected "type" to be invoke, ok, fail or info, found "huh"/],
     [`{:process 0 :value ${'['.repeat(1_000)}`, /nested at most/],
-  ])('what is no EDN is refused: %#', (text, message) => {
-    expect(complaint(text)).toMatch(message)
+  ])('rejects invalid EDN: %#', (text, message) => {
+    expect(errorOf(text)).toMatch(message)
   })
 
   test('atoms', () => {
@@ -315,8 +316,8 @@ function edn(value: Value): string {
     .join(', ')}}`
 }
 
-describe('the readers are total', () => {
-  test('what is written is read back', () => {
+describe('the parsers accept or reject any input', () => {
+  test('values survive a round trip', () => {
     fc.assert(
       fc.property(values, (value) => {
         const form = readEdn(edn(value))
@@ -328,7 +329,7 @@ describe('the readers are total', () => {
     )
   })
 
-  test('any text is a history or a sentence', () => {
+  test('any text gives a history or an error message', () => {
     const pieces = fc.constantFrom(
       '{',
       '}',
@@ -376,7 +377,7 @@ describe('the readers are total', () => {
     )
   })
 
-  test('a map knows the line on which it begins', () => {
+  test('a map records its first line', () => {
     const forms = readEdn('\n\n[{:a "x\ny"}\n {:b 1}]')
     expect(forms.ok && (forms.value[0] as readonly EdnMap[]).map(({ line }) => line)).toEqual([3, 5])
   })

@@ -1,7 +1,8 @@
+/** Splits and parses the JSON of a history file, with line numbers and exact large integers. */
 import { parseExactJson } from '#core/base'
 import type { Value } from '../values'
 
-/** Undefined where the text is no JSON. */
+/** Returns undefined for invalid JSON. */
 export const parseJson = (text: string): Value | undefined => parseExactJson(text) as Value | undefined
 
 /** The end of the object or list that starts at `from`; for anything else, the end of the line. */

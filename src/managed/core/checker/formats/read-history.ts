@@ -1,7 +1,7 @@
 /**
- * Reads a history file: events in the order of real time, as JSON or as Jepsen's EDN, told apart by how the text
- * begins. Operations of the nemesis are left out. Where every value is a pair [key value], as Jepsen's independent
- * tests write them, and at least one is [key nil] or a cas of [key [from to]], the pairs are taken apart.
+ * Parses a history file: events in real-time order, as JSON or Jepsen's EDN, detected from the start of the text.
+ * Nemesis operations are skipped. Jepsen's independent tests write each value as [key value]. Such pairs are split if
+ * every value is one, and at least one is [key nil] or a cas of [key [from to]].
  */
 import { fail, ok, type Result } from '#core/base'
 import { pairEvents, type EventType, type History, type HistoryEvent } from '../history'
@@ -15,48 +15,48 @@ const TYPES: readonly string[] = ['invoke', 'ok', 'fail', 'info']
 
 type Read<T> = Result<T, 'bad-history'>
 
-/** One event as it stands in the file. */
-interface Raw {
+/** An event before validation. */
+interface RawEvent {
   readonly line: number
   readonly field: (name: string) => Value | undefined
 }
 
-const complaint = (line: number, expected: string, found?: Value): string =>
+const errorMessage = (line: number, expected: string, found?: Value): string =>
   `Line ${String(line)}: expected ${expected}${found === undefined ? '' : `, found ${shown(found)}`}.`
-const wrong = (line: number, expected: string, found?: Value): Read<never> =>
-  fail('bad-history', complaint(line, expected, found))
+const parseError = (line: number, expected: string, found?: Value): Read<never> =>
+  fail('bad-history', errorMessage(line, expected, found))
 
 const HINT =
   'Each event is {"process": 3, "type": "invoke"|"ok"|"fail"|"info", "f": "read", "key": "x", "value": 1}, or the same as a map of EDN.'
 
 export type HistoryFormat = 'ndjson' | 'edn'
 
-/** By the first characters that are neither space nor a comment. */
+/** Detects the format from the first characters after any whitespace. */
 export function formatOf(text: string): HistoryFormat {
   const start = text.slice(0, 4096).trimStart()
   if (/^[;#(^]/.test(start)) return 'edn'
   return /^\[?\s*\{\s*:/.test(start) || /^\[\s*[#;]/.test(start) ? 'edn' : 'ndjson'
 }
 
-function jsonRaws(text: string): Read<Raw[]> {
-  const raws: Raw[] = []
+function jsonEvents(text: string): Read<RawEvent[]> {
+  const raws: RawEvent[] = []
   for (const { source, line } of splitJson(text)) {
-    if (source === '') return wrong(line, '] to end the list of events')
+    if (source === '') return parseError(line, '] to end the list of events')
     const value = parseJson(source)
-    if (value === undefined) return wrong(line, 'an event as a JSON object', source.slice(0, 40).trim())
-    if (isTooDeep(value)) return wrong(line, `values nested at most ${String(VALUE_DEPTH_MAX)} deep`)
+    if (value === undefined) return parseError(line, 'an event as a JSON object', source.slice(0, 40).trim())
+    if (isTooDeep(value)) return parseError(line, `values nested at most ${String(VALUE_DEPTH_MAX)} deep`)
     if (value === null || typeof value !== 'object' || isList(value))
-      return wrong(line, 'an event as a JSON object', value)
+      return parseError(line, 'an event as a JSON object', value)
     const event = value as Readonly<Record<string, Value>>
     raws.push({ line, field: (name) => (Object.hasOwn(event, name) ? event[name] : undefined) })
   }
   return ok(raws)
 }
 
-function ednRaws(text: string): Read<Raw[]> {
+function ednEvents(text: string): Read<RawEvent[]> {
   const forms = readEdn(text)
   if (!forms.ok) return forms
-  const raws: Raw[] = []
+  const raws: RawEvent[] = []
   const add = (form: Edn, depth: number): Read<undefined> => {
     if (form instanceof EdnTagged) return add(form.value, depth)
     if (form instanceof EdnMap) {
@@ -84,28 +84,28 @@ function ednRaws(text: string): Read<Raw[]> {
   return ok(raws)
 }
 
-/** A keyword or a string as a bare word. */
+/** Strips the colon from a keyword. */
 const bare = (value: Value | undefined): Value | undefined =>
   typeof value === 'string' ? value.replace(/^:/, '') : value
 
-/** Elle's own histories do not name what is always a transaction. */
+/** Elle's own histories omit `f`, since every operation is a transaction. */
 const isTransaction = (value: Value | undefined): boolean => value !== undefined && isList(value) && value.every(isList)
 
-function eventOf({ line, field }: Raw): Read<HistoryEvent | null> {
+function eventOf({ line, field }: RawEvent): Read<HistoryEvent | null> {
   const number = bare(field('process'))
-  // Clients with random names of 64 bits are common.
+  // Random 64-bit client ids are common.
   const process = typeof number === 'bigint' ? String(number) : number
   if (process === 'nemesis') return ok(null)
   if (typeof process !== 'string' && !(typeof process === 'number' && Number.isInteger(process))) {
-    return wrong(line, '"process" to be a whole number or a name', process ?? null)
+    return parseError(line, '"process" to be a whole number or a name', process ?? null)
   }
   const type = bare(field('type'))
   if (typeof type !== 'string' || !TYPES.includes(type))
-    return wrong(line, '"type" to be invoke, ok, fail or info', type ?? null)
+    return parseError(line, '"type" to be invoke, ok, fail or info', type ?? null)
   const value = field('value')
   const f = bare(field('f')) ?? (type === 'invoke' && isTransaction(value) ? 'txn' : null)
   if (typeof f !== 'string' && !(f === null && type !== 'invoke'))
-    return wrong(line, '"f" to be the name of an operation', f)
+    return parseError(line, '"f" to be the name of an operation', f)
   const time = field('time')
   return ok({
     process,
@@ -118,16 +118,16 @@ function eventOf({ line, field }: Raw): Read<HistoryEvent | null> {
   })
 }
 
-/** Events of Jepsen's independent tests have [key value] for a value. */
+/** Splits the [key value] pairs of Jepsen's independent tests. */
 function withKeys(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const invocations = events.filter(({ type }) => type === 'invoke')
   const isPair = (value: Value | undefined): value is readonly [Value, Value] =>
     value !== undefined && isList(value) && value.length === 2
-  const isTelling = ({ f, value }: HistoryEvent): boolean =>
+  const isClearlyKeyed = ({ f, value }: HistoryEvent): boolean =>
     isPair(value) && (f === 'cas' ? isPair(value[1]) : value[1] === null)
   const fits = ({ f, key, value }: HistoryEvent): boolean =>
     key === null && f !== 'txn' && isPair(value) && (f !== 'cas' || isPair(value[1]))
-  if (!invocations.some(isTelling) || !invocations.every(fits)) return events
+  if (!invocations.some(isClearlyKeyed) || !invocations.every(fits)) return events
   return events.map((event) => (isPair(event.value) ? { ...event, key: event.value[0], value: event.value[1] } : event))
 }
 
@@ -137,10 +137,10 @@ export interface ParsedHistory extends History {
   readonly warnings: readonly string[]
 }
 
-/** A history, or the line at fault and what was expected there. An empty text is an empty history. */
+/** An error gives the line and what was expected there. An empty text is an empty history. */
 export function readHistory(text: string, format: HistoryFormat = formatOf(text)): Read<ParsedHistory> {
-  const bom = text.startsWith('\uFEFF') ? text.slice(1) : text
-  const raws = format === 'edn' ? ednRaws(bom) : jsonRaws(bom)
+  const withoutBom = text.startsWith('\uFEFF') ? text.slice(1) : text
+  const raws = format === 'edn' ? ednEvents(withoutBom) : jsonEvents(withoutBom)
   if (!raws.ok) return fail('bad-history', raws.error.message, HINT)
   const sources: SourceEvent[] = []
   for (const raw of raws.value) {
@@ -157,7 +157,7 @@ export function readHistory(text: string, format: HistoryFormat = formatOf(text)
     return ok({ ...paired, hasValues: events.some(({ value }) => value !== undefined), warnings: warnings.value })
   return fail(
     'bad-history',
-    complaint(keyed[paired.at]?.line ?? 0, paired.expected),
+    errorMessage(keyed[paired.at]?.line ?? 0, paired.expected),
     'A completion belongs to the last open invocation of its process.',
   )
 }

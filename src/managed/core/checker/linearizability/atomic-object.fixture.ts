@@ -1,5 +1,6 @@
 /**
- * For tests: sequential objects written a second time, plainly; a checker that tries every order; and random histories.
+ * Test oracles for the linearizability checker: naive reference implementations of the models, a brute-force checker,
+ * and a generator of random histories.
  */
 import type { Random } from '#core/base'
 import { HistoryRecorder, type History, type Operation } from '../history'
@@ -9,7 +10,7 @@ import { canonical, type Value } from '../values'
 /** The operation cannot be carried out in the present state. */
 export const REFUSED = Symbol('refused')
 
-/** Answers as the object does. The state is changed in place. */
+/** A sequential object. `apply` mutates it, and returns the response. */
 export interface AtomicObject {
   apply(operation: Pick<Operation, 'f' | 'input' | 'process'>): Value | typeof REFUSED
   copy(): AtomicObject
@@ -71,7 +72,7 @@ class PlainCounter implements AtomicObject {
   }
 }
 
-export const PLAIN: Readonly<Record<ModelName, () => AtomicObject>> = {
+export const REFERENCE: Readonly<Record<ModelName, () => AtomicObject>> = {
   register: () => new PlainRegister(null),
   kv: () => new PlainRegister(''),
   queue: () => new PlainQueue(),
@@ -79,28 +80,28 @@ export const PLAIN: Readonly<Record<ModelName, () => AtomicObject>> = {
   counter: () => new PlainCounter(),
 }
 
-const ANSWERED = ['read', 'get', 'dequeue']
+const RETURNS_VALUE = ['read', 'get', 'dequeue']
 
 /**
- * Every order of one object's operations that real time allows, with and without each unknown one. Up to about eight
- * operations.
+ * Tries every order of one object's operations that real time allows, with and without each one of unknown outcome.
+ * Feasible up to about eight operations.
  */
-export function isLinearizableByForce(operations: readonly Operation[], object: AtomicObject): boolean {
+export function isLinearizableByBruteForce(operations: readonly Operation[], object: AtomicObject): boolean {
   const rest = operations.filter(({ outcome }) => outcome !== 'fail')
   if (rest.every(({ outcome }) => outcome === 'unknown')) return true
   const firstEnd = Math.min(...rest.map(({ completed }) => completed))
   return rest.some((operation) => {
     if (operation.invoked > firstEnd) return false
     const next = object.copy()
-    const answer = next.apply(operation)
-    if (answer === REFUSED) return false
+    const response = next.apply(operation)
+    if (response === REFUSED) return false
     const fits =
       operation.outcome === 'unknown' ||
-      !ANSWERED.includes(operation.f) ||
-      canonical(answer) === canonical(operation.output)
+      !RETURNS_VALUE.includes(operation.f) ||
+      canonical(response) === canonical(operation.output)
     return (
       fits &&
-      isLinearizableByForce(
+      isLinearizableByBruteForce(
         rest.filter((each) => each !== operation),
         next,
       )
@@ -108,16 +109,16 @@ export function isLinearizableByForce(operations: readonly Operation[], object: 
   })
 }
 
-export interface RandomHistory {
+export interface HistoryOptions {
   readonly operations: number
   readonly processes: number
-  /** Out of how many values are written; 0 for values that never come twice. */
+  /** The number of distinct values to write; 0 makes every value unique. */
   readonly values: number
-  /** Shares of operations. */
+  /** Fractions of all operations. */
   readonly unknown: number
   readonly failed: number
-  /** How often an answer is replaced by a random one. */
-  readonly lies: number
+  /** The probability that a response is replaced by a random one. */
+  readonly corrupted: number
   readonly functions?: readonly string[]
 }
 
@@ -129,23 +130,23 @@ const FUNCTIONS: Readonly<Record<ModelName, readonly string[]>> = {
   counter: ['read', 'add'],
 }
 
-interface Flight {
+interface PendingOperation {
   readonly id: number
   readonly operation: { f: string; input: Value; process: number }
   /** Undefined until the operation took effect. */
-  answer: Value | typeof REFUSED | undefined
+  response: Value | typeof REFUSED | undefined
 }
 
-/** Clients of one atomic object, in random turns: linearizable where nothing lies. */
-export function randomHistory(random: Random, model: ModelName, shape: RandomHistory): History {
+/** Randomly interleaves clients of one atomic object. The history is linearizable unless responses are corrupted. */
+export function randomHistory(random: Random, model: ModelName, options: HistoryOptions): History {
   const recorder = new HistoryRecorder()
-  const object = PLAIN[model]()
-  const flights = new Map<number, Flight>()
-  const late: Flight[] = []
-  const functions = shape.functions ?? FUNCTIONS[model]
+  const object = REFERENCE[model]()
+  const inFlight = new Map<number, PendingOperation>()
+  const late: PendingOperation[] = []
+  const functions = options.functions ?? FUNCTIONS[model]
   let fresh = 0
   const value = (): Value => {
-    const number = shape.values === 0 ? ++fresh : random.integer(0, shape.values)
+    const number = options.values === 0 ? ++fresh : random.integer(0, options.values)
     return model === 'kv'
       ? String.fromCharCode(97 + (number % 26)) + (number >= 26 ? String(number) : '')
       : model === 'counter'
@@ -153,60 +154,60 @@ export function randomHistory(random: Random, model: ModelName, shape: RandomHis
         : number
   }
   const input = (f: string): Value =>
-    f === 'cas' ? [value(), value()] : ANSWERED.includes(f) || model === 'lock' ? null : value()
-  const effect = (flight: Flight): void => {
-    if (flight.answer === undefined) flight.answer = object.apply(flight.operation)
+    f === 'cas' ? [value(), value()] : RETURNS_VALUE.includes(f) || model === 'lock' ? null : value()
+  const effect = (pending: PendingOperation): void => {
+    if (pending.response === undefined) pending.response = object.apply(pending.operation)
   }
   let name = 0
-  const names = Array.from({ length: shape.processes }, () => name++)
-  const lie = (f: string): Value =>
-    model === 'lock' || !ANSWERED.includes(f)
+  const names = Array.from({ length: options.processes }, () => name++)
+  const wrongResponse = (f: string): Value =>
+    model === 'lock' || !RETURNS_VALUE.includes(f)
       ? null
       : random.integer(0, 6) === 0
         ? model === 'kv'
           ? ''
           : null
         : value()
-  while (recorder.size < shape.operations || flights.size > 0) {
-    const seat = random.integer(0, shape.processes)
-    const flight = flights.get(seat)
+  while (recorder.size < options.operations || inFlight.size > 0) {
+    const client = random.integer(0, options.processes)
+    const pending = inFlight.get(client)
     if (late.length > 0 && random.integer(0, 8) === 0)
-      effect(late.splice(random.integer(0, late.length), 1)[0] as Flight)
-    if (flight === undefined) {
-      if (recorder.size >= shape.operations) continue
+      effect(late.splice(random.integer(0, late.length), 1)[0] as PendingOperation)
+    if (pending === undefined) {
+      if (recorder.size >= options.operations) continue
       const f = functions[random.integer(0, functions.length)] as string
-      const operation = { f, input: input(f), process: names[seat] as number }
-      flights.set(seat, {
+      const operation = { f, input: input(f), process: names[client] as number }
+      inFlight.set(client, {
         id: recorder.invoke(operation.process, f, null, operation.input),
         operation,
-        answer: undefined,
+        response: undefined,
       })
-    } else if (flight.answer === undefined && random.next() < 0.6) effect(flight)
-    else finish(seat, flight)
+    } else if (pending.response === undefined && random.next() < 0.6) effect(pending)
+    else finish(client, pending)
   }
   return recorder.history()
 
-  function finish(seat: number, flight: Flight): void {
-    const dice = random.next()
-    flights.delete(seat)
-    if (dice < shape.unknown) {
-      if (flight.answer === undefined) late.push(flight)
-      names[seat] = name++
-      if (random.next() < 0.5) recorder.complete(flight.id, 'info')
+  function finish(client: number, pending: PendingOperation): void {
+    const roll = random.next()
+    inFlight.delete(client)
+    if (roll < options.unknown) {
+      if (pending.response === undefined) late.push(pending)
+      names[client] = name++
+      if (random.next() < 0.5) recorder.complete(pending.id, 'info')
       return
     }
-    if (dice < shape.unknown + shape.failed && flight.answer === undefined) {
-      recorder.complete(flight.id, 'fail')
+    if (roll < options.unknown + options.failed && pending.response === undefined) {
+      recorder.complete(pending.id, 'fail')
       return
     }
-    effect(flight)
-    const lying = random.next() < shape.lies
-    if (flight.answer === REFUSED && !lying) recorder.complete(flight.id, 'fail')
+    effect(pending)
+    const isCorrupted = random.next() < options.corrupted
+    if (pending.response === REFUSED && !isCorrupted) recorder.complete(pending.id, 'fail')
     else
       recorder.complete(
-        flight.id,
+        pending.id,
         'ok',
-        lying || flight.answer === REFUSED ? lie(flight.operation.f) : (flight.answer ?? null),
+        isCorrupted || pending.response === REFUSED ? wrongResponse(pending.operation.f) : (pending.response ?? null),
       )
   }
 }

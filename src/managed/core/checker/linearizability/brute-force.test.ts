@@ -1,9 +1,10 @@
+/** Compares the linearizability checker with brute force on small random histories. */
 import { describe, expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
 import type { Operation } from '../history'
 import { MODELS, type ModelName } from '../models'
-import { described } from './words'
-import { isLinearizableByForce, PLAIN, randomHistory, type RandomHistory } from './atomic-object.fixture'
+import { described } from './describe'
+import { isLinearizableByBruteForce, REFERENCE, randomHistory, type HistoryOptions } from './atomic-object.fixture'
 import { checkLinearizable } from './check'
 import { searchFrontier } from './frontier'
 import { problemOf } from './problem'
@@ -23,35 +24,35 @@ const shown = (operations: readonly Operation[]): string =>
     .map((operation) => `${operation.invoked}-${operation.completed} ${described(operation)} ${operation.outcome}`)
     .join('\n')
 
-function shapeOf(seed: number): RandomHistory {
+function optionsOf(seed: number): HistoryOptions {
   const random = seededRandom(seed * 7 + 1)
-  const draw = (...from: number[]): number => from[random.integer(0, from.length)] as number
+  const pick = (...from: number[]): number => from[random.integer(0, from.length)] as number
   return {
     operations: random.integer(1, 8),
     processes: random.integer(1, 4),
-    values: draw(0, 2, 3),
-    unknown: draw(0, 0.2, 0.5),
-    failed: draw(0, 0.1),
-    lies: draw(0, 0.2, 0.6),
+    values: pick(0, 2, 3),
+    unknown: pick(0, 0.2, 0.5),
+    failed: pick(0, 0.1),
+    corrupted: pick(0, 0.2, 0.6),
   }
 }
 
 describe.each(Object.keys(MODELS) as ModelName[])('%s', { timeout: TIMEOUT_MS }, (name) => {
   const model = MODELS[name]
 
-  test(`${HISTORIES} small histories are judged as by trying every order`, () => {
+  test(`${HISTORIES} small histories get the same verdict as by brute force`, () => {
     let accepted = 0
-    let byShape = 0
+    let byFastPath = 0
     for (let seed = 0; seed < HISTORIES; seed++) {
-      const { operations } = randomHistory(seededRandom(seed), name, shapeOf(seed))
-      const expected = isLinearizableByForce(operations, PLAIN[name]())
+      const { operations } = randomHistory(seededRandom(seed), name, optionsOf(seed))
+      const expected = isLinearizableByBruteForce(operations, REFERENCE[name]())
       const problem = problemOf(model, operations)
-      const judged = model.shape(operations.filter(({ outcome }) => outcome !== 'fail'))
+      const fastVerdict = model.fastPath(operations.filter(({ outcome }) => outcome !== 'fail'))
       const verdicts = {
         depthFirst: run(searchLinearization(problem)),
         breadthFirst: run(searchFrontier(problem)).kind === 'linearizable',
         check: checkLinearizable({ operations }, name, { explainBudget: 0 }).verdict === 'linearizable',
-        shape: judged ?? expected,
+        shape: fastVerdict ?? expected,
       }
       expect(verdicts, `seed ${seed}\n${shown(operations)}`).toEqual({
         depthFirst: expected,
@@ -60,28 +61,28 @@ describe.each(Object.keys(MODELS) as ModelName[])('%s', { timeout: TIMEOUT_MS },
         shape: expected,
       })
       accepted += Number(expected)
-      byShape += Number(judged !== null)
+      byFastPath += Number(fastVerdict !== null)
     }
     // Both verdicts occur often, or the test would show little.
     expect(accepted).toBeGreaterThan(HISTORIES * 0.3)
     expect(HISTORIES - accepted).toBeGreaterThan(HISTORIES * 0.05)
-    if (name === 'register' || name === 'queue') expect(byShape).toBeGreaterThan(HISTORIES * 0.15)
+    if (name === 'register' || name === 'queue') expect(byFastPath).toBeGreaterThan(HISTORIES * 0.15)
   })
 
-  test('an explanation is a history of its own that every order refuses, around the end where the history breaks', () => {
+  test('a counterexample is itself not linearizable, and contains the first failing operation', () => {
     for (let seed = 0; seed < HISTORIES / 4; seed++) {
-      const { operations } = randomHistory(seededRandom(seed), name, { ...shapeOf(seed), lies: 0.5 })
+      const { operations } = randomHistory(seededRandom(seed), name, { ...optionsOf(seed), corrupted: 0.5 })
       const { failure } = checkLinearizable({ operations }, name)
       if (failure === null) continue
       const text = `seed ${seed}\n${shown(operations)}\n${shown(failure.smallest)}`
-      expect(isLinearizableByForce(failure.smallest, PLAIN[name]()), text).toBe(false)
+      expect(isLinearizableByBruteForce(failure.smallest, REFERENCE[name]()), text).toBe(false)
       expect(failure.isMinimal, text).toBe(true)
       expect(
         failure.smallest.map(({ index }) => index),
         text,
       ).toContain(failure.culprit?.index)
       expect(failure.possible, text).not.toEqual([])
-      // The prefix up to the culprit's end is linearizable, with it it is not.
+      // The prefix before the culprit's completion is linearizable, and the prefix that includes it is not.
       const cut = (until: number): Operation[] =>
         operations
           .filter(({ invoked, outcome }) => invoked <= until && outcome !== 'fail')
@@ -91,23 +92,24 @@ describe.each(Object.keys(MODELS) as ModelName[])('%s', { timeout: TIMEOUT_MS },
               : { ...each, outcome: 'unknown' as const, completed: Infinity, output: null },
           )
       const end = failure.culprit?.completed ?? 0
-      expect(isLinearizableByForce(cut(end - 1), PLAIN[name]()), text).toBe(true)
-      expect(isLinearizableByForce(cut(end), PLAIN[name]()), text).toBe(false)
+      expect(isLinearizableByBruteForce(cut(end - 1), REFERENCE[name]()), text).toBe(true)
+      expect(isLinearizableByBruteForce(cut(end), REFERENCE[name]()), text).toBe(false)
     }
   })
 
-  test('a closed part of a linearizable history is linearizable', () => {
+  test('a closed sub-history of a linearizable history is linearizable', () => {
     for (let seed = 0; seed < HISTORIES / 2; seed++) {
       const random = seededRandom(seed + 77)
-      const operations = randomHistory(random, name, { ...shapeOf(seed), lies: 0 }).operations.filter(
+      const operations = randomHistory(random, name, { ...optionsOf(seed), corrupted: 0 }).operations.filter(
         ({ outcome }) => outcome !== 'fail',
       )
-      const kept = Uint8Array.from(operations, () => Number(random.next() < 0.6))
-      model.closure(operations).close(kept)
-      const part = operations.filter((_, i) => kept[i] === 1)
-      expect(isLinearizableByForce(part, PLAIN[name]()), `seed ${seed}\n${shown(operations)}\n\n${shown(part)}`).toBe(
-        true,
-      )
+      const retained = Uint8Array.from(operations, () => Number(random.next() < 0.6))
+      model.closure(operations).close(retained)
+      const part = operations.filter((_, i) => retained[i] === 1)
+      expect(
+        isLinearizableByBruteForce(part, REFERENCE[name]()),
+        `seed ${seed}\n${shown(operations)}\n\n${shown(part)}`,
+      ).toBe(true)
     }
   })
 })

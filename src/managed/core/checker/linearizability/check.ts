@@ -1,27 +1,27 @@
 /**
- * Whole histories: parted by key, since a history is linearizable exactly where the history of each object is (Herlihy
- * and Wing, 1990).
+ * The entry point of the linearizability checker. It partitions a history by key, since a history is linearizable if
+ * and only if that of each object is (Herlihy and Wing, 1990).
  */
 import type { History, Operation } from '../history'
 import { MODELS, type Model, type ModelName } from '../models'
 import { canonical, type Value } from '../values'
 import { decide, type Method } from './decide'
-import { explainFailure, type LinearizabilityFailure } from './smallest'
-import { sentenceOf } from './words'
+import { explainFailure, type LinearizabilityFailure } from './counterexample'
+import { describeFailure } from './describe'
 
 export type LinearizabilityVerdict = 'linearizable' | 'not-linearizable' | 'inconclusive'
 
-/** Steps of the search, where the caller names no budget. */
+/** The default step budget of the search. */
 export const BUDGET_STEPS_DEFAULT = 50_000_000
-/** Steps for finding the smallest failing part, beside the budget. */
+/** The default additional budget for minimising a counterexample. */
 export const EXPLAIN_STEPS_DEFAULT = 20_000_000
 
 export interface LinearizabilityOptions {
   /** Steps of the search; beyond them the verdict is inconclusive. */
   readonly budget?: number
-  /** Steps for the explanation of a failure; 0 for none but the key. */
+  /** Steps for explaining a failure. With 0, only the key is reported. */
   readonly explainBudget?: number
-  /** Asked every few thousand steps; true ends the check as inconclusive. This is where a caller measures time. */
+  /** Polled every few thousand steps; true ends the check as inconclusive. Callers use it for deadlines. */
   readonly isCancelled?: () => boolean
 }
 
@@ -61,7 +61,7 @@ export function partitionByKey(history: History): { key: Value; operations: Oper
   return [...parts.values()]
 }
 
-/** Yields its progress every few thousand steps; a caller that stops asking has cancelled it. */
+/** Yields its progress every few thousand steps. To cancel, stop iterating. */
 export function* linearizabilityCheck(
   history: History,
   modelName: ModelName,
@@ -69,7 +69,7 @@ export function* linearizabilityCheck(
 ): Generator<Progress, LinearizabilityReport> {
   const model: Model = MODELS[modelName]
   const { budget = BUDGET_STEPS_DEFAULT, explainBudget = EXPLAIN_STEPS_DEFAULT, isCancelled = () => false } = options
-  // Small ones first: where the budget ends, as much as possible is judged.
+  // Smallest first, to decide as many keys as possible before the budget runs out.
   const parts = partitionByKey(history).sort((a, b) => a.operations.length - b.operations.length)
   const methods: Record<Method, number> = { shape: 0, 'depth-first': 0, 'breadth-first': 0 }
   const undecided: Value[] = []
@@ -110,7 +110,7 @@ export function* linearizabilityCheck(
       methods[turn.value.method]++
       if (turn.value.kind !== 'not-linearizable') continue
       const { culprit } = turn.value
-      const sentence = sentenceOf(model.name, key, null, [])
+      const sentence = describeFailure(model.name, key, null, [])
       failure = { key, prefix: null, culprit: null, smallest: [], isMinimal: false, possible: [], sentence }
       yield { steps, partitionsDone, partitions: parts.length, phase: 'explaining', verdict: report() }
       let explained = 0
@@ -133,7 +133,7 @@ export function* linearizabilityCheck(
   return report()
 }
 
-/** Judges a history at one go. An exhausted budget gives `inconclusive`, never `linearizable`. */
+/** Checks a history synchronously. An exhausted budget gives `inconclusive`, never `linearizable`. */
 export function checkLinearizable(
   history: History,
   model: ModelName,

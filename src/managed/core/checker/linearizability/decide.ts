@@ -1,7 +1,7 @@
 /**
- * Is one object's history linearizable? First by its shape, where that is exact; then the depth-first search, which is
- * fast where the answer is yes; then both searches in turns, since the breadth-first one is fast where the answer is no
- * and needs memory for one moment only.
+ * Decides whether one object's history is linearizable. It tries the model's polynomial fast path (the method `shape`),
+ * then the depth-first search, which is fast on valid histories. If that takes long, it alternates with the
+ * breadth-first search, which is fast on invalid histories and stores only the current frontier.
  */
 import type { Operation } from '../history'
 import type { Model } from '../models'
@@ -17,37 +17,37 @@ export type Decision =
   /** Both searches ran out of memory. */
   | { readonly kind: 'undecided' }
 
-/** The depth-first search goes alone for this many steps per operation, and at least this many at all. */
+/** The depth-first search runs alone for this many steps per operation, and for at least `HEAD_START_STEPS`. */
 const HEAD_START_PER_OPERATION = 16
 const HEAD_START_STEPS = 20_000
 
 export function* decide(model: Model, operations: readonly Operation[]): Generator<number, Decision> {
-  const took = operations.filter(({ outcome }) => outcome !== 'fail')
-  const judged = model.shape(took)
-  if (judged !== null) {
-    yield took.length
-    return judged
+  const notFailed = operations.filter(({ outcome }) => outcome !== 'fail')
+  const isLinearizable = model.fastPath(notFailed)
+  if (isLinearizable !== null) {
+    yield notFailed.length
+    return isLinearizable
       ? { kind: 'linearizable', method: 'shape' }
       : { kind: 'not-linearizable', method: 'shape', culprit: null }
   }
-  return yield* searchBoth(problemOf(model, took))
+  return yield* searchBoth(problemOf(model, notFailed))
 }
 
 export function* searchBoth(problem: Problem): Generator<number, Decision> {
   const depthFirst = searchLinearization(problem)
   let breadthFirst: ReturnType<typeof searchFrontier> | null = null
-  let deepSteps = 0
-  let broadSteps = 0
-  let isDeepOver = false
-  let isBroadOver = false
+  let depthSteps = 0
+  let breadthSteps = 0
+  let isDepthExhausted = false
+  let isBreadthExhausted = false
   const headStart = Math.max(HEAD_START_STEPS, problem.size * HEAD_START_PER_OPERATION)
-  while (!isDeepOver || !isBroadOver) {
-    if (!isDeepOver && (deepSteps < headStart || isBroadOver || deepSteps - headStart <= broadSteps)) {
+  while (!isDepthExhausted || !isBreadthExhausted) {
+    if (!isDepthExhausted && (depthSteps < headStart || isBreadthExhausted || depthSteps - headStart <= breadthSteps)) {
       const turn = depthFirst.next()
       if (turn.done !== true) {
-        deepSteps += turn.value
+        depthSteps += turn.value
         yield turn.value
-      } else if (turn.value === null) isDeepOver = true
+      } else if (turn.value === null) isDepthExhausted = true
       else if (turn.value) return { kind: 'linearizable', method: 'depth-first' }
       else return { kind: 'not-linearizable', method: 'depth-first', culprit: null }
       continue
@@ -55,9 +55,9 @@ export function* searchBoth(problem: Problem): Generator<number, Decision> {
     breadthFirst ??= searchFrontier(problem)
     const turn = breadthFirst.next()
     if (turn.done !== true) {
-      broadSteps += turn.value
+      breadthSteps += turn.value
       yield turn.value
-    } else if (turn.value.kind === 'too-large') isBroadOver = true
+    } else if (turn.value.kind === 'too-large') isBreadthExhausted = true
     else if (turn.value.kind === 'linearizable') return { kind: 'linearizable', method: 'breadth-first' }
     else
       return {
@@ -69,7 +69,7 @@ export function* searchBoth(problem: Problem): Generator<number, Decision> {
   return { kind: 'undecided' }
 }
 
-/** Where no configuration survives; null where one does to the end, or where memory ran out. */
+/** Returns the point at which no configuration survives; null if the history is linearizable or memory ran out. */
 export function* deadEndOf(problem: Problem): Generator<number, DeadEnd | null> {
   const outcome = yield* searchFrontier(problem)
   return outcome.kind === 'dead-end' ? outcome.end : null

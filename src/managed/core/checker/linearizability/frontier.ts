@@ -1,21 +1,21 @@
 /**
- * Breadth first over configurations: the just-in-time linearization of Lowe, "Testing for linearizability" (Concurrency
- * and Computation 29 (4), 2017). After each end of an operation it holds every configuration (operations under way that
- * took effect, the state) that the history so far allows. It needs memory for one moment only, and where the last
- * configuration dies, the events before are the longest prefix that is linearizable, and the operation that ended is
- * the one without a place.
+ * Breadth-first linearizability search: the just-in-time linearization of Lowe, "Testing for linearizability"
+ * (Concurrency and Computation 29 (4), 2017). A configuration is the object's state and the set of in-flight operations
+ * that are already linearized. After each completion, the frontier has every configuration that the history so far
+ * allows, and no older ones are stored. If it becomes empty, the earlier events are the longest linearizable prefix,
+ * and the operation that just completed has no linearization point.
  */
 import { Tuples } from '#core/base'
 import { NEVER, type Problem } from './problem'
 import { SLICE_STEPS } from './search'
 
-/** Configurations of one moment may hold this many bytes; beyond, the search gives up. */
+/** The search gives up if the frontier needs more memory than this. */
 export const FRONTIER_BYTES_MAX = 512 * 1024 * 1024
 
 export interface DeadEnd {
-  /** The operation, by its place in the problem, whose end no configuration survives. */
+  /** The index in the problem of the operation whose completion no configuration survives. */
   readonly operation: number
-  /** States that the object could have been in before that end. */
+  /** The possible states of the object before that completion. */
   readonly states: readonly number[]
 }
 
@@ -24,7 +24,7 @@ export type FrontierOutcome =
   | { readonly kind: 'dead-end'; readonly end: DeadEnd }
   | { readonly kind: 'too-large' }
 
-/** Columns of a configuration; slots follow. */
+/** The columns of a configuration: the state, the set of linearized unknown operations, then one bit for each slot. */
 const STATE = 0
 const UNKNOWN = 1
 const SLOTS = 2
@@ -33,13 +33,13 @@ class Frontier {
   readonly #problem: Problem
   #configurations: Tuples
   #survivors: Tuples
-  /** Configurations on the way to the end of the present operation. */
+  /** Intermediate configurations, in which the completing operation is not yet linearized. */
   readonly #expanded: Tuples
   readonly #row: Int32Array
-  readonly #effects = new Set<number>()
+  readonly #updates = new Set<number>()
   readonly #reads = new Set<number>()
-  /** How many unknown operations have begun. */
-  #begun = 0
+  /** The number of operations of unknown outcome invoked so far. */
+  #unknownInvoked = 0
   steps = 0
 
   constructor(problem: Problem) {
@@ -54,8 +54,8 @@ class Frontier {
   }
 
   begin(operation: number): void {
-    if (this.#problem.returned[operation] === NEVER) this.#begun++
-    else (this.#problem.machine.pure[operation] === 1 ? this.#reads : this.#effects).add(operation)
+    if (this.#problem.returned[operation] === NEVER) this.#unknownInvoked++
+    else (this.#problem.machine.pure[operation] === 1 ? this.#reads : this.#updates).add(operation)
   }
 
   get isTooLarge(): boolean {
@@ -63,28 +63,28 @@ class Frontier {
   }
 
   /**
-   * Every configuration in which the operation has taken effect, reached by as few others as needed. Null where there
-   * is none.
+   * Handles a completion: advances to every configuration in which the operation is linearized, after as few others as
+   * needed. Returns a dead end if there is none, and null on success.
    */
   *end(operation: number): Generator<number, DeadEnd | null | 'too-large'> {
     this.#survivors.clear()
     this.#expanded.clear()
-    let told = this.steps
+    let reported = this.steps
     for (let row = 0; row < this.#configurations.count; row++) {
       this.#configurations.read(row, this.#row)
       this.#enter(operation)
     }
     for (let row = 0; row < this.#expanded.count; row++) {
       this.#expand(row, operation)
-      if (this.steps - told < SLICE_STEPS) continue
+      if (this.steps - reported < SLICE_STEPS) continue
       if (this.isTooLarge) return 'too-large'
-      yield this.steps - told
-      told = this.steps
+      yield this.steps - reported
+      reported = this.steps
     }
     if (this.#survivors.count === 0) return { operation, states: this.#states() }
     ;[this.#configurations, this.#survivors] = [this.#survivors, this.#configurations]
-    if (this.#begun > 0) this.#dropDominated()
-    this.#effects.delete(operation)
+    if (this.#unknownInvoked > 0) this.#dropDominated()
+    this.#updates.delete(operation)
     this.#reads.delete(operation)
     return null
   }
@@ -106,7 +106,9 @@ class Frontier {
     this.#row[word] = (this.#row[word] as number) ^ (1 << (slot & 31))
   }
 
-  /** Files the present row: every read under way that fits takes effect at once. */
+  /**
+   * Linearizes every in-flight read that matches the state, then stores the current row as surviving or intermediate.
+   */
   #enter(target: number): void {
     const { machine } = this.#problem
     const state = this.#row[STATE] as number
@@ -128,7 +130,7 @@ class Frontier {
     this.#expanded.read(row, this.#row)
     const state = this.#row[STATE] as number
     const set = this.#row[UNKNOWN] as number
-    for (const operation of this.#effects) {
+    for (const operation of this.#updates) {
       this.steps++
       this.#expanded.read(row, this.#row)
       if (this.#has(operation)) continue
@@ -138,10 +140,14 @@ class Frontier {
       this.#flip(operation)
       this.#enter(target)
     }
-    for (let ordinal = 0; ordinal < this.#begun; ordinal++) {
+    for (let ordinal = 0; ordinal < this.#unknownInvoked; ordinal++) {
       const operation = unknown.members[ordinal] as number
-      const twin = unknown.twins[ordinal] as number
-      if (unknown.has(set, ordinal) || (twin >= 0 && !unknown.has(set, twin)) || (called[operation] as number) < 0)
+      const equivalent = unknown.previousEquivalent[ordinal] as number
+      if (
+        unknown.has(set, ordinal) ||
+        (equivalent >= 0 && !unknown.has(set, equivalent)) ||
+        (called[operation] as number) < 0
+      )
         continue
       this.steps++
       const next = machine.step(state, operation)
@@ -153,9 +159,7 @@ class Frontier {
     }
   }
 
-  /**
-   * Of configurations that differ in unknown operations only, one that used fewer can do all that one with more can.
-   */
+  /** Among configurations that differ only in their unknown operations, a subset dominates its supersets. */
   #dropDominated(): void {
     const { unknown } = this.#problem
     const groups = new Map<string, number[]>()
@@ -167,8 +171,8 @@ class Frontier {
       const key = row.join(' ')
       const group = groups.get(key)
       if (group === undefined) groups.set(key, [set])
-      else if (!group.some((other) => unknown.isWithin(other, set))) {
-        groups.set(key, [...group.filter((other) => !unknown.isWithin(set, other)), set])
+      else if (!group.some((other) => unknown.isSubset(other, set))) {
+        groups.set(key, [...group.filter((other) => !unknown.isSubset(set, other)), set])
       }
       this.steps++
     }
@@ -190,7 +194,7 @@ class Frontier {
 export function* searchFrontier(problem: Problem): Generator<number, FrontierOutcome> {
   const { size, called, returned, byReturn } = problem
   const frontier = new Frontier(problem)
-  let told = 0
+  let reported = 0
   let begun = 0
   for (const operation of byReturn) {
     const endsAt = returned[operation] as number
@@ -203,11 +207,11 @@ export function* searchFrontier(problem: Problem): Generator<number, FrontierOut
         break
       }
       yield turn.value
-      told += turn.value
+      reported += turn.value
     }
-    if (frontier.steps - told >= SLICE_STEPS) {
-      yield frontier.steps - told
-      told = frontier.steps
+    if (frontier.steps - reported >= SLICE_STEPS) {
+      yield frontier.steps - reported
+      reported = frontier.steps
     }
   }
   return { kind: 'linearizable' }

@@ -1,37 +1,37 @@
-/** The operations of one object, as the searches read them. */
+/** Compiles one object's operations into the integer arrays that both linearizability searches use. */
 import type { Operation } from '../history'
 import type { Machine, Model } from '../models'
 
-/** Stands for the end of an operation whose outcome is unknown. */
+/** The completion position of an operation whose outcome is unknown. */
 export const NEVER = 0x7fff_ffff
 
 export interface Problem {
   readonly operations: readonly Operation[]
   readonly machine: Machine
   readonly size: number
-  /** Places among the events; `returned` is NEVER for an unknown outcome. */
+  /** Event positions of each invocation and completion. `returned` is NEVER for an unknown outcome. */
   readonly called: Int32Array
   readonly returned: Int32Array
-  /** Known operations by their ends. */
+  /** The completed operations, in order of completion. */
   readonly byReturn: Int32Array
   /**
-   * Two known operations that overlap never share a slot, so that the operations under way at a moment are a set of
-   * slots. -1 for unknown outcomes.
+   * The bit assigned to each operation; -1 for an unknown outcome. Overlapping operations never share a slot, so a
+   * small bit set can describe those in flight at any moment.
    */
   readonly slots: Int32Array
   readonly slotCount: number
   readonly unknown: UnknownSets
 }
 
-/** Takes out what failed and what is useless; `operations` are in the order of their invocations. */
-export function problemOf(model: Model, operations: readonly Operation[], hindsight = true): Problem {
-  const took = operations.filter(({ outcome }) => outcome !== 'fail')
-  const { useless } = model.compile(took, hindsight)
-  const kept = useless.includes(1) ? took.filter((_, i) => useless[i] === 0) : took
-  const machine = model.compile(kept, hindsight)
-  const size = kept.length
-  const called = Int32Array.from(kept, ({ invoked }) => invoked)
-  const returned = Int32Array.from(kept, ({ completed }) => (completed === Infinity ? NEVER : completed))
+/** Drops failed and redundant operations. `operations` must be in invocation order. */
+export function problemOf(model: Model, operations: readonly Operation[], lookAhead = true): Problem {
+  const notFailed = operations.filter(({ outcome }) => outcome !== 'fail')
+  const { redundant } = model.compile(notFailed, lookAhead)
+  const relevant = redundant.includes(1) ? notFailed.filter((_, i) => redundant[i] === 0) : notFailed
+  const machine = model.compile(relevant, lookAhead)
+  const size = relevant.length
+  const called = Int32Array.from(relevant, ({ invoked }) => invoked)
+  const returned = Int32Array.from(relevant, ({ completed }) => (completed === Infinity ? NEVER : completed))
   const known = Int32Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] !== NEVER)
   const byReturn = known.slice().sort((a, b) => (returned[a] as number) - (returned[b] as number))
   const slots = new Int32Array(size).fill(-1)
@@ -47,26 +47,26 @@ export function problemOf(model: Model, operations: readonly Operation[], hindsi
     Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] === NEVER),
     machine.classes,
   )
-  return { operations: kept, machine, size, called, returned, byReturn, slots, slotCount, unknown }
+  return { operations: relevant, machine, size, called, returned, byReturn, slots, slotCount, unknown }
 }
 
-/** Sets of operations of unknown outcome that took effect, as numbers; 0 is the empty one. */
+/** Interns sets of linearized operations of unknown outcome. Each set is a number, and 0 is the empty set. */
 export class UnknownSets {
-  /** In the order of their invocations. */
+  /** All operations of unknown outcome, in invocation order. An ordinal is an index into this list. */
   readonly members: readonly number[]
-  /** The one before it that does the same, -1 for none: of two that do the same, the older goes first. */
-  readonly twins: Int32Array
+  /** By ordinal: the previous operation with the same effect, or -1. The searches linearize the older one first. */
+  readonly previousEquivalent: Int32Array
   readonly #sets: (readonly number[])[] = [[]]
   readonly #ids = new Map<string, number>([['', 0]])
   readonly #joined = new Map<number, number>()
 
   constructor(members: readonly number[], classes: Int32Array) {
     this.members = members
-    this.twins = new Int32Array(members.length).fill(-1)
+    this.previousEquivalent = new Int32Array(members.length).fill(-1)
     const last = new Map<number, number>()
     members.forEach((operation, ordinal) => {
       const kind = classes[operation] as number
-      this.twins[ordinal] = last.get(kind) ?? -1
+      this.previousEquivalent[ordinal] = last.get(kind) ?? -1
       last.set(kind, ordinal)
     })
   }
@@ -91,8 +91,8 @@ export class UnknownSets {
     return id
   }
 
-  /** Whether every member of `small` is one of `large`. */
-  isWithin(small: number, large: number): boolean {
+  /** Whether `small` is a subset of `large`. */
+  isSubset(small: number, large: number): boolean {
     const all = this.#sets[large] as readonly number[]
     return (this.#sets[small] as readonly number[]).every((each) => all.includes(each))
   }

@@ -1,14 +1,14 @@
 /**
- * Depth first: Wing and Gong, "Testing and Verifying Concurrent Objects" (JPDC 17, 1993), with the memo of Lowe,
- * "Testing for linearizability" (Concurrency and Computation 29 (4), 2017). Operations stand in linked lists; one that
- * is given its place is lifted out, and put back when the search turns round. A configuration (what took effect, the
- * state) is entered once.
+ * Depth-first linearizability search: Wing and Gong, "Testing and Verifying Concurrent Objects" (JPDC 17, 1993), with
+ * the memoisation of Lowe, "Testing for linearizability" (Concurrency and Computation 29 (4), 2017). Pending operations
+ * are in linked lists. One is lifted out when it is linearized, and put back on backtracking. Each configuration (the
+ * linearized set and the state) is visited once.
  *
- * - Only operations that began before the first end among those without a place may come next.
- * - A read that fits the state is given its place at once: what is legal with it later is legal with it now.
- * - Operations of unknown outcome come last, and of those that do the same the oldest first.
- * - What took effect is told by the operation whose end comes first, and one bit for each slot: an operation flips the
- *   bit of its slot, and of the operations of a slot all but the last that began before that end have their place.
+ * - Only an operation invoked before the earliest pending completion may come next.
+ * - A read that matches the state is linearized immediately, since delaying it enables nothing.
+ * - Operations of unknown outcome are tried last, and equivalent ones oldest first.
+ * - The linearized set is encoded as the earliest pending completion and one parity bit for each slot. That suffices
+ *   because, of a slot's operations invoked before that completion, all but the last are linearized.
  */
 import { Tuples } from '#core/base'
 import type { Machine } from '../models'
@@ -16,10 +16,10 @@ import { NEVER, type Problem } from './problem'
 
 /** Steps between two yields. */
 export const SLICE_STEPS = 4096
-/** The memo, and the states of the model, may hold this many bytes; a search that needs more gives up. */
+/** The search gives up if the memo and the model's states need more memory than this. */
 export const MEMO_BYTES_MAX = 512 * 1024 * 1024
 
-/** Doubly linked list over the numbers of operations, with one more number as its head. */
+/** A doubly linked list of operation indexes. The index `size` is its sentinel head. */
 class OperationList {
   readonly head: number
   readonly next: Int32Array
@@ -56,7 +56,7 @@ class OperationList {
   }
 }
 
-/** A choice that was made: which operation, from which state, and whether another choice was open. */
+/** The backtracking stack: the operation chosen, the state before it, and whether it had no alternative. */
 interface Choices {
   readonly operation: Int32Array
   readonly state: Int32Array
@@ -68,14 +68,14 @@ class Search {
   readonly #problem: Problem
   readonly #machine: Machine
   readonly #reads: OperationList
-  readonly #effects: OperationList
-  /** By ordinal among the unknown ones. */
+  readonly #updates: OperationList
+  /** Indexed by ordinal among the operations of unknown outcome. */
   readonly #unknown: OperationList
-  readonly #ends: OperationList
+  readonly #completions: OperationList
   readonly #ordinals: Int32Array
   readonly #choices: Choices
   readonly #memo: Tuples
-  /** A row of the memo: first end, state, set of unknown operations, slots. */
+  /** A memo key: the earliest pending completion, the state, the set of unknown operations, and the slot bits. */
   readonly #row: Int32Array
   #depth = 0
   #state: number
@@ -92,12 +92,12 @@ class Search {
       size,
       known.filter((i) => machine.pure[i] === 1),
     )
-    this.#effects = new OperationList(
+    this.#updates = new OperationList(
       size,
       known.filter((i) => machine.pure[i] === 0),
     )
     this.#unknown = new OperationList(unknown.members.length, unknown.members.keys())
-    this.#ends = new OperationList(size, byReturn)
+    this.#completions = new OperationList(size, byReturn)
     this.#ordinals = new Int32Array(size).fill(-1)
     unknown.members.forEach((operation, ordinal) => {
       this.#ordinals[operation] = ordinal
@@ -113,16 +113,16 @@ class Search {
   }
 
   get isDone(): boolean {
-    return this.#ends.first === this.#problem.size
+    return this.#completions.first === this.#problem.size
   }
 
   get isFull(): boolean {
     return this.#memo.bytes + this.#machine.bytes > MEMO_BYTES_MAX
   }
 
-  /** The first end among operations without a place: nothing that begins after it can come next. */
+  /** The earliest pending completion. No operation invoked after it can come next. */
   get #bound(): number {
-    return this.#problem.returned[this.#ends.first] as number
+    return this.#problem.returned[this.#completions.first] as number
   }
 
   #flip(operation: number): void {
@@ -131,7 +131,7 @@ class Search {
     this.#row[word] = (this.#row[word] as number) ^ (1 << (slot & 31))
   }
 
-  #place(operation: number, next: number, forced: boolean): void {
+  #linearize(operation: number, next: number, forced: boolean): void {
     const { operation: operations, state, unknownSet, forced: all } = this.#choices
     operations[this.#depth] = operation
     state[this.#depth] = this.#state
@@ -144,12 +144,12 @@ class Search {
       this.#unknownSet = this.#problem.unknown.with(this.#unknownSet, ordinal)
       return
     }
-    ;(this.#machine.pure[operation] === 1 ? this.#reads : this.#effects).lift(operation)
-    this.#ends.lift(operation)
+    ;(this.#machine.pure[operation] === 1 ? this.#reads : this.#updates).lift(operation)
+    this.#completions.lift(operation)
     this.#flip(operation)
   }
 
-  /** Takes the last choice back; answers its operation. */
+  /** Undoes the last choice, and returns its operation. */
   #undo(): number {
     const depth = --this.#depth
     const operation = this.#choices.operation[depth] as number
@@ -161,12 +161,12 @@ class Search {
       return operation
     }
     this.#flip(operation)
-    this.#ends.unlift(operation)
-    ;(this.#machine.pure[operation] === 1 ? this.#reads : this.#effects).unlift(operation)
+    this.#completions.unlift(operation)
+    ;(this.#machine.pure[operation] === 1 ? this.#reads : this.#updates).unlift(operation)
     return operation
   }
 
-  placeReads(): void {
+  linearizeReads(): void {
     const { called } = this.#problem
     const { next, head } = this.#reads
     for (let again = true; again && !this.isDone;) {
@@ -179,21 +179,19 @@ class Search {
       ) {
         this.steps++
         if (this.#machine.step(this.#state, read) !== this.#state) continue
-        this.#place(read, this.#state, true)
+        this.#linearize(read, this.#state, true)
         again = true
       }
     }
   }
 
-  /**
-   * Gives the next operation its place, beginning after the choice `after` (-1 for the first). False where none fits.
-   */
+  /** Linearizes the next legal candidate after `after` (-1 to start with the first). Returns false if there is none. */
   advance(after: number): boolean {
     const { called } = this.#problem
     const bound = this.#bound
     const wasUnknown = after >= 0 && (this.#ordinals[after] as number) >= 0
     if (!wasUnknown) {
-      const { next, head } = this.#effects
+      const { next, head } = this.#updates
       for (
         let each = next[after < 0 ? head : after] as number;
         each !== head && (called[each] as number) < bound;
@@ -203,7 +201,7 @@ class Search {
       }
     }
     const { next, head } = this.#unknown
-    const { members, twins } = this.#problem.unknown
+    const { members, previousEquivalent } = this.#problem.unknown
     for (
       let ordinal = next[wasUnknown ? (this.#ordinals[after] as number) : head] as number;
       ordinal !== head;
@@ -211,8 +209,8 @@ class Search {
     ) {
       const each = members[ordinal] as number
       if ((called[each] as number) > bound) return false
-      const twin = twins[ordinal] as number
-      if (twin >= 0 && !this.#problem.unknown.has(this.#unknownSet, twin)) continue
+      const equivalent = previousEquivalent[ordinal] as number
+      if (equivalent >= 0 && !this.#problem.unknown.has(this.#unknownSet, equivalent)) continue
       if (this.#try(each)) return true
     }
     return false
@@ -221,10 +219,10 @@ class Search {
   #try(operation: number): boolean {
     this.steps++
     const next = this.#machine.step(this.#state, operation)
-    // What changes nothing and need not happen is left out.
+    // Skip an illegal operation, or one of unknown outcome that would change nothing.
     if (next < 0 || (next === this.#state && (this.#ordinals[operation] as number) >= 0)) return false
-    this.#place(operation, next, false)
-    this.#row[0] = this.#ends.first
+    this.#linearize(operation, next, false)
+    this.#row[0] = this.#completions.first
     this.#row[1] = this.#state
     this.#row[2] = this.#unknownSet
     if (this.#memo.addNew(this.#row)) return true
@@ -232,8 +230,8 @@ class Search {
     return false
   }
 
-  /** Back to the last choice that was not forced; answers what was chosen, -1 where no choice is left. */
-  retreat(): number {
+  /** Undoes up to the last choice that was not forced. Returns its operation, or -1 if no choice is left. */
+  backtrack(): number {
     while (this.#depth > 0) {
       const forced = this.#choices.forced[this.#depth - 1] === 1
       const operation = this.#undo()
@@ -243,32 +241,29 @@ class Search {
   }
 }
 
-/** Tells the last steps. */
-function* leaving<T>(steps: number, value: T): Generator<number, T> {
+/** Yields the steps that are not yet reported, then returns `value`. */
+function* finish<T>(steps: number, value: T): Generator<number, T> {
   if (steps > 0) yield steps
   return value
 }
 
-/**
- * True where a linearization exists; null where the memo is full. Yields the number of steps taken since the last
- * yield.
- */
+/** Returns whether a linearization exists, or null if the memo is full. Yields the steps taken since the last yield. */
 export function* searchLinearization(problem: Problem): Generator<number, boolean | null> {
   const search = new Search(problem)
-  let told = 0
+  let reported = 0
   let after = -1
   let atNewState = true
   for (;;) {
-    if (search.steps - told >= SLICE_STEPS) {
+    if (search.steps - reported >= SLICE_STEPS) {
       if (search.isFull) return null
-      yield search.steps - told
-      told = search.steps
+      yield search.steps - reported
+      reported = search.steps
     }
-    if (atNewState) search.placeReads()
-    if (search.isDone) return yield* leaving(search.steps - told, true)
+    if (atNewState) search.linearizeReads()
+    if (search.isDone) return yield* finish(search.steps - reported, true)
     atNewState = search.advance(atNewState ? -1 : after)
     if (atNewState) continue
-    after = search.retreat()
-    if (after < 0) return yield* leaving(search.steps - told, false)
+    after = search.backtrack()
+    if (after < 0) return yield* finish(search.steps - reported, false)
   }
 }

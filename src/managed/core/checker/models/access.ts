@@ -1,7 +1,7 @@
-/** An operation on a register or a key: what it needs the value to be, and what it makes of it. */
+/** The normal form of an operation on a register or key: the value that it observes, and the value that it writes. */
 import type { Value } from '../values'
 
-/** What a function does, whatever it is called. */
+/** The kind of an operation, independent of aliases such as `get` and `put`. */
 export type Effect = 'read' | 'write' | 'cas' | 'append' | 'delete'
 
 export interface Access {

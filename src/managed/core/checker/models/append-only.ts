@@ -1,7 +1,7 @@
 /**
- * A string that is only appended to and read. Every read must be a prefix of the longest one, so that a state is the
- * length of a prefix of it, and an append that does not continue it is refused at once. Without this a search would try
- * the orders of concurrent appends up to the next read.
+ * A faster model for a string that is only appended to and read. Every read must be a prefix of the longest read, so a
+ * state is just a prefix length, and an append that does not continue the prefix is rejected immediately. Otherwise a
+ * search would try every order of the concurrent appends up to the next read.
  */
 import { canonical, shown, type Value } from '../values'
 import type { Access } from './access'
@@ -13,39 +13,41 @@ export const asText = (value: Value): string =>
 class AppendOnlyMachine implements Machine {
   readonly initial = 0
   readonly bytes = 0
-  readonly foresees = true
+  readonly looksAhead = true
   readonly pure: Uint8Array
-  readonly useless: Uint8Array
+  readonly redundant: Uint8Array
   readonly classes: Int32Array
   readonly #longest: string
-  /** Read: the length it needs, -1 where it is no prefix. */
-  readonly #needs: Int32Array
+  /** For each read: the length that it requires, or -1 if it is not a prefix of the longest read. */
+  readonly #readLengths: Int32Array
   readonly #suffixes: readonly string[]
 
   constructor(accesses: readonly Access[], unknown: (at: number) => boolean, longest: string) {
     this.#longest = longest
     this.pure = Uint8Array.from(accesses, ({ effect }) => Number(effect === 'read'))
     this.#suffixes = accesses.map(({ effect, written }) => (effect === 'append' ? asText(written) : ''))
-    this.#needs = Int32Array.from(accesses, ({ effect, seen }, i) => {
+    this.#readLengths = Int32Array.from(accesses, ({ effect, seen }, i) => {
       if (effect !== 'read' || unknown(i)) return -1
       const text = typeof seen === 'string' || seen === null ? asText(seen) : null
       return text !== null && longest.startsWith(text) ? text.length : -1
     })
-    this.useless = Uint8Array.from(accesses, ({ effect }, i) =>
+    this.redundant = Uint8Array.from(accesses, ({ effect }, i) =>
       Number(
         unknown(i) && (effect === 'read' || !longest.includes(this.#suffixes[i] as string) || this.#suffixes[i] === ''),
       ),
     )
     this.classes = classify(
       accesses.map(({ effect }, i) =>
-        effect === 'read' ? `read ${String(this.#needs[i])}` : `append ${this.#suffixes[i] as string}`,
+        effect === 'read' ? `read ${String(this.#readLengths[i])}` : `append ${this.#suffixes[i] as string}`,
       ),
     )
   }
 
-  /** The length of the prefix; one more than the longest read stands for everything beyond it, which nobody saw. */
+  /**
+   * A state is a prefix length. One more than the longest read represents all longer strings, which were never read.
+   */
   step(state: number, operation: number): number {
-    if (this.pure[operation] === 1) return this.#needs[operation] === state ? state : ILLEGAL
+    if (this.pure[operation] === 1) return this.#readLengths[operation] === state ? state : ILLEGAL
     const suffix = this.#suffixes[operation] as string
     const longest = this.#longest
     if (suffix === '' || state > longest.length) return state
@@ -59,7 +61,7 @@ class AppendOnlyMachine implements Machine {
   }
 }
 
-/** Null where something else than appends changes the value. */
+/** Returns null unless appends, and only appends, change the value. */
 export function appendOnlyMachine(accesses: readonly Access[], unknown: (at: number) => boolean): Machine | null {
   let longest = ''
   let appends = 0

@@ -1,4 +1,4 @@
-/** A number that starts at 0: add (a whole number, negative too), increment, decrement, read. */
+/** The sequential model of a counter that starts at 0: add (any integer), increment, decrement and read. */
 import type { Value } from '../values'
 import type { Operation } from '../history'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
@@ -16,15 +16,15 @@ function deltaOf({ f, input }: Operation): bigint | null {
   )
 }
 
-const whole = (value: Value): bigint | null =>
+const asInteger = (value: Value): bigint | null =>
   typeof value === 'bigint' ? value : typeof value === 'number' && Number.isInteger(value) ? BigInt(value) : null
 
 class CounterMachine implements Machine {
   readonly initial = 0
   readonly bytes = 0
-  readonly foresees = false
+  readonly looksAhead = false
   readonly pure: Uint8Array
-  readonly useless: Uint8Array
+  readonly redundant: Uint8Array
   readonly classes: Int32Array
   readonly #deltas: readonly (bigint | null)[]
   readonly #seen: readonly (bigint | null)[]
@@ -33,9 +33,11 @@ class CounterMachine implements Machine {
 
   constructor(operations: readonly Operation[]) {
     this.#deltas = operations.map(deltaOf)
-    this.#seen = operations.map(({ output }) => whole(output))
+    this.#seen = operations.map(({ output }) => asInteger(output))
     this.pure = Uint8Array.from(this.#deltas, (delta) => Number(delta === null || delta === 0n))
-    this.useless = Uint8Array.from(operations, ({ outcome }, i) => Number(outcome === 'unknown' && this.pure[i] === 1))
+    this.redundant = Uint8Array.from(operations, ({ outcome }, i) =>
+      Number(outcome === 'unknown' && this.pure[i] === 1),
+    )
     this.classes = classify(
       this.#deltas.map((delta, i) => (delta === null ? `read ${String(this.#seen[i])}` : `add ${String(delta)}`)),
     )
@@ -57,7 +59,7 @@ class CounterMachine implements Machine {
   }
 }
 
-/** A read may always go; an addition only together with every read that ended after it began. */
+/** A read can always be removed. Removing an addition also removes every read that completed after it was invoked. */
 class CounterClosure implements Closure {
   readonly #operations: readonly Operation[]
 
@@ -65,11 +67,11 @@ class CounterClosure implements Closure {
     this.#operations = operations
   }
 
-  close(kept: Uint8Array): void {
-    const missing = this.#operations.find((operation, i) => kept[i] === 0 && (deltaOf(operation) ?? 0n) !== 0n)
+  close(retained: Uint8Array): void {
+    const missing = this.#operations.find((operation, i) => retained[i] === 0 && (deltaOf(operation) ?? 0n) !== 0n)
     if (missing === undefined) return
     this.#operations.forEach((operation, i) => {
-      if (deltaOf(operation) === null && operation.completed > missing.invoked) kept[i] = 0
+      if (deltaOf(operation) === null && operation.completed > missing.invoked) retained[i] = 0
     })
   }
 }
@@ -79,8 +81,8 @@ export const counter: Model = {
   functions: FUNCTIONS,
   expects: ({ f, input, output, outcome }) => {
     if (!FUNCTIONS.includes(f)) return `one of ${FUNCTIONS.join(', ')}`
-    if (f === 'read') return outcome === 'ok' && whole(output) === null ? 'a whole number that was read' : null
-    return input !== null && whole(input) === null
+    if (f === 'read') return outcome === 'ok' && asInteger(output) === null ? 'a whole number that was read' : null
+    return input !== null && asInteger(input) === null
       ? 'a whole number'
       : f === 'add' && input === null
         ? 'a whole number to add'
@@ -88,5 +90,5 @@ export const counter: Model = {
   },
   compile: (operations) => new CounterMachine(operations),
   closure: (operations) => new CounterClosure(operations),
-  shape: () => null,
+  fastPath: () => null,
 }

@@ -1,13 +1,12 @@
 /**
- * A lock that one process holds at a time: acquire, release. It is not re-entrant, and only its holder releases it.
- * Where acquire is answered with a number that was not asked for, that number is a fencing token and grows from holder
- * to holder.
+ * The sequential model of a mutex: acquire and release. It is not re-entrant, and only its holder may release it. If an
+ * acquire without an argument returns a number, that is a fencing token, which must increase with each holder.
  */
 import type { Operation, ProcessId } from '../history'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
 
 const FREE = -1
-/** Tokens of one history fit below this number, as do processes. */
+/** An upper bound on the tokens and processes of one history, so that a pair of them packs into one number. */
 const RANKS_MAX = 2 ** 24
 
 interface LockAccess {
@@ -26,14 +25,14 @@ const accessOf = ({ f, process, input, output }: Operation): LockAccess => ({
 class LockMachine implements Machine {
   readonly initial = 0
   readonly bytes = 0
-  readonly foresees = true
+  readonly looksAhead = true
   readonly pure: Uint8Array
-  readonly useless: Uint8Array
+  readonly redundant: Uint8Array
   readonly classes: Int32Array
   readonly #accesses: readonly LockAccess[]
   readonly #processes = new Map<ProcessId, number>()
   readonly #owners: Int32Array
-  /** Tokens by their order, from 1; 0 for an acquisition without one. */
+  /** The rank of each operation's token, from 1; 0 if it has none. */
   readonly #ranks: Int32Array
   readonly #tokens: readonly (number | bigint)[]
   readonly #holders: number[] = [FREE]
@@ -55,14 +54,11 @@ class LockMachine implements Machine {
         ({ acquires }, i) => `${String(acquires)} ${String(this.#owners[i])} ${String(this.#ranks[i])}`,
       ),
     )
-    this.useless = this.#uselessOnes(operations)
+    this.redundant = this.#findRedundant(operations)
   }
 
-  /**
-   * A lock that was perhaps taken and surely never given back is not in the way of a linearization that leaves the
-   * taking out.
-   */
-  #uselessOnes(operations: readonly Operation[]): Uint8Array {
+  /** An acquire of unknown outcome that its process never releases can be assumed to have failed. */
+  #findRedundant(operations: readonly Operation[]): Uint8Array {
     const lastRelease = new Map<ProcessId, number>()
     for (const { f, process, invoked } of operations) if (f === 'release') lastRelease.set(process, invoked)
     return Uint8Array.from(operations, ({ f, process, outcome, invoked }) =>
@@ -102,18 +98,20 @@ class LockMachine implements Machine {
 }
 
 /**
- * What may be left out: an acquisition together with its release; of a process whose outcomes are not all known,
- * everything or nothing.
+ * An acquire can be removed only together with its release. The operations of a process with an unknown outcome are
+ * removed all together or not at all.
  */
 class LockClosure implements Closure {
   readonly #groups: number[][] = []
 
   constructor(operations: readonly Operation[]) {
-    const hazy = new Set(operations.filter(({ outcome }) => outcome === 'unknown').map(({ process }) => process))
+    const indeterminate = new Set(
+      operations.filter(({ outcome }) => outcome === 'unknown').map(({ process }) => process),
+    )
     const current = new Map<ProcessId, number[]>()
     operations.forEach(({ f, process }, i) => {
       const group = current.get(process)
-      if (group !== undefined && (hazy.has(process) || f === 'release')) group.push(i)
+      if (group !== undefined && (indeterminate.has(process) || f === 'release')) group.push(i)
       else {
         const fresh = [i]
         current.set(process, fresh)
@@ -122,9 +120,9 @@ class LockClosure implements Closure {
     })
   }
 
-  close(kept: Uint8Array): void {
+  close(retained: Uint8Array): void {
     for (const group of this.#groups) {
-      if (!group.every((i) => kept[i] === 1)) for (const i of group) kept[i] = 0
+      if (!group.every((i) => retained[i] === 1)) for (const i of group) retained[i] = 0
     }
   }
 }
@@ -135,5 +133,5 @@ export const lock: Model = {
   expects: ({ f }) => (f === 'acquire' || f === 'release' ? null : 'one of acquire, release'),
   compile: (operations) => new LockMachine(operations),
   closure: (operations) => new LockClosure(operations),
-  shape: () => null,
+  fastPath: () => null,
 }

@@ -1,61 +1,60 @@
-/** Sequential objects: what an operation does to a state when operations take effect one at a time. */
+/** The interface of a model: the sequential specification against which a history is checked. */
 import type { Operation } from '../history'
 
 export type ModelName = 'register' | 'kv' | 'queue' | 'lock' | 'counter'
 
-/** What `step` answers where the operation, with the outcome it had, cannot take effect in the state. */
+/** Returned by `step` if the operation cannot produce its recorded result in the given state. */
 export const ILLEGAL = -1
 
-/**
- * A model over the operations of one history: states and operations are small numbers. Operations that failed are not
- * among them.
- */
+/** A model compiled for one history, with states and operations as small integers. Failed operations are excluded. */
 export interface Machine {
   readonly initial: number
-  /** The next state, or ILLEGAL. `operation` is its place in the list that was compiled. */
+  /** Returns the next state, or ILLEGAL. `operation` is an index into the compiled list. */
   step(state: number, operation: number): number
-  /** 1 for an operation that changes no state whatever: a read, or a dequeue that found nothing. */
+  /** 1 for an operation that never changes the state: a read, or a dequeue from an empty queue. */
   readonly pure: Uint8Array
-  /** 1 for an operation of unknown outcome that is in a linearization only where another one without it exists. */
-  readonly useless: Uint8Array
-  /** Operations of one class do the same in every state. */
+  /** 1 for an operation of unknown outcome that can be ignored: if any linearization exists, one exists without it. */
+  readonly redundant: Uint8Array
+  /** Equivalence classes: operations of one class have the same effect in every state. */
   readonly classes: Int32Array
-  /** Whether it makes use of answers before their time: where a search notices a failure is then perhaps too early. */
-  readonly foresees: boolean
-  /** Roughly what the states seen so far take in memory. */
+  /** Whether it prunes by later responses. If so, a search may fail before the first real violation. */
+  readonly looksAhead: boolean
+  /** The approximate memory of the states created so far. */
   readonly bytes: number
-  /** What the operation could have been answered in this state, or why it could not take effect, in words. */
+  /** Describes the legal response to the operation in this state, or why it cannot take effect. */
   possible(state: number, operation: number): string
 }
 
 /**
- * Which operations may be left out of a history without making a linearizable one anything else. See
- * linearizability/smallest.ts.
+ * Defines which operations can be removed from a linearizable history so that it stays linearizable. Used by
+ * linearizability/counterexample.ts.
  */
 export interface Closure {
-  /** Takes operations out of `kept` (1 for each that stays) until removing the missing ones can have broken nothing. */
-  close(kept: Uint8Array): void
+  /** `retained` has 1 for each operation that stays. Clears more of them, until none depends on a removed one. */
+  close(retained: Uint8Array): void
 }
 
-/** How a history of one object is judged by its shape alone, where that is sound and complete; null where it is not. */
-export type Shape = (operations: readonly Operation[]) => boolean | null
+/**
+ * An exact polynomial test of linearizability for special histories of one object. Returns null if it does not apply.
+ */
+export type FastPath = (operations: readonly Operation[]) => boolean | null
 
 export interface Model {
   readonly name: ModelName
-  /** By name, with every name that is understood: `read`, `write`, ... */
+  /** The names of all supported operations, including aliases: `read`, `write`, ... */
   readonly functions: readonly string[]
-  /** What is wrong with the form of an operation, as what was expected; null where nothing is. */
+  /** Validates an operation's form. Returns what was expected instead, or null if it is valid. */
   expects(operation: Operation): string | null
   /**
-   * Operations in the order of their invocations, none of which failed. With `hindsight` (the default) a machine may
-   * refuse early what later answers rule out, which changes no verdict but the moment at which a search notices.
+   * `operations` are in invocation order, without failed ones. With `lookAhead` (the default), a machine may reject
+   * early what later responses rule out. That changes where a search fails, but never the verdict.
    */
-  compile(operations: readonly Operation[], hindsight?: boolean): Machine
+  compile(operations: readonly Operation[], lookAhead?: boolean): Machine
   closure(operations: readonly Operation[]): Closure
-  readonly shape: Shape
+  readonly fastPath: FastPath
 }
 
-/** Classes for operations by a text that says all they do. */
+/** Assigns equivalence classes. Each text fully describes one operation's effect, and equal texts share a class. */
 export function classify(texts: Iterable<string>): Int32Array {
   const known = new Map<string, number>()
   const classes: number[] = []

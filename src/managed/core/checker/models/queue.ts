@@ -1,39 +1,39 @@
-/** First in, first out: enqueue; dequeue, which answers null (or "empty") where there is nothing. */
+/** The sequential model of a FIFO queue: enqueue and dequeue. A dequeue from an empty queue returns null or "empty". */
 import type { Operation } from '../history'
 import { canonical, shown, ValueTable } from '../values'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
-import { queueShape, type QueueAccess } from './queue-shape'
+import { checkUniqueQueue, type QueueAccess } from './queue-patterns'
 
 const EMPTY_WORD = 'empty'
-/** Values fit below this number: a state and a value make one number. */
+/** An upper bound on value ids, so that a state and a value pack into one number. */
 const VALUES_MAX = 2 ** 26
-/** What a state costs beside what is in it. */
+/** The memory overhead of a state, without its contents. */
 const STATE_BYTES = 400
 
 function accessesOf(operations: readonly Operation[]): QueueAccess[] {
-  const isWord = !operations.some(({ f, input }) => f === 'enqueue' && input === EMPTY_WORD)
+  const wordMeansEmpty = !operations.some(({ f, input }) => f === 'enqueue' && input === EMPTY_WORD)
   return operations.map(({ f, input, output, outcome }) => {
     if (f === 'enqueue') return { effect: 'enqueue', value: input === null ? output : input }
     if (outcome === 'unknown') return { effect: 'dequeue', value: undefined }
-    return { effect: 'dequeue', value: isWord && output === EMPTY_WORD ? null : output }
+    return { effect: 'dequeue', value: wordMeansEmpty && output === EMPTY_WORD ? null : output }
   })
 }
 
 class QueueMachine implements Machine {
   readonly initial = 0
   bytes = 0
-  readonly foresees = true
+  readonly looksAhead = true
   readonly pure: Uint8Array
-  readonly useless: Uint8Array
+  readonly redundant: Uint8Array
   readonly classes: Int32Array
   readonly #table = new ValueTable()
   /** By state: what is in the queue, first to last. */
   readonly #contents: Int32Array[] = [new Int32Array(0)]
   readonly #states = new Map<string, number>([['', 0]])
-  readonly #longer = new Map<number, number>()
-  readonly #shorter = new Map<number, number>()
+  readonly #afterEnqueue = new Map<number, number>()
+  readonly #afterDequeue = new Map<number, number>()
   readonly #isEnqueue: Uint8Array
-  /** -1: found nothing; -2: unknown. */
+  /** The value id of each operation; -1 for an empty dequeue, and -2 for a dequeue of unknown outcome. */
   readonly #values: Int32Array
 
   constructor(accesses: readonly QueueAccess[], unknown: (at: number) => boolean) {
@@ -46,7 +46,7 @@ class QueueMachine implements Machine {
     const taken = new Set(
       accesses.flatMap(({ effect }, i) => (effect === 'dequeue' ? [this.#values[i] as number] : [])),
     )
-    this.useless = Uint8Array.from(accesses, ({ effect }, i) =>
+    this.redundant = Uint8Array.from(accesses, ({ effect }, i) =>
       Number(effect === 'enqueue' && unknown(i) && !taken.has(this.#values[i] as number)),
     )
   }
@@ -57,24 +57,24 @@ class QueueMachine implements Machine {
     const contents = this.#contents[state] as Int32Array
     if (value === -1) return contents.length === 0 ? state : ILLEGAL
     if (contents.length === 0 || (value >= 0 && contents[0] !== value)) return ILLEGAL
-    let next = this.#shorter.get(state)
+    let next = this.#afterDequeue.get(state)
     if (next === undefined) {
       next = this.#stateOf(contents.subarray(1))
-      this.#shorter.set(state, next)
+      this.#afterDequeue.set(state, next)
     }
     return next
   }
 
   #enqueue(state: number, value: number): number {
     const pair = state * VALUES_MAX + value
-    let next = this.#longer.get(pair)
+    let next = this.#afterEnqueue.get(pair)
     if (next === undefined) {
       const before = this.#contents[state] as Int32Array
       const contents = new Int32Array(before.length + 1)
       contents.set(before)
       contents[before.length] = value
       next = this.#stateOf(contents)
-      this.#longer.set(pair, next)
+      this.#afterEnqueue.set(pair, next)
     }
     return next
   }
@@ -96,8 +96,8 @@ class QueueMachine implements Machine {
 }
 
 /**
- * What may be left out: a dequeue that found nothing, and everything that was done with one value at once. Where a
- * dequeue of unknown outcome goes, so must the values that it may have taken.
+ * An empty dequeue can always be removed, and the operations on one value only all together. Removing a dequeue of
+ * unknown outcome also removes the values that it may have dequeued.
  */
 class QueueClosure implements Closure {
   readonly #groups = new Map<string, { members: number[]; surplus: number }>()
@@ -116,11 +116,11 @@ class QueueClosure implements Closure {
     })
   }
 
-  close(kept: Uint8Array): void {
-    const allUnknown = this.#unknown.every((i) => kept[i] === 1)
+  close(retained: Uint8Array): void {
+    const allUnknown = this.#unknown.every((i) => retained[i] === 1)
     for (const { members, surplus } of this.#groups.values()) {
-      if (members.every((i) => kept[i] === 1) && (allUnknown || surplus <= 0)) continue
-      for (const i of members) kept[i] = 0
+      if (members.every((i) => retained[i] === 1) && (allUnknown || surplus <= 0)) continue
+      for (const i of members) retained[i] = 0
     }
   }
 }
@@ -134,5 +134,5 @@ export const queue: Model = {
   },
   compile: (operations) => new QueueMachine(accessesOf(operations), (at) => operations[at]?.outcome === 'unknown'),
   closure: (operations) => new QueueClosure(accessesOf(operations)),
-  shape: (operations) => queueShape(accessesOf(operations), operations),
+  fastPath: (operations) => checkUniqueQueue(accessesOf(operations), operations),
 }

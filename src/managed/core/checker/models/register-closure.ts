@@ -1,18 +1,18 @@
 /**
- * Which operations on a register may be left out. A read may always go. A write may go only where no operation that
- * stays can have seen it: none that stays saw its value, or another write that stays came surely between the two. Then
- * the rest of a linearization of the whole is a linearization of the part, so that a part that is not linearizable
- * convicts the whole.
+ * Decides which register operations can be removed while a counterexample is minimised. A read always can. A write can
+ * only if no retained operation may have observed it: none saw its value, or a retained write lies strictly between the
+ * two. Any linearization of the whole history then restricts to one of the sub-history, so a violation in the
+ * sub-history proves a violation in the whole.
  */
 import type { Operation } from '../history'
 import { canonical } from '../values'
 import type { Access } from './access'
 import type { Closure } from './model'
 
-/** Where values are appended to, a reader sees the work of every writer since the value was last replaced. */
+/** With appends, a read depends on every writer since the last overwrite, so all writers share this key. */
 const ANY = 'any'
 
-/** Writers of one value in the order of their invocations, with the latest end among each and those before it. */
+/** The writers of one value in invocation order. `latestEnd` is the running maximum of the completions in `certain`. */
 interface Writers {
   readonly certain: number[]
   readonly latestEnd: number[]
@@ -25,17 +25,17 @@ class RegisterClosure implements Closure {
   readonly #appends: boolean
   readonly #writers = new Map<string, Writers>()
   readonly #observers: number[] = []
-  /** Writes and swaps that surely took effect, by their ends. */
-  readonly #replacers: number[] = []
+  /** Successful writes and compare-and-sets, in order of completion. */
+  readonly #overwrites: number[] = []
 
   constructor(accesses: readonly Access[], operations: readonly Operation[]) {
     this.#accesses = accesses
     this.#operations = operations
     this.#appends = accesses.some(({ effect }) => effect === 'append')
     accesses.forEach((access, i) => {
-      this.#place(access, i)
+      this.#index(access, i)
     })
-    this.#replacers.sort((a, b) => this.#of(a).completed - this.#of(b).completed)
+    this.#overwrites.sort((a, b) => this.#of(a).completed - this.#of(b).completed)
   }
 
   #of(at: number): Operation {
@@ -46,11 +46,11 @@ class RegisterClosure implements Closure {
     return this.#appends ? ANY : canonical(value === '' ? null : value)
   }
 
-  #place({ effect, written }: Access, at: number): void {
+  #index({ effect, written }: Access, at: number): void {
     const { completed, outcome } = this.#of(at)
     if (effect === 'read' || effect === 'cas') this.#observers.push(at)
     if (effect === 'read') return
-    if ((effect === 'write' || effect === 'cas') && outcome === 'ok') this.#replacers.push(at)
+    if ((effect === 'write' || effect === 'cas') && outcome === 'ok') this.#overwrites.push(at)
     const key = this.#keyOf(written)
     const writers = this.#writers.get(key) ?? { certain: [], latestEnd: [], unknown: [] }
     this.#writers.set(key, writers)
@@ -60,42 +60,45 @@ class RegisterClosure implements Closure {
     } else writers.unknown.push(at)
   }
 
-  close(kept: Uint8Array): void {
+  close(retained: Uint8Array): void {
     for (let changed = true; changed;) {
       changed = false
-      const screens = this.#screens(kept)
+      const overwrites = this.#retainedOverwrites(retained)
       for (const observer of this.#observers) {
-        if (kept[observer] === 1 && this.#mayHaveSeenTheMissing(observer, kept, screens)) {
-          kept[observer] = 0
+        if (retained[observer] === 1 && this.#mayHaveSeenRemoved(observer, retained, overwrites)) {
+          retained[observer] = 0
           changed = true
         }
       }
     }
   }
 
-  /** Ends of the replacers that stay, ascending, and the latest beginning among each and those before it. */
-  #screens(kept: Uint8Array): { ends: number[]; beginnings: number[] } {
+  /** Returns the completions of the retained overwrites, ascending, and the running maximum of their invocations. */
+  #retainedOverwrites(retained: Uint8Array): { ends: number[]; beginnings: number[] } {
     const ends: number[] = []
     const beginnings: number[] = []
-    for (const at of this.#replacers) {
-      if (kept[at] === 0) continue
+    for (const at of this.#overwrites) {
+      if (retained[at] === 0) continue
       ends.push(this.#of(at).completed)
       beginnings.push(Math.max(this.#of(at).invoked, beginnings.at(-1) ?? -1))
     }
     return { ends, beginnings }
   }
 
-  #mayHaveSeenTheMissing(
+  #mayHaveSeenRemoved(
     observer: number,
-    kept: Uint8Array,
+    retained: Uint8Array,
     { ends, beginnings }: { ends: number[]; beginnings: number[] },
   ): boolean {
     const { invoked, completed } = this.#of(observer)
     const writers = this.#writers.get(this.#keyOf((this.#accesses[observer] as Access).seen))
     if (writers === undefined) return false
-    const screen = beginnings[firstFrom(ends.length, (i) => (ends[i] as number) >= invoked) - 1] ?? -1
+    const overwrittenBefore = beginnings[firstFrom(ends.length, (i) => (ends[i] as number) >= invoked) - 1] ?? -1
     const suspect = (at: number): boolean =>
-      at !== observer && kept[at] === 0 && this.#of(at).completed >= screen && this.#of(at).invoked < completed
+      at !== observer &&
+      retained[at] === 0 &&
+      this.#of(at).completed >= overwrittenBefore &&
+      this.#of(at).invoked < completed
     if (writers.unknown.some(suspect)) return true
     const { certain, latestEnd } = writers
     for (
@@ -103,14 +106,14 @@ class RegisterClosure implements Closure {
       i >= 0;
       i--
     ) {
-      if ((latestEnd[i] as number) < screen) return false
+      if ((latestEnd[i] as number) < overwrittenBefore) return false
       if (suspect(certain[i] as number)) return true
     }
     return false
   }
 }
 
-/** The first place below `length` where `holds` is true, given that it stays true from there on. */
+/** Binary search: the first index below `length` at which the monotonic predicate `holds` is true. */
 function firstFrom(length: number, holds: (at: number) => boolean): number {
   let low = 0
   let high = length

@@ -1,6 +1,6 @@
 /**
- * Register and key-value: read, write, compare-and-set; for key-value also get, put, append on strings, and delete. One
- * key at a time.
+ * The sequential models of a register (read, write, compare-and-set) and of one key of a key-value store, which adds
+ * get, put, string append and delete.
  */
 import type { Operation } from '../history'
 import { isList, shown, ValueTable } from '../values'
@@ -8,7 +8,7 @@ import type { Access, Effect } from './access'
 import { appendOnlyMachine, asText } from './append-only'
 import { classify, ILLEGAL, type Machine, type Model } from './model'
 import { registerClosure } from './register-closure'
-import { uniqueWriteShape } from './zones'
+import { checkZones } from './zones'
 
 const REGISTER: Readonly<Record<string, Effect>> = { read: 'read', write: 'write', cas: 'cas' }
 const KEY_VALUE: Readonly<Record<string, Effect>> = {
@@ -30,17 +30,17 @@ function accessOf(functions: Readonly<Record<string, Effect>>, { f, input, outpu
   return { effect, seen: null, written: input === null && outcome === 'ok' ? output : input }
 }
 
-/** Values fit below this number: a pair of them is one number. */
+/** An upper bound on value ids, so that a pair of them packs into one number. */
 const STATES_MAX = 2 ** 26
-/** What a state costs beside its text. */
+/** The memory overhead of a state, without its text. */
 const STATE_BYTES = 400
 
 class RegisterMachine implements Machine {
   readonly initial: number
   bytes = 0
-  readonly foresees = false
+  readonly looksAhead = false
   readonly pure: Uint8Array
-  readonly useless: Uint8Array
+  readonly redundant: Uint8Array
   readonly classes: Int32Array
   readonly #table = new ValueTable()
   readonly #accesses: readonly Access[]
@@ -65,35 +65,36 @@ class RegisterMachine implements Machine {
     this.classes = classify(
       accesses.map(({ effect }, i) => `${effect} ${String(this.#seen[i])} ${String(this.#written[i])}`),
     )
-    this.useless = this.#uselessOnes(unknown)
+    this.redundant = this.#findRedundant(unknown)
   }
 
   /**
-   * A write that nobody saw can be left out, unless something appends to what it wrote. A cas left out may leave others
-   * unseen.
+   * A write of unknown outcome whose value was never observed can be ignored, unless the history has appends. Ignoring
+   * a cas may leave more values unobserved, so this iterates to a fixed point.
    */
-  #uselessOnes(unknown: (at: number) => boolean): Uint8Array {
-    const useless = Uint8Array.from(this.#accesses, ({ effect }, i) => Number(effect === 'read' && unknown(i)))
-    if (this.#accesses.some(({ effect }) => effect === 'append')) return useless
-    const watchers = new Map<number, number>()
+  #findRedundant(unknown: (at: number) => boolean): Uint8Array {
+    const redundant = Uint8Array.from(this.#accesses, ({ effect }, i) => Number(effect === 'read' && unknown(i)))
+    if (this.#accesses.some(({ effect }) => effect === 'append')) return redundant
+    const observers = new Map<number, number>()
     this.#accesses.forEach(({ effect }, i) => {
       const seen = this.#seen[i] as number
-      if (useless[i] === 0 && (effect === 'read' || effect === 'cas')) watchers.set(seen, (watchers.get(seen) ?? 0) + 1)
+      if (redundant[i] === 0 && (effect === 'read' || effect === 'cas'))
+        observers.set(seen, (observers.get(seen) ?? 0) + 1)
     })
-    // A key that was deleted or never written is seen by whoever finds the empty string, too.
-    const watched = (id: number): boolean =>
-      (watchers.get(id) ?? 0) > 0 || (id === this.#absent && (watchers.get(this.#empty) ?? 0) > 0)
+    // A read of the empty string also observes a deleted or unwritten key.
+    const isObserved = (id: number): boolean =>
+      (observers.get(id) ?? 0) > 0 || (id === this.#absent && (observers.get(this.#empty) ?? 0) > 0)
     for (let changed = true; changed;) {
       changed = false
       this.#accesses.forEach(({ effect }, i) => {
-        if (useless[i] === 1 || !unknown(i) || watched(this.#written[i] as number)) return
-        useless[i] = 1
+        if (redundant[i] === 1 || !unknown(i) || isObserved(this.#written[i] as number)) return
+        redundant[i] = 1
         const seen = this.#seen[i] as number
-        if (effect === 'cas') watchers.set(seen, (watchers.get(seen) ?? 1) - 1)
+        if (effect === 'cas') observers.set(seen, (observers.get(seen) ?? 1) - 1)
         changed = true
       })
     }
-    return useless
+    return redundant
   }
 
   step(state: number, operation: number): number {
@@ -147,13 +148,13 @@ function registerModel(name: 'register' | 'kv', functions: Readonly<Record<strin
     name,
     functions: Object.keys(functions),
     expects: expectsOf(functions),
-    compile: (operations, hindsight = true) => {
+    compile: (operations, lookAhead = true) => {
       const all = accesses(operations)
       const unknown = (at: number): boolean => operations[at]?.outcome === 'unknown'
-      return (hindsight ? appendOnlyMachine(all, unknown) : null) ?? new RegisterMachine(all, unknown, strings)
+      return (lookAhead ? appendOnlyMachine(all, unknown) : null) ?? new RegisterMachine(all, unknown, strings)
     },
     closure: (operations) => registerClosure(accesses(operations), operations),
-    shape: (operations) => uniqueWriteShape(accesses(operations), operations, strings),
+    fastPath: (operations) => checkZones(accesses(operations), operations, strings),
   }
 }
 

@@ -1,8 +1,8 @@
 /**
- * Registers where each value is written at most once: the test of Gibbons and Korach, "Testing Shared Memories", SIAM
- * Journal on Computing 26 (4), 1997, in O(n log n). A write and the reads that saw it are a cluster; its zone lies
- * between the earliest end and the latest beginning in it. A zone whose end comes first is one in which the register
- * must hold that value.
+ * An O(n log n) linearizability test for registers whose values are each written at most once: Gibbons and Korach,
+ * "Testing Shared Memories", SIAM Journal on Computing 26 (4), 1997. A cluster is a write and the reads of its value.
+ * Its zone lies between its earliest completion and its latest invocation. If the completion comes first, it is a
+ * forward zone: the register must hold that value throughout.
  */
 import type { Operation } from '../history'
 import { canonical } from '../values'
@@ -20,8 +20,8 @@ interface Cluster {
 
 const INITIAL_KEY = 'initial'
 
-/** Null where a value is written twice, written by a cas or appended: the test does not apply. */
-export function uniqueWriteShape(
+/** Returns null if the test does not apply: a value is written twice, written by a cas, or appended. */
+export function checkZones(
   accesses: readonly Access[],
   operations: readonly Operation[],
   strings: boolean,
@@ -67,29 +67,29 @@ export function uniqueWriteShape(
 function zonesAgree(clusters: readonly Cluster[]): boolean {
   if (clusters.some(({ written, earliestReadEnd }) => written === null || earliestReadEnd < written.invoked))
     return false
-  const held = clusters
+  const forwardZones = clusters
     .filter(({ earliestEnd, latestBeginning }) => earliestEnd < latestBeginning)
     .sort((a, b) => a.earliestEnd - b.earliestEnd)
-  if (held.some(({ earliestEnd }, i) => i > 0 && earliestEnd < (held[i - 1] as Cluster).latestBeginning)) return false
-  /**
-   * A cluster whose operations all overlap in [latestBeginning, earliestEnd] must find a moment there at which nothing
-   * else is held.
-   */
+  if (
+    forwardZones.some(({ earliestEnd }, i) => i > 0 && earliestEnd < (forwardZones[i - 1] as Cluster).latestBeginning)
+  )
+    return false
+  /** A cluster whose operations all overlap in [latestBeginning, earliestEnd] must not lie within a forward zone. */
   return clusters.every(({ earliestEnd, latestBeginning }) => {
     if (earliestEnd < latestBeginning) return true
-    const around = lastBefore(held, latestBeginning)
+    const around = lastBefore(forwardZones, latestBeginning)
     return around === undefined || earliestEnd > around.latestBeginning
   })
 }
 
 /** The last zone that begins before `position`. */
-function lastBefore(held: readonly Cluster[], position: number): Cluster | undefined {
+function lastBefore(forwardZones: readonly Cluster[], position: number): Cluster | undefined {
   let low = 0
-  let high = held.length
+  let high = forwardZones.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if ((held[middle] as Cluster).earliestEnd < position) low = middle + 1
+    if ((forwardZones[middle] as Cluster).earliestEnd < position) low = middle + 1
     else high = middle
   }
-  return held[low - 1]
+  return forwardZones[low - 1]
 }

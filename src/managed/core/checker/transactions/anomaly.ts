@@ -1,5 +1,5 @@
-/** What can be wrong with transactions, by the names of Adya (1999) and Elle. */
-import { described } from '../linearizability/words'
+/** Transaction anomalies, named as by Adya (1999) and Elle. */
+import { described } from '../linearizability/describe'
 import type { Operation } from '../history'
 import type { Transaction } from './transaction'
 
@@ -14,20 +14,20 @@ export type AnomalyName =
   | CycleName
   | `${CycleName}-realtime`
 
-/** By the dependencies of a cycle: ww only; ww and wr; one rw; several rw of which none follows another; several rw. */
+/** By the edges of the cycle, in this order: ww only; ww and wr; one rw; several rw, none adjacent; several rw. */
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2'
 
 export interface Anomaly {
   readonly name: AnomalyName
-  /** In words: one sentence for each step of a cycle, or one for what was seen. */
+  /** The explanation: one sentence for each edge of a cycle, or a single one for another anomaly. */
   readonly because: readonly string[]
   /** The transactions that show it. */
   readonly operations: readonly Operation[]
-  /** How many of the kind were found; a group of transactions that are all in cycles with each other counts once. */
+  /** The number of anomalies of this kind. A strongly connected component counts once. */
   readonly count: number
 }
 
-export const named = ({ operation }: Transaction): string => described(operation)
+export const describeTransaction = ({ operation }: Transaction): string => described(operation)
 
 /** Collects anomalies: the first example of each name, and how many there were. */
 export class AnomalyList {
@@ -46,7 +46,7 @@ export class AnomalyList {
     return this.#found.has(name)
   }
 
-  /** Steps of the shortest example so far. */
+  /** The length of the shortest example so far. */
   stepsOf(name: AnomalyName): number {
     return this.#found.get(name)?.because.length ?? Infinity
   }

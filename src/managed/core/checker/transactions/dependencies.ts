@@ -1,4 +1,4 @@
-/** Who must come before whom: by versions written (ww), read (wr) and overwritten (rw), and by real time. */
+/** Builds Adya's dependency graph of transactions: write (ww), read (wr) and anti-dependencies (rw), and real time. */
 import { externalReads, type Transaction } from './transaction'
 import type { Versions, Writers } from './versions'
 
@@ -9,13 +9,13 @@ export interface Dependency {
   readonly to: number
   readonly kind: DependencyKind
   readonly key: string
-  /** The element that shows it. */
+  /** The list element that proves the dependency. */
   readonly element: string
 }
 
 export type Graph = readonly (readonly Dependency[])[]
 
-/** Edges by the place of the transaction from which they lead. Transactions that did not surely commit have none. */
+/** Returns the outgoing edges by transaction index. Only transactions known to have committed have edges. */
 export function dependencyGraph(
   transactions: readonly Transaction[],
   versions: ReadonlyMap<string, Versions>,
@@ -48,7 +48,7 @@ export function dependencyGraph(
       if (version === undefined) continue
       const last = list.at(-1)
       if (last !== undefined) link(writers.of(key, last), transaction, 'wr', key, last)
-      // The next version of another transaction: its own appends come after what it read.
+      // Find the next version by another transaction: the reader's own appends follow its read anyway.
       const next = nextOf(version, list, (element) => writers.of(key, element) !== transaction)
       for (const element of next) link(transaction, writers.of(key, element), 'rw', key, element)
     }
@@ -67,8 +67,8 @@ function nextOf(
 }
 
 /**
- * An edge from each transaction to those that began after it ended, without those that follow from others: only
- * transactions that no other one, begun after their end, has ended since.
+ * Adds an edge from each transaction to those invoked after it completed. Edges implied by transitivity are omitted: a
+ * transaction stops being a source once another has run entirely after it.
  */
 function linkRealTime(
   transactions: readonly Transaction[],

@@ -4,7 +4,7 @@ import { HistoryRecorder, type History, type Operation } from '../history'
 import { canonical, type Value } from '../values'
 import { ISOLATIONS, listAppendCheck, parseTransactions, type Isolation, type TransactionReport } from './list-append'
 
-function judge(history: History, isolation?: Isolation): TransactionReport {
+function check(history: History, isolation?: Isolation): TransactionReport {
   const transactions = parseTransactions(history)
   if ('expected' in transactions) throw new Error(transactions.expected)
   const checking = listAppendCheck(transactions, isolation)
@@ -14,10 +14,7 @@ function judge(history: History, isolation?: Isolation): TransactionReport {
 }
 
 type Step = readonly ['append', string, number] | readonly ['r', string, readonly number[] | null]
-/**
- * What each line says happened: process, ok or fail or info, micro-operations; `begin` alone begins one that a later
- * line ends.
- */
+/** A whole transaction, or with `begin` only its invocation, which a later line of the process completes. */
 type Line = readonly [process: number, type: 'ok' | 'fail' | 'info' | 'begin', steps: readonly Step[]]
 
 function history(lines: readonly Line[]): History {
@@ -39,7 +36,7 @@ function history(lines: readonly Line[]): History {
   return recorder.history()
 }
 
-/** All at once, so that real time says nothing. */
+/** All transactions overlap, so real time does not order them. */
 function concurrent(...transactions: readonly (readonly Step[])[]): History {
   const lines = (type: 'begin' | 'ok'): Line[] => transactions.map((steps, i) => [i, type, steps])
   return history([...lines('begin'), ...lines('ok')])
@@ -49,7 +46,7 @@ const names = (report: TransactionReport): string[] => report.anomalies.map(({ n
 
 describe('anomalies by name', () => {
   test('a serial history has none', () => {
-    const report = judge(
+    const report = check(
       history([
         [
           0,
@@ -81,8 +78,8 @@ describe('anomalies by name', () => {
     expect(report).toMatchObject({ verdict: 'linearizable', anomalies: [], operations: 3 })
   })
 
-  test('nothing happened', () => {
-    expect(judge(history([])).verdict).toBe('linearizable')
+  test('an empty history has none', () => {
+    expect(check(history([])).verdict).toBe('linearizable')
   })
 
   test.each<[string, History, string[]]>([
@@ -227,7 +224,7 @@ describe('anomalies by name', () => {
       ['incompatible-order'],
     ],
     ['an element twice', concurrent([['append', 'x', 1]], [['r', 'x', [1, 1]]]), ['duplicate-elements']],
-    ['an element of nobody', concurrent([['r', 'x', [7]]]), ['garbage-read']],
+    ['an element that was never appended', concurrent([['r', 'x', [7]]]), ['garbage-read']],
     [
       'a transaction that does not see its own append',
       concurrent([
@@ -276,15 +273,15 @@ describe('anomalies by name', () => {
       ),
       ['internal', 'G-single'],
     ],
-  ])('%s', (_story, events, expected) => {
-    const report = judge(events)
+  ])('%s', (_title, events, expected) => {
+    const report = check(events)
     expect(report.verdict).toBe('not-linearizable')
     for (const name of expected) expect(names(report)).toContain(name)
     if (expected.length === 1) expect(names(report)).toEqual(expected)
   })
 
   test('each step of a cycle is a sentence, and its transactions are named', () => {
-    const [skew] = judge(
+    const [skew] = check(
       concurrent(
         [
           ['r', 'x', []],
@@ -301,7 +298,7 @@ describe('anomalies by name', () => {
       expect.stringMatching(/^process 1 txn .* before process 0 txn .*, whose 1 it did not see in "y"$/) as unknown,
     ])
     expect(skew?.operations.map(({ process }) => process)).toEqual([0, 1])
-    const [twice] = judge(concurrent([['append', 'x', 1]], [['r', 'x', [1, 1]]])).anomalies
+    const [twice] = check(concurrent([['append', 'x', 1]], [['r', 'x', [1, 1]]])).anomalies
     expect(twice?.because).toEqual(['process 1 txn [["r","x",[1,1]]] found 1 more than once in "x"'])
   })
 })
@@ -309,7 +306,7 @@ describe('anomalies by name', () => {
 describe('unknown outcomes', () => {
   test('an unknown transaction that was read did commit; one that was not need not have', () => {
     expect(
-      judge(
+      check(
         history([
           [0, 'info', [['append', 'x', 1]]],
           [1, 'ok', [['r', 'x', []]]],
@@ -320,7 +317,7 @@ describe('unknown outcomes', () => {
     ).toBe('linearizable')
     expect(
       names(
-        judge(
+        check(
           history([
             [0, 'info', [['append', 'x', 1]]],
             [1, 'ok', [['r', 'x', [1]]]],
@@ -330,7 +327,7 @@ describe('unknown outcomes', () => {
       ),
     ).toEqual(['G-single-realtime'])
     expect(
-      judge(
+      check(
         history([
           [0, 'info', [['append', 'x', 1]]],
           [1, 'ok', [['r', 'x', []]]],
@@ -341,7 +338,7 @@ describe('unknown outcomes', () => {
 
   test('half of an unknown transaction cannot have committed', () => {
     expect(
-      judge(
+      check(
         history([
           [
             0,
@@ -365,12 +362,12 @@ describe('unknown outcomes', () => {
   })
 
   test('an element that was appended twice makes it inconclusive', () => {
-    expect(judge(concurrent([['append', 'x', 1]], [['append', 'x', 1]]))).toMatchObject({
+    expect(check(concurrent([['append', 'x', 1]], [['append', 'x', 1]]))).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringContaining('more than once') as unknown,
     })
     expect(
-      judge(
+      check(
         history([
           [0, 'info', [['append', 'x', 1]]],
           [1, 'ok', [['append', 'x', 1]]],
@@ -387,8 +384,8 @@ describe('unknown outcomes', () => {
         [0, 'fail', [['append', 'x', 1]]],
         [0, 'ok', [['r', 'x', list]]],
       ])
-    expect(judge(again([1])).verdict).toBe('linearizable')
-    expect(names(judge(again([])))).toEqual(['G-single-realtime'])
+    expect(check(again([1])).verdict).toBe('linearizable')
+    expect(names(check(again([])))).toEqual(['G-single-realtime'])
   })
 })
 
@@ -398,14 +395,14 @@ test.each<[Value, string, RegExp]>([
   [[1], 'txn', /micro-operation/],
   [7, 'txn', /list of micro/],
   [[], 'write', /txn/],
-])('%j is no transaction', (value, f, message) => {
+])('%j is not a transaction', (value, f, message) => {
   const recorder = new HistoryRecorder()
   recorder.invoke(0, f, null, value)
   expect(parseTransactions(recorder.history())).toMatchObject({ expected: expect.stringMatching(message) as unknown })
 })
 
-/** Every order that real time allows, with and without each unknown one. */
-function isSerializableByForce(
+/** Tries every serial order that real time allows, with and without each transaction of unknown outcome. */
+function isSerializableByBruteForce(
   operations: readonly Operation[],
   store: ReadonlyMap<string, readonly Value[]>,
 ): boolean {
@@ -425,18 +422,18 @@ function isSerializableByForce(
       if (f === 'append') next.set(key, [...list, value])
       else if (operation.outcome === 'ok' && canonical(list) !== canonical(value)) return false
     }
-    return isSerializableByForce(
+    return isSerializableByBruteForce(
       rest.filter((each) => each !== operation),
       next,
     )
   })
 }
 
-/** Clients of a store that sometimes reads from an older state, and sometimes loses what it was told. */
-function randomTransactions(random: Random, size: number, trouble: number): History {
+/** Generates a history of a faulty store, which sometimes serves stale reads and sometimes loses writes. */
+function randomTransactions(random: Random, size: number, faultRate: number): History {
   const recorder = new HistoryRecorder()
   const states: Map<string, Value[]>[] = [new Map<string, Value[]>()]
-  const open = new Map<number, { id: number; steps: [string, string, Value][]; took: boolean }>()
+  const open = new Map<number, { id: number; steps: [string, string, Value][]; isApplied: boolean }>()
   const appended = new Map<string, number[]>([
     ['x', []],
     ['y', []],
@@ -447,26 +444,26 @@ function randomTransactions(random: Random, size: number, trouble: number): Hist
     return ['append', key, element]
   }
   let process = 3
-  const seats = [0, 1, 2]
+  const clients = [0, 1, 2]
   while (recorder.size < size || open.size > 0) {
-    const seat = random.integer(0, seats.length)
-    const flight = open.get(seat)
-    if (flight === undefined) {
+    const client = random.integer(0, clients.length)
+    const pending = open.get(client)
+    if (pending === undefined) {
       if (recorder.size >= size) continue
       const steps = Array.from({ length: random.integer(1, 4) }, (): [string, string, Value] =>
         random.next() < 0.5
           ? append('xy'[random.integer(0, 2)] as string)
           : ['r', 'xy'[random.integer(0, 2)] as string, null],
       )
-      open.set(seat, { id: recorder.invoke(seats[seat] as number, 'txn', null, steps), steps, took: false })
-    } else if (!flight.took) {
-      flight.took = true
+      open.set(client, { id: recorder.invoke(clients[client] as number, 'txn', null, steps), steps, isApplied: false })
+    } else if (!pending.isApplied) {
+      pending.isApplied = true
       const now = states.at(-1) as Map<string, Value[]>
-      const seen = random.next() < trouble ? (states[random.integer(0, states.length)] as Map<string, Value[]>) : now
+      const seen = random.next() < faultRate ? (states[random.integer(0, states.length)] as Map<string, Value[]>) : now
       const next = new Map(now)
       const own = new Map(seen)
-      flight.steps = flight.steps.map(([f, key, value]) => {
-        if (f === 'r' && random.next() < trouble / 10) {
+      pending.steps = pending.steps.map(([f, key, value]) => {
+        if (f === 'r' && random.next() < faultRate / 10) {
           // Anything that was or will be appended, in any order.
           return [
             f,
@@ -480,36 +477,36 @@ function randomTransactions(random: Random, size: number, trouble: number): Hist
         }
         if (f === 'r') return [f, key, own.get(key) ?? []]
         own.set(key, [...(own.get(key) ?? []), value])
-        if (random.next() >= trouble / 4) next.set(key, [...(next.get(key) ?? []), value])
+        if (random.next() >= faultRate / 4) next.set(key, [...(next.get(key) ?? []), value])
         return [f, key, value]
       })
       states.push(next)
     } else {
-      open.delete(seat)
-      const dice = random.next()
-      if (dice < 0.15) {
-        recorder.complete(flight.id, 'info')
-        seats[seat] = process++
-      } else recorder.complete(flight.id, dice < 0.15 + trouble / 10 ? 'fail' : 'ok', flight.steps)
+      open.delete(client)
+      const roll = random.next()
+      if (roll < 0.15) {
+        recorder.complete(pending.id, 'info')
+        clients[client] = process++
+      } else recorder.complete(pending.id, roll < 0.15 + faultRate / 10 ? 'fail' : 'ok', pending.steps)
     }
   }
   return recorder.history()
 }
 
-test('small histories are judged as by trying every order', () => {
+test('verdicts on small histories agree with brute force', () => {
   let accepted = 0
   const cases = 4_000
   for (let seed = 0; seed < cases; seed++) {
     const random = seededRandom(seed)
     const events = randomTransactions(random, random.integer(2, 7), [0, 0.4, 0.8][seed % 3] as number)
-    const expected = isSerializableByForce(events.operations, new Map())
+    const expected = isSerializableByBruteForce(events.operations, new Map())
     const text = events.operations
       .map(
         (each) =>
           `${each.invoked}-${each.completed} ${each.outcome} ${canonical(each.outcome === 'ok' ? each.output : each.input)}`,
       )
       .join('\n')
-    const report = judge(events)
+    const report = check(events)
     expect(
       report.verdict,
       `seed ${seed}\n${text}\n${JSON.stringify(report.anomalies.map(({ because }) => because))}`,
@@ -566,8 +563,8 @@ test.each<[string, number, History]>([
       ],
     ),
   ],
-])('%s breaks the %i strongest isolations', (_story, broken, told) => {
-  expect(ISOLATIONS.map((isolation) => judge(told, isolation).verdict)).toEqual(
+])('%s breaks the %i strongest isolations', (_title, broken, events) => {
+  expect(ISOLATIONS.map((isolation) => check(events, isolation).verdict)).toEqual(
     ISOLATIONS.map((_, i) => (i < broken ? 'not-linearizable' : 'linearizable')),
   )
 })

@@ -1,12 +1,12 @@
 /**
- * Histories of list-append transactions, judged for their isolation after Kingsbury and Alvaro, "Elle: Inferring
- * Isolation Anomalies from Experimental Observations" (PVLDB 14 (3), 2020). Since every element is appended once and
- * reads show the whole list, the order of versions is known and the graph of dependencies is exact: no anomaly means
- * that a serial order exists that explains every read and keeps real time.
+ * Checks the isolation of list-append transactions, following Kingsbury and Alvaro, "Elle: Inferring Isolation
+ * Anomalies from Experimental Observations" (PVLDB 14 (3), 2020). Every element is appended once and reads return the
+ * whole list, so the version order is known and the dependency graph is exact. If there is no anomaly, a serial order
+ * exists that explains every read and respects real time.
  */
 import { anyCycle, components, shortestPath } from '../cycles'
 import type { History, Operation } from '../history'
-import { AnomalyList, named, type Anomaly, type CycleName } from './anomaly'
+import { AnomalyList, describeTransaction, type Anomaly, type CycleName } from './anomaly'
 import { dependencyGraph, type Dependency, type DependencyKind, type Graph } from './dependencies'
 import { checkOwnOrder, checkReads } from './reads'
 import { transactionOf, type Transaction } from './transaction'
@@ -17,27 +17,27 @@ export type Isolation = (typeof ISOLATIONS)[number]
 
 export interface TransactionReport {
   readonly isolation: Isolation
-  /** `linearizable`: the isolation is kept. */
+  /** `linearizable` means that the history satisfies `isolation`. */
   readonly verdict: 'linearizable' | 'not-linearizable' | 'inconclusive'
   readonly model: 'list-append'
   readonly operations: number
   readonly unknown: number
   readonly failed: number
-  /** The gravest first. */
+  /** Most severe first. */
   readonly anomalies: readonly Anomaly[]
   /** Why it is inconclusive. */
   readonly reason: string | null
 }
 
-export interface TransactionMistake {
+export interface InvalidTransaction {
   readonly operation: Operation
   readonly expected: string
 }
 
-/** Cycles are sought from this many members of a component; the rest of a large one shows little more. */
+/** Cycles are searched from at most this many nodes of a component. More would add little. */
 const STARTS_MAX = 64
 
-export function parseTransactions(history: History): readonly Transaction[] | TransactionMistake {
+export function parseTransactions(history: History): readonly Transaction[] | InvalidTransaction {
   const transactions: Transaction[] = []
   for (const operation of history.operations) {
     const parsed = transactionOf(operation, transactions.length)
@@ -47,7 +47,7 @@ export function parseTransactions(history: History): readonly Transaction[] | Tr
   return transactions
 }
 
-/** Yields now and then. Judges transactions that `parseTransactions` read. */
+/** Checks the result of `parseTransactions`. Yields periodically, with the amount of work done. */
 export function* listAppendCheck(
   transactions: readonly Transaction[],
   isolation: Isolation = 'strict-serializable',
@@ -62,8 +62,8 @@ export function* listAppendCheck(
     failed: count('fail'),
   }
   const writers = writersOf(transactions)
-  if (writers.twice !== null) {
-    const { key, element } = writers.twice
+  if (writers.duplicate !== null) {
+    const { key, element } = writers.duplicate
     return {
       ...report,
       verdict: 'inconclusive',
@@ -91,17 +91,17 @@ export function* listAppendCheck(
     for (const cycle of CYCLES)
       if (!allowsSkew || cycle.antidependencies < 2) yield* findCycles(cycle, realTime, graph, transactions, found)
   }
-  // Names are given to short cycles that were looked for; that there is a cycle at all decides.
+  // The bounded search above only classifies short cycles. The verdict depends on whether any cycle exists.
   if (!CYCLES.some(({ name }) => found.has(name) || found.has(`${name}-realtime`))) {
     const counted = isStrict ? graph : graph.map((edges) => edges.filter(({ kind }) => kind !== 'realtime'))
     const cycle = allowsSkew ? snapshotCycle(counted, transactions) : anyCycle(counted)
-    if (cycle !== null) noteAny(cycle, allowsSkew, transactions, found)
+    if (cycle !== null) classifyAndReport(cycle, allowsSkew, transactions, found)
   }
-  const anomalies = [...found.all].sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name))
+  const anomalies = [...found.all].sort((a, b) => BY_SEVERITY.indexOf(a.name) - BY_SEVERITY.indexOf(b.name))
   return { ...report, verdict: anomalies.length === 0 ? 'linearizable' : 'not-linearizable', anomalies, reason: null }
 }
 
-const ORDER: readonly string[] = [
+const BY_SEVERITY: readonly string[] = [
   'garbage-read',
   'duplicate-elements',
   'incompatible-order',
@@ -151,14 +151,11 @@ function* findCycles(
       if (cycle !== null && (shortest === null || cycle.length < shortest.length)) shortest = cycle
       yield members.length
     }
-    if (shortest !== null) note(kind.name, realTime, shortest, transactions, found)
+    if (shortest !== null) reportCycle(kind.name, realTime, shortest, transactions, found)
   }
 }
 
-/**
- * A cycle through `start` with as many anti-dependencies as the kind has, and with an edge of real time where that is
- * asked for.
- */
+/** Finds a cycle through `start` with the kind's number of anti-dependencies, and a real-time edge if `realTime`. */
 function cycleFrom(
   start: number,
   { name, antidependencies }: CycleKind,
@@ -167,7 +164,7 @@ function cycleFrom(
   within: ReadonlySet<number>,
   allowed: ReadonlySet<DependencyKind>,
 ): Dependency[] | null {
-  const isFit = (cycle: Dependency[] | null): cycle is Dependency[] => {
+  const matchesKind = (cycle: Dependency[] | null): cycle is Dependency[] => {
     if (cycle === null || cycle.some(({ kind }) => kind === 'realtime') !== realTime) return false
     const count = cycle.filter(({ kind }) => kind === 'rw').length
     return antidependencies === 2
@@ -176,7 +173,7 @@ function cycleFrom(
   }
   if (antidependencies === 0) {
     const cycle = shortestPath(graph, start, start, within, (kind) => allowed.has(kind))
-    if (isFit(cycle)) return cycle
+    if (matchesKind(cycle)) return cycle
   }
   let best: Dependency[] | null = null
   for (const edge of graph[start] ?? []) {
@@ -190,16 +187,16 @@ function cycleFrom(
       (kind) => allowed.has(kind) && (antidependencies !== 1 || kind !== 'rw'),
     )
     const cycle = back === null ? null : [edge, ...back]
-    if (isFit(cycle) && (best === null || cycle.length < best.length)) best = cycle
+    if (matchesKind(cycle) && (best === null || cycle.length < best.length)) best = cycle
   }
   return best
 }
 
 /**
- * A cycle in which no anti-dependency follows another, which snapshot isolation forbids (Cerone and Gotsman 2016). Each
- * transaction is two nodes: an anti-dependency leads to the odd one, and none leaves it. So a write skew hides nothing.
- * Who appends to a key without seeing another append of it must have been the first of the two, even if no read shows
- * their order.
+ * Finds a cycle without adjacent anti-dependencies, which snapshot isolation forbids (Cerone and Gotsman 2016). Each
+ * transaction becomes two nodes: anti-dependencies enter the odd one and never leave it, so a write skew cannot mask
+ * such a cycle. A transaction that appends to a key without seeing another's append must be the earlier writer, even if
+ * no read shows their order, so that edge does not count as an anti-dependency.
  */
 function snapshotCycle(graph: Graph, transactions: readonly Transaction[]): Dependency[] | null {
   const appends = ({ from, key }: Dependency): boolean =>
@@ -215,7 +212,7 @@ function snapshotCycle(graph: Graph, transactions: readonly Transaction[]): Depe
   return anyCycle(doubled)?.map((edge) => ({ ...edge, from: edge.from >> 1, to: edge.to >> 1 })) ?? null
 }
 
-function noteAny(
+function classifyAndReport(
   cycle: readonly Dependency[],
   allowsSkew: boolean,
   transactions: readonly Transaction[],
@@ -223,7 +220,7 @@ function noteAny(
 ): void {
   const count = (kind: DependencyKind): number => cycle.filter((edge) => edge.kind === kind).length
   const name = count('rw') === 0 ? (count('wr') > 0 ? 'G1c' : 'G0') : count('rw') === 1 ? 'G-single' : 'G2'
-  note(
+  reportCycle(
     name === 'G2' && allowsSkew ? (cycle.length === 2 ? 'G-single' : 'G-nonadjacent') : name,
     count('realtime') > 0,
     cycle,
@@ -232,7 +229,7 @@ function noteAny(
   )
 }
 
-function note(
+function reportCycle(
   name: CycleName,
   realTime: boolean,
   cycle: readonly Dependency[],
@@ -241,7 +238,7 @@ function note(
 ): void {
   const of = (at: number): Transaction => transactions[at] as Transaction
   const members = cycle.map(({ from }) => of(from))
-  const because = cycle.map((edge) => sentence(edge, of))
+  const because = cycle.map((edge) => describeEdge(edge, of))
   const kinds = cycle
     .map(({ kind }) => kind)
     .sort()
@@ -251,8 +248,8 @@ function note(
   found.add(full, because, members, because.length < found.stepsOf(full))
 }
 
-function sentence({ from, to, kind, key, element }: Dependency, of: (at: number) => Transaction): string {
-  const [first, second] = [named(of(from)), named(of(to))]
+function describeEdge({ from, to, kind, key, element }: Dependency, of: (at: number) => Transaction): string {
+  const [first, second] = [describeTransaction(of(from)), describeTransaction(of(to))]
   switch (kind) {
     case 'ww':
       return `${first} before ${second}, which appended ${element} to ${key} after it`

@@ -1,10 +1,10 @@
 /**
- * What single reads show: values of aborted transactions, of nobody, half-done ones, and transactions that disagree
- * with themselves.
+ * Finds the list-append anomalies that need no dependency graph: aborted reads (G1a), intermediate reads (G1b), garbage
+ * reads, and internal inconsistency.
  */
-import { named, type AnomalyList } from './anomaly'
+import { describeTransaction, type AnomalyList } from './anomaly'
 import type { Transaction } from './transaction'
-import type { Longest, Writers } from './versions'
+import type { LongestRead, Writers } from './versions'
 
 export function checkReads(transactions: readonly Transaction[], writers: Writers, found: AnomalyList): void {
   for (const transaction of transactions) {
@@ -27,11 +27,17 @@ function checkSources(
   for (const element of list) {
     const writer = writers.of(key, element)
     if (writer === undefined)
-      found.add('garbage-read', [`${named(reader)} read ${element} in ${key}, which nobody appended`], [reader])
+      found.add(
+        'garbage-read',
+        [`${describeTransaction(reader)} read ${element} in ${key}, which nobody appended`],
+        [reader],
+      )
     else if (writer.operation.outcome === 'fail') {
       found.add(
         'G1a',
-        [`${named(reader)} read ${element} in ${key}, which was appended by ${named(writer)}, and that failed`],
+        [
+          `${describeTransaction(reader)} read ${element} in ${key}, which was appended by ${describeTransaction(writer)}, and that failed`,
+        ],
         [writer, reader],
       )
     }
@@ -44,7 +50,7 @@ function checkSources(
     found.add(
       'G1b',
       [
-        `${named(reader)} read ${key} as it was in the middle of ${named(writer)}: ${last ?? ''} was there, ${final.element} was not`,
+        `${describeTransaction(reader)} read ${key} as it was in the middle of ${describeTransaction(writer)}: ${last ?? ''} was there, ${final.element} was not`,
       ],
       [writer, reader],
     )
@@ -52,10 +58,10 @@ function checkSources(
 }
 
 /**
- * What one transaction appended stands in the order in which it did so. Where something of another stands in between,
- * that is a cycle.
+ * Adjacent elements from one transaction must be in the order in which it appended them. If another transaction's
+ * element lies between them, the cycle search reports it.
  */
-export function checkOwnOrder(longest: ReadonlyMap<string, Longest>, writers: Writers, found: AnomalyList): void {
+export function checkOwnOrder(longest: ReadonlyMap<string, LongestRead>, writers: Writers, found: AnomalyList): void {
   for (const [key, { list, reader }] of longest) {
     for (let i = 1; i < list.length; i++) {
       const [before, after] = [list[i - 1] as string, list[i] as string]
@@ -66,7 +72,7 @@ export function checkOwnOrder(longest: ReadonlyMap<string, Longest>, writers: Wr
       found.add(
         'internal',
         [
-          `${named(writer)} appended ${after} before ${before} to ${key}, but ${named(reader)} found them the other way round`,
+          `${describeTransaction(writer)} appended ${after} before ${before} to ${key}, but ${describeTransaction(reader)} found them the other way round`,
         ],
         [writer, reader],
       )
@@ -75,8 +81,8 @@ export function checkOwnOrder(longest: ReadonlyMap<string, Longest>, writers: Wr
 }
 
 /**
- * The first read of a key ends with what the transaction appended to it before, and shows nothing that it appends
- * later; later reads continue what it knows: the last read and its own appends since.
+ * A transaction's first read of a key must end with its earlier appends, and contain none of its later ones. Each
+ * further read must equal the previous read plus its own appends since.
  */
 function checkInternal(transaction: Transaction, writers: Writers, found: AnomalyList): void {
   const known = new Map<string, readonly string[]>()
@@ -98,7 +104,7 @@ function checkInternal(transaction: Transaction, writers: Writers, found: Anomal
       found.add(
         'internal',
         [
-          `${named(transaction)} read ${step.key} as [${list.join(' ')}], although by its own doing it had to ${
+          `${describeTransaction(transaction)} read ${step.key} as [${list.join(' ')}], although by its own doing it had to ${
             before === undefined ? 'end with' : 'be'
           } [${[...(before ?? []), ...own].join(' ')}]`,
         ],
@@ -110,7 +116,11 @@ function checkInternal(transaction: Transaction, writers: Writers, found: Anomal
         ? list.slice(0, list.length - own.length).find((element) => writers.of(step.key, element) === transaction)
         : undefined
     if (fits && early !== undefined)
-      found.add('internal', [`${named(transaction)} read ${early} in ${step.key} before it appended it`], [transaction])
+      found.add(
+        'internal',
+        [`${describeTransaction(transaction)} read ${early} in ${step.key} before it appended it`],
+        [transaction],
+      )
     known.set(step.key, list)
     appended.set(step.key, [])
   }

@@ -11,13 +11,13 @@ export interface Append {
 export interface Read {
   readonly kind: 'read'
   readonly key: string
-  /** Null where it is not known what was read. */
+  /** Null if the result is unknown. */
   readonly list: readonly string[] | null
 }
 
 /** Keys and elements are canonical texts. */
 export interface Transaction {
-  /** Place among the transactions. */
+  /** Its index among the transactions. */
   readonly at: number
   readonly operation: Operation
   readonly steps: readonly (Append | Read)[]
@@ -42,7 +42,7 @@ function stepOf(value: Value, known: boolean): Append | Read | string {
     : 'a read to answer a list or null'
 }
 
-/** What the operation did, or what was expected of it. */
+/** Parses an operation. If it is malformed, returns a description of what was expected. */
 export function transactionOf(operation: Operation, at: number): Transaction | string {
   const { f, input, output, outcome } = operation
   if (f !== 'txn') return 'the operation txn'
@@ -60,7 +60,7 @@ export function transactionOf(operation: Operation, at: number): Transaction | s
   return { at, operation, steps }
 }
 
-/** What the transaction read of each key before it appended to it, given that it saw its own appends. */
+/** Returns the transaction's reads with its own appends stripped from their ends, assuming that it saw them. */
 export function externalReads({ steps }: Transaction): { key: string; list: readonly string[] }[] {
   const appended = new Map<string, number>()
   const reads: { key: string; list: readonly string[] }[] = []

@@ -1,10 +1,10 @@
-/** Multi-Paxos in a search. Ballots order the members, so that names matter: no renaming is sound. */
+/** Adapts Multi-Paxos to the model checker. Ballots order the members, so symmetry reduction would be unsound. */
 import { toHex } from '#core/base'
 import { decodeMessage, encodeMessage, paxosProtocol, roundOf, type PaxosMachine } from '#managed/core/paxos'
-import type { Spoken, Subject } from '../types'
+import type { InboundMessage, Subject } from '../types'
 
-/** What acceptors answer to a ballot that is over counts no more. */
-const ANSWERS = ['promise', 'accepted']
+/** Acceptors' responses, which are ignored once their ballot is superseded. */
+const RESPONSES = ['promise', 'accepted']
 
 export function paxosSubject(): Subject<PaxosMachine> {
   return {
@@ -12,17 +12,17 @@ export function paxosSubject(): Subject<PaxosMachine> {
     fingerprint: (machine, rename) => machine.inspect.fingerprint(rename),
     isSymmetric: false,
     electionTicks: 2,
-    // Who may stand is decided by the search, which is told to any member at any time.
-    lost: ['heartbeat'],
-    encourage,
+    // Heartbeats only decide who may campaign, and the search lets any member campaign at any time.
+    lostKinds: ['heartbeat'],
+    campaignMessages,
     isQuietUntilTimeout: false,
     isTrusting: (machine) => machine.inspect.isTrusting,
     epochOf: roundOf,
-    spent: (kind, bytes) => {
-      if (!ANSWERS.includes(kind)) return null
+    expiry: (kind, bytes) => {
+      if (!RESPONSES.includes(kind)) return null
       const message = decodeMessage(bytes)
       return message !== null && 'ballot' in message
-        ? { epoch: roundOf(message.ballot), isForCandidates: false, isAnswered: false }
+        ? { epoch: roundOf(message.ballot), isForCandidates: false, getsReply: false }
         : null
     },
     claims: (kind, _to, bytes) => {
@@ -39,8 +39,8 @@ export function paxosSubject(): Subject<PaxosMachine> {
   }
 }
 
-/** Everyone else hears this member, and no one follows a leader: it may stand. */
-function encourage(ids: readonly string[], nodeId: string): Spoken[] {
+/** Heartbeats in which every peer reports that it reaches this member and follows no leader, so that it campaigns. */
+function campaignMessages(ids: readonly string[], nodeId: string): InboundMessage[] {
   const bytes = encodeMessage({
     kind: 'heartbeat',
     leads: 0,

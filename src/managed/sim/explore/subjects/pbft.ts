@@ -1,17 +1,17 @@
 /**
- * PBFT in a search. The primary is found by the order of names, and frames bear names and signatures: no renaming is
- * sound.
+ * Adapts PBFT to the model checker. The order of member ids determines the primary, and frames contain ids and
+ * signatures, so symmetry reduction would be unsound.
  */
 import { toHex } from '#core/base'
 import { decodeFrame, encodeBody, encodeStatementFrame, pbftProtocol, type PbftMachine } from '#managed/core/pbft'
 import { SimulatedKeys } from '../../signer'
-import type { Spoken, Subject } from '../types'
+import type { InboundMessage, Subject } from '../types'
 
-/** What a replica that is in a later view takes no notice of. */
-const OF_A_VIEW = ['pre-prepare', 'prepare', 'commit', 'view-change', 'new-view']
+/** The messages that a replica ignores once it is in a later view. */
+const VIEW_BOUND = ['pre-prepare', 'prepare', 'commit', 'view-change', 'new-view']
 const STATEMENTS = ['pre-prepare', 'prepare', 'commit']
 const KEYS_SEED = 1
-/** Enough to tell the few digests of a search apart. */
+/** Enough to distinguish the few digests of a search. */
 const DIGEST_DIGITS = 8
 
 export function pbftSubject(): Subject<PbftMachine> {
@@ -21,18 +21,18 @@ export function pbftSubject(): Subject<PbftMachine> {
     fingerprint: (machine) => machine.fingerprint,
     isSymmetric: false,
     electionTicks: 2,
-    // Without them nothing is sent again: what was once said may arrive at any later time anyway.
-    lost: ['status'],
-    encourage,
+    // Status messages only trigger retransmission, and the model can redeliver any message anyway.
+    lostKinds: ['status'],
+    campaignMessages,
     isQuietUntilTimeout: false,
     isTrusting: () => false,
     // Views count from 0.
     epochOf: (view) => view + 1,
-    spent: (kind, bytes) => {
-      if (!OF_A_VIEW.includes(kind)) return null
+    expiry: (kind, bytes) => {
+      if (!VIEW_BOUND.includes(kind)) return null
       const message = decodeFrame(bytes)?.message
       return message !== undefined && 'view' in message
-        ? { epoch: message.view + 1, isForCandidates: false, isAnswered: false }
+        ? { epoch: message.view + 1, isForCandidates: false, getsReply: false }
         : null
     },
     claims: (kind, _to, bytes) => {
@@ -53,8 +53,11 @@ export function pbftSubject(): Subject<PbftMachine> {
   }
 }
 
-/** Everyone else is heard, or it would blame itself; nobody signed it, so that nothing follows. */
-function encourage(ids: readonly string[], nodeId: string): Spoken[] {
+/**
+ * A frame from every peer: a replica that receives nothing suspects its own connection instead of the primary. The
+ * frames are unsigned, so they have no other effect.
+ */
+function campaignMessages(ids: readonly string[], nodeId: string): InboundMessage[] {
   return ids.flatMap((from, sender) =>
     from === nodeId
       ? []

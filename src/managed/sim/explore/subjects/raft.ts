@@ -1,16 +1,16 @@
-/** Raft in a search. */
+/** Adapts Raft to the model checker. */
 import { decodeMessage, encodeMessage, raftProtocol, type RaftMachine } from '#managed/core/raft'
 import type { Subject } from '../types'
 
-/** What followers answer counts in its own term only, and terms never go back. */
-const ANSWERS = ['vote-response', 'append-response', 'heartbeat-response']
+/** A response counts only in its own term, and terms never decrease. */
+const RESPONSES = ['vote-response', 'append-response', 'heartbeat-response']
 
-/** In a later term each is answered by a refusal that names the later term, and nothing else. */
+/** In a later term, the only effect of these requests is a rejection that carries that term. */
 const REQUESTS = ['vote-request', 'append-request', 'heartbeat-request']
 
 /**
- * `asksFirst`: with pre-votes as they are; else whoever stands has won its pre-vote, which lets more happen and is much
- * smaller.
+ * With `asksFirst`, pre-votes are exchanged as real messages. Otherwise every pre-vote is granted immediately, which
+ * allows more behaviours with far fewer states.
  */
 export function raftSubject(options: { readonly asksFirst?: boolean } = {}): Subject<RaftMachine> {
   return {
@@ -18,15 +18,15 @@ export function raftSubject(options: { readonly asksFirst?: boolean } = {}): Sub
     fingerprint: (machine, rename, ahead) => machine.inspect.fingerprint(rename, ahead),
     isSymmetric: true,
     electionTicks: 3,
-    lost: [],
-    ...(options.asksFirst === true ? {} : { answer: grantPreVote }),
+    lostKinds: [],
+    ...(options.asksFirst === true ? {} : { preVoteReply: grantPreVote }),
     isQuietUntilTimeout: true,
     isTrusting: (machine) => machine.inspect.trustsLeader,
     epochOf: (term) => term,
-    spent: (kind, bytes) => {
-      const isAnswered = REQUESTS.includes(kind)
-      const message = isAnswered || ANSWERS.includes(kind) ? decodeMessage(bytes) : null
-      return message && { epoch: message.term, isForCandidates: kind === 'vote-response', isAnswered }
+    expiry: (kind, bytes) => {
+      const getsReply = REQUESTS.includes(kind)
+      const message = getsReply || RESPONSES.includes(kind) ? decodeMessage(bytes) : null
+      return message && { epoch: message.term, isForCandidates: kind === 'vote-response', getsReply }
     },
     claims: (kind, to, bytes) => {
       const message = kind === 'vote-response' ? decodeMessage(bytes) : null

@@ -1,30 +1,30 @@
-/** Judges the answers of service discovery against the supervisor's list of processes. */
+/** The check of the service discovery scenario: compares each lookup with the processes that were really running. */
 import { seconds } from '../text'
-import { verdictOn, type Line, type Sheeted } from './reading'
+import { resultOf, type Comparison, type TabularResult } from './check-helpers'
 import type { RunRecord } from './record'
-import { text } from './words'
+import { text } from './describe'
 
-const listed = (ids: readonly string[]): string => ids.join(', ') || '–'
+const formatIds = (ids: readonly string[]): string => ids.join(', ') || '–'
 
-/** No answer names a dead member, and in the end a member is the primary again. */
-export function namesFollow(record: RunRecord): Sheeted {
+/** No lookup returns a dead member, and the last one returns exactly one primary. */
+export function resolvesToLiveMembers(record: RunRecord): TabularResult {
   const { lookups = [], first } = record
-  const lines = lookups.map(({ atMs, primary, replica, dead }, at): Line => {
+  const lines = lookups.map(({ atMs, primary, replica, dead }, at): Comparison => {
     const named = [...primary, ...replica].find((id) => dead.includes(id))
-    const flaw =
+    const error =
       named !== undefined
         ? text(`a name points to ${named}, which is dead`, `名称指向了已终止的 ${named}`)
         : at === lookups.length - 1 && primary.length !== 1
           ? text('in the end no single member is the primary', '最终没有唯一的主节点')
           : null
     return {
-      cells: [seconds(atMs - first.moment.atMs), listed(primary), listed(replica), listed(dead)],
+      cells: [seconds(atMs - first.moment.atMs), formatIds(primary), formatIds(replica), formatIds(dead)],
       nodeIds: primary,
       atMs,
-      flaw,
+      error,
     }
   })
-  return verdictOn(
+  return resultOf(
     record,
     [
       text('Time', '时间'),

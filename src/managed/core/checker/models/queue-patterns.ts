@@ -1,24 +1,30 @@
 /**
- * Queues where each value is enqueued at most once, judged by four patterns that no linearizable history has and every
- * other one does (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013), in O(n log
- * n): a value that was never enqueued or came out before it went in, a value that came out twice, two values in the
- * wrong order, and a queue found empty although at every moment something was surely in it. Dequeues of unknown outcome
- * are given to the values that must have come out.
+ * An O(n log n) linearizability test for queues whose values are each enqueued at most once (Henzinger, Sezgin and
+ * Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013). A history is linearizable if and only if it has
+ * none of four patterns:
+ *
+ * - A value is dequeued without, or before, its enqueue.
+ * - A value is dequeued twice.
+ * - Two values are dequeued out of order.
+ * - A dequeue finds the queue empty, although it certainly held some value throughout.
+ *
+ * Dequeues of unknown outcome are matched with the values that must have been removed.
  */
 import type { Operation } from '../history'
 import { canonical, type Value } from '../values'
 
 export interface QueueAccess {
   readonly effect: 'enqueue' | 'dequeue'
-  /** Null: a dequeue that found nothing; undefined: one of unknown outcome, which took whatever was first. */
+  /** Null for a dequeue that found the queue empty; undefined for one of unknown outcome, which may remove any head. */
   readonly value: Value | undefined
 }
 
+/** One value, with the event positions of its enqueue (`inFrom` to `inUntil`) and dequeue (`outFrom` to `outUntil`). */
 interface Item {
   inFrom: number
   inUntil: number
   certain: boolean
-  /** Infinity where nobody is known to have taken it. */
+  /** Infinity if no dequeue returned it. */
   outFrom: number
   outUntil: number
   taken: boolean
@@ -29,13 +35,11 @@ interface Span {
   readonly until: number
 }
 
-/**
- * Null where a value is enqueued twice, and in rare cases where unknown dequeues overlap a queue that was found empty.
- */
-export function queueShape(accesses: readonly QueueAccess[], operations: readonly Operation[]): boolean | null {
+/** Returns null if a value is enqueued twice, and in rare cases where unknown dequeues overlap an empty dequeue. */
+export function checkUniqueQueue(accesses: readonly QueueAccess[], operations: readonly Operation[]): boolean | null {
   const items = new Map<string, Item>()
   const empties: Span[] = []
-  const strays: number[] = []
+  const unknownDequeues: number[] = []
   for (const [i, { effect, value }] of accesses.entries()) {
     const { invoked, completed, outcome } = operations[i] as Operation
     if (effect === 'enqueue') {
@@ -49,7 +53,7 @@ export function queueShape(accesses: readonly QueueAccess[], operations: readonl
         outUntil: Infinity,
         taken: false,
       })
-    } else if (value === undefined) strays.push(invoked)
+    } else if (value === undefined) unknownDequeues.push(invoked)
     else if (value === null) empties.push({ from: invoked, until: completed })
   }
   for (const [i, { effect, value }] of accesses.entries()) {
@@ -62,11 +66,11 @@ export function queueShape(accesses: readonly QueueAccess[], operations: readonl
   const present = [...items.values()].filter(({ certain, taken }) => certain || taken)
   const deadlines = deadlinesOf(present)
   if (deadlines === null) return false
-  strays.sort((a, b) => a - b)
+  unknownDequeues.sort((a, b) => a - b)
   if (
     !areMet(
       deadlines.map(({ byOrder }) => byOrder),
-      strays,
+      unknownDequeues,
     )
   )
     return false
@@ -75,65 +79,67 @@ export function queueShape(accesses: readonly QueueAccess[], operations: readonl
     present,
     deadlines.map(({ inUntil }) => inUntil),
     empties,
-    strays,
+    unknownDequeues,
   )
   if (moments === null) return false
-  // The earliest moments ask for the fewest removals; where even they do not fit, later ones might.
+  // The earliest moments require the fewest removals. If they do not fit, later ones still might, so it is undecided.
   const all = deadlines.map(({ inUntil, byOrder }) =>
     Math.min(byOrder, moments[firstAbove(moments, inUntil)] ?? Infinity),
   )
-  return areMet(all, strays) ? true : null
+  return areMet(all, unknownDequeues) ? true : null
 }
 
-interface Untaken {
+interface Unreturned {
   readonly inUntil: number
-  /** Before this a stray dequeue must have begun that took it; Infinity where it may stay. */
+  /**
+   * FIFO order requires an unknown dequeue of this value to be invoked before this position; Infinity if it may stay.
+   */
   readonly byOrder: number
 }
 
 /**
- * What must come out since something that went in surely later came out. Null where two values that were taken are in
- * the wrong order.
+ * Computes when each value that no dequeue returned must have been removed, given that values enqueued after it were
+ * dequeued. Returns null if two dequeued values are out of order.
  */
-function deadlinesOf(items: readonly Item[]): Untaken[] | null {
+function deadlinesOf(items: readonly Item[]): Unreturned[] | null {
   const byEnd = items.slice().sort((a, b) => b.inUntil - a.inUntil)
   const taken = items.filter((each) => each.taken).sort((a, b) => b.inFrom - a.inFrom)
-  /** The end of the earliest dequeue among values that went in surely after the present one. */
+  /** The earliest completion of a dequeue among the values enqueued strictly after the current one. */
   let deadline = Infinity
   let next = 0
-  const untaken: Untaken[] = []
+  const unreturned: Unreturned[] = []
   for (const item of byEnd) {
     for (let later = taken[next]; later !== undefined && later.inFrom > item.inUntil; later = taken[++next])
       deadline = Math.min(deadline, later.outUntil)
     if (item.taken && deadline < item.outFrom) return null
-    if (!item.taken) untaken.push({ inUntil: item.inUntil, byOrder: deadline })
+    if (!item.taken) unreturned.push({ inUntil: item.inUntil, byOrder: deadline })
   }
-  return untaken
+  return unreturned
 }
 
-/** Each stray dequeue that began before a deadline serves it and every later one: the k-th deadline needs k of them. */
-function areMet(deadlines: readonly number[], strays: readonly number[]): boolean {
+/** An unknown dequeue can meet any one deadline after its invocation, so k of them must precede the k-th deadline. */
+function areMet(deadlines: readonly number[], unknownDequeues: readonly number[]): boolean {
   return deadlines
     .filter((each) => each < Infinity)
     .sort((a, b) => a - b)
-    .every((each, i) => (strays[i] ?? Infinity) < each)
+    .every((each, i) => (unknownDequeues[i] ?? Infinity) < each)
 }
 
 /**
- * For each dequeue that found nothing the earliest moment between two events at which no value is surely inside,
- * counting those that stray dequeues can have taken by then. Null where one has none.
+ * For each empty dequeue, finds the earliest moment between two events at which the queue can be empty, allowing for
+ * what unknown dequeues may have removed. Returns null if some empty dequeue has no such moment.
  */
 function emptyMoments(
   items: readonly Item[],
-  untakenEnds: readonly number[],
+  unreturnedEnds: readonly number[],
   empties: readonly Span[],
-  strays: readonly number[],
+  unknownDequeues: readonly number[],
 ): number[] | null {
   const length = empties.reduce((most, { until }) => Math.max(most, until), 0) + 1
   const bump = (counts: Int32Array, at: number, by: number): void => {
     counts[Math.min(at, length)] = (counts[Math.min(at, length)] as number) + by
   }
-  /** How many values are surely inside after event i, but for those that stray dequeues can have taken. */
+  /** The change at event i in the number of values that are certainly queued, among those that a dequeue returned. */
   const change = new Int32Array(length + 1)
   const taken = items.filter((each) => each.taken && each.inUntil < each.outFrom)
   for (const { inUntil, outFrom } of taken) {
@@ -141,24 +147,24 @@ function emptyMoments(
     bump(change, outFrom, -1)
   }
   const left = new Int32Array(length + 1)
-  for (const inUntil of untakenEnds) bump(left, inUntil, 1)
-  for (const begun of strays) bump(left, begun, -1)
-  const isFree = new Uint8Array(length)
+  for (const inUntil of unreturnedEnds) bump(left, inUntil, 1)
+  for (const begun of unknownDequeues) bump(left, begun, -1)
+  const canBeEmpty = new Uint8Array(length)
   for (let i = 0, inside = 0, over = 0; i < length; i++) {
     inside += change[i] as number
     over += left[i] as number
-    isFree[i] = Number(inside === 0 && over <= 0)
+    canBeEmpty[i] = Number(inside === 0 && over <= 0)
   }
   const moments: number[] = []
   for (const { from, until } of empties) {
-    const at = isFree.subarray(from, until).indexOf(1)
+    const at = canBeEmpty.subarray(from, until).indexOf(1)
     if (at < 0) return null
     moments.push(from + at + 0.5)
   }
   return moments.sort((a, b) => a - b)
 }
 
-/** The place of the first number above `limit` in an ascending list. */
+/** Returns the index of the first number above `limit` in an ascending list. */
 function firstAbove(numbers: readonly number[], limit: number): number {
   let low = 0
   let high = numbers.length

@@ -1,40 +1,39 @@
 /**
- * What is wrong with a history, with the fewest operations: the longest prefix that is linearizable, the operation
- * whose end breaks it, and a part of the history that is not linearizable either and from which nothing can be left out
- * (delta debugging after Zeller and Hildebrandt, 2002). Only parts that the model calls closed are tried, so that the
- * part convicts the whole.
+ * Explains why a history is not linearizable. It finds the longest linearizable prefix, the operation whose completion
+ * ends that prefix, and a minimal counterexample (delta debugging, Zeller and Hildebrandt, 2002). Only sub-histories
+ * that are closed under the model's `Closure` are tried, so a violation in one proves a violation in the whole.
  */
 import type { Operation } from '../history'
 import type { Model } from '../models'
 import type { Value } from '../values'
 import { deadEndOf, decide } from './decide'
 import { problemOf } from './problem'
-import { sentenceOf } from './words'
+import { describeFailure } from './describe'
 
 export interface LinearizabilityFailure {
   readonly key: Value
-  /** The longest prefix of this key's history that is linearizable; null where the budget ended before it was found. */
+  /** The longest linearizable prefix of this key's history; null if the budget ran out first. */
   readonly prefix: { readonly operations: number; readonly events: number } | null
-  /** The operation that has no place; its end is the first event after the prefix. */
+  /** The operation without a linearization point. Its completion is the first event after the prefix. */
   readonly culprit: Operation | null
-  /** Operations still under way when the culprit ended are shown with an unknown outcome. */
+  /** The counterexample. Operations still in flight when the culprit completed have an unknown outcome. */
   readonly smallest: readonly Operation[]
-  /** Whether every operation in `smallest` is needed; false where the budget ended first. */
+  /** Whether every operation in `smallest` is needed; false if the budget ran out first. */
   readonly isMinimal: boolean
-  /** What the culprit could have been answered, or why it could not take effect, in words. */
+  /** Describes the legal responses to the culprit, or why it could not take effect. */
   readonly possible: readonly string[]
   readonly sentence: string
 }
 
-/** A part that is not decided within this many steps counts as linearizable, and the result as not minimal. */
+/** A sub-history that is undecided after this many steps counts as linearizable, and the result as not minimal. */
 const STEPS_PER_TRIAL = 500_000
-/** What preparing a trial counts, for each of its operations. */
+/** The steps charged for each operation when a trial is set up. */
 const STEPS_PER_OPERATION = 4
 const POSSIBLE_MAX = 8
 const STEPS_FOR_FRONTIER = 10_000_000
 const STEPS_FOR_POSSIBILITIES = 1_000_000
 
-/** The history up to and with the event at `position`. */
+/** Returns the history up to and including the event at `position`. */
 export function cutAfter(operations: readonly Operation[], position: number): Operation[] {
   return operations
     .filter(({ invoked }) => invoked <= position)
@@ -47,16 +46,16 @@ export function cutAfter(operations: readonly Operation[], position: number): Op
 
 class Trials {
   readonly #model: Model
-  readonly isOver: () => boolean
-  /** Whether some part was not decided. */
+  readonly shouldStop: () => boolean
+  /** Whether some sub-history was left undecided. */
   gaveUp = false
 
-  constructor(model: Model, isOver: () => boolean) {
+  constructor(model: Model, shouldStop: () => boolean) {
     this.#model = model
-    this.isOver = isOver
+    this.shouldStop = shouldStop
   }
 
-  *isBroken(operations: readonly Operation[]): Generator<number, boolean> {
+  *isViolated(operations: readonly Operation[]): Generator<number, boolean> {
     const deciding = decide(this.#model, operations)
     let steps = 0
     yield operations.length * STEPS_PER_OPERATION
@@ -67,7 +66,7 @@ class Trials {
         return turn.value.kind === 'not-linearizable'
       }
       steps += turn.value
-      if (steps > STEPS_PER_TRIAL + operations.length || this.isOver()) {
+      if (steps > STEPS_PER_TRIAL + operations.length || this.shouldStop()) {
         this.gaveUp = true
         return false
       }
@@ -77,36 +76,37 @@ class Trials {
 }
 
 /**
- * The first operation, by ends, at whose end the history is broken; by halving, since a prefix of a linearizable
- * history is one.
+ * Finds the first completion that makes the history non-linearizable. Binary search works because every prefix of a
+ * linearizable history is linearizable.
  */
-function* firstBreak(trials: Trials, operations: readonly Operation[]): Generator<number, Operation | null> {
+function* culpritByBisection(trials: Trials, operations: readonly Operation[]): Generator<number, Operation | null> {
   const ended = operations.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completed - b.completed)
   let low = 0
   let high = ended.length - 1
   while (low < high) {
-    if (trials.isOver()) return null
+    if (trials.shouldStop()) return null
     const middle = (low + high) >> 1
-    const broken = yield* trials.isBroken(cutAfter(operations, (ended[middle] as Operation).completed))
+    const violated = yield* trials.isViolated(cutAfter(operations, (ended[middle] as Operation).completed))
     if (trials.gaveUp) return null
-    if (broken) high = middle
+    if (violated) high = middle
     else low = middle + 1
   }
   return ended[low] ?? null
 }
 
 /**
- * The same by the frontier, in one go, where the machine does not look ahead. A model with a shape is halved faster.
+ * Finds the same completion in one breadth-first pass. Returns null if the machine looks ahead, or if the model's fast
+ * path applies, which makes the binary search quicker.
  */
-function* frontierBreak(
+function* culpritByFrontier(
   model: Model,
   operations: readonly Operation[],
   known: Operation | null,
 ): Generator<number, Operation | null> {
   const problem = problemOf(model, operations)
-  if (problem.machine.foresees) return null
+  if (problem.machine.looksAhead) return null
   if (known !== null) return known
-  if (model.shape(operations) !== null) return null
+  if (model.fastPath(operations) !== null) return null
   const searching = deadEndOf(problem)
   let steps = 0
   for (let turn = searching.next(); steps < STEPS_FOR_FRONTIER; turn = searching.next()) {
@@ -117,52 +117,52 @@ function* frontierBreak(
   return null
 }
 
-/** Removes what can be removed from a broken history. */
-class Shrinking {
+/** Minimises a non-linearizable history. */
+class Shrinker {
   readonly #model: Model
   readonly #operations: readonly Operation[]
   readonly #trials: Trials
-  kept: Uint8Array
+  retained: Uint8Array
 
   constructor(model: Model, operations: readonly Operation[], trials: Trials) {
     this.#model = model
     this.#operations = operations
     this.#trials = trials
-    this.kept = new Uint8Array(operations.length).fill(1)
+    this.retained = new Uint8Array(operations.length).fill(1)
   }
 
   get members(): number[] {
-    return Array.from(this.kept.keys()).filter((i) => this.kept[i] === 1)
+    return Array.from(this.retained.keys()).filter((i) => this.retained[i] === 1)
   }
 
-  /** Takes `kept` over where the closed part of it is still broken. */
-  *try(kept: Uint8Array): Generator<number, boolean> {
-    this.#model.closure(this.#operations).close(kept)
-    const part = this.#operations.filter((_, i) => kept[i] === 1)
-    if (!(yield* this.#trials.isBroken(part))) return false
-    this.kept = kept
+  /** Closes `retained`, and adopts it if that sub-history is still not linearizable. */
+  *try(retained: Uint8Array): Generator<number, boolean> {
+    this.#model.closure(this.#operations).close(retained)
+    const part = this.#operations.filter((_, i) => retained[i] === 1)
+    if (!(yield* this.#trials.isViolated(part))) return false
+    this.retained = retained
     return true
   }
 
-  /** Most failures need only what happened last. */
-  *keepTail(): Generator<number, void> {
+  /** Tries suffixes first, since most violations involve only the latest operations. */
+  *trySuffixes(): Generator<number, void> {
     const size = this.#operations.length
-    for (let tail = 16; tail < size && !this.#trials.isOver(); tail *= 4) {
-      const kept = new Uint8Array(size)
-      kept.fill(1, size - tail)
-      if (yield* this.try(kept)) return
+    for (let tail = 16; tail < size && !this.#trials.shouldStop(); tail *= 4) {
+      const retained = new Uint8Array(size)
+      retained.fill(1, size - tail)
+      if (yield* this.try(retained)) return
     }
   }
 
   *remove(): Generator<number, void> {
     let chunks = 2
-    for (let members = this.members; members.length > 1 && !this.#trials.isOver();) {
+    for (let members = this.members; members.length > 1 && !this.#trials.shouldStop();) {
       const length = Math.ceil(members.length / chunks)
       let smaller = false
-      for (let from = 0; from < members.length && !smaller && !this.#trials.isOver(); from += length) {
-        const kept = this.kept.slice()
-        for (const i of members.slice(from, from + length)) kept[i] = 0
-        smaller = yield* this.try(kept)
+      for (let from = 0; from < members.length && !smaller && !this.#trials.shouldStop(); from += length) {
+        const retained = this.retained.slice()
+        for (const i of members.slice(from, from + length)) retained[i] = 0
+        smaller = yield* this.try(retained)
       }
       if (smaller) {
         members = this.members
@@ -178,20 +178,21 @@ export function* explainFailure(
   key: Value,
   all: readonly Operation[],
   known: Operation | null,
-  isOver: () => boolean,
+  shouldStop: () => boolean,
 ): Generator<number, LinearizabilityFailure> {
   const operations = all.filter(({ outcome }) => outcome !== 'fail')
-  const trials = new Trials(model, isOver)
-  const culprit = (yield* frontierBreak(model, operations, known)) ?? (yield* firstBreak(trials, operations))
+  const trials = new Trials(model, shouldStop)
+  const culprit =
+    (yield* culpritByFrontier(model, operations, known)) ?? (yield* culpritByBisection(trials, operations))
   const upTo = culprit === null ? operations : cutAfter(operations, culprit.completed)
-  const shrinking = new Shrinking(model, upTo, trials)
+  const shrinker = new Shrinker(model, upTo, trials)
   trials.gaveUp = false
-  yield* shrinking.keepTail()
-  yield* shrinking.remove()
-  const smallest = upTo.filter((_, i) => shrinking.kept[i] === 1)
-  // By the whole history where that can be told soon: in the smallest part more may be possible.
-  const whole = isOver() ? [] : yield* possibilities(model, upTo, culprit)
-  const possible = whole.length > 0 || isOver() ? whole : yield* possibilities(model, smallest, culprit)
+  yield* shrinker.trySuffixes()
+  yield* shrinker.remove()
+  const smallest = upTo.filter((_, i) => shrinker.retained[i] === 1)
+  // Prefer the whole history if the budget allows: the counterexample alone may permit more responses.
+  const whole = shouldStop() ? [] : yield* possibilities(model, upTo, culprit)
+  const possible = whole.length > 0 || shouldStop() ? whole : yield* possibilities(model, smallest, culprit)
   const before = culprit === null ? null : operations.filter(({ completed }) => completed < culprit.completed)
   const prefix =
     before === null || culprit === null
@@ -208,9 +209,9 @@ export function* explainFailure(
     prefix,
     culprit,
     smallest,
-    isMinimal: !trials.gaveUp && !isOver(),
+    isMinimal: !trials.gaveUp && !shouldStop(),
     possible,
-    sentence: sentenceOf(model.name, key, culprit, possible),
+    sentence: describeFailure(model.name, key, culprit, possible),
   }
 }
 

@@ -1,4 +1,4 @@
-/** Runs a story on the simulation of a sharded cluster, and records it. */
+/** Runs a theory scenario's script on a simulated sharded cluster, and records it for the checks and for playback. */
 import { present, utf8Encode } from '#core/base'
 import { derive, type ShardCondition } from '#core/observe'
 import { isPlanRunning } from '../../core/shards'
@@ -12,13 +12,13 @@ import {
   type ShardFigures,
   type ShardPlan,
 } from '../../sim'
-import { answerInWords, stepOf } from './steps'
-import type { Lock, Resize, ShardFilm, ShardFrame, ShardRequest, ShardStory } from './types'
+import { describeResponse, stepOf } from './steps'
+import type { Lock, Resize, ShardFilm, ShardFrame, ShardRequest, ShardScript } from './types'
 
-/** Beside those at steps, a frame is taken this often. */
+/** A frame is recorded at this interval, and after every notable event. */
 const FRAME_EVERY_MS = 500
 
-interface Shot {
+interface Sample {
   readonly frame: ShardFrame
   readonly figures: ShardFigures
 }
@@ -29,11 +29,11 @@ const scriptedOf = ({ atMs, after, asks }: ShardRequest): Scripted => ({
   ...('key' in asks ? asks : { kind: asks.kind, text: JSON.stringify(asks.body) }),
 })
 
-function shotOf(simulation: ShardSimulation): Shot {
+function sampleOf(simulation: ShardSimulation): Sample {
   const { nowMs: atMs } = simulation
   const { figures } = simulation.report()
   // Deriving costs more than the run, and only transactions and sagas need it.
-  const seen = simulation.plan.workload.script.length > 0 ? derive(simulation.moment(), atMs).shards : undefined
+  const derived = simulation.plan.workload.script.length > 0 ? derive(simulation.moment(), atMs).shards : undefined
   const stateOf = (id: number, slots: string): ShardCondition =>
     simulation.isLed(id) ? 'going' : slots === '' || atMs < STARTED_MS ? 'starting' : 'leaderless'
   const groups = figures.table.groups.map(({ id, slots }) => ({
@@ -48,13 +48,13 @@ function shotOf(simulation: ShardSimulation): Shot {
       atMs,
       groups,
       moves: figures.table.moves,
-      inDoubt: seen?.inDoubt[0] ?? null,
-      saga: seen?.sagas[0] ?? null,
+      inDoubt: derived?.inDoubt[0] ?? null,
+      saga: derived?.sagas[0] ?? null,
     },
   }
 }
 
-/** A group of these stories holds one transaction at a time. */
+/** Assumes that a group has one prepared transaction at a time, as it does in these scenarios. */
 function locksOf(events: readonly ShardEvent[]): readonly Lock[] {
   return events.flatMap(({ step, group, atMs }, at) => {
     if (step !== 'prepare' || group === undefined) return []
@@ -85,10 +85,10 @@ function outagesOf(events: readonly ShardEvent[]): ShardFilm['outages'] {
   })
 }
 
-function resizesOf(rests: readonly Shot[], { workload: { filled } }: ShardPlan): readonly Resize[] {
+function resizesOf(quiescent: readonly Sample[], { workload: { filled } }: ShardPlan): readonly Resize[] {
   const hashes = Array.from({ length: filled.keys }, (_, at) => murmur3(utf8Encode(`${filled.prefix}${at}`)))
-  return rests.slice(1).map((after, at) => {
-    const before = present(rests[at], 'a change has a rest before it')
+  return quiescent.slice(1).map((after, at) => {
+    const before = present(quiescent[at], 'a change has a rest before it')
     const [from, to] = [before.frame.groups.length, after.frame.groups.length]
     return {
       fromMs: before.frame.atMs,
@@ -103,13 +103,13 @@ function resizesOf(rests: readonly Shot[], { workload: { filled } }: ShardPlan):
 }
 
 /**
- * The film ends with the story and its moves. `isAudited`: it goes on as a simulation does, until all transactions have
- * ended and all keys have been read.
+ * Records until the script and its slot moves have ended. With `isAudited`, it runs to the simulation's own end, when
+ * all transactions are resolved and all keys have been read back.
  */
-export function filmOf({ requests = [], ...story }: ShardStory, seed: number, isAudited = false): ShardFilm {
+export function recordRun({ requests = [], ...overrides }: ShardScript, seed: number, isAudited = false): ShardFilm {
   const plan = calmPlan('transactions', seed, {
-    ...story,
-    workload: { ...story.workload, script: requests.map(scriptedOf) },
+    ...overrides,
+    workload: { ...overrides.workload, script: requests.map(scriptedOf) },
   })
   const events: ShardEvent[] = []
   let dueMs = 0
@@ -118,22 +118,24 @@ export function filmOf({ requests = [], ...story }: ShardStory, seed: number, is
     if (stepOf(event) !== null || event.step === 'saga-note' || event.step === 'finish') dueMs = 0
   }
   const simulation = new ShardSimulation(plan, { onEvent, isGoingOn: true })
-  const shots: Shot[] = []
+  const samples: Sample[] = []
   const isOver = (): boolean =>
     !isAudited &&
     simulation.nowMs >= plan.durationMs &&
-    !shots.slice(-1).some((shot) => isPlanRunning(shot.figures.table))
+    !samples.slice(-1).some((sample) => isPlanRunning(sample.figures.table))
   do {
     if (simulation.nowMs < dueMs) continue
-    shots.push(shotOf(simulation))
+    samples.push(sampleOf(simulation))
     dueMs = simulation.nowMs + FRAME_EVERY_MS
   } while (!isOver() && simulation.step())
-  shots.push(shotOf(simulation))
+  samples.push(sampleOf(simulation))
   const { figures, violations, counts } = simulation.report()
-  const rests = shots.filter((shot, at) => shot.figures.table.plan.id !== shots[at + 1]?.figures.table.plan.id)
+  const quiescent = samples.filter(
+    (sample, at) => sample.figures.table.plan.id !== samples[at + 1]?.figures.table.plan.id,
+  )
   const isFilled = ({ groups }: ShardFrame): boolean =>
     groups.reduce((sum, { keys }) => sum + keys, 0) >= plan.workload.filled.keys
-  // A checker must know that one of the last reads is missing.
+  // The checks must know if a final read got no response.
   const unanswered = requests.flatMap(({ is, atMs }, at) =>
     is === 'last' && !figures.answers.some((answer) => answer.at === at)
       ? [{ at, askedAtMs: atMs, answeredAtMs: simulation.nowMs, outcome: 'unknown', values: [] }]
@@ -142,12 +144,12 @@ export function filmOf({ requests = [], ...story }: ShardStory, seed: number, is
   return {
     durationMs: Math.ceil(simulation.nowMs),
     faultsUntilMs: plan.durationMs,
-    frames: shots.map(({ frame }) => frame),
+    frames: samples.map(({ frame }) => frame),
     steps: events.flatMap((event) => stepOf(event) ?? []),
     locks: locksOf(events),
     outages: outagesOf(events),
-    resizes: resizesOf(rests, plan),
-    rests: rests.map(({ frame }) => frame).filter(isFilled),
+    resizes: resizesOf(quiescent, plan),
+    quiescentFrames: quiescent.map(({ frame }) => frame).filter(isFilled),
     transactions: figures.transactions,
     answered: counts.operationsOk,
     violations,
@@ -157,7 +159,7 @@ export function filmOf({ requests = [], ...story }: ShardStory, seed: number, is
         ...answer,
         label: request.label,
         ...(request.is && { is: request.is }),
-        answer: answerInWords(answer, request),
+        answer: describeResponse(answer, request),
       }
     }),
   }

@@ -1,17 +1,17 @@
-/** Gives the records of a run on real processes to the checkers. */
+/** Applies a theory scenario's checks to the records of its run on real processes. */
 import { present } from '#core/base'
 import { scriptedPlan, type TraceEvent } from '../../sim'
-import { findingOf, judge } from '../checks'
-import { labels, type Observed } from '../checks/observed'
+import { findingOf, applyCheck } from '../checks'
+import { labels, type ObservedRun } from '../checks/observed'
 import type { Finding } from '../finding'
 import type { Scenario } from '../scenario'
 import { outcomeOfSides, type Trial } from '../trial'
 import { issuesNamed, oneEventEach, recomputed } from './console'
-import { ledger, measuredAsSet, unknownNotZero } from './links'
-import { fiveSets, life, noFailedWrite, quorumKept, validated } from './members'
-import { namesFollow } from './names'
+import { ledger, matchesInjectedFaults, unknownNotZero } from './links'
+import { fiveSets, lifeCycle, noFailedWrite, quorumMaintained, rejectsInvalidMembers } from './members'
+import { resolvesToLiveMembers } from './discovery'
 import type { Procedure, ProcessCheck } from './plan'
-import type { Sheeted } from './reading'
+import type { TabularResult } from './check-helpers'
 import { altered, type Look, type RunRecord } from './record'
 
 const LABELS = {
@@ -29,8 +29,8 @@ const LABELS = {
   'quorum-kept': labels('quorum kept', '保有法定人数', 'quorum lost', '失去法定人数'),
 } as const
 
-/** The history and the partitions of a real run, as the checkers of simulated runs take them. */
-function observedIn({ cluster: { protocol, nodes }, first, last, deeds, operations }: RunRecord): Observed {
+/** Converts a real run's history and partitions to the form that the checks of simulated runs take. */
+function observedIn({ cluster: { protocol, nodes }, first, last, deeds, operations }: RunRecord): ObservedRun {
   const since = (atMs: number): number => atMs - first.moment.atMs
   const events = deeds.flatMap(({ step, atMs }, fault): TraceEvent[] => {
     if (step.do !== 'partition') return []
@@ -56,66 +56,71 @@ function observedIn({ cluster: { protocol, nodes }, first, last, deeds, operatio
   }
 }
 
-export function judgeRecord(check: ProcessCheck, record: RunRecord, side = 0): Finding & Sheeted {
-  const look = (wanted: string): Look =>
+export function checkRecord(check: ProcessCheck, record: RunRecord, side = 0): Finding & TabularResult {
+  const checkpoint = (wanted: string): Look =>
     present(
       record.looks.find(({ name }) => name === wanted),
       'a check names a look of its steps',
     )
-  const own = (name: keyof typeof LABELS, judged: Sheeted): Finding & Sheeted =>
-    findingOf(name, side, judged, LABELS[name])
+  const labelled = (name: keyof typeof LABELS, checked: TabularResult): Finding & TabularResult =>
+    findingOf(name, side, checked, LABELS[name])
   const since = (name: string): number =>
-    record.deeds.reduce((atMs, deed) => (deed.step.do === 'look' && deed.step.name === name ? deed.atMs : atMs), NaN) -
-    record.first.moment.atMs
+    record.deeds.reduce(
+      (atMs, executed) => (executed.step.do === 'look' && executed.step.name === name ? executed.atMs : atMs),
+      NaN,
+    ) - record.first.moment.atMs
   switch (check.name) {
     case 'five-sets':
-      return own(check.name, fiveSets(record, look(check.look), check.slowFromMs))
+      return labelled(check.name, fiveSets(record, checkpoint(check.look), check.slowFromMs))
     case 'validated':
-      return own(check.name, validated(record))
+      return labelled(check.name, rejectsInvalidMembers(record))
     case 'life':
-      return own(check.name, life(record))
+      return labelled(check.name, lifeCycle(record))
     case 'names-follow':
-      return own(check.name, namesFollow(record))
+      return labelled(check.name, resolvesToLiveMembers(record))
     case 'measured-as-set':
-      return own(check.name, measuredAsSet(record, look(check.look)))
+      return labelled(check.name, matchesInjectedFaults(record, checkpoint(check.look)))
     case 'unknown-not-zero':
-      return own(check.name, unknownNotZero(record, look(check.look)))
+      return labelled(check.name, unknownNotZero(record, checkpoint(check.look)))
     case 'ledger':
-      return own(check.name, ledger(record, look(check.look)))
+      return labelled(check.name, ledger(record, checkpoint(check.look)))
     case 'one-event-each':
-      return own(check.name, oneEventEach(record))
+      return labelled(check.name, oneEventEach(record))
     case 'recomputed':
-      return own(check.name, recomputed(record, look(check.look)))
+      return labelled(check.name, recomputed(record, checkpoint(check.look)))
     case 'issues-named':
-      return own(check.name, issuesNamed(record, check.withinMs))
+      return labelled(check.name, issuesNamed(record, check.withinMs))
     case 'no-failed-write':
-      return own(check.name, noFailedWrite(record))
+      return labelled(check.name, noFailedWrite(record))
     case 'quorum-kept':
-      return own(check.name, quorumKept(record))
+      return labelled(check.name, quorumMaintained(record))
     case 'progress':
       return findingOf(
         check.name,
         side,
-        judge({ name: check.name, fromMs: since(check.look), untilMs: since(check.untilLook) }, observedIn(record)),
+        applyCheck(
+          { name: check.name, fromMs: since(check.look), untilMs: since(check.untilLook) },
+          observedIn(record),
+        ),
       )
     default:
-      return findingOf(check.name, side, judge(check, observedIn(record)))
+      return findingOf(check.name, side, applyCheck(check, observedIn(record)))
   }
 }
 
-/** `records` has one for each side. The steps that alter an observation take effect here. */
+/** `records` has one entry for each side. The `alter` steps, which falsify a record on purpose, are applied here. */
 export function judgeRecords(
   scenario: Scenario,
   { sides, checks }: Procedure,
   records: readonly RunRecord[],
   seed: number,
 ): Trial {
-  const judged = sides.map(({ title, steps }, side) => {
+  const checked = sides.map(({ title, steps }, side) => {
     const record = steps.reduce(
       (all, step) => (step.do === 'alter' ? altered(all, step) : all),
       present(records[side], 'each side has run'),
     )
-    const found = checks.map((check) => judgeRecord(check, record, side))
+    const found = checks.map((check) => checkRecord(check, record, side))
     const { moment } = record.looks.findLast(({ name }) => name !== '') ?? record.last
     return {
       findings: found.map(({ table: _table, ...finding }) => finding),
@@ -125,11 +130,11 @@ export function judgeRecords(
       },
     }
   })
-  const bySide = judged.map(({ findings }) => findings)
+  const bySide = checked.map(({ findings }) => findings)
   return {
     seed,
     outcome: outcomeOfSides(scenario, bySide),
-    sides: judged.map(({ side }) => side),
+    sides: checked.map(({ side }) => side),
     findings: bySide.flat(),
   }
 }

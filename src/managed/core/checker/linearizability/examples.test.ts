@@ -1,4 +1,6 @@
-/** Histories by hand: what has gone wrong in real systems and in the literature, and what looks wrong and is not. */
+/**
+ * Example histories: violations from real systems and the literature, and valid histories that look like violations.
+ */
 import { describe, expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
 import { HistoryRecorder, pairEvents, type History, type Operation } from '../history'
@@ -7,7 +9,9 @@ import { shown, type Value } from '../values'
 import { randomHistory } from './atomic-object.fixture'
 import { checkLinearizable, linearizabilityCheck, type LinearizabilityReport } from './check'
 
-/** One line for each event: `0 write 1` begins, `0 ok`, `0 ok 5`, `0 fail` and `0 info` end. */
+/**
+ * One event a line, starting with its process: `0 write 1` invokes; `0 ok`, `0 ok 5`, `0 fail` and `0 info` complete.
+ */
 function history(text: string, key: Value = null): History {
   const recorder = new HistoryRecorder()
   const open = new Map<string, number>()
@@ -23,7 +27,7 @@ function history(text: string, key: Value = null): History {
   return recorder.history()
 }
 
-/** Machines that do much else at the same time are slow. */
+/** Generous, for busy machines. */
 const TIMEOUT_MS = 60_000
 
 const verdict = (model: ModelName, text: string): string => checkLinearizable(history(text), model).verdict
@@ -36,21 +40,24 @@ describe('register', () => {
       'a write of unknown outcome takes effect long after',
       '0 write 1\n0 info\n1 write 2\n1 ok\n1 read\n1 ok 2\n1 read\n1 ok 1',
     ],
-    ['a write without an end takes effect long after', '0 write 1\n1 write 2\n1 ok\n1 read\n1 ok 2\n1 read\n1 ok 1'],
-    ['and may never do', '0 write 1\n0 info\n1 read\n1 ok null'],
-    ['an unknown cas may have succeeded', '0 write 1\n0 ok\n0 cas [1,2]\n0 info\n1 read\n1 ok 1\n1 read\n1 ok 2'],
-    ['a failed cas that could have succeeded says nothing', '0 write 1\n0 ok\n0 cas [1,2]\n0 fail\n1 read\n1 ok 1'],
-    ['a failed read says nothing', '0 read\n0 fail\n0 write 1\n0 ok'],
     [
-      'a process that goes on after an unknown write',
+      'a write without a completion takes effect long after',
+      '0 write 1\n1 write 2\n1 ok\n1 read\n1 ok 2\n1 read\n1 ok 1',
+    ],
+    ['a write of unknown outcome may never take effect', '0 write 1\n0 info\n1 read\n1 ok null'],
+    ['an unknown cas may have succeeded', '0 write 1\n0 ok\n0 cas [1,2]\n0 info\n1 read\n1 ok 1\n1 read\n1 ok 2'],
+    ['a failed cas that could have succeeded has no effect', '0 write 1\n0 ok\n0 cas [1,2]\n0 fail\n1 read\n1 ok 1'],
+    ['a failed read has no effect', '0 read\n0 fail\n0 write 1\n0 ok'],
+    [
+      'a process that continues after an unknown write',
       '0 write 1\n0 info\n0 read\n0 ok null\n0 write 2\n0 ok\n0 read\n0 ok 1',
     ],
-    ['values compare by what they are', '0 write {"a":1,"b":[2]}\n0 ok\n1 read\n1 ok {"b":[2],"a":1}'],
+    ['values compare structurally', '0 write {"a":1,"b":[2]}\n0 ok\n1 read\n1 ok {"b":[2],"a":1}'],
     [
       'Herlihy and Wing, figure 1 in spirit: three writers and a reader who saw the second',
       '0 write 0\n1 write 1\n0 ok\n2 read\n1 ok\n2 ok 1\n0 write 2\n2 read\n0 ok\n2 ok 2',
     ],
-  ])('%s', (_story, text) => {
+  ])('%s', (_title, text) => {
     expect(verdict('register', text)).toBe('linearizable')
   })
 
@@ -79,9 +86,9 @@ describe('register', () => {
       '0 write 1\n0 info\n1 read\n1 ok 1\n1 read\n1 ok null\n1 read\n1 ok 1',
       ['write 1', 'read', 'read'],
     ],
-  ])('%s', (_story, text, smallest) => {
-    const { verdict: judged, failure } = checkLinearizable(history(text), 'register')
-    expect(judged).toBe('not-linearizable')
+  ])('%s', (_title, text, smallest) => {
+    const { verdict: actual, failure } = checkLinearizable(history(text), 'register')
+    expect(actual).toBe('not-linearizable')
     expect(failure?.smallest.map(({ f, input }) => (f === 'write' ? `write ${shown(input)}` : f))).toEqual(smallest)
     expect(failure?.isMinimal).toBe(true)
   })
@@ -91,13 +98,13 @@ describe('queue, lock, kv, counter', () => {
   test.each<[ModelName, string, string, boolean]>([
     [
       'queue',
-      'what went in at the same time comes out in any order',
+      'concurrent enqueues are dequeued in any order',
       '0 enqueue 1\n1 enqueue 2\n0 ok\n1 ok\n0 dequeue\n0 ok 2\n0 dequeue\n0 ok 1',
       true,
     ],
     [
       'queue',
-      'what went in one after the other does not',
+      'sequential enqueues are dequeued in order',
       '0 enqueue 1\n0 ok\n1 enqueue 2\n1 ok\n0 dequeue\n0 ok 2\n0 dequeue\n0 ok 1',
       false,
     ],
@@ -105,19 +112,19 @@ describe('queue, lock, kv, counter', () => {
     ['queue', 'an element that was acknowledged is not lost', '0 enqueue 1\n0 ok\n0 dequeue\n0 ok null', false],
     [
       'queue',
-      'unless a dequeue without an answer took it',
+      'unless a dequeue without a response took it',
       '0 enqueue 1\n0 ok\n1 dequeue\n1 info\n0 dequeue\n0 ok null',
       true,
     ],
     [
       'queue',
-      'a dequeue without an answer takes one element, not two',
+      'a dequeue without a response takes one element, not two',
       '0 enqueue 1\n0 ok\n0 enqueue 2\n0 ok\n1 dequeue\n1 info\n0 dequeue\n0 ok "empty"',
       false,
     ],
     [
       'queue',
-      'empty while an enqueue is under way',
+      'empty while an enqueue is in flight',
       '0 enqueue 1\n1 dequeue\n1 ok null\n0 ok\n1 dequeue\n1 ok 1',
       true,
     ],
@@ -129,7 +136,7 @@ describe('queue, lock, kv, counter', () => {
       true,
     ],
     ['lock', 'two holders at once', '0 acquire\n0 ok\n1 acquire\n1 ok', false],
-    ['lock', 'handed over while the release is under way', '0 acquire\n0 ok\n0 release\n1 acquire\n1 ok\n0 ok', true],
+    ['lock', 'handed over while the release is in flight', '0 acquire\n0 ok\n0 release\n1 acquire\n1 ok\n0 ok', true],
     ['lock', 'a release of what one does not hold', '0 release\n0 ok', false],
     ['lock', "a release of another's lock", '0 acquire\n0 ok\n1 release\n1 ok', false],
     ['lock', 'it is not re-entrant', '0 acquire\n0 ok\n0 acquire\n0 ok', false],
@@ -151,7 +158,7 @@ describe('queue, lock, kv, counter', () => {
     ['kv', 'a key that was written is not', '0 put "v"\n0 ok\n0 get\n0 ok ""', false],
     ['counter', 'additions in any order', '0 add 1\n1 add 2\n2 read\n2 ok 2\n0 ok\n1 ok\n2 read\n2 ok 3', true],
     ['counter', 'an addition counted twice', '0 add 1\n0 ok\n1 read\n1 ok 2', false],
-  ])('%s: %s', (model, _story, text, linearizable) => {
+  ])('%s: %s', (model, _title, text, linearizable) => {
     expect(verdict(model, text)).toBe(linearizable ? 'linearizable' : 'not-linearizable')
   })
 })
@@ -165,7 +172,7 @@ describe('reports', { timeout: TIMEOUT_MS }, () => {
     })
   })
 
-  test('a failure is of one key, and said in words', () => {
+  test('a failure names its key and has an explanation', () => {
     const clean = history('0 write 1\n0 ok', 'a').operations
     const stale = history('0 write 1\n0 ok\n0 write 2\n0 ok\n1 read\n1 ok 1', 'b').operations
     const { failure, partitions } = checkLinearizable({ operations: [...clean, ...stale] }, 'register')
@@ -181,7 +188,7 @@ describe('reports', { timeout: TIMEOUT_MS }, () => {
     )
   })
 
-  test('why a lock cannot be taken, and a cas cannot succeed', () => {
+  test('explains why an acquire or a cas cannot succeed', () => {
     expect(checkLinearizable(history('0 acquire\n0 ok\n1 acquire\n1 ok'), 'lock').failure?.possible).toEqual([
       'process 0 holds the lock',
     ])
@@ -193,7 +200,7 @@ describe('reports', { timeout: TIMEOUT_MS }, () => {
     ])
   })
 
-  /** Values come twice and the queue is long: the order in which they went in shows much later. */
+  /** Expensive to check: values repeat, and the order of concurrent enqueues is revealed only much later. */
   function hardQueue(): History {
     const recorder = new HistoryRecorder()
     for (let round = 0; round < 12; round++) {
@@ -204,7 +211,7 @@ describe('reports', { timeout: TIMEOUT_MS }, () => {
     return recorder.history()
   }
 
-  test('an exhausted budget is inconclusive and never a yes', () => {
+  test('an exhausted budget is inconclusive, never linearizable', () => {
     expect(checkLinearizable(hardQueue(), 'queue', { budget: 100_000 })).toMatchObject({
       verdict: 'inconclusive',
       undecided: [null],
@@ -213,13 +220,13 @@ describe('reports', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('a caller that cancels gets inconclusive', () => {
-    let asked = 0
-    const report = checkLinearizable(hardQueue(), 'queue', { isCancelled: () => ++asked > 3 })
+    let polls = 0
+    const report = checkLinearizable(hardQueue(), 'queue', { isCancelled: () => ++polls > 3 })
     expect(report.verdict).toBe('inconclusive')
     expect(report.steps).toBeLessThan(50_000)
   })
 
-  test('what is certain stays certain where the rest is not decided', () => {
+  test('reports a violation in one key although another is undecided', () => {
     const operations = [
       ...hardQueue().operations.map((each) => ({ ...each, key: 'hard' })),
       ...history('0 dequeue\n0 ok 7', 'easy').operations,
@@ -230,7 +237,7 @@ describe('reports', { timeout: TIMEOUT_MS }, () => {
     })
   })
 
-  test('a caller sees progress, and may stop asking', () => {
+  test('yields progress, and lets the caller stop', () => {
     const checking = linearizabilityCheck(hardQueue(), 'queue')
     const steps = Array.from({ length: 5 }, () => (checking.next().value as { steps: number }).steps)
     expect(steps).toEqual([...steps].sort((a, b) => a - b))
@@ -246,7 +253,7 @@ describe('size', { timeout: TIMEOUT_MS }, () => {
       values,
       unknown: 0.002,
       failed: 0.01,
-      lies: 0,
+      corrupted: 0,
       ...(functions === undefined ? {} : { functions }),
     })
 
@@ -257,23 +264,26 @@ describe('size', { timeout: TIMEOUT_MS }, () => {
     ['queue', 0],
     ['lock', 0],
     ['counter', 3],
-  ])('a long history of an atomic %s (%i values) is accepted, and one lie in it is found', (model, values) => {
-    // Sums of additions whose outcome is unknown are many.
-    const { operations } = large(
-      model,
-      values,
-      model === 'counter' ? 80 : 2_000,
-      model === 'kv' ? ['get', 'put'] : undefined,
-    )
-    expect(checkLinearizable({ operations }, model).verdict).toBe('linearizable')
-    const lie = withLie(operations)
-    const report: LinearizabilityReport = checkLinearizable({ operations: lie }, model)
-    expect(report.verdict).toBe('not-linearizable')
-    expect(report.failure?.smallest.length ?? 0).toBeGreaterThan(0)
-  })
+  ])(
+    'a long history of an atomic %s (%i values) is accepted, and one wrong response in it is found',
+    (model, values) => {
+      // Additions of unknown outcome make the number of possible sums explode.
+      const { operations } = large(
+        model,
+        values,
+        model === 'counter' ? 80 : 2_000,
+        model === 'kv' ? ['get', 'put'] : undefined,
+      )
+      expect(checkLinearizable({ operations }, model).verdict).toBe('linearizable')
+      const corruptedHistory = withWrongResponse(operations)
+      const report: LinearizabilityReport = checkLinearizable({ operations: corruptedHistory }, model)
+      expect(report.verdict).toBe('not-linearizable')
+      expect(report.failure?.smallest.length ?? 0).toBeGreaterThan(0)
+    },
+  )
 
-  /** An answer near the end that nobody could have given. */
-  function withLie(operations: readonly Operation[]): Operation[] {
+  /** Replaces a response near the end with an impossible one. */
+  function withWrongResponse(operations: readonly Operation[]): Operation[] {
     const victim = operations.findLast(
       ({ f, outcome, index }) =>
         outcome === 'ok' && ['read', 'get', 'dequeue', 'release'].includes(f) && index < operations.length - 10,
@@ -287,7 +297,7 @@ describe('size', { timeout: TIMEOUT_MS }, () => {
     )
   }
 
-  test('thousands of processes, each of which did one thing', () => {
+  test('thousands of processes with one operation each', () => {
     const recorder = new HistoryRecorder()
     const ids = Array.from({ length: 3_000 }, (_, i) =>
       recorder.invoke(i, i % 2 === 0 ? 'write' : 'read', null, i % 2 === 0 ? i : null),
@@ -299,7 +309,7 @@ describe('size', { timeout: TIMEOUT_MS }, () => {
     expect(checkLinearizable(recorder.history(), 'kv').verdict).toBe('linearizable')
   })
 
-  test('a shape is never judged otherwise than by search', () => {
+  test('the fast path agrees with the search', () => {
     for (let seed = 0; seed < 40; seed++) {
       for (const model of ['register', 'queue'] as const) {
         const functions = model === 'register' ? ['read', 'write'] : undefined
@@ -309,25 +319,25 @@ describe('size', { timeout: TIMEOUT_MS }, () => {
           values: 0,
           unknown: 0.05,
           failed: 0.05,
-          lies: seed % 3 === 0 ? 0.03 : 0,
+          corrupted: seed % 3 === 0 ? 0.03 : 0,
           ...(functions === undefined ? {} : { functions }),
         })
-        const took = operations.filter(({ outcome }) => outcome !== 'fail')
-        const judged = MODELS[model].shape(took)
+        const notFailed = operations.filter(({ outcome }) => outcome !== 'fail')
+        const actual = MODELS[model].fastPath(notFailed)
         const searched = searchedOnly(model, operations)
-        if (judged !== null && searched !== 'inconclusive')
-          expect(judged, `seed ${seed} ${model}`).toBe(searched === 'linearizable')
+        if (actual !== null && searched !== 'inconclusive')
+          expect(actual, `seed ${seed} ${model}`).toBe(searched === 'linearizable')
       }
     }
   })
 
   function searchedOnly(model: 'register' | 'queue', operations: readonly Operation[]): string {
-    const shape = MODELS[model].shape
-    Object.assign(MODELS[model], { shape: () => null })
+    const fastPath = MODELS[model].fastPath
+    Object.assign(MODELS[model], { fastPath: () => null })
     try {
       return checkLinearizable({ operations }, model, { budget: 200_000, explainBudget: 0 }).verdict
     } finally {
-      Object.assign(MODELS[model], { shape })
+      Object.assign(MODELS[model], { fastPath })
     }
   }
 })
@@ -343,7 +353,7 @@ describe('pairing of events', () => {
     line: null,
   })
 
-  test('an outcome that is unknown anyway needs no invocation, another does', () => {
+  test('only an info event may lack an invocation', () => {
     expect(pairEvents([event(0, 'info')])).toEqual({ operations: [] })
     expect(pairEvents([event(0, 'invoke'), event(0, 'info'), event(0, 'ok')])).toMatchObject({ at: 2 })
   })

@@ -1,15 +1,15 @@
-/** Operations and failures in words. */
+/** Formats operations and linearizability failures for messages. */
 import type { Operation } from '../history'
 import type { ModelName } from '../models'
 import { isList, shown, type Value } from '../values'
 
 const isEmpty = (value: Value): boolean => value === null || value === 'empty'
 
-/** The reads of a transaction are what tells. */
+/** Longer than for other values, so that a transaction's reads stay visible. */
 const TRANSACTION_CHARACTERS_MAX = 120
 
 /** What an operation did, as in "read 3". */
-export function phrase({ f, input, output, outcome }: Operation): string {
+export function describeCall({ f, input, output, outcome }: Operation): string {
   const known = outcome === 'ok'
   switch (f) {
     case 'read':
@@ -33,16 +33,16 @@ export function phrase({ f, input, output, outcome }: Operation): string {
   }
 }
 
-/** As text on one line, with where it stands in the file. */
+/** Formats an operation on one line, with its process and its line in the file. */
 export function described(operation: Operation): string {
   const { process, line, outcome } = operation
-  const place = line === null ? '' : ` (line ${String(line)})`
-  return `process ${String(process)} ${phrase(operation)}${outcome === 'unknown' ? ', outcome unknown' : ''}${place}`
+  const location = line === null ? '' : ` (line ${String(line)})`
+  return `process ${String(process)} ${describeCall(operation)}${outcome === 'unknown' ? ', outcome unknown' : ''}${location}`
 }
 
 const isRead = (f: string): boolean => f === 'read' || f === 'get' || f === 'dequeue'
 
-export function sentenceOf(
+export function describeFailure(
   model: ModelName,
   key: Value,
   culprit: Operation | null,

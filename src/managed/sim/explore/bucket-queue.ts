@@ -1,4 +1,4 @@
-/** Numbers in the order of their levels: the lowest first, and of one level in the order in which they were put in. */
+/** The model checker's work queue: a bucket queue of state numbers, lowest level first and FIFO within a level. */
 import { grown } from '#core/base'
 
 const FIRST_CAPACITY = 16
@@ -9,12 +9,12 @@ interface Level {
   taken: number
 }
 
-export class Agenda {
+export class BucketQueue {
   readonly #levels: (Level | undefined)[] = []
-  /** The level of what was taken last. */
+  /** The level of the last state taken. */
   level = 0
 
-  /** One below the level that is being worked off joins it. */
+  /** A state below the current level is queued at the current level. */
   put(number: number, level: number): void {
     const at = Math.max(level, this.level)
     const row = (this.#levels[at] ??= { numbers: new Int32Array(FIRST_CAPACITY), count: 0, taken: 0 })
@@ -22,7 +22,7 @@ export class Agenda {
     row.numbers[row.count++] = number
   }
 
-  /** Null where there is none left. */
+  /** Returns null if the queue is empty. */
   take(): number | null {
     for (; this.level < this.#levels.length; this.level++) {
       const row = this.#levels[this.level]

@@ -1,19 +1,23 @@
-/** The steps in words, and about how long each takes. */
+/** Describes the steps of a theory scenario on real processes in English and Chinese, and estimates their durations. */
 import { PROTOCOLS } from '../../core/protocols'
 import { joined, type Text } from '../text'
-import type { Ask, Awaited, ProcessSide, ProcessStep, Who } from './plan'
+import type { Ask, Awaited, ProcessSide, ProcessStep, MemberRef } from './plan'
 
 export const text = (en: string, zh: string): Text => ({ en, zh })
 export const percent = (share: number): string => `${Math.round(share * 100)} %`
 
-const whom = (who: Who): Text => (who === 'new' ? text('the new member', '新节点') : text(who, ` ${who} `))
+const describeMember = (member: MemberRef): Text =>
+  member === 'new' ? text('the new member', '新节点') : text(member, ` ${member} `)
 
-function awaitedInWords(state: Awaited): Text {
-  switch (state.is) {
+function describeCondition(condition: Awaited): Text {
+  switch (condition.is) {
     case 'whole':
       return text('all members take part', '所有节点都正常参与')
     case 'silent':
-      return text(`${whom(state.node).en} is seen to be silent`, `观测到${whom(state.node).zh}不再应答`)
+      return text(
+        `${describeMember(condition.node).en} is seen to be silent`,
+        `观测到${describeMember(condition.node).zh}不再应答`,
+      )
     case 'led':
       return text('a member leads', '有节点担任领导者')
     case 'served':
@@ -21,7 +25,7 @@ function awaitedInWords(state: Awaited): Text {
     case 'replicating':
       return text('the log is being copied', '日志正在复制')
     case 'lagging':
-      return text(`${whom(state.node).en} falls behind`, `${whom(state.node).zh}开始落后`)
+      return text(`${describeMember(condition.node).en} falls behind`, `${describeMember(condition.node).zh}开始落后`)
     case 'level':
       return text('all members hold the same data', '所有节点的数据相同')
     case 'slow':
@@ -29,17 +33,19 @@ function awaitedInWords(state: Awaited): Text {
     case 'measured':
       return text('the measurements have settled', '测量值稳定下来')
     case 'counted':
-      return state.what === 'missing' ? text('gaps are counted', '数出缺口') : text('doubles are counted', '数出重复')
+      return condition.what === 'missing'
+        ? text('gaps are counted', '数出缺口')
+        : text('doubles are counted', '数出重复')
     case 'issue':
-      return text(`the issue ${state.key} appears`, `出现健康问题 ${state.key}`)
+      return text(`the issue ${condition.key} appears`, `出现健康问题 ${condition.key}`)
     case 'only':
-      return state.keys.length === 0
+      return condition.keys.length === 0
         ? text('no issue is left', '不再有健康问题')
         : text('there is no other', '没有其他问题')
   }
 }
 
-function askInWords({ client, f, keys, at }: Ask): Text {
+function describeRequest({ client, f, keys, at }: Ask): Text {
   return text(
     `${client} ${f}s ${keys.join(', ')}${at === undefined ? '' : ` at ${at}`}`,
     `${client} ${at === undefined ? '' : `在 ${at} `}${f === 'write' ? '写入' : '读取'} ${keys.join('、')}`,
@@ -52,11 +58,11 @@ const FLAWS = {
   port: text('port 0', '端口为 0 '),
 } as const
 
-export function stepInWords(step: ProcessStep): Text {
-  const { en, zh } = whom('node' in step ? step.node : '')
+export function describeStep(step: ProcessStep): Text {
+  const { en, zh } = describeMember('node' in step ? step.node : '')
   switch (step.do) {
     case 'look': {
-      const states = joined(step.until.map(awaitedInWords), text(' and ', '，并且'))
+      const states = joined(step.until.map(describeCondition), text(' and ', '，并且'))
       return text(`Wait until ${states.en}`, `等到${states.zh}`)
     }
     case 'kill':
@@ -122,13 +128,13 @@ export function stepInWords(step: ProcessStep): Text {
         ? text('Ann uses the addresses that she got first', 'Ann 使用最初得到的地址')
         : text('Ann looks up the primary and the replicas', 'Ann 查询主节点和副本')
     case 'ask':
-      return askInWords(step)
+      return describeRequest(step)
     case 'alter':
       return step.text
   }
 }
 
-const TAKES_MS: Readonly<Partial<Record<ProcessStep['do'], number>>> = {
+const STEP_DURATIONS_MS: Readonly<Partial<Record<ProcessStep['do'], number>>> = {
   look: 700,
   start: 300,
   add: 500,
@@ -139,9 +145,9 @@ const TAKES_MS: Readonly<Partial<Record<ProcessStep['do'], number>>> = {
   'raise-option': 1_500,
   'start-all': 500,
 }
-const OTHERS_TAKE_MS = 100
-const START_TAKES_MS = 1_500
-/** How long a client waits if no answer may be possible. */
+const DEFAULT_DURATION_MS = 100
+const START_DURATION_MS = 1_500
+/** The client timeout for a request that is allowed to fail. */
 export const SHORT_PATIENCE_MS = 700
 
 export interface Stage {
@@ -157,13 +163,16 @@ export const stagesOf = (sides: readonly ProcessSide[]): readonly Stage[] =>
         `Start ${nodes} processes: ${PROTOCOLS[protocol].title}`,
         `启动 ${nodes} 个进程：${PROTOCOLS[protocol].title}`,
       ),
-      takesMs: START_TAKES_MS,
+      takesMs: START_DURATION_MS,
     },
     ...steps.map((step) => {
-      const { en, zh } = stepInWords(step)
+      const { en, zh } = describeStep(step)
       return {
         text: text(en, zh.trim()),
-        takesMs: step.do === 'ask' && step.mayFail === true ? SHORT_PATIENCE_MS : (TAKES_MS[step.do] ?? OTHERS_TAKE_MS),
+        takesMs:
+          step.do === 'ask' && step.mayFail === true
+            ? SHORT_PATIENCE_MS
+            : (STEP_DURATIONS_MS[step.do] ?? DEFAULT_DURATION_MS),
       }
     }),
   ])

@@ -1,0 +1,97 @@
+/** Helpers for the checks of real processes: queries on a snapshot, and a check's result as a table of comparisons. */
+import { knownOr, type LinkObservation, type NodeObservation } from '#core/observation'
+import { leaderOf } from '#core/observe'
+import { fail, pass, trace, undecided, type CheckResult } from '../checks/observed'
+import type { Text } from '../text'
+import type { LinkEnds } from './plan'
+import type { Deed, Row, RunRecord, Sight, Table } from './record'
+import { describeStep } from './describe'
+
+export const responsesIn = ({ moment }: Sight): readonly NodeObservation[] =>
+  moment.observations.filter(({ reachability }) => reachability === 'ok')
+export const responseOf = (snapshot: Sight, id: string): NodeObservation | undefined =>
+  responsesIn(snapshot).find(({ nodeId }) => nodeId === id)
+export const linkIn = (snapshot: Sight, { from, to }: LinkEnds): LinkObservation | undefined =>
+  responseOf(snapshot, from)?.links.find(({ peerId }) => peerId === to)
+export const leaderIn = ({ derivation }: Sight): string | null => leaderOf(derivation)
+export const runningIn = ({ processes }: Pick<Sight, 'processes'>): readonly string[] =>
+  processes.flatMap(({ nodeId, state }) => (state === 'running' ? [nodeId] : []))
+export const pairsOf = (ids: readonly string[]): readonly LinkEnds[] =>
+  ids.flatMap((from) => ids.flatMap((to) => (from === to ? [] : [{ from, to }])))
+export const arrow = ({ from, to }: LinkEnds): string => `${from} → ${to}`
+
+export function rttOf(snapshot: Sight, ends: LinkEnds): number | null {
+  const link = linkIn(snapshot, ends)
+  return link === undefined ? null : knownOr(link.rttMs, null)
+}
+
+/**
+ * Counts a link's frames since the snapshot `first`, as its receiver tallied them against the sender's sequence
+ * numbers. Returns null if the receiver reports no counts.
+ */
+export function frameCountsOf(
+  first: Sight,
+  snapshot: Sight,
+  { from, to }: LinkEnds,
+): Readonly<Record<'sent' | 'received' | 'missing' | 'doubled', number>> | null {
+  const [before, now] = [first, snapshot].map((each) => responseOf(each, to)?.extras)
+  if (before === undefined || now?.[`framesReceived.${from}`] === undefined) return null
+  const since = (name: string): number =>
+    Number(now[`frames${name}.${from}`] ?? 0) - Number(before[`frames${name}.${from}`] ?? 0)
+  const [received, missing, doubled] = [since('Received'), since('Missing'), since('Doubled')]
+  return { sent: received + missing - doubled, received, missing, doubled }
+}
+
+export interface TabularResult extends CheckResult {
+  readonly table?: Table
+}
+
+/** One row of a check's table. `error` is a clause that describes the mismatch, or null if the row is correct. */
+export interface Comparison extends Omit<Row, 'isWrong'> {
+  readonly atMs?: number
+  readonly error: Text | null
+}
+
+const REASON_CAUSES_MAX = 2
+const REASON_ERRORS_MAX = 3
+
+/** Returns the last steps that changed the cluster before an error, and those that hid something from the check. */
+function causesOf(deeds: readonly Deed[], beforeMs: number): readonly Deed[] {
+  const hiding = deeds.filter(({ step }) => step.do === 'alter' || (step.do === 'rules' && step.isOff))
+  const last = deeds
+    .filter((executed) => executed.step.do !== 'look' && executed.atMs <= beforeMs && !hiding.includes(executed))
+    .slice(-REASON_CAUSES_MAX)
+  return deeds.filter((executed) => last.includes(executed) || hiding.includes(executed))
+}
+
+/**
+ * Passes unless a row has an error. The first error becomes the clause. The evidence is the steps that led to it,
+ * followed by the first few errors.
+ */
+export function resultOf(
+  { first, deeds }: RunRecord,
+  columns: readonly Text[],
+  lines: readonly Comparison[],
+  ifPassed: Text,
+): TabularResult {
+  if (lines.length === 0) return undecided('there was nothing to compare', '没有可供比对的内容')
+  const table = {
+    columns,
+    rows: lines.map(({ cells, nodeIds, error }) => ({ cells, nodeIds, isWrong: error !== null })),
+  }
+  const errors = lines.flatMap(({ atMs, error }) =>
+    error === null ? [] : [{ atMs: atMs === undefined ? null : atMs - first.moment.atMs, text: error }],
+  )
+  const [{ text } = { text: null }] = errors
+  if (text === null) return { ...pass(ifPassed.en, ifPassed.zh), table }
+  // The record is altered after the run, so that step has no time.
+  const causes = causesOf(deeds, lines.find(({ error }) => error !== null)?.atMs ?? Infinity).map(({ step, atMs }) => ({
+    atMs: step.do === 'alter' ? null : atMs - first.moment.atMs,
+    text: describeStep(step),
+  }))
+  const steps = [...causes, ...errors.slice(0, REASON_ERRORS_MAX)].map(({ atMs, text: { en, zh } }) => ({
+    atMs,
+    text: { en: `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, zh: `${zh.trim()}。` },
+  }))
+  return { ...fail(text.en, text.zh, trace(steps)), table }
+}

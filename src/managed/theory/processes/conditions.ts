@@ -1,0 +1,90 @@
+/** Evaluates the conditions that a theory scenario on real processes waits for. plan.ts describes each. */
+import { withoutHostIssues } from './console'
+import { measurementsOf, REPLICATION } from './links'
+import type { Awaited } from './plan'
+import { responseOf, responsesIn, leaderIn, frameCountsOf, linkIn, pairsOf, rttOf } from './check-helpers'
+import type { Sight } from './record'
+
+/** Exactly these members respond, and they are connected to each other and to no other member. */
+function areLinked(snapshot: Sight, ids: readonly string[]): boolean {
+  const responses = responsesIn(snapshot)
+  return (
+    responses.length === ids.length &&
+    pairsOf(ids).every((ends) => rttOf(snapshot, ends) !== null) &&
+    responses.every(({ links }) => links.every(({ peerId, connected }) => connected === ids.includes(peerId)))
+  )
+}
+
+const hasLeader = (snapshot: Sight): boolean =>
+  ['quorate', 'at-risk'].includes(snapshot.derivation.state) &&
+  responseOf(snapshot, leaderIn(snapshot) ?? '') !== undefined
+
+function isLagging(snapshot: Sight, id: string): boolean {
+  const leader = responseOf(snapshot, leaderIn(snapshot) ?? '')
+  const lag = leader?.groups[0]?.peers.find((peer) => peer.id === id)?.lag.entries
+  return typeof leader?.vitals?.['commit-p50-ms'] === 'number' && lag !== undefined && lag !== 0n
+}
+
+function isReplicating(snapshot: Sight): boolean {
+  const links = responseOf(snapshot, leaderIn(snapshot) ?? '')?.links ?? []
+  return (
+    links.length > 0 &&
+    links.every(({ messagesPerSecond }) =>
+      Object.entries(messagesPerSecond).some(([kind, rate]) => REPLICATION.test(kind) && rate > 0),
+    )
+  )
+}
+
+function hasOnlyIssues({ derivation, alerts, thresholds: { rulesOff = [] } }: Sight, keys: readonly string[]): boolean {
+  const issues = withoutHostIssues(derivation.issues.map(({ key }) => key))
+  return (
+    issues.join() === keys.toSorted().join() &&
+    withoutHostIssues(alerts).join() === issues.filter((key) => !rulesOff.some((code) => key.startsWith(code))).join()
+  )
+}
+
+/** `first` is the snapshot before the first step. The condition must name members by id, not as `new`. */
+export function isIn(condition: Awaited, snapshot: Sight, first: Sight): boolean {
+  const ids = snapshot.processes.map(({ nodeId }) => nodeId)
+  const { derivation } = snapshot
+  switch (condition.is) {
+    case 'whole':
+      return (
+        derivation.state === 'quorate' &&
+        derivation.margin.voters === ids.length &&
+        areLinked(snapshot, ids) &&
+        pairsOf(ids).every((ends) => linkIn(snapshot, ends)?.connected === true)
+      )
+    case 'silent':
+      return areLinked(
+        snapshot,
+        ids.filter((id) => id !== condition.node),
+      )
+    case 'led':
+      return hasLeader(snapshot)
+    case 'served':
+      return responsesIn(snapshot).some(({ extras }) => Number(extras['clients']) > 0)
+    case 'replicating':
+      return isReplicating(snapshot)
+    case 'lagging':
+      return hasLeader(snapshot) && isLagging(snapshot, condition.node)
+    case 'level':
+      return (
+        responsesIn(snapshot).length === ids.length &&
+        new Set(responsesIn(snapshot).map(({ extras }) => extras['appliedHash'])).size === 1
+      )
+    case 'slow':
+      return (rttOf(snapshot, condition) ?? 0) >= condition.atLeastMs
+    case 'measured':
+      return measurementsOf(first, snapshot).every(({ isClose }) => isClose)
+    case 'counted':
+      return (
+        (frameCountsOf(first, snapshot, condition)?.[condition.what] ?? 0) > 0 &&
+        pairsOf(ids).every((ends) => frameCountsOf(first, snapshot, ends) !== null)
+      )
+    case 'issue':
+      return derivation.issues.some(({ key }) => key === condition.key)
+    case 'only':
+      return hasOnlyIssues(snapshot, condition.keys)
+  }
+}
