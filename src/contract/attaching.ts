@@ -1,6 +1,6 @@
 /** Discovery: turns a connection string, command line or configuration file into a cluster that can be attached. */
 import * as v from 'valibot'
-import type { Failure } from '#core/base'
+import type { Failure, Localized } from '#core/base'
 import { call, ADMIN_VIEW } from './define'
 import {
   heldSecretsId,
@@ -105,7 +105,7 @@ export interface DiscoveredEngine {
   readonly workload?: DiscoveredWorkload
 }
 
-export interface DiscoveredWorkload {
+export interface DiscoveredWorkload extends Localized<'problem'> {
   readonly name: string
   readonly namespace: string
   /** The route with which to attach it. */

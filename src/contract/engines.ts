@@ -1,7 +1,7 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
 import type { AdviceTarget } from '#core/observe/advice-targets'
 import * as v from 'valibot'
-import { isKubernetesAddress, KUBERNETES_SCHEME, type Language, type Translations } from '#core/base'
+import { isKubernetesAddress, KUBERNETES_SCHEME, type Language, type Localized, type Translations } from '#core/base'
 import type { SignalName } from '#core/foresight'
 import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName, Role } from '#core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '#core/observe'
@@ -312,7 +312,7 @@ export const CONNECTION_ERROR_CODES = [
 ] as const
 export type ConnectionErrorCode = (typeof CONNECTION_ERROR_CODES)[number]
 
-export interface ConnectionTestStep {
+export interface ConnectionTestStep extends Localized<'text' | 'hint'> {
   readonly endpoint: string
   readonly step: 'ssh' | 'dns' | 'tcp' | 'tls' | 'auth' | 'status' | 'members'
   readonly ok: boolean

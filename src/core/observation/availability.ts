@@ -1,4 +1,5 @@
 /** Evidence on whether writes succeed, and on which members can take over. */
+import type { Localized } from '../base'
 
 /** Reasons that the operator has configured. The cluster is still healthy. */
 export const INTENDED_REASONS = [
@@ -38,7 +39,7 @@ export type Writes = 'accepted' | 'refused' | 'partial' | 'unknown'
 export type CanaryResult =
   | { readonly outcome: 'confirmed'; readonly atMs: number; readonly latencyMs: number }
   | { readonly outcome: 'blocked'; readonly atMs: number }
-  | { readonly outcome: 'refused' | 'failed'; readonly atMs: number; readonly error: string }
+  | ({ readonly outcome: 'refused' | 'failed'; readonly atMs: number; readonly error: string } & Localized<'error'>)
 
 /** The state of a cluster that this one depends on, such as the DCS that holds its leader lock. */
 export interface DependencyStatus {

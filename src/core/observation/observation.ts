@@ -5,6 +5,7 @@
  * Every value is reported by `nodeId` at `atMs`, which are stated once per observation. A quantity that was not
  * measured is Unknown with a reason, never 0. 64-bit quantities are bigint.
  */
+import { localize, type Localized, type Text } from '../base'
 import type { CanaryResult, DependencyStatus, Ineligibility, RouteFault, UnfinishedOperation } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
 import type { ConsumerGroupList } from './consumer-groups'
@@ -451,7 +452,7 @@ export interface LinkObservation {
   readonly keyExchange?: KeyExchange
 }
 
-export interface Alarm {
+export interface Alarm extends Localized<'text'> {
   readonly code: string
   readonly text: string
   /** The member that it accuses. With the code `misbehaviour`: of violating the protocol. */
@@ -461,7 +462,7 @@ export interface Alarm {
 }
 
 /** A member's reading for one alert rule of its engine. A rule without a threshold matches whenever it is reported. */
-export interface Reading {
+export interface Reading extends Localized<'subject' | 'detail'> {
   readonly rule: EngineRuleCode
   readonly value?: number
   /**
@@ -494,7 +495,7 @@ export const ALARM_CODES = {
 /** The metrics common to all engines. An omitted one is not reported. */
 export type MemberMetrics = { readonly [Name in MemberMetricName]?: Measured<number> }
 
-export interface NodeObservation {
+export interface NodeObservation extends Localized<'reason'> {
   readonly clusterId: string
   readonly nodeId: string
   /** The display name. */
@@ -641,14 +642,14 @@ export interface ClusterMoment {
 export function unreachableObservation(
   about: Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>,
   reachability: Exclude<Reachability, 'ok'>,
-  reason: string,
+  reason: Text,
 ): NodeObservation {
   const none = unknown(reachability === 'auth-failed' ? 'refused' : 'unreachable')
   return {
     ...about,
     rttMs: none,
     reachability,
-    reason,
+    ...localize({ reason }),
     groups: [],
     links: [],
     alarms: [],

@@ -2,6 +2,7 @@
  * The facts from which `core/progress/` judges whether work gets done, and its findings. A driver omits each fact that
  * its engine lacks, or that it could not read in this poll: an omitted fact is never good news.
  */
+import type { Localized } from '../base'
 
 /** Why, as far as the engine reveals it. A reason explains a finding, and never makes one. */
 export interface ProgressReason {
@@ -136,8 +137,10 @@ export const FINDING_CODES = {
 export type ProgressCode = (typeof FINDING_CODES)[keyof typeof FINDING_CODES]
 export type FindingKind = keyof typeof FINDING_CODES
 
-export interface Finding extends Omit<ProgressReason, 'afterMs'> {
+export interface Finding extends Pick<ProgressReason, 'rule' | 'isClusterWide'>, Localized<'subject' | 'detail'> {
   readonly kind: FindingKind
+  readonly subject?: string
+  readonly detail?: string
   /** Console clock. */
   readonly sinceMs: number
   /** Default: the reporter. */
@@ -151,7 +154,7 @@ export interface Finding extends Omit<ProgressReason, 'afterMs'> {
 }
 
 /** What the console has concluded from a member's facts so far. */
-export interface ProgressObservation {
+export interface ProgressObservation extends Localized<'rejectsClients'> {
   /** When it was last seen to commit, to the second; null if never. Omitted if commits cannot be seen. */
   readonly committedAtMs?: number | null
   /** Writes wait or fail, if only briefly so far. */

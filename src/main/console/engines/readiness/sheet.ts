@@ -1,6 +1,6 @@
 /** What was read from one member. Secrets are redacted as they are entered. */
 import { createHmac, randomBytes } from 'node:crypto'
-import { oneLine, redactMessage, redactSecrets, redactSetting, type Translations } from '#core/base'
+import { oneLine, redactMessage, redactSecrets, redactSetting, type Localized, type Translations } from '#core/base'
 
 export interface Setting {
   /** Empty if it is not set. */
@@ -15,7 +15,7 @@ export interface Setting {
 }
 
 /** Something that could not be read. */
-export interface Gap {
+export interface Gap extends Localized<'reason'> {
   readonly code: string
   readonly title: Translations
   readonly grant: string | null
