@@ -1,6 +1,6 @@
 /**
- * Writes X.509 certificates (RFC 5280) over the platform's signatures: what TLS needs to know of a member or a client,
- * and nothing else. Keys are of P-256, which every TLS library takes, Electron's included.
+ * A minimal X.509 (RFC 5280) encoder for the certificates of members and clients, signed with Node's crypto. Keys are
+ * P-256, which every TLS library accepts, including Electron's.
  */
 import { generateKeyPairSync, randomBytes, sign, type KeyObject } from 'node:crypto'
 
@@ -22,8 +22,8 @@ const TAG = {
   extensions: 0xa3,
 } as const
 /**
- * By default valid always: a clock that is wrong, or a year without use, locks nobody out. The end is RFC 5280's word
- * for "none".
+ * By default certificates are always valid, so that neither a wrong clock nor long disuse locks anyone out. The end
+ * date is RFC 5280's value for "no expiry".
  */
 const VALID_FROM = '700101000000Z'
 const VALID_TO = '99991231235959Z'
@@ -99,8 +99,8 @@ export function issueCertificate({
       ),
     ),
   )
-  const whole = der(TAG.sequence, body, ALGORITHM, bits(sign('sha256', body, issuerKey)))
-  return `-----BEGIN CERTIFICATE-----\n${whole.toString('base64').replaceAll(/.{64}/g, '$&\n').trimEnd()}\n-----END CERTIFICATE-----\n`
+  const certificate = der(TAG.sequence, body, ALGORITHM, bits(sign('sha256', body, issuerKey)))
+  return `-----BEGIN CERTIFICATE-----\n${certificate.toString('base64').replaceAll(/.{64}/g, '$&\n').trimEnd()}\n-----END CERTIFICATE-----\n`
 }
 
 export const newKeyPair = (): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } =>

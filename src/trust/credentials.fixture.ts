@@ -1,4 +1,4 @@
-/** Credentials of made-up clusters, for the tests of runtime. */
+/** Credentials of fictitious clusters, for tests. */
 import { present } from '#core/base'
 import { newAuthority, parseCredentials, readAuthority, type Authority, type Credentials } from './credentials'
 

@@ -1,10 +1,8 @@
 /**
- * Who a member or a client is, and how it proves it: a certificate of its cluster's own authority, and the private key
- * that belongs to it.
+ * The credentials of a member or client: a certificate from its cluster's own CA, and the matching private key.
  *
- * A TLS server shows its certificate to everyone who connects. So a certificate holds no name, only the hash of a name
- * under a random salt; the name and the salt are told inside the connection, to who has proved to belong to the
- * cluster, and have to give that hash.
+ * A TLS server shows its certificate to anyone who connects. So the subject is not a name, but a salted hash of it.
+ * Name and salt are sent only after authentication, and must match that hash.
  */
 import {
   createHash,
@@ -28,10 +26,10 @@ interface CredentialsFile {
   readonly version: 1
   readonly clusterId: string
   readonly kind: HolderKind
-  /** A member's id; what a client is called. */
+  /** A member's id, or a client's name. */
   readonly name: string
   readonly salt: string
-  /** Left out: it lies beside, in `KEY_FILE`, where its holder has made it. */
+  /** Absent if the holder generated its own key, which is then in `KEY_FILE` in the same directory. */
   readonly privateKey?: string
   readonly certificate: string
   /** The certificate of the cluster's authority. */
@@ -52,13 +50,13 @@ const FILE_BYTES_MAX = 16 * 1024
 const SALT_BYTES = 16
 const SUBJECT = /^CN=([0-9a-f]{64})$/
 
-/** What a certificate says of its holder. */
+/** The certificate subject of a holder. */
 const subjectFor = ({ kind, name, salt }: Pick<CredentialsFile, 'kind' | 'name' | 'salt'>): string =>
   createHash('sha256')
     .update(JSON.stringify([kind, name, salt]))
     .digest('hex')
 
-/** The certificate was made for this kind of holder under this name. */
+/** Whether the certificate was issued for this kind of holder and this name. */
 export const isHolder = (
   certificate: X509Certificate,
   holder: Pick<CredentialsFile, 'kind' | 'name' | 'salt'>,
@@ -68,38 +66,44 @@ export const isHolder = (
 export interface Authority {
   /** The content of a new credentials file, with a new key. */
   issue(holder: Holder): string
-  /** The same without a key: for who has made one itself, and shows its public half (SPKI, base64). */
+  /** The same without a private key, for a holder that generated its own. `publicKey` is SPKI in base64. */
   certify(holder: Holder, publicKey: string): string
-  /** The content is what `certify` gives for this holder and this key. */
+  /** Whether `content` is a result of `certify` for this holder and key. */
   hasCertified(content: string, holder: Holder, publicKey: string): boolean
   hasIssued(credentials: Credentials): boolean
 }
 
 type Holder = Pick<CredentialsFile, 'clusterId' | 'kind' | 'name'>
 
-/** Private key and certificate in PEM, one behind the other. */
+/** Creates a CA. Returns its private key and certificate as concatenated PEM. */
 export function newAuthority(): string {
   const { publicKey, privateKey } = newKeyPair()
   const name = randomBytes(SALT_BYTES).toString('hex')
   return `${pem(privateKey)}${issueCertificate({ subject: name, issuer: name, publicKey, issuerKey: privateKey, isAuthority: true })}`
 }
 
-/** Null where the content is none that `newAuthority` gave. */
+/** Parses the result of `newAuthority`; null if invalid. */
 export function readAuthority(content: string): Authority | null {
   try {
-    const own = new X509Certificate(content)
+    const caCertificate = new X509Certificate(content)
     const issuerKey = createPrivateKey(content)
-    if (!own.checkPrivateKey(issuerKey)) return null
+    if (!caCertificate.checkPrivateKey(issuerKey)) return null
     const file = (holder: Holder, publicKey: KeyObject, key: Pick<CredentialsFile, 'privateKey'>): string => {
       const salted = { ...holder, salt: randomBytes(SALT_BYTES).toString('hex') }
       const certificate = issueCertificate({
         subject: subjectFor(salted),
-        issuer: own.subject.replace('CN=', ''),
+        issuer: caCertificate.subject.replace('CN=', ''),
         publicKey,
         issuerKey,
         isAuthority: false,
       })
-      const content: CredentialsFile = { version: 1, ...salted, ...key, certificate, authority: own.toString() }
+      const content: CredentialsFile = {
+        version: 1,
+        ...salted,
+        ...key,
+        certificate,
+        authority: caCertificate.toString(),
+      }
       return `${JSON.stringify(content, null, 2)}\n`
     }
     return {
@@ -110,17 +114,17 @@ export function readAuthority(content: string): Authority | null {
       certify: (holder, publicKey) =>
         file(holder, createPublicKey({ key: Buffer.from(publicKey, 'base64'), type: 'spki', format: 'der' }), {}),
       hasCertified: (content, { clusterId, kind, name }, publicKey) => {
-        const found = certificateIn(content)
+        const found = parseFile(content)
         return (
           found !== null &&
           found.clusterId === clusterId &&
           found.kind === kind &&
           found.name === name &&
-          found.certificate.verify(own.publicKey) &&
+          found.certificate.verify(caCertificate.publicKey) &&
           found.certificate.publicKey.export({ type: 'spki', format: 'der' }).toString('base64') === publicKey
         )
       },
-      hasIssued: ({ certificate }) => certificate.verify(own.publicKey),
+      hasIssued: ({ certificate }) => certificate.verify(caCertificate.publicKey),
     }
   } catch {
     return null
@@ -129,7 +133,7 @@ export function readAuthority(content: string): Authority | null {
 
 const pem = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString()
 
-/** Why there is none never holds the error's own text, for that may hold a part of the key. */
+/** A failure never includes the underlying error's text, which may contain part of the key. */
 export function readCredentials(file: string): Result<Credentials, 'bad-key'> {
   try {
     if (fs.statSync(file).size > FILE_BYTES_MAX) return fail('bad-key', 'its credentials file is too large.')
@@ -146,14 +150,14 @@ export function readCredentials(file: string): Result<Credentials, 'bad-key'> {
   }
 }
 
-interface Certified extends Pick<CredentialsFile, 'clusterId' | 'kind' | 'name' | 'salt'> {
+interface ParsedFile extends Pick<CredentialsFile, 'clusterId' | 'kind' | 'name' | 'salt'> {
   readonly certificate: X509Certificate
   readonly authority: X509Certificate
   readonly privateKey: string | null
 }
 
-/** Null where the content is no credentials file, or the certificate is not for the holder that it names. */
-function certificateIn(content: string): Certified | null {
+/** Null if the content is not a credentials file, or the certificate does not match the named holder. */
+function parseFile(content: string): ParsedFile | null {
   try {
     const read = JSON.parse(content) as Partial<Record<keyof CredentialsFile, unknown>>
     const text = (name: keyof CredentialsFile): string => {
@@ -172,13 +176,13 @@ function certificateIn(content: string): Certified | null {
   }
 }
 
-/** @param besideIt reads the key that lies beside the file, if it holds none */
-export function parseCredentials(content: string, besideIt?: () => string): Result<Credentials, 'bad-key'> {
-  const found = certificateIn(content)
+/** @param readKeyFile reads the separate key file, if `content` has no private key */
+export function parseCredentials(content: string, readKeyFile?: () => string): Result<Credentials, 'bad-key'> {
+  const found = parseFile(content)
   if (found === null) return fail('bad-key', 'its credentials file does not hold what is expected.')
-  const { certificate, authority, privateKey: held, ...holder } = found
+  const { certificate, authority, privateKey: embeddedKey, ...holder } = found
   try {
-    const key = held ?? besideIt?.() ?? ''
+    const key = embeddedKey ?? readKeyFile?.() ?? ''
     const privateKey = createPrivateKey(key)
     if (!certificate.checkPrivateKey(privateKey)) return fail('bad-key', 'its key does not belong to its certificate.')
     const context = tls.createSecureContext({

@@ -55,7 +55,7 @@ export function keyExchangeOptions(): Pick<SecureContextOptions, 'ecdhCurve' | '
   return isPostQuantumRequired() ? { ecdhCurve: POST_QUANTUM_GROUP, minVersion: 'TLSv1.3' } : { ecdhCurve }
 }
 
-/** Returns what the dialling end of a connection has agreed. */
+/** Returns the negotiated key exchange, at the dialling end of a connection. */
 export function keyExchangeOf(socket: unknown): KeyExchange {
   if (!(socket instanceof TLSSocket)) return null
   const { name }: { readonly name?: string } = socket.getEphemeralKeyInfo() ?? {}

@@ -1,4 +1,4 @@
-/** What quorum and multi-primary do with the numbers in the position of a session. A client may have invented them. */
+/** How quorum and multi-primary handle a session's position, whose counters and timestamp a client may have forged. */
 import { describe, expect, test } from 'vitest'
 import { POSITION_STAMP } from '#managed/core/machine'
 import { IDS, StoreGroup } from '#managed/core/replication/keys/group.fixture'
@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000
 const LEVEL = 'read-your-writes'
 const stamped = (stamp: number) => new Map([[POSITION_STAMP, stamp]])
 
-/** The last write wins, and a member needs no other. */
+/** Both use last-write-wins, and a member serves requests without the others. */
 const KINDS = {
   quorum: () => new Group({ read: 1, write: 1 }),
   'multi-primary': () =>
@@ -24,7 +24,7 @@ describe.each(Object.entries(KINDS))('%s', (_, open) => {
     [POSITION_STAMP, 2 ** 53 - 1],
     ['n1', 2 ** 53 - 1],
     ['n2', 2 ** 53 - 1],
-  ])('a session that invents %s = %d leaves nothing behind', (name, number) => {
+  ])('a session that forges %s = %d does not change the state', (name, number) => {
     const group = open()
     const [position, before] = [new Map([[name, number]]), group.at('n1').snapshot()]
     expect(group.get('n1', 'k', LEVEL, position)).toBe(name === POSITION_STAMP ? 'not-found' : 'not-yet')

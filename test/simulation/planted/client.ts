@@ -7,7 +7,7 @@ export const PLANTED_CLIENT_BUGS = [
   {
     id: 'client/resend-under-new-number',
     protocol: 'raft',
-    what: 'A write that went unanswered is sent again with a new sequence number.',
+    what: 'A write without a reply is retried with a new sequence number.',
     violates: 'Exactly-Once: it is applied twice.',
     edits: [
       {
@@ -20,15 +20,15 @@ export const PLANTED_CLIENT_BUGS = [
   {
     id: 'client/earlier-requests-given-up',
     protocol: 'raft',
-    what: 'A request tells the group to forget the answers of all earlier ones, although some are still open.',
-    violates: 'Exactly-Once: a resend finds its answer gone.',
+    what: 'A request lets the group discard the cached replies of all earlier ones, although some are in flight.',
+    violates: 'Exactly-Once: a retry finds its cached reply gone.',
     edits: [{ file: `${CLIENT}/session.ts`, text: 'lowestOutstanding ?? sequence', instead: 'sequence' }],
   },
   {
     id: 'client/number-shared-by-open-requests',
     protocol: 'paxos',
-    what: 'A request takes the number of one that is still open.',
-    violates: 'Exactly-Once: it gets the answer of the other, and has no effect.',
+    what: 'A request reuses the sequence number of one in flight.',
+    violates: 'Exactly-Once: it gets the reply of the other, and has no effect.',
     edits: [
       {
         file: `${CLIENT}/session.ts`,
@@ -45,15 +45,15 @@ export const PLANTED_CLIENT_BUGS = [
     edits: [
       {
         file: `${CLIENT}/cluster-client.ts`,
-        text: "this.maybeAgain(waiting, 'The connection ended before the answer came.')",
-        run: "this.refuse(waiting, 'no-leader', 'The connection ended.')",
+        text: "this.retryIfSafe(pending, 'The connection ended before the answer came.')",
+        run: "this.refuse(pending, 'no-leader', 'The connection ended.')",
       },
     ],
   },
   {
     id: 'client/write-leaves-no-position',
     protocol: 'raft',
-    what: "The answer to a write does not move the session's position on.",
+    what: "The reply to a write does not advance the session's position.",
     violates: 'Read Your Writes: a follower that is behind misses the write.',
     edits: [{ file: `${CLIENT}/levels.ts`, text: 'positions.wrote(outcome.source.position)', instead: 'undefined' }],
   },
@@ -61,15 +61,15 @@ export const PLANTED_CLIENT_BUGS = [
     id: 'client/first-answer-believed',
     protocol: 'pbft',
     profile: 'byzantine',
-    what: 'The client of a group with liars takes the first answer.',
-    violates: 'Exactly-Once: it is told what never happened.',
-    edits: [{ file: `${CLIENT}/quorum-client.ts`, text: 'asking.replies.add(nodeId, word)', instead: 'word' }],
+    what: 'The PBFT client accepts the first reply.',
+    violates: 'Exactly-Once: it reports a forged result.',
+    edits: [{ file: `${CLIENT}/quorum-client.ts`, text: 'pending.replies.add(nodeId, result)', instead: 'result' }],
   },
   {
     id: 'client/position-lost-at-move',
     ...OF_MOVES,
     what: 'A session forgets that it wrote to a slot in another group.',
-    violates: 'Read Your Writes: a replica of the former owner has not heard of the move.',
+    violates: 'Read Your Writes: a replica of the former owner has not learned of the move.',
     edits: [{ file: `${ROUTER}/positions.ts`, text: 'Number(home) !== group', instead: 'false' }],
   },
   {

@@ -1,9 +1,9 @@
-/** Planted bugs of the driver, which carries out every protocol. They are run under Raft. */
+/** Planted bugs of the driver, which runs every protocol. They are tested under Raft. */
 export const PLANTED_DRIVER_BUGS = [
   {
     id: 'driver/sends-before-durable',
     protocol: 'raft',
-    what: 'Messages that speak of a write leave before it is durable.',
+    what: 'Messages that depend on a write are sent before it is durable.',
     violates:
       'Election safety and leader completeness: after a crash a vote is given twice and an acknowledged entry is lost.',
     edits: [
@@ -24,7 +24,7 @@ export const PLANTED_DRIVER_BUGS = [
   {
     id: 'driver/snapshot-before-durable',
     protocol: 'raft',
-    what: 'A snapshot counts as durable when its write begins, and the log before it is given back.',
+    what: 'A snapshot counts as durable when its write begins, and the log before it is released.',
     violates: 'Durability: after a crash neither the snapshot nor the log before it is there.',
     edits: [
       {
@@ -37,7 +37,7 @@ export const PLANTED_DRIVER_BUGS = [
   {
     id: 'driver/releases-what-is-needed',
     protocol: 'raft',
-    what: 'Everything before a snapshot is given back, with the entries that the protocol still reads.',
+    what: 'Everything before a snapshot is released, with the entries that the protocol still reads.',
     violates: 'An entry that left memory is in storage: the read of a released record stops the node.',
     edits: [
       {
@@ -54,7 +54,7 @@ export const PLANTED_DISK_BUGS = [
   {
     id: 'disk/last-flush-not-written-again',
     protocol: 'raft',
-    what: 'A node that starts believes a flush that had failed, because the page cache still has it.',
+    what: 'A restarting node trusts a flush that had failed, because the page cache still has it.',
     violates: 'Durability: after a power loss acknowledged entries are gone, or the log has a hole.',
     profile: 'disk',
     edits: [{ file: 'src/managed/runtime/wal/open.ts', text: 'file.write(lastFlush.data, lastFlush.from)', run: '' }],
@@ -62,7 +62,7 @@ export const PLANTED_DISK_BUGS = [
   {
     id: 'disk/mark-not-checked',
     protocol: 'raft',
-    what: 'A last flush that was durable and is damaged is taken for one that was torn.',
+    what: 'Corruption of the last durable batch is mistaken for a torn write.',
     violates: 'Durability: a member forgets what it had acknowledged, and votes.',
     profile: 'disk',
     edits: [

@@ -6,7 +6,7 @@ export const PLANTED_LEVEL_BUGS = [
   {
     id: 'level/token-not-awaited',
     ...UNDER,
-    what: 'A member answers before it has applied the position of the session.',
+    what: 'A member serves a read before it has applied the position of the session.',
     violates: 'Read Your Writes: a follower that is behind misses the write.',
     edits: [{ file: LEVELS, text: 'read.index <= this.#appliedIndex()', instead: 'true' }],
   },
@@ -36,9 +36,9 @@ export const PLANTED_LEVEL_BUGS = [
       },
       {
         file: 'src/managed/runtime/driver/driver.ts',
-        text: 'this.#levels.telling(demand.level, done)',
+        text: 'this.#levels.withPosition(demand.level, done)',
         instead: [
-          'this.#levels.telling(demand.level, (outcome) => {',
+          'this.#levels.withPosition(demand.level, (outcome) => {',
           'const last = this.machine.entries(this.#appliedIndex + 1, this.machine.status().lastIndex + 1)',
           '.map(({ command }) => command && codec.decodeCommand(command)?.operation).findLast((each) => each?.key === codec.decodeQuery(query).key);',
           "done(last && outcome.reply && demand.level !== 'strong' ? { ...outcome, reply: codec.encodeReply({ kind: 'value', value: last.value }) } : outcome) })",
@@ -49,7 +49,7 @@ export const PLANTED_LEVEL_BUGS = [
   {
     id: 'level/weaker-at-deadline',
     ...UNDER,
-    what: 'A member that has waited in vain answers from what it has.',
+    what: 'A member that times out waiting for the position serves its stale state.',
     violates: 'Read Your Writes: a member that is cut off misses the write.',
     edits: [
       {
@@ -69,7 +69,7 @@ export const PLANTED_LEVEL_BUGS = [
   {
     id: 'level/silence-is-age-zero',
     ...UNDER,
-    what: 'A member that has not heard from a leader says that its answer is fresh.',
+    what: 'A member without contact with a leader reports its reply as fresh.',
     violates: 'Honest Age: it lacks writes that were acknowledged long ago.',
     edits: [{ file: LEVELS, text: 'this.#freshness?.ageMs() ?? null', instead: 'this.#freshness?.ageMs() ?? 0' }],
   },

@@ -1,24 +1,30 @@
-/** Planted bugs of the rest, and of the hint that a member is gone. */
-const REST = 'src/managed/runtime/driver/rest.ts'
+/** Planted bugs of quiescence (`rest` in ids and profiles), and of the hint that a member has failed. */
+const QUIESCENCE = 'src/managed/runtime/driver/quiescence.ts'
 
 export const PLANTED_REST_BUGS = [
   {
     id: 'rest/silence-not-noticed',
     protocol: 'raft',
     profile: 'rests',
-    what: 'A member goes on resting when a peer falls silent.',
+    what: 'A member stays quiesced when a peer falls silent.',
     violates: 'Rest Together: a leader that hangs is replaced only after seconds.',
-    edits: [{ file: REST, text: 'nowMs - atMs <= REST_LIMITS.pulseMs + 2 * electionTicks * tickMs', instead: 'true' }],
+    edits: [
+      {
+        file: QUIESCENCE,
+        text: 'nowMs - atMs <= QUIESCENCE_LIMITS.slowTickMs + 2 * electionTicks * tickMs',
+        instead: 'true',
+      },
+    ],
   },
   {
     id: 'rest/alone',
     protocol: 'chain',
     profile: 'rests',
-    what: 'A peer that is busy or unheard counts as ready to rest.',
-    violates: 'Rest Together: the others miss the heartbeats of a member that rests alone.',
+    what: 'A peer that is busy or silent counts as ready to quiesce.',
+    violates: 'Rest Together: the others miss the heartbeats of a member that quiesces alone.',
     edits: [
       {
-        file: REST,
+        file: QUIESCENCE,
         text: 'this.#peers.get(id)?.stage ?? STAGE.busy',
         instead: 'this.#peers.get(id)?.stage ?? STAGE.ready',
       },
@@ -42,7 +48,7 @@ export const PLANTED_REST_BUGS = [
     id: 'raft/hint-skips-pre-vote',
     protocol: 'raft',
     profile: 'rests',
-    what: 'A member stands in a new term on a hint alone.',
+    what: 'A member campaigns in a new term on a hint alone.',
     violates: 'Pre-Vote Before Term: one false hint deposes a healthy leader.',
     edits: [
       {

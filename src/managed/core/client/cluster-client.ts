@@ -1,11 +1,10 @@
 /**
- * Sends operations to whoever leads. While nobody is known to, operations wait here and all members are asked; the
- * claim with the highest term wins. What happens to an operation on the way is decided by what the answer proves:
- * refused means no effect, so it is sent again; no answer means that it may have taken effect, so it is sent again only
- * if repeatable.
+ * The client of a crash-tolerant group. It sends operations to the leader. While no leader is known, it queues them and
+ * polls all members; the claim with the highest term wins. A rejected operation had no effect, and is retried. One
+ * without a reply may have taken effect, and is retried only if it is `repeatable`.
  *
- * Some operations need no leader: reads below `strong`, those for one named member, and all where no member leads. They
- * go to the members in turn, and on to the next if one cannot answer.
+ * "Direct" operations need no leader: reads below `strong`, operations for one named member, and everything in a
+ * leaderless group. They go to the members round-robin, and move on if one cannot serve them.
  */
 import { assert } from '#core/base'
 import type { ClientReply } from '../wire'
@@ -22,35 +21,35 @@ export interface ClusterClientOptions extends ClientOptions {
   readonly shard?: {
     readonly group: number
     readonly connections: Connections
-    /** The members that are taken to have no replica of the group; null if that is not known. */
-    readonly strangers: () => Set<string> | null
-    /** Asked again and again while operations find no member to take them. */
-    readonly hasEnded: () => boolean
+    /** The members that are believed to hold no replica of the group; null if unknown. */
+    readonly nonMembers: () => Set<string> | null
+    /** Whether the group was removed from the cluster. Polled while operations find no member to serve them. */
+    readonly isRemoved: () => boolean
   }
 }
 
-interface Waiting {
+interface PendingOperation {
   readonly operation: Operation
-  /** It was sent and not answered at least once. */
+  /** At least one attempt got no reply, so the operation may have taken effect. */
   maybeDone: boolean
   inFlight: boolean
-  /** Answers to anything but the latest attempt are ignored. */
+  /** The number of the latest attempt. Replies to earlier ones are ignored, except `ok-at`. */
   attempt: number
   finished: boolean
   /** It does not wait for a leader. */
   readonly isDirect: boolean
   /** The connection of the latest attempt. */
   connection: Connection | null
-  /** Members that could not answer it. The others are asked first. */
+  /** Members that could not serve it. The others are tried first. */
   avoided: Set<string> | null
-  /** Why the last of these members could not, for a person. */
-  obstacle: string | null
+  /** Why the last of them could not, for the error message. */
+  lastError: string | null
 }
 
 const EMPTY = new Uint8Array(0)
 const NONE: ReadonlyMap<string, number> = new Map()
 
-/** Replies that end an operation, with their code and sentence. */
+/** Reply codes that fail an operation, with their failure code and message. */
 const REFUSALS = {
   'too-large': ['too-large', 'The value is larger than the cluster takes.'],
   malformed: ['refused', 'The node did not understand the request.'],
@@ -59,7 +58,7 @@ const REFUSALS = {
   'level-refused': ['level-refused', 'This cluster cannot give that consistency level.'],
 } as const
 
-const mayHaveChanged = ({ operation, maybeDone, inFlight }: Waiting): boolean =>
+const mayHaveChanged = ({ operation, maybeDone, inFlight }: PendingOperation): boolean =>
   operation.kind === 'propose' && (maybeDone || inFlight)
 
 export class ClusterClient implements OperationClient {
@@ -68,13 +67,13 @@ export class ClusterClient implements OperationClient {
   private readonly ports: ClientPorts
   private readonly connections: Connections
   private readonly shard: ClusterClientOptions['shard']
-  private readonly all = new Set<Waiting>()
-  private held: Waiting[] = []
+  private readonly operations = new Set<PendingOperation>()
+  private awaitingLeader: PendingOperation[] = []
   /** Operations that are sent again after a short pause. */
-  private paused: Waiting[] = []
+  private paused: PendingOperation[] = []
   private leaderId: string | null = null
   private term = 0
-  private readonly asked = new Set<string>()
+  private readonly leaderQueries = new Set<string>()
   private stopSearch: (() => void) | null = null
   private readonly stopSweep: () => void
   private closed = false
@@ -101,17 +100,17 @@ export class ClusterClient implements OperationClient {
   }
 
   get isIdle(): boolean {
-    return this.all.size === 0
+    return this.operations.size === 0
   }
 
   disconnected(nodeId: string): void {
-    this.asked.delete(nodeId)
-    this.doubt(nodeId)
+    this.leaderQueries.delete(nodeId)
+    this.forgetLeader(nodeId)
   }
 
   /** `done` is called exactly once, never before `run` returns. */
   run(operation: Operation): void {
-    if (this.closed || this.all.size >= CLIENT_LIMITS.operationsMax) {
+    if (this.closed || this.operations.size >= CLIENT_LIMITS.operationsMax) {
       const code = this.closed ? 'closed' : 'busy'
       this.ports.soon(() => {
         operation.done({
@@ -128,8 +127,8 @@ export class ClusterClient implements OperationClient {
       member !== undefined ||
       (kind === 'read' && demand !== undefined && demand.level !== 'strong') ||
       (kind === 'look' && this.shard !== undefined)
-    const avoided = isDirect ? (this.shard?.strangers() ?? null) : null
-    const waiting: Waiting = {
+    const avoided = isDirect ? (this.shard?.nonMembers() ?? null) : null
+    const pending: PendingOperation = {
       operation,
       maybeDone: false,
       inFlight: false,
@@ -138,18 +137,18 @@ export class ClusterClient implements OperationClient {
       isDirect,
       connection: null,
       avoided,
-      obstacle: null,
+      lastError: null,
     }
-    this.all.add(waiting)
-    this.dispatch(waiting)
+    this.operations.add(pending)
+    this.dispatch(pending)
   }
 
-  /** The member taken for the leader now. */
+  /** The member that is currently believed to be the leader. */
   leader(): string | null {
     return this.leaderId
   }
 
-  /** A member that is not named any more is left once it says that it does not lead. */
+  /** A leader that is no longer listed stays in use until it replies `not-leader`. */
   setMembers(members: readonly Member[]): void {
     this.connections.members = members
   }
@@ -164,22 +163,22 @@ export class ClusterClient implements OperationClient {
     this.closed = true
     this.stopSweep()
     this.endSearch()
-    for (const waiting of [...this.all]) this.giveUp(waiting, 'The client was closed.', 'closed')
+    for (const pending of [...this.operations]) this.giveUp(pending, 'The client was closed.', 'closed')
     if (this.shard === undefined) this.connections.close()
   }
 
-  private dispatch(waiting: Waiting): void {
-    const connection = this.connectionFor(waiting)
-    if (connection !== null) this.send(waiting, connection)
-    else if (waiting.isDirect) this.pause(waiting)
+  private dispatch(pending: PendingOperation): void {
+    const connection = this.connectionFor(pending)
+    if (connection !== null) this.send(pending, connection)
+    else if (pending.isDirect) this.pause(pending)
     else {
-      this.held.push(waiting)
+      this.awaitingLeader.push(pending)
       this.search()
     }
   }
 
-  /** A direct operation waits for an open connection: so it certainly had no effect if its member is down. */
-  private connectionFor({ isDirect, operation, avoided }: Waiting): Connection | null {
+  /** A direct operation waits for an open connection, so that it definitely had no effect if its member is down. */
+  private connectionFor({ isDirect, operation, avoided }: PendingOperation): Connection | null {
     const { connections, leaderId } = this
     if (!isDirect) return leaderId === null ? null : connections.to(leaderId)
     if (operation.member === undefined) return connections.next(avoided, operation.lane) ?? connections.next(null)
@@ -187,8 +186,8 @@ export class ClusterClient implements OperationClient {
     return connection?.isOpen === true ? connection : null
   }
 
-  private pause(waiting: Waiting): void {
-    if (this.paused.push(waiting) > 1) return
+  private pause(pending: PendingOperation): void {
+    if (this.paused.push(pending) > 1) return
     this.ports.after(CLIENT_LIMITS.busyPauseMs, () => {
       const { paused } = this
       this.paused = []
@@ -196,49 +195,53 @@ export class ClusterClient implements OperationClient {
     })
   }
 
-  private send(waiting: Waiting, connection: Connection): void {
-    const attempt = ++waiting.attempt
-    const { kind, payload, demand } = waiting.operation
-    waiting.inFlight = true
-    waiting.connection = connection
+  private send(pending: PendingOperation, connection: Connection): void {
+    const attempt = ++pending.attempt
+    const { kind, payload, demand } = pending.operation
+    pending.inFlight = true
+    pending.connection = connection
     connection.request(
       kind,
       payload,
       (reply) => {
-        // A single member cannot tell what the group will decide.
-        if (waiting.finished || reply?.code === 'tentative') return
-        // A read that was passed on may still be answered by the member that was slow.
-        if (waiting.attempt !== attempt && reply?.code !== 'ok-at') return
-        waiting.inFlight = false
-        if (reply === null) this.lost(waiting, connection)
-        else this.answered(waiting, reply, connection.member.nodeId)
+        // One member's tentative reply does not show what the group will commit.
+        if (pending.finished || reply?.code === 'tentative') return
+        // A hedged read accepts the late reply of the slow member too.
+        if (pending.attempt !== attempt && reply?.code !== 'ok-at') return
+        pending.inFlight = false
+        if (reply === null) this.handleDisconnect(pending, connection)
+        else this.handleReply(pending, reply, connection.member.nodeId)
       },
       demand,
       this.shard?.group,
     )
   }
 
-  private answered(waiting: Waiting, reply: Exclude<ClientReply, { code: 'tentative' }>, nodeId: string): void {
-    const { kind, member } = waiting.operation
+  private handleReply(
+    pending: PendingOperation,
+    reply: Exclude<ClientReply, { code: 'tentative' }>,
+    nodeId: string,
+  ): void {
+    const { kind, member } = pending.operation
     switch (reply.code) {
       case 'ok':
-        return this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone })
+        return this.finish(pending, { kind: 'ok', reply: reply.payload, repeated: pending.maybeDone })
       case 'ok-at':
-        return this.finish(waiting, {
+        return this.finish(pending, {
           kind: 'ok',
           reply: reply.payload,
-          repeated: waiting.maybeDone,
+          repeated: pending.maybeDone,
           source: { by: [nodeId], ...reply.standing },
         })
       case 'busy':
-        return this.elsewhere(waiting, nodeId, `${nodeId} is busy.`)
+        return this.retryElsewhere(pending, nodeId, `${nodeId} is busy.`)
       case 'not-yet':
-        return this.elsewhere(waiting, nodeId, `${nodeId} is behind the session, or cut off from the others.`)
+        return this.retryElsewhere(pending, nodeId, `${nodeId} is behind the session, or cut off from the others.`)
       case 'no-data':
-        this.doubt(nodeId)
-        if (member === undefined) return this.elsewhere(waiting, nodeId, waiting.obstacle)
+        this.forgetLeader(nodeId)
+        if (member === undefined) return this.retryElsewhere(pending, nodeId, pending.lastError)
         return this.refuse(
-          waiting,
+          pending,
           'no-data',
           this.shard
             ? `${nodeId} is no member of group ${this.shard.group}.`
@@ -246,115 +249,115 @@ export class ClusterClient implements OperationClient {
         )
       case 'not-leader':
       case 'stopped':
-        this.doubt(nodeId)
-        if (!waiting.isDirect) return this.dispatch(waiting)
+        this.forgetLeader(nodeId)
+        if (!pending.isDirect) return this.dispatch(pending)
         if (kind === 'propose' && !this.isLeaderless)
-          return this.refuse(waiting, 'not-leader', `${nodeId} does not lead, so it takes no writes.`)
-        return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
+          return this.refuse(pending, 'not-leader', `${nodeId} does not lead, so it takes no writes.`)
+        return this.retryElsewhere(pending, nodeId, `${nodeId} is out of touch with the others.`)
       case 'unknown':
-        this.doubt(nodeId)
-        if (waiting.isDirect && kind !== 'propose')
-          return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
-        return this.maybeAgain(
-          waiting,
+        this.forgetLeader(nodeId)
+        if (pending.isDirect && kind !== 'propose')
+          return this.retryElsewhere(pending, nodeId, `${nodeId} is out of touch with the others.`)
+        return this.retryIfSafe(
+          pending,
           this.isLeaderless
             ? `Too few members confirmed the change to ${nodeId}.`
             : 'The leader lost its place before it could say what became of the operation.',
         )
       default: {
         const [code, message] = REFUSALS[reply.code]
-        this.refuse(waiting, code, message)
+        this.refuse(pending, code, message)
       }
     }
   }
 
-  /** The member did nothing: another one is asked, or the same again. */
-  private elsewhere(waiting: Waiting, nodeId: string, obstacle: string | null): void {
-    waiting.obstacle = obstacle
-    waiting.avoided ??= new Set()
-    waiting.avoided.add(nodeId)
-    this.pause(waiting)
+  /** The attempt had no effect. Retries after a pause, preferably at another member. */
+  private retryElsewhere(pending: PendingOperation, nodeId: string, lastError: string | null): void {
+    pending.lastError = lastError
+    pending.avoided ??= new Set()
+    pending.avoided.add(nodeId)
+    this.pause(pending)
   }
 
-  private lost(waiting: Waiting, connection: Connection): void {
-    this.doubt(connection.member.nodeId)
-    this.maybeAgain(waiting, 'The connection ended before the answer came.')
+  private handleDisconnect(pending: PendingOperation, connection: Connection): void {
+    this.forgetLeader(connection.member.nodeId)
+    this.retryIfSafe(pending, 'The connection ended before the answer came.')
   }
 
-  private maybeAgain(waiting: Waiting, why: string): void {
-    waiting.maybeDone = true
-    // Without one log, a second copy of a change would be a second change.
-    if (waiting.operation.repeatable && !(this.isLeaderless && waiting.operation.kind === 'propose'))
-      this.dispatch(waiting)
-    else this.finish(waiting, { kind: 'unknown', message: why })
+  private retryIfSafe(pending: PendingOperation, reason: string): void {
+    pending.maybeDone = true
+    // A leaderless group has no log to deduplicate by, so a resent write would apply twice.
+    if (pending.operation.repeatable && !(this.isLeaderless && pending.operation.kind === 'propose'))
+      this.dispatch(pending)
+    else this.finish(pending, { kind: 'unknown', message: reason })
   }
 
-  private finish(waiting: Waiting, outcome: Outcome): void {
-    if (waiting.finished) return
-    waiting.finished = true
-    this.all.delete(waiting)
-    waiting.operation.done(outcome)
+  private finish(pending: PendingOperation, outcome: Outcome): void {
+    if (pending.finished) return
+    pending.finished = true
+    this.operations.delete(pending)
+    pending.operation.done(outcome)
   }
 
-  /** A change that went unanswered before may have taken effect all the same. */
-  private refuse(waiting: Waiting, code: FailureCode, message: string): void {
-    this.finish(waiting, mayHaveChanged(waiting) ? { kind: 'unknown', message } : { kind: 'failed', code, message })
+  /** Fails the operation, or reports `unknown` if an earlier attempt of a write may have taken effect. */
+  private refuse(pending: PendingOperation, code: FailureCode, message: string): void {
+    this.finish(pending, mayHaveChanged(pending) ? { kind: 'unknown', message } : { kind: 'failed', code, message })
   }
 
-  private giveUp(waiting: Waiting, why: string, code: FailureCode): void {
-    this.refuse(waiting, code, mayHaveChanged(waiting) ? why : `${why} (${this.connections.lastReason})`)
+  private giveUp(pending: PendingOperation, reason: string, code: FailureCode): void {
+    this.refuse(pending, code, mayHaveChanged(pending) ? reason : `${reason} (${this.connections.lastReason})`)
   }
 
-  private expire(waiting: Waiting): void {
+  private expire(pending: PendingOperation): void {
     const {
       isDirect,
-      obstacle,
+      lastError,
       connection,
       operation: { member },
-    } = waiting
-    if (!isDirect || mayHaveChanged(waiting)) this.giveUp(waiting, 'No answer came in time.', 'no-leader')
+    } = pending
+    if (!isDirect || mayHaveChanged(pending)) this.giveUp(pending, 'No answer came in time.', 'no-leader')
     else if (connection?.isOpen === true)
       this.refuse(
-        waiting,
+        pending,
         'not-yet',
-        obstacle ??
+        lastError ??
           `${connection.member.nodeId} has not answered: it may be waiting for the session's writes, or for other members.`,
       )
-    else if (member === undefined) this.giveUp(waiting, 'No member answered in time.', 'not-yet')
-    else this.giveUp(waiting, `${member} cannot be reached.`, 'member-down')
+    else if (member === undefined) this.giveUp(pending, 'No member answered in time.', 'not-yet')
+    else this.giveUp(pending, `${member} cannot be reached.`, 'member-down')
   }
 
-  /** Deadlines; and a member that owes answers and is silent is doubted without a word from it. */
+  /** Expires operations at their deadline, and routes around members that have stopped responding. */
   private sweep(): void {
     const now = this.nowMs()
-    const hasEnded = this.held.length + this.paused.length > 0 && this.shard?.hasEnded() === true
-    for (const waiting of this.all) {
-      if (waiting.operation.deadlineMs <= now || (hasEnded && !waiting.inFlight)) this.expire(waiting)
-      else if (waiting.isDirect && waiting.inFlight && waiting.connection?.isSilent === true) this.passOn(waiting)
+    const isRemoved = this.awaitingLeader.length + this.paused.length > 0 && this.shard?.isRemoved() === true
+    for (const pending of this.operations) {
+      if (pending.operation.deadlineMs <= now || (isRemoved && !pending.inFlight)) this.expire(pending)
+      else if (pending.isDirect && pending.inFlight && pending.connection?.isSilent === true) this.hedgeRead(pending)
     }
-    this.held = this.held.filter((waiting) => !waiting.finished)
-    // A group that nobody asks for may have ended.
+    this.awaitingLeader = this.awaitingLeader.filter((pending) => !pending.finished)
+    // The group of an idle client may have been removed, so stop searching for its leader.
     if (this.shard !== undefined && this.isIdle) this.endSearch()
     else if (this.leaderId !== null && this.connections.get(this.leaderId)?.isSilent === true) this.search()
   }
 
-  private passOn(waiting: Waiting): void {
-    const { kind, member } = waiting.operation
-    const other = kind === 'propose' || member !== undefined ? null : this.connections.next(waiting.avoided)
-    if (other !== null) this.send(waiting, other)
+  private hedgeRead(pending: PendingOperation): void {
+    const { kind, member } = pending.operation
+    const other = kind === 'propose' || member !== undefined ? null : this.connections.next(pending.avoided)
+    if (other !== null) this.send(pending, other)
   }
 
-  private doubt(nodeId: string): void {
+  private forgetLeader(nodeId: string): void {
     if (this.leaderId === nodeId) this.leaderId = null
   }
 
-  /** Asks everyone who leads, again and again, until somebody says that it does. */
+  /** Polls all members until one claims to be the leader. */
   private search(): void {
     if (this.stopSearch !== null || this.closed) return
     this.stopSearch = this.ports.every(CLIENT_LIMITS.searchIntervalMs, () => {
-      this.askAll()
+      this.queryLeader()
     })
-    this.askAll()
+    this.queryLeader()
   }
 
   private endSearch(): void {
@@ -362,18 +365,18 @@ export class ClusterClient implements OperationClient {
     this.stopSearch = null
   }
 
-  private askAll(): void {
+  private queryLeader(): void {
     for (const { nodeId } of this.connections.members) {
-      if (this.asked.has(nodeId)) continue
+      if (this.leaderQueries.has(nodeId)) continue
       const connection = this.connections.to(nodeId)
       if (connection === null) continue
-      this.asked.add(nodeId)
+      this.leaderQueries.add(nodeId)
       connection.request(
         'who-leads',
         EMPTY,
         (reply) => {
-          this.asked.delete(nodeId)
-          if (reply?.code === 'leading') this.claimed(nodeId, reply.term)
+          this.leaderQueries.delete(nodeId)
+          if (reply?.code === 'leading') this.handleLeaderClaim(nodeId, reply.term)
           else if (reply?.code === 'not-leader') this.connections.lastReason = 'no member leads'
         },
         undefined,
@@ -382,17 +385,17 @@ export class ClusterClient implements OperationClient {
     }
   }
 
-  private claimed(nodeId: string, term: number): void {
+  private handleLeaderClaim(nodeId: string, term: number): void {
     if (this.closed || term < this.term) return
-    const before = this.leaderId
-    if (before !== null && before !== nodeId && term === this.term) return
+    const previous = this.leaderId
+    if (previous !== null && previous !== nodeId && term === this.term) return
     this.term = term
     this.leaderId = nodeId
     this.endSearch()
-    // Whoever led before owes answers that are not worth waiting for any more.
-    if (before !== null && before !== nodeId) this.connections.get(before)?.end('another member leads now')
-    const { held } = this
-    this.held = []
-    for (const waiting of held) if (!waiting.finished) this.dispatch(waiting)
+    // Do not wait for the old leader's outstanding replies.
+    if (previous !== null && previous !== nodeId) this.connections.get(previous)?.end('another member leads now')
+    const { awaitingLeader } = this
+    this.awaitingLeader = []
+    for (const pending of awaitingLeader) if (!pending.finished) this.dispatch(pending)
   }
 }

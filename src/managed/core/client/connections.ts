@@ -1,25 +1,22 @@
-/**
- * The connections of a client, one to a member at most, dialled when they are wanted and not again at once after they
- * ended.
- */
+/** A client's connection pool: at most one connection per member, dialled on demand, with a delay before redialling. */
 import { CLIENT_LIMITS } from './limits'
 import type { ClientOptions, Connection } from './ports'
 import type { Member } from './types'
 
 export interface ConnectionsOptions extends ClientOptions {
-  /** What the client says that it speaks; empty: whatever the member speaks. */
+  /** The protocol that the client declares; empty accepts any crash-tolerant one. */
   readonly protocol: string
   readonly onEnd?: (nodeId: string) => void
 }
 
 export class Connections {
   members: readonly Member[]
-  /** Why there is no answer, for a person. */
+  /** The latest connection error, for the message of a failed operation. */
   lastReason = 'no member has answered yet'
   private readonly options: ConnectionsOptions
   private readonly open = new Map<string, Connection>()
   private readonly redialAtMs = new Map<string, number>()
-  private turn = 0
+  private nextLane = 0
   private closed = false
 
   constructor(options: ConnectionsOptions) {
@@ -27,12 +24,12 @@ export class Connections {
     this.members = options.members
   }
 
-  /** The connection that is open; none is dialled. */
+  /** Returns the existing connection, without dialling. */
   get(nodeId: string): Connection | undefined {
     return this.open.get(nodeId)
   }
 
-  /** Dials where none is open. Null where the member is not known, was left a moment ago, or the client is closed. */
+  /** Dials if necessary. Null if the member is unknown, the redial delay has not passed, or the client is closed. */
   to(nodeId: string): Connection | null {
     const open = this.open.get(nodeId)
     if (open) return open
@@ -50,10 +47,10 @@ export class Connections {
   }
 
   /**
-   * Returns the first open connection from the place of `lane` on. Skips silent members and those in `avoided`, and
-   * dials on its way. Null if none is left.
+   * Returns the first open connection, starting at member index `lane` and dialling along the way. Skips silent members
+   * and those in `avoided`. Null if none is left.
    */
-  next(avoided: ReadonlySet<string> | null, lane = this.turn++): Connection | null {
+  next(avoided: ReadonlySet<string> | null, lane = this.nextLane++): Connection | null {
     const { members } = this
     for (let i = 0; i < members.length; i++) {
       const { nodeId } = members[(lane + i) % members.length] as Member
@@ -63,8 +60,8 @@ export class Connections {
     return null
   }
 
-  /** Ends those to members that are not named any more. */
-  endStrangers(): void {
+  /** Closes the connections to members that are no longer listed. */
+  closeRemoved(): void {
     for (const [nodeId, connection] of [...this.open]) {
       if (!this.members.some((member) => member.nodeId === nodeId)) connection.end('it is no member any more')
     }

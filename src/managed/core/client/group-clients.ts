@@ -1,5 +1,6 @@
 /**
- * The way of a client to the groups of a sharded cluster: one connection to each process, and a leader for each group.
+ * The transport of a sharded client's router: one `ClusterClient` per group, which tracks that group's leader. All
+ * share one connection per process.
  */
 import {
   CONFIGURATION_GROUP,
@@ -17,7 +18,7 @@ import { Connections } from './connections'
 import type { ClientOptions } from './ports'
 import type { Outcome } from './types'
 
-function answerOf(outcome: Outcome, leader: string | null): Answer {
+function responseOf(outcome: Outcome, leader: string | null): Answer {
   if (outcome.kind !== 'ok') return outcome
   const { reply, repeated, source } = outcome
   const by = source?.by[0] ?? leader ?? ''
@@ -34,11 +35,11 @@ export class GroupClients implements Reach {
   private readonly router: () => Router
   private refreshedMs = -Infinity
   private readonly clients = new Map<number, ClusterClient>()
-  /** Each cancels a timer. */
+  /** The cancel functions of the pending timers. */
   private readonly timers = new Set<() => void>()
   private closed = false
 
-  /** The router's table only tells which members to ask first, and which groups have ended. */
+  /** The router's shard table is used only to choose which members to try first, and to detect removed groups. */
   constructor(options: ClientOptions, router: () => Router) {
     this.random = options.ports.random
     this.nowMs = options.ports.nowMs
@@ -53,7 +54,7 @@ export class GroupClients implements Reach {
     })
   }
 
-  /** No request is under way. */
+  /** No request is in flight. */
   get isIdle(): boolean {
     return [...this.clients.values()].every((client) => client.isIdle)
   }
@@ -61,14 +62,14 @@ export class GroupClients implements Reach {
   of(group: number): ClusterClient {
     const known = this.clients.get(group)
     if (known !== undefined) return known
-    this.dropEnded()
+    this.dropRemoved()
     const client = new ClusterClient({
       ...this.options,
       shard: {
         group,
         connections: this.connections,
-        strangers: () => this.strangersTo(group),
-        hasEnded: () => this.findsEnded(group),
+        nonMembers: () => this.nonMembersOf(group),
+        isRemoved: () => this.checkRemoved(group),
       },
     })
     this.clients.set(group, client)
@@ -76,7 +77,7 @@ export class GroupClients implements Reach {
     return client
   }
 
-  ask({ group, kind, payload, demand, member }: Ask, withinMs: number, done: (answer: Answer) => void): void {
+  ask({ group, kind, payload, demand, member }: Ask, withinMs: number, done: (response: Answer) => void): void {
     const client = this.of(group)
     client.run({
       kind,
@@ -86,7 +87,7 @@ export class GroupClients implements Reach {
       repeatable: true,
       deadlineMs: this.nowMs() + withinMs,
       done: (outcome) => {
-        if (!this.closed) done(answerOf(outcome, client.leader()))
+        if (!this.closed) done(responseOf(outcome, client.leader()))
       },
     })
   }
@@ -100,7 +101,7 @@ export class GroupClients implements Reach {
     this.timers.add(cancel)
   }
 
-  /** Its procedures end without a word. */
+  /** Running procedures are abandoned: their callbacks are never called. */
   close(): void {
     this.closed = true
     for (const cancel of this.timers) cancel()
@@ -108,7 +109,7 @@ export class GroupClients implements Reach {
     this.connections.close()
   }
 
-  private strangersTo(group: number): Set<string> | null {
+  private nonMembersOf(group: number): Set<string> | null {
     const table = this.router().knownTable
     const members = table && groupOf(table, group)?.members
     return members
@@ -116,7 +117,7 @@ export class GroupClients implements Reach {
       : null
   }
 
-  private hasEnded(group: number): boolean {
+  private isRemoved(group: number): boolean {
     const table = this.router().knownTable
     return (
       table !== null &&
@@ -126,18 +127,18 @@ export class GroupClients implements Reach {
     )
   }
 
-  /** A group that was removed is as silent as one that elects. Only the table can tell them apart. */
-  private findsEnded(group: number): boolean {
+  /** A removed group looks like one that is electing a leader. Only a fresh shard table distinguishes them. */
+  private checkRemoved(group: number): boolean {
     if (group !== CONFIGURATION_GROUP && this.nowMs() - this.refreshedMs > ROUTER_LIMITS.refreshMs) {
       this.refreshedMs = this.nowMs()
       run(this.router().refresh(), this, () => undefined)
     }
-    return this.hasEnded(group)
+    return this.isRemoved(group)
   }
 
-  private dropEnded(): void {
+  private dropRemoved(): void {
     for (const [group, client] of this.clients) {
-      if (!client.isIdle || !this.hasEnded(group)) continue
+      if (!client.isIdle || !this.isRemoved(group)) continue
       client.close()
       this.clients.delete(group)
     }

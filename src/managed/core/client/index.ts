@@ -1,6 +1,6 @@
 /**
- * The client of a Quorate cluster: how it numbers requests, finds the leader, resends, and keeps a session's position.
- * It has no socket and no clock of its own, so the runtime and the simulator run the same code.
+ * The client of a managed cluster: sequence numbers, leader discovery, retries and session guarantees. It has no socket
+ * or clock of its own, so the runtime and the simulator run the same code.
  */
 export { ClusterClient } from './cluster-client'
 export { withLevel, type LevelOptions } from './levels'

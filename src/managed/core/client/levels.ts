@@ -1,20 +1,20 @@
-/** Requests at a consistency level, in a session, at a chosen member. */
+/** The client's side of session guarantees: a request carries the session's position, and its reply advances it. */
 import type { Level, SessionPositions } from '../machine'
 import type { Operation, Source } from './types'
 
 export interface LevelOptions {
   readonly level: Level
-  /** Every answer moves them on. */
+  /** How far the session has written and read. Every reply advances them. */
   readonly positions: SessionPositions
-  /** The only member to ask. Left out: whoever can answer. */
+  /** Pins requests to this member. Default: any member that can serve them. */
   readonly member?: string | undefined
   /** See `Operation`. */
   readonly lane?: number
-  /** Told where each answer came from, before its operation ends. */
+  /** Called with the source of each reply, before its operation completes. */
   readonly onSource?: (source: Source) => void
 }
 
-/** Returns the operation with the demand of the session's position. Its answer moves that position on. */
+/** Attaches the level and the session's position to the operation, and advances the position on success. */
 export function withLevel(operation: Operation, { level, positions, member, lane, onSource }: LevelOptions): Operation {
   if (operation.kind === 'look') return { ...operation, member }
   return {

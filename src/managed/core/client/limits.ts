@@ -1,30 +1,26 @@
+/** Timeouts, retry intervals and size limits of the client. */
+
 export const CLIENT_LIMITS = {
   frameBytesMax: 1024 * 1024,
   dialTimeoutMs: 1_000,
   redialMs: 25,
-  /** How often waiting operations are looked through for their deadline. */
+  /** How often the deadlines of pending operations are checked. */
   sweepIntervalMs: 25,
-  /** How often all members are asked who leads while nobody is known to. */
+  /** How often all members are polled while no leader is known. */
   searchIntervalMs: 15,
-  /** A leader that owes answers and says nothing for this long is doubted: the others are asked. */
+  /** A member with outstanding requests is suspected after this much silence, and the others are tried. */
   silenceMs: 300,
   /** After `busy` an operation waits this long. */
   busyPauseMs: 5,
-  /**
-   * Where every member answers for itself: those that owe an answer are asked again after this long, doubling up to the
-   * second.
-   */
-  repeatMsMin: 250,
-  repeatMsMax: 2_000,
-  /**
-   * How long a client that ends waits for the keys of its transaction to be unlocked. After that the groups do it by
-   * themselves.
-   */
+  /** PBFT: the retransmission timeout for members that have not replied. It doubles up to the maximum. */
+  retryMsMin: 250,
+  retryMsMax: 2_000,
+  /** How long a closing client waits for its transaction's keys to be unlocked. After that, the groups unlock them. */
   settleMsMax: 2_000,
-  /** Operations that wait in one client; more are refused as busy. */
+  /** Pending operations per client; more are rejected as `busy`. */
   operationsMax: 65_536,
-  /** A session that is not used for so long is ended by whoever leads. */
+  /** The leader expires a session that has been unused for this long. */
   sessionTimeToLiveMs: 30_000,
-  /** An idle one is used so often in that time: two uses may be lost before it is. */
-  sessionRenewalsPerLife: 3,
+  /** Renewals of an idle session per time to live, so that it survives a lost one. */
+  sessionRenewalsPerTtl: 3,
 } as const

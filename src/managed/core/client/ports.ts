@@ -1,27 +1,29 @@
-/** What a client needs of the world. The runtime gives it sockets and timers, and the simulator its own. */
+/**
+ * The client's I/O interfaces. The runtime implements them with sockets and timers, the simulator with virtual ones.
+ */
 import type { Random } from '#core/base'
 import type { Demand } from '../machine'
 import type { ClientReply } from '../wire'
 import type { Member, Operation } from './types'
 
-/** Starts a timer, and returns what cancels it. */
+/** Starts a timer, and returns its cancel function. */
 export type StartTimer = (ms: number, run: () => void) => () => void
 
 /**
- * The reply, or null: the connection ended first, and what became of the request is not known. Tentative replies may
- * come before.
+ * Receives the reply, or null if the connection closed first and the outcome is unknown. Tentative replies may precede
+ * it.
  */
 export type OnReply = (reply: ClientReply | null) => void
 
 /** An ordered connection to one member. It loses nothing unless it ends. */
 export interface Connection {
   readonly member: Member
-  /** The member has welcomed the client, and the connection has not ended. */
+  /** The handshake is complete, and the connection has not closed. */
   readonly isOpen: boolean
-  /** The member owes answers and has said nothing for `silenceMs`. */
+  /** Requests are outstanding, and nothing has been received for `silenceMs`. */
   readonly isSilent: boolean
   silentForMs(): number
-  /** `onReply` is called exactly once but for tentative replies, never before `request` returns. */
+  /** Apart from tentative replies, `onReply` is called exactly once, and never before `request` returns. */
   request(
     kind: Operation['kind'] | 'who-leads',
     payload: Uint8Array,
@@ -29,7 +31,7 @@ export interface Connection {
     demand?: Demand,
     group?: number,
   ): void
-  /** Ends it; everything pending is answered with null. */
+  /** Closes the connection. Every pending request completes with null. */
   end(reason: string): void
 }
 
@@ -38,9 +40,9 @@ export interface ClientPorts {
   readonly random: Random
   readonly after: StartTimer
   readonly every: StartTimer
-  /** Runs it in the next turn. */
+  /** Calls `run` in the next turn of the event loop. */
   readonly soon: (run: () => void) => void
-  /** `protocol`: what the client says that it speaks; empty for any whose leader answers for all. */
+  /** `protocol`: the protocol that the client declares; empty accepts any crash-tolerant one. */
   dial(member: Member, protocol: string, onEnd: (reason: string) => void): Connection
 }
 

@@ -1,8 +1,8 @@
 /**
- * For a group in which members may lie (Castro and Liskov, section 4.1): every operation goes to all members, and
- * counts as answered once f + 1 of them say the same (`ReplyQuorum`), since one of those is honest, or once a quorum
- * does of what it executed tentatively in one view (section 5.1.2). What is not answered is sent again, which a session
- * makes safe. No single member is believed in anything: not in an answer, not in a refusal.
+ * The PBFT client (Castro and Liskov, section 4.1). It sends every operation to all members. It accepts a result once f
+ * + 1 replies match (`ReplyQuorum`), since one of them is from a correct member, or once a quorum of tentative replies
+ * from one view match (section 5.1.2). Until then it retransmits, which sessions make safe. It trusts no single member,
+ * not even with a rejection.
  */
 import { backoff, assert } from '#core/base'
 import { ReplyQuorum, retransmitFactor } from '../pbft'
@@ -12,52 +12,52 @@ import { CLIENT_LIMITS } from './limits'
 import type { ClientOptions, ClientPorts } from './ports'
 import type { Member, Operation, OperationClient, Outcome, Source } from './types'
 
-interface Asking {
+interface PendingOperation {
   readonly operation: Operation
-  /** As it is sent, the same each time. */
+  /** The bytes that are sent, identical in every retransmission. */
   readonly payload: Uint8Array
   replies: ReplyQuorum
-  /** Who has answered this time, and who was found to contradict. */
-  readonly answered: Set<string>
+  /** The members that have replied in this round, and those whose reply contradicted the accepted result. */
+  readonly replied: Set<string>
   readonly contradicting: Set<string>
-  /** Who was asked and has not said anything. */
-  readonly owing: Set<string>
-  /** It left for at least one member. */
+  /** The members that were sent the request and have not replied. */
+  readonly outstanding: Set<string>
+  /** It was sent to at least one member. */
   sent: boolean
-  /** Times it was sent again. */
-  repeats: number
-  repeatAtMs: number
+  /** How often it was retransmitted. */
+  retransmits: number
+  retransmitAtMs: number
   finished: boolean
 }
 
-/** The first byte of an answer as it is compared. */
-const WORDS = { ok: 0, 'too-large': 1, malformed: 2 } as const
+/** The first byte of an encoded result. */
+const RESULT_TAGS = { ok: 0, 'too-large': 1, malformed: 2 } as const
 
-/** An answer as bytes that are equal where answers are; null where it is none. */
-function wordOf(reply: ClientReply): Uint8Array | null {
+/** Encodes a reply so that equal results have equal bytes. Null if the reply holds no result, such as `busy`. */
+function resultOf(reply: ClientReply): Uint8Array | null {
   switch (reply.code) {
     case 'ok':
     case 'tentative': {
-      const word = new Uint8Array(1 + reply.payload.length)
-      word[0] = WORDS.ok
-      word.set(reply.payload, 1)
-      return word
+      const result = new Uint8Array(1 + reply.payload.length)
+      result[0] = RESULT_TAGS.ok
+      result.set(reply.payload, 1)
+      return result
     }
     case 'too-large':
     case 'malformed':
-      return Uint8Array.of(WORDS[reply.code])
+      return Uint8Array.of(RESULT_TAGS[reply.code])
     default:
       return null
   }
 }
 
-/** Every level is answered as strong. */
-function sourceOf({ replies }: Asking): Source {
+/** PBFT serves every consistency level as `strong`. */
+function sourceOf({ replies }: PendingOperation): Source {
   return { by: replies.agreeing(), position: null, ageMs: 0 }
 }
 
-const repeatDelayMs = (payload: Uint8Array, repeats: number): number =>
-  backoff(CLIENT_LIMITS.repeatMsMin * retransmitFactor(payload.length), repeats, CLIENT_LIMITS.repeatMsMax)
+const retransmitDelayMs = (payload: Uint8Array, retransmits: number): number =>
+  backoff(CLIENT_LIMITS.retryMsMin * retransmitFactor(payload.length), retransmits, CLIENT_LIMITS.retryMsMax)
 
 export interface QuorumClientOptions extends ClientOptions {
   readonly signCommand?: ((command: Uint8Array) => Uint8Array) | undefined
@@ -68,7 +68,7 @@ export class QuorumClient implements OperationClient {
   private readonly ports: ClientPorts
   private readonly connections: Connections
   private readonly signCommand: (command: Uint8Array) => Uint8Array
-  private readonly all = new Set<Asking>()
+  private readonly operations = new Set<PendingOperation>()
   private readonly contradictions = new Map<string, number>()
   private readonly stopSweep: () => void
   private closed = false
@@ -86,7 +86,7 @@ export class QuorumClient implements OperationClient {
   }
 
   run(operation: Operation): void {
-    if (this.closed || this.all.size >= CLIENT_LIMITS.operationsMax) {
+    if (this.closed || this.operations.size >= CLIENT_LIMITS.operationsMax) {
       const code = this.closed ? 'closed' : 'busy'
       this.ports.soon(() => {
         operation.done({
@@ -98,20 +98,20 @@ export class QuorumClient implements OperationClient {
       return
     }
     const payload = operation.kind === 'propose' ? this.signCommand(operation.payload) : operation.payload
-    const asking: Asking = {
+    const pending: PendingOperation = {
       operation,
       payload,
       replies: this.newQuorum(),
-      answered: new Set(),
+      replied: new Set(),
       contradicting: new Set(),
-      owing: new Set(),
+      outstanding: new Set(),
       sent: false,
-      repeats: 0,
-      repeatAtMs: this.nowMs() + repeatDelayMs(payload, 0),
+      retransmits: 0,
+      retransmitAtMs: this.nowMs() + retransmitDelayMs(payload, 0),
       finished: false,
     }
-    this.all.add(asking)
-    for (const { nodeId } of this.connections.members) this.ask(asking, nodeId)
+    this.operations.add(pending)
+    for (const { nodeId } of this.connections.members) this.send(pending, nodeId)
   }
 
   leader(): string | null {
@@ -120,7 +120,7 @@ export class QuorumClient implements OperationClient {
 
   setMembers(members: readonly Member[]): void {
     this.connections.members = members
-    this.connections.endStrangers()
+    this.connections.closeRemoved()
   }
 
   outvoted(): ReadonlyMap<string, number> {
@@ -131,96 +131,100 @@ export class QuorumClient implements OperationClient {
     if (this.closed) return
     this.closed = true
     this.stopSweep()
-    for (const asking of [...this.all]) this.giveUp(asking, 'The client was closed.', 'closed')
+    for (const pending of [...this.operations]) this.giveUp(pending, 'The client was closed.', 'closed')
     this.connections.close()
   }
 
-  private ask(asking: Asking, nodeId: string): void {
+  private send(pending: PendingOperation, nodeId: string): void {
     const connection = this.connections.to(nodeId)
     if (connection === null) return
-    asking.sent = true
-    asking.owing.add(nodeId)
-    connection.request(asking.operation.kind, asking.payload, (reply) => {
-      if (reply?.code !== 'tentative') asking.owing.delete(nodeId)
-      if (reply !== null) this.answered(asking, nodeId, reply)
+    pending.sent = true
+    pending.outstanding.add(nodeId)
+    connection.request(pending.operation.kind, pending.payload, (reply) => {
+      if (reply?.code !== 'tentative') pending.outstanding.delete(nodeId)
+      if (reply !== null) this.handleReply(pending, nodeId, reply)
     })
   }
 
-  private answered(asking: Asking, nodeId: string, reply: ClientReply): void {
+  private handleReply(pending: PendingOperation, nodeId: string, reply: ClientReply): void {
     if (reply.code === 'tentative') {
-      this.answeredTentatively(asking, nodeId, reply)
+      this.handleTentativeReply(pending, nodeId, reply)
       return
     }
-    const word = wordOf(reply)
-    // What is no answer is owed still: it is asked for again with the others.
-    if (word !== null) {
-      asking.answered.add(nodeId)
-      const decided = asking.replies.add(nodeId, word)
-      // Of a write that was sent once there is one answer, whenever it is given; what is read may honestly be older or
+    const result = resultOf(reply)
+    // A member whose reply holds no result is included in the next retransmission.
+    if (result !== null) {
+      pending.replied.add(nodeId)
+      const decided = pending.replies.add(nodeId, result)
+      // Correct members agree on the result of a write that was sent once. Their reads may differ, being older or
       // newer.
-      if (asking.operation.kind === 'propose' && asking.repeats === 0) this.countContradictions(asking)
-      if (decided !== null && !asking.finished) this.decided(asking, decided)
+      if (pending.operation.kind === 'propose' && pending.retransmits === 0) this.countContradictions(pending)
+      if (decided !== null && !pending.finished) this.accept(pending, decided)
     }
-    if (!asking.finished && asking.replies.isSplit) this.repeat(asking)
+    if (!pending.finished && pending.replies.isSplit) this.retransmit(pending)
   }
 
-  /** Its last word is owed still; that it may be another one is no contradiction. */
-  private answeredTentatively(
-    asking: Asking,
+  /** The member's final reply is still outstanding, and may differ without being a contradiction. */
+  private handleTentativeReply(
+    pending: PendingOperation,
     nodeId: string,
     reply: Extract<ClientReply, { code: 'tentative' }>,
   ): void {
-    const word = wordOf(reply)
-    const decided = word === null ? null : asking.replies.addTentative(nodeId, word, reply.view)
-    if (decided !== null && !asking.finished) this.decided(asking, decided)
+    const result = resultOf(reply)
+    const decided = result === null ? null : pending.replies.addTentative(nodeId, result, reply.view)
+    if (decided !== null && !pending.finished) this.accept(pending, decided)
   }
 
-  private countContradictions(asking: Asking): void {
-    for (const nodeId of asking.replies.conflicting()) {
-      if (asking.contradicting.has(nodeId)) continue
-      asking.contradicting.add(nodeId)
+  private countContradictions(pending: PendingOperation): void {
+    for (const nodeId of pending.replies.conflicting()) {
+      if (pending.contradicting.has(nodeId)) continue
+      pending.contradicting.add(nodeId)
       this.contradictions.set(nodeId, (this.contradictions.get(nodeId) ?? 0) + 1)
     }
   }
 
-  private decided(asking: Asking, word: Uint8Array): void {
-    const [code] = word
-    if (code === WORDS.ok)
-      this.finish(asking, {
+  private accept(pending: PendingOperation, result: Uint8Array): void {
+    const [code] = result
+    if (code === RESULT_TAGS.ok)
+      this.finish(pending, {
         kind: 'ok',
-        reply: word.subarray(1),
-        repeated: asking.repeats > 0,
-        ...(asking.operation.demand && { source: sourceOf(asking) }),
+        reply: result.subarray(1),
+        repeated: pending.retransmits > 0,
+        ...(pending.operation.demand && { source: sourceOf(pending) }),
       })
-    else if (code === WORDS['too-large'])
-      this.finish(asking, { kind: 'failed', code: 'too-large', message: 'The value is larger than the cluster takes.' })
+    else if (code === RESULT_TAGS['too-large'])
+      this.finish(pending, {
+        kind: 'failed',
+        code: 'too-large',
+        message: 'The value is larger than the cluster takes.',
+      })
     else
-      this.finish(asking, { kind: 'failed', code: 'refused', message: 'The members did not understand the request.' })
+      this.finish(pending, { kind: 'failed', code: 'refused', message: 'The members did not understand the request.' })
   }
 
   private newQuorum(): ReplyQuorum {
     return new ReplyQuorum(this.connections.members.map(({ nodeId }) => nodeId))
   }
 
-  /** Those that owe an answer are asked again; where answers differ too much to decide, all are. */
-  private repeat(asking: Asking): void {
-    asking.repeatAtMs = this.nowMs() + repeatDelayMs(asking.payload, asking.repeats)
-    if (asking.sent && !asking.operation.repeatable) return
-    if (asking.sent) asking.repeats += 1
-    if (asking.replies.isSplit) {
-      asking.replies = this.newQuorum()
-      asking.answered.clear()
+  /** Resends to the members that have not replied, or to all if the replies can no longer form a quorum. */
+  private retransmit(pending: PendingOperation): void {
+    pending.retransmitAtMs = this.nowMs() + retransmitDelayMs(pending.payload, pending.retransmits)
+    if (pending.sent && !pending.operation.repeatable) return
+    if (pending.sent) pending.retransmits += 1
+    if (pending.replies.isSplit) {
+      pending.replies = this.newQuorum()
+      pending.replied.clear()
     }
     for (const { nodeId } of this.connections.members)
-      if (!asking.answered.has(nodeId) && !this.isComing(asking, nodeId)) this.ask(asking, nodeId)
+      if (!pending.replied.has(nodeId) && !this.isReplyExpected(pending, nodeId)) this.send(pending, nodeId)
   }
 
-  /** Large answers take their time: a member that is busy with them is not asked to read the same again. */
-  private isComing({ operation, owing }: Asking, nodeId: string): boolean {
+  /** Large replies take time, so a read is not resent to a member that is still sending. */
+  private isReplyExpected({ operation, outstanding }: PendingOperation, nodeId: string): boolean {
     const connection = this.connections.get(nodeId)
     return (
       operation.kind === 'read' &&
-      owing.has(nodeId) &&
+      outstanding.has(nodeId) &&
       connection !== undefined &&
       connection.silentForMs() < CLIENT_LIMITS.silenceMs
     )
@@ -228,23 +232,23 @@ export class QuorumClient implements OperationClient {
 
   private sweep(): void {
     const now = this.nowMs()
-    for (const asking of this.all) {
-      if (asking.operation.deadlineMs <= now)
-        this.giveUp(asking, 'Too few members gave the same answer in time.', 'no-leader')
-      else if (asking.repeatAtMs <= now) this.repeat(asking)
+    for (const pending of this.operations) {
+      if (pending.operation.deadlineMs <= now)
+        this.giveUp(pending, 'Too few members gave the same answer in time.', 'no-leader')
+      else if (pending.retransmitAtMs <= now) this.retransmit(pending)
     }
     if (!this.closed) for (const { nodeId } of this.connections.members) this.connections.to(nodeId)
   }
 
-  private finish(asking: Asking, outcome: Outcome): void {
-    if (asking.finished) return
-    asking.finished = true
-    this.all.delete(asking)
-    asking.operation.done(outcome)
+  private finish(pending: PendingOperation, outcome: Outcome): void {
+    if (pending.finished) return
+    pending.finished = true
+    this.operations.delete(pending)
+    pending.operation.done(outcome)
   }
 
-  private giveUp(asking: Asking, why: string, code: 'no-leader' | 'closed'): void {
-    if (asking.sent && asking.operation.kind === 'propose') this.finish(asking, { kind: 'unknown', message: why })
-    else this.finish(asking, { kind: 'failed', code, message: `${why} (${this.connections.lastReason})` })
+  private giveUp(pending: PendingOperation, reason: string, code: 'no-leader' | 'closed'): void {
+    if (pending.sent && pending.operation.kind === 'propose') this.finish(pending, { kind: 'unknown', message: reason })
+    else this.finish(pending, { kind: 'failed', code, message: `${reason} (${this.connections.lastReason})` })
   }
 }

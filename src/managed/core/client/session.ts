@@ -1,10 +1,10 @@
 /**
- * A logical client with exactly-once writes: the state machine remembers the answers of a session, so an operation that
- * is sent again after a lost answer is applied once (Ongaro's thesis, section 6.3).
+ * A client session with exactly-once writes. The state machine caches a session's replies, so an operation that is
+ * retried after a lost reply is applied once (Ongaro's thesis, section 6.3).
  *
- * A session that is not used for its time to live is ended by the cluster, and its locks go to others. So an open one
- * that is idle renews itself, and one that went so long without an answer takes itself for lost: the cluster counts
- * from when a use was applied, which is never before it was sent.
+ * The cluster expires a session that is unused for its time to live (TTL), and releases its locks. So an idle session
+ * renews itself, and considers itself lost after a TTL without a reply. That is conservative: the client counts from
+ * when a request was sent, the cluster from when it was applied.
  */
 import { fail, ok, type Result } from '#core/base'
 import type { Failed } from '../shards'
@@ -13,7 +13,7 @@ import { CLIENT_LIMITS } from './limits'
 import type { StartTimer } from './ports'
 import type { FailureCode, OperationClient, Outcome } from './types'
 
-/** It certainly had no effect. After `session-expired` a new session is needed. */
+/** The operation definitely had no effect. After `session-expired`, a new session is needed. */
 interface NoEffect extends Failed {
   readonly code:
     | 'session-expired'
@@ -23,34 +23,31 @@ interface NoEffect extends Failed {
 }
 
 /** It may or may not have taken effect, or still may. */
-interface NobodyKnows {
+interface UnknownOutcome {
   readonly kind: 'unknown'
   readonly message: string
 }
 
-/** The machine's own word, whatever it says of the object. */
-export type OperationOutcome = { readonly kind: 'answered'; readonly reply: Reply } | NoEffect | NobodyKnows
+/** `answered` carries the state machine's reply, which may itself be negative. */
+export type OperationOutcome = { readonly kind: 'answered'; readonly reply: Reply } | NoEffect | UnknownOutcome
 
 export type WriteOutcome =
   | { readonly kind: 'done' }
   /** compare-and-swap: the key held something else; nothing was changed. */
   | { readonly kind: 'mismatch' }
-  /** delete: there was nothing. */
+  /** delete: the key did not exist. */
   | { readonly kind: 'not-found' }
   | NoEffect
-  | NobodyKnows
+  | UnknownOutcome
 
-/** What is answered by done, or by why not. */
+/** The operations that return only a status, and no value. */
 export type WriteOperation = Exclude<Operation, { kind: 'acquire' | 'release' | 'dequeue' | 'add' }>
 
-/**
- * `expired`: the cluster said so. `unheard`: for its whole time to live nothing was answered, so that it may have been
- * ended.
- */
+/** `expired`: the cluster reported it. `unheard`: no reply came for a whole TTL, so it may have expired. */
 export type SessionLoss = 'expired' | 'unheard'
 
 const TIME_TO_LIVE_MS = CLIENT_LIMITS.sessionTimeToLiveMs
-const RENEW_AFTER_MS = TIME_TO_LIVE_MS / CLIENT_LIMITS.sessionRenewalsPerLife
+const RENEW_AFTER_MS = TIME_TO_LIVE_MS / CLIENT_LIMITS.sessionRenewalsPerTtl
 
 /** What a session needs of its client. */
 export type Sender = Pick<OperationClient, 'run' | 'nowMs' | 'shards'>
@@ -65,8 +62,11 @@ export interface SessionOptions {
 export type Opened = Result<Session, FailureCode>
 
 /**
- * Opens a session. Opening one twice is finding it open, so an unanswered attempt is simply repeated. It keeps itself
- * alive until it is left or closed, or the client is. `place`: the `after` of the command.
+ * Opens a session. The command is idempotent, so it is retried if no reply comes. The session renews itself until it is
+ * left or closed, or the client closes.
+ *
+ * `place` is the command's `after`: a position in the state machine's order of session uses and expiries. The reply
+ * `open-after` names a newer one to retry with.
  */
 export function openSession(
   options: SessionOptions,
@@ -94,27 +94,27 @@ export function openSession(
 
 export class Session {
   readonly clientId: string
-  /** Called once, when it is lost: whoever holds a lock by it must take it for another's. */
-  onLost: ((why: SessionLoss) => void) | null = null
+  /** Called once if the session is lost. The caller must then assume that others hold its locks. */
+  onLost: ((reason: SessionLoss) => void) | null = null
   private readonly client: Sender
   private readonly after: StartTimer
   private current: 'open' | 'lost' | 'left' = 'open'
   private nextSequence = 1
-  /** In ascending order. */
+  /** The sequence numbers in flight, ascending. */
   private readonly outstanding = new Set<number>()
   private sentMs: number
-  /** When the latest of those that were answered was sent. */
-  private answeredMs: number
+  /** When the latest acknowledged request was sent. */
+  private acknowledgedMs: number
   private isRenewing = false
   private cancelTimer: (() => void) | null = null
 
-  /** Of a session that is open; see `openSession`. `sentMs`: when that was asked for. */
+  /** Wraps a session that is already open; see `openSession`. `sentMs`: when the command to open it was sent. */
   constructor({ client, clientId, after }: SessionOptions, sentMs = client.nowMs()) {
     this.after = after
     this.client = client
     this.clientId = clientId
     this.sentMs = sentMs
-    this.answeredMs = sentMs
+    this.acknowledgedMs = sentMs
     this.schedule()
   }
 
@@ -123,7 +123,7 @@ export class Session {
     return this.current
   }
 
-  /** `done` is called exactly once, by the deadline or little later. */
+  /** `done` is called exactly once, by the deadline or shortly after. */
   operate(operation: Operation, deadlineMs: number, done: (outcome: OperationOutcome) => void): void {
     const sequence = this.nextSequence++
     this.outstanding.add(sequence)
@@ -136,29 +136,32 @@ export class Session {
       operation,
     })
     // With shards only the configuration group knows this session, and only locks go there.
-    const isUse = this.client.shards === undefined || operation.kind === 'acquire' || operation.kind === 'release'
-    this.send(payload, deadlineMs, isUse, (outcome, reply) => {
-      // After an unknown outcome it is not asked for again either, so its answer need not be kept.
+    const renewsSession =
+      this.client.shards === undefined || operation.kind === 'acquire' || operation.kind === 'release'
+    this.send(payload, deadlineMs, renewsSession, (outcome, reply) => {
+      // It is not retried after an unknown outcome either, so the cluster may discard its cached reply.
       this.outstanding.delete(sequence)
       done(outcome.kind === 'ok' ? operationOutcome(reply, outcome.repeated) : outcome)
     })
   }
 
-  /** The same for what has no answer of its own. */
+  /** `operate` for operations that return no value. */
   write(operation: WriteOperation, deadlineMs: number, done: (outcome: WriteOutcome) => void): void {
     this.operate(operation, deadlineMs, (outcome) => {
       done(writeOutcome(outcome))
     })
   }
 
-  /** Renews it no more: it ends by itself once its time is over. */
+  /** Stops renewing the session, which then expires after its TTL. */
   leave(): void {
     if (this.current === 'open') this.current = 'left'
     this.cancelTimer?.()
     this.cancelTimer = null
   }
 
-  /** Ends it: its locks are free. Tells whether that is certain; if not, it ends once its time is over. */
+  /**
+   * Closes the session and releases its locks. Reports whether that was confirmed; if not, it expires after its TTL.
+   */
   close(deadlineMs: number, done: (isEnded: boolean) => void): void {
     this.leave()
     this.client.run({
@@ -176,11 +179,11 @@ export class Session {
   private send(
     payload: Uint8Array,
     deadlineMs: number,
-    isUse: boolean,
+    renewsSession: boolean,
     done: (outcome: Outcome, reply: Reply | null) => void,
   ): void {
     const sentMs = this.client.nowMs()
-    if (isUse) this.sentMs = sentMs
+    if (renewsSession) this.sentMs = sentMs
     this.client.run({
       kind: 'propose',
       payload,
@@ -188,8 +191,8 @@ export class Session {
       deadlineMs,
       done: (outcome) => {
         const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
-        if (reply?.kind === 'session-expired') this.lose('expired')
-        else if (reply !== null && isUse) this.answeredMs = Math.max(this.answeredMs, sentMs)
+        if (reply?.kind === 'session-expired') this.markLost('expired')
+        else if (reply !== null && renewsSession) this.acknowledgedMs = Math.max(this.acknowledgedMs, sentMs)
         done(outcome, reply)
       },
     })
@@ -197,7 +200,7 @@ export class Session {
 
   private renew(): void {
     this.isRenewing = true
-    // Opening it again is finding it open, and a use of it.
+    // Opening an open session only renews it.
     this.send(
       encodeCommand({ kind: 'open-session', clientId: this.clientId }),
       this.client.nowMs() + RENEW_AFTER_MS,
@@ -210,32 +213,32 @@ export class Session {
     )
   }
 
-  private lose(why: SessionLoss): void {
+  private markLost(reason: SessionLoss): void {
     if (this.current !== 'open') return
     this.leave()
     this.current = 'lost'
-    this.onLost?.(why)
+    this.onLost?.(reason)
   }
 
   private schedule(): void {
     this.cancelTimer?.()
     if (this.current !== 'open') return
-    const lostMs = this.answeredMs + TIME_TO_LIVE_MS
+    const lostMs = this.acknowledgedMs + TIME_TO_LIVE_MS
     const dueMs = this.isRenewing ? lostMs : Math.min(lostMs, this.sentMs + RENEW_AFTER_MS)
     this.cancelTimer = this.after(Math.max(1, dueMs - this.client.nowMs()), () => {
-      this.wake()
+      this.onTimer()
     })
   }
 
-  private wake(): void {
+  private onTimer(): void {
     const nowMs = this.client.nowMs()
-    if (nowMs >= this.answeredMs + TIME_TO_LIVE_MS) return this.lose('unheard')
+    if (nowMs >= this.acknowledgedMs + TIME_TO_LIVE_MS) return this.markLost('unheard')
     if (!this.isRenewing && nowMs >= this.sentMs + RENEW_AFTER_MS) this.renew()
     this.schedule()
   }
 }
 
-/** What the reply of the machine means for the operation; null: no reply that makes sense. */
+/** Maps the state machine's reply to an outcome. `reply` is null if it could not be decoded. */
 export function operationOutcome(reply: Reply | null, isRepeated: boolean): OperationOutcome {
   const refused = { kind: 'failed', code: 'refused', message: 'The node did not understand the operation.' } as const
   if (reply === null) return refused

@@ -31,7 +31,7 @@ import type { FailureCode, Member, Operation, OperationClient, Outcome } from '.
 const NONE: ReadonlyMap<string, number> = new Map()
 const CLOSED = 'The client was closed.'
 const DONE: Outcome = { kind: 'ok', reply: BARE.done, repeated: false }
-/** The router asks each group for its own place. */
+/** A dummy reply to the query `place`, which precedes a one-off command. The router queries each group itself. */
 const ANY_PLACE: Outcome = { kind: 'ok', reply: encodeReply({ kind: 'number', value: 0 }), repeated: false }
 const NOT_ROUTED: Outcome = {
   kind: 'failed',
@@ -62,8 +62,8 @@ export class ShardedClient implements OperationClient {
   protected readonly router: Router
   /** The ids of the callers' sessions that are open in the configuration group. */
   private readonly lockSessions = new Set<string>()
-  /** Ends each procedure that is under way. */
-  private readonly endings = new Set<() => void>()
+  /** One function for each procedure in flight, which completes it. */
+  private readonly inFlight = new Set<() => void>()
   private closed = false
 
   constructor(options: ClientOptions) {
@@ -75,10 +75,10 @@ export class ShardedClient implements OperationClient {
 
   run(operation: Operation): void {
     const { kind, payload, deadlineMs, demand, member } = operation
-    const wish = { untilMs: deadlineMs, demand, member }
-    if (this.closed) return this.answerSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
-    if (this.endings.size >= CLIENT_LIMITS.operationsMax)
-      return this.answerSoon(operation, {
+    const routeOptions = { untilMs: deadlineMs, demand, member }
+    if (this.closed) return this.completeSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
+    if (this.inFlight.size >= CLIENT_LIMITS.operationsMax)
+      return this.completeSoon(operation, {
         kind: 'failed',
         code: 'busy',
         message: 'Too many operations wait in this client.',
@@ -86,21 +86,24 @@ export class ShardedClient implements OperationClient {
     if (kind !== 'propose') {
       const query = decodeQuery(payload)
       if (query === null || query.kind === 'place')
-        return this.answerSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
+        return this.completeSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
       return this.route(
         operation,
-        this.router.query(query, kind === 'look' ? { ...wish, demand: { level: 'eventual', after: null } } : wish),
+        this.router.query(
+          query,
+          kind === 'look' ? { ...routeOptions, demand: { level: 'eventual', after: null } } : routeOptions,
+        ),
       )
     }
     const command = decodeCommand(payload)
     if (command === null || command.kind === 'ask' || command.kind === 'expire-session')
-      return this.answerSoon(operation, NOT_ROUTED)
+      return this.completeSoon(operation, NOT_ROUTED)
     if ('operation' in command)
-      return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, wish)
+      return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, routeOptions)
     const clientId = unpackClientId(command.clientId)
-    if (!this.lockSessions.has(clientId)) return this.answerSoon(operation, DONE)
+    if (!this.lockSessions.has(clientId)) return this.completeSoon(operation, DONE)
     if (command.kind === 'close-session') this.lockSessions.delete(clientId)
-    this.toConfiguration(operation)
+    this.sendToConfigurationGroup(operation)
   }
 
   membersOf(key: string): readonly string[] | null {
@@ -124,30 +127,34 @@ export class ShardedClient implements OperationClient {
   close(): void {
     this.closed = true
     this.groups.close()
-    for (const end of [...this.endings]) end()
+    for (const end of [...this.inFlight]) end()
   }
 
   /** `session`: the packed id of the caller's session; null if it has none. */
-  private change(operation: Operation, change: Change, session: string | null, wish: Wish): void {
+  private change(operation: Operation, change: Change, session: string | null, routeOptions: Wish): void {
     if (change.kind === 'acquire' || change.kind === 'release') this.lock(operation, unpackClientId(session ?? ''))
-    else if (change.kind === 'transact') this.answerSoon(operation, NOT_ROUTED)
-    else this.route(operation, session === null ? this.router.once(change, wish) : this.router.operate(change, wish))
+    else if (change.kind === 'transact') this.completeSoon(operation, NOT_ROUTED)
+    else
+      this.route(
+        operation,
+        session === null ? this.router.once(change, routeOptions) : this.router.operate(change, routeOptions),
+      )
   }
 
   private lock(operation: Operation, clientId: string): void {
-    if (this.lockSessions.has(clientId)) return this.toConfiguration(operation)
+    if (this.lockSessions.has(clientId)) return this.sendToConfigurationGroup(operation)
     this.start(
       openSessionAt(CONFIGURATION_GROUP, clientId, operation.deadlineMs - this.nowMs()),
       { kind: 'failed', code: 'closed', message: CLOSED },
       (failure) => {
         if (failure !== null) return operation.done(outcomeOf(failure))
         this.lockSessions.add(clientId)
-        this.toConfiguration(operation)
+        this.sendToConfigurationGroup(operation)
       },
     )
   }
 
-  private toConfiguration({ kind, payload, repeatable, deadlineMs, done }: Operation): void {
+  private sendToConfigurationGroup({ kind, payload, repeatable, deadlineMs, done }: Operation): void {
     this.groups.of(CONFIGURATION_GROUP).run({ kind, payload, repeatable, deadlineMs, done })
   }
 
@@ -165,20 +172,20 @@ export class ShardedClient implements OperationClient {
   protected start<Value>(procedure: Procedure<Value>, ifClosed: Value, done: (value: Value) => void): void {
     let isStarting = true
     const end = (value = ifClosed): void => {
-      if (!this.endings.delete(end)) return
+      if (!this.inFlight.delete(end)) return
       if (isStarting)
         this.ports.soon(() => {
           done(value)
         })
       else done(value)
     }
-    this.endings.add(end)
+    this.inFlight.add(end)
     if (this.closed) end()
     else run(procedure, this.groups, end)
     isStarting = false
   }
 
-  private answerSoon({ done }: Operation, outcome: Outcome): void {
+  private completeSoon({ done }: Operation, outcome: Outcome): void {
     this.ports.soon(() => {
       done(outcome)
     })

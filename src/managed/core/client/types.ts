@@ -1,3 +1,4 @@
+/** The interface that all clients implement, with its operations and outcomes. */
 import type { Demand, DemandRefusal, Position } from '../machine'
 import type { Failed } from '../shards'
 
@@ -5,43 +6,42 @@ export interface Member {
   readonly nodeId: string
 }
 
-/** Sends operations to a cluster and says how each ended. */
+/** Sends operations to a cluster and reports their outcomes. */
 export interface OperationClient {
   readonly nowMs: () => number
   /** True: every member takes writes, and there are no sessions to open. */
   readonly isLeaderless?: boolean
-  /** Left out unless the cluster is sharded. */
+  /** Set only if the cluster is sharded. */
   readonly shards?: object | undefined
   /** `done` of the operation is called exactly once, never before `run` returns. */
   run(operation: Operation): void
   /**
-   * The member taken for the leader now; null where none is known, or none answers for the others. With shards: of the
-   * group of `key`.
+   * The presumed leader; with shards, that of the group of `key`. Null if none is known, or the client uses no leader.
    */
   leader(key?: string): string | null
-  /** Whom to ask from now on. */
+  /** Replaces the members that requests are sent to. */
   setMembers(members: readonly Member[]): void
-  /** How many answers of each member contradicted what enough others said. A leader's word is not checked. */
+  /** PBFT: how many replies of each member contradicted the accepted result. Empty for other protocols. */
   outvoted(): ReadonlyMap<string, number>
   /** Ends every operation, and closes the connections. */
   close(): void
 }
 
-/** Where the answer to a demand came from. */
+/** The origin of the reply to a request with a consistency level. */
 export interface Source {
-  /** The member that answered; where members may lie, those that said the same. */
+  /** The member that replied; in PBFT, the members whose replies matched. */
   readonly by: readonly string[]
-  /** Null where members may lie: no single word about a position is believed. */
+  /** Null in PBFT, where no single member's position is trusted. */
   readonly position: Position | null
-  /** How old the answer may be. Null if that is not known. */
+  /** An upper bound on the reply's staleness; null if unknown. */
   readonly ageMs: number | null
-  /** The group that answered, if the cluster is sharded and one did. */
+  /** With shards: the group that replied, if it was a single one. */
   readonly group?: number
 }
 
 /**
- * `member-down`, `not-leader`: of the one member that was to be asked. `locked`: a transaction held the key for the
- * whole time.
+ * `member-down` and `not-leader` refer to the member that the operation was pinned to. `locked`: a transaction held the
+ * key until the deadline.
  */
 export type FailureCode =
   | 'no-leader'
@@ -64,20 +64,21 @@ export type Outcome =
   | { readonly kind: 'unknown'; readonly message: string }
 
 export interface Operation {
+  /** `look` reads a member's local, possibly stale state. */
   readonly kind: 'propose' | 'read' | 'look'
   readonly payload: Uint8Array
   /**
-   * Sending it twice does no harm: a read, or a command that carries a session's sequence number, which the state
-   * machine applies once. Anything else is sent again only while it certainly had no effect.
+   * Retrying is safe: it is a read, or a command with a sequence number that the state machine deduplicates. Any other
+   * operation is retried only if it definitely had no effect.
    */
   readonly repeatable: boolean
-  /** Left out: strong, and the outcome names no source. */
+  /** The consistency level and the session's position. Default: `strong`, and the outcome has no `source`. */
   readonly demand?: Demand | undefined
-  /** The only member to ask. Ignored where members may lie. */
+  /** Pins the operation to this member. Ignored in PBFT. */
   readonly member?: string | undefined
   /**
-   * Where any member will do: operations with the same number go to the same member while it answers. Left out: to each
-   * in turn.
+   * Affinity, if any member can serve it: operations with the same number go to the same member while that responds.
+   * Default: round-robin.
    */
   readonly lane?: number | undefined
   readonly deadlineMs: number

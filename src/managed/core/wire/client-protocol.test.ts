@@ -67,7 +67,7 @@ const welcome: fc.Arbitrary<Welcome> = fc.record({
   salt: text,
 })
 
-test('everything reads back as it was written', () => {
+test('every message round-trips', () => {
   fc.assert(
     fc.property(request, (each) => {
       expect(decodeRequest(encodeRequest(each))).toEqual(each)
@@ -99,7 +99,7 @@ test('a request names its group, and one for group 0 has the bytes of a cluster 
   expect([...encodeRequest({ kind: 'read', id: 5, group: 0, payload: Uint8Array.of(9) })]).toEqual([1, 5, 9])
 })
 
-test('no bytes make a reader throw, and what is cut short is refused', () => {
+test('decoders never throw, and reject truncated input', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
       for (const decode of [decodeRequest, decodeReply, decodeHello, decodeWelcome]) decode(bytes)

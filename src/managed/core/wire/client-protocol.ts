@@ -1,47 +1,42 @@
 /**
- * What a client and a node say to each other, one frame each. Commands and queries are bytes of the state machine's own
- * codec; the node replicates them without looking inside.
+ * The codec of client requests and replies, one frame each. Commands and queries are opaque bytes of the state machine.
  *
- *     request: (0xff | group varint), unless the group is 0 | kind u8 | request id varint | demand, for the kinds that
- *     have one | command or query
- *     reply:   code u8 | request id varint | what belongs to the code
+ *     request: (0xff | group varint), unless the group is 0 | kind u8 | request id varint |
+ *              level and position, for the `-at` kinds | command or query
+ *     reply:   code u8 | request id varint | the fields of that code
  *
- * The numbers of kinds and codes are the format: only ever append. Every request is answered once, but for `tentative`,
- * which may come before that, and only from a group that was told to execute tentatively.
+ * The numbers of kinds and codes are part of the format: only append. Every request gets one final reply. With PBFT's
+ * tentative execution, `tentative` replies may precede it.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 import type { Demand, DemandRefusal, Standing } from '../machine'
 import { readDemand, readStanding, writeDemand, writeStanding } from './positions'
 
 /**
- * `group`: which group of a sharded cluster is meant. Left out: group 0, the only one that clients of other clusters
- * reach.
+ * `group`: the target group in a sharded cluster. Default: group 0, the only one that serves clients without shards.
  */
 export type ClientRequest = { readonly group?: number } & (
   | { readonly kind: 'propose' | 'read'; readonly id: number; readonly payload: Uint8Array }
-  /** The same at a level. Answered with `ok-at`. */
+  /** The same at a consistency level. The reply is `ok-at`. */
   | {
       readonly kind: 'propose-at' | 'read-at'
       readonly id: number
       readonly demand: Demand
       readonly payload: Uint8Array
     }
-  /** Who leads? Answered with `leading` or `not-leader`. */
+  /** Leader discovery. The reply is `leading` or `not-leader`. */
   | { readonly kind: 'who-leads'; readonly id: number; readonly payload: Uint8Array }
-  /** A query that the member answers from its own state, which may be old. It costs the group nothing. */
+  /** A local read: the member serves it from its own, possibly stale state, without contacting the group. */
   | { readonly kind: 'look'; readonly id: number; readonly payload: Uint8Array }
 )
 
 export type ClientReply =
   | { readonly code: 'ok'; readonly id: number; readonly payload: Uint8Array }
   | { readonly code: 'ok-at'; readonly id: number; readonly standing: Standing; readonly payload: Uint8Array }
-  /**
-   * The answer, if the group decides as it is about to in view `view`: no single member can tell. Another reply
-   * follows.
-   */
+  /** The result of a tentative execution in `view`, which may not commit. A final reply follows. */
   | { readonly code: 'tentative'; readonly id: number; readonly view: number; readonly payload: Uint8Array }
   | { readonly code: 'leading'; readonly id: number; readonly term: number }
-  /** Nothing was done. `leaderId` is empty where this node knows no leader. */
+  /** The request had no effect. `leaderId` is empty if this node knows no leader. */
   | {
       readonly code: 'not-leader'
       readonly id: number
@@ -49,9 +44,9 @@ export type ClientReply =
       readonly host: string
       readonly port: number
     }
-  /** Nothing was done. */
+  /** The request had no effect. */
   | { readonly code: 'busy' | 'too-large' | 'stopped' | 'malformed' | DemandRefusal; readonly id: number }
-  /** A command was appended and its fate is not known to this node; a read was not answered. */
+  /** A command was appended and this node does not know its outcome, or a read was dropped. */
   | { readonly code: 'unknown'; readonly id: number }
 
 const REQUEST_KINDS = ['propose', 'read', 'who-leads', 'look', 'propose-at', 'read-at'] as const
@@ -72,22 +67,22 @@ const REPLY_CODES = [
   'level-refused',
 ] as const
 
-/** In place of a kind: the number of a group comes first. */
-const OF_GROUP = 0xff
+/** A first byte that is no request kind, and announces a group number. */
+const GROUP_PREFIX = 0xff
 
 const codeOf = new Map<string, number>(REPLY_CODES.map((code, index) => [code, index]))
 
 export function encodeRequest(request: ClientRequest): Uint8Array {
   const { group = 0 } = request
   const writer = new ByteWriter()
-  if (group !== 0) writer.byte(OF_GROUP).varint(group)
+  if (group !== 0) writer.byte(GROUP_PREFIX).varint(group)
   writer.byte(REQUEST_KINDS.indexOf(request.kind)).varint(request.id)
   if ('demand' in request) writeDemand(writer, request.demand)
   return writer.raw(request.payload).bytes
 }
 
 export function decodeRequest(frame: Uint8Array): ClientRequest | undefined {
-  if (frame[0] !== OF_GROUP) return readRequest(new ByteReader(frame))
+  if (frame[0] !== GROUP_PREFIX) return readRequest(new ByteReader(frame))
   const reader = new ByteReader(frame, 1)
   const group = reader.varint()
   const request = readRequest(reader)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { framed, FrameReader } from './frames'
 
-test('frames come out as they went in, however the stream is cut', () => {
+test('frames round-trip, however the stream is split', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(30)), (frames, cuts) => {
       const bytes = framed(frames)
@@ -18,15 +18,15 @@ test('frames come out as they went in, however the stream is cut', () => {
   )
 })
 
-test('a frame over the limit breaks the stream for good, whole or in pieces', () => {
+test('an oversized frame fails the stream permanently, at any chunk size', () => {
   const bytes = framed([new Uint8Array(3), new Uint8Array(9), new Uint8Array(1)])
   for (const size of [1, 2, 3, 5, 100]) {
     const reader = new FrameReader(8)
     const lengths: number[] = []
-    let sound = true
+    let isValid = true
     for (let at = 0; at < bytes.length; at += size)
-      sound = reader.push(bytes.subarray(at, at + size), (frame) => lengths.push(frame.length))
-    expect(sound).toBe(false)
+      isValid = reader.push(bytes.subarray(at, at + size), (frame) => lengths.push(frame.length))
+    expect(isValid).toBe(false)
     expect(lengths).toEqual([3])
   }
 })

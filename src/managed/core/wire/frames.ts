@@ -1,4 +1,4 @@
-/** A stream of bytes cut into frames: a length of 4 bytes, little endian, then so many bytes. */
+/** Length-prefixed framing of a byte stream: a 4-byte little-endian length, then the payload. */
 export const FRAME_PREFIX_BYTES = 4
 
 /** Writes the prefix of a frame of `length` bytes at `at`; returns where the frame begins. */
@@ -18,11 +18,11 @@ const lengthAt = (bytes: Uint8Array, at: number): number =>
   0
 
 /**
- * Collects frames from chunks of any size. Frames are views of the chunk where it holds them whole. Once a frame is
- * over the limit the stream has no meaning any more: `push` answers false, then and ever after.
+ * Reassembles frames from chunks of any size. A frame that lies within one chunk is a view of it. After an oversized
+ * frame the stream is unusable, and `push` always returns false.
  */
 export class FrameReader {
-  /** Largest frame accepted, in bytes; may be raised once the other end is known. */
+  /** The largest accepted frame, in bytes. May be raised once the other end is authenticated. */
   frameBytesMax: number
   private broken = false
   private readonly prefix = new Uint8Array(FRAME_PREFIX_BYTES)
@@ -34,7 +34,7 @@ export class FrameReader {
     this.frameBytesMax = frameBytesMax
   }
 
-  /** The memory of the frame that has begun and not ended; null where there is none. */
+  /** The buffer of the partially received frame, or null. */
   get unfinished(): Uint8Array | null {
     return this.partial
   }
@@ -66,7 +66,7 @@ export class FrameReader {
     this.partialFilled = first.length
   }
 
-  /** Carries on with what the last chunk left; returns how many bytes of this one that took. */
+  /** Continues the previous chunk's partial frame. Returns the number of bytes consumed. */
   private finishPartial(chunk: Uint8Array, onFrame: (frame: Uint8Array) => void): number {
     let at = 0
     if (this.partial === null && this.prefixFilled > 0) {
@@ -94,7 +94,7 @@ export class FrameReader {
   }
 }
 
-/** Frames as they stand in the stream, one behind the other. */
+/** Concatenates the frames, each with its length prefix. */
 export function framed(frames: readonly Uint8Array[]): Uint8Array {
   const data = new Uint8Array(frames.reduce((sum, frame) => sum + FRAME_PREFIX_BYTES + frame.length, 0))
   let at = 0

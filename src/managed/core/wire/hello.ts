@@ -1,8 +1,8 @@
 /**
- * The first frame each way, once both ends have proved that they belong to the cluster. The dialer says who it is and
- * whom it means; the other end says who it is, or why it refuses. Each name comes with the salt under which the
- * certificate holds it (runtime/trust). A wrong node or version is a mistake in somebody's configuration, and both ends
- * get to know it in words.
+ * The first frame in each direction after mutual authentication. In `Hello`, the dialler names itself and its target.
+ * In `Welcome`, the listener names itself, or the reason for refusing. Each name comes with the salt under which its
+ * certificate hashes it (trust/credentials.ts). A wrong node or version is a configuration error, so the reason is sent
+ * for display.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 
@@ -10,8 +10,8 @@ const MAGIC = 0x51
 export const PROTOCOL_VERSION = 3
 
 /**
- * The `protocol` of the members of a sharded cluster and of its clients. A client or member that knows of one group
- * only never says it, and is refused.
+ * The `protocol` of a sharded cluster's members and clients. Those without shard support never send it, and are
+ * refused.
  */
 export const SHARDED_PROTOCOL = 'raft-shards'
 
@@ -19,18 +19,16 @@ export interface Hello {
   readonly kind: 'peer' | 'client'
   readonly version: number
   readonly clusterId: string
-  /** The name that the dialer's certificate was made for. */
+  /** The name that the dialler's certificate was issued for. */
   readonly from: string
-  /** Empty where a client takes any node. */
+  /** The target node; empty if a client accepts any. */
   readonly to: string
-  /**
-   * The consensus protocol that the dialer speaks or believes in; empty where a client takes any whose leader answers
-   * for all.
-   */
+  /** The protocol that the dialler expects; empty if a client accepts any crash-tolerant one. */
   readonly protocol: string
   readonly salt: string
 }
 
+/** `stranger`: the dialler is not a known member. `refusalText` describes the others. */
 export type Refusal = 'version' | 'cluster' | 'node' | 'stranger' | 'full' | 'protocol' | 'identity'
 
 export interface Welcome {
@@ -38,7 +36,7 @@ export interface Welcome {
   readonly refusal: Refusal | null
   readonly clusterId: string
   readonly nodeId: string
-  /** The consensus protocol of the group: one member's word, as everything here. */
+  /** The group's protocol. Like all these fields, it is only this member's claim. */
   readonly protocol: string
   readonly salt: string
 }
@@ -95,7 +93,7 @@ export function decodeWelcome(frame: Uint8Array): Welcome | undefined {
   return magic === MAGIC && refusal !== undefined && reader.finished ? { ...welcome, refusal } : undefined
 }
 
-/** Why the other end refused, for a person. */
+/** Describes the refusal for an error message. */
 export function refusalText(welcome: Welcome): string {
   switch (welcome.refusal) {
     case null:

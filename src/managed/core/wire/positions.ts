@@ -1,11 +1,14 @@
-/** The binary form of demands and standings. Reading is total: what cannot be read fails the reader. */
+/**
+ * The codec of session positions: in a request with the consistency level, in a reply with the state's staleness.
+ * Decoding never throws; invalid input fails the reader.
+ */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { LEVELS, type Demand, type Position, type Standing } from '../machine'
 
-/** How many names the vector of one position may have. */
+/** The most entries that a vector position may have. */
 const POSITION_NAMES_MAX = 16_384
 
-/** These numbers are the format. */
+/** Part of the wire format. */
 const FORMS = { none: 0, index: 1, vector: 2 } as const
 
 function writePosition(writer: ByteWriter, position: Position | null): ByteWriter {
@@ -38,7 +41,7 @@ export function readDemand(reader: ByteReader): Demand | undefined {
   return level === undefined || reader.failed ? undefined : { level, after }
 }
 
-/** An age is rounded up. 0 stands for unknown. */
+/** The age is rounded up and stored plus one; 0 means unknown. */
 export const writeStanding = (writer: ByteWriter, { position, ageMs }: Standing): ByteWriter =>
   writePosition(writer, position).varint(ageMs === null ? 0 : Math.ceil(ageMs) + 1)
 

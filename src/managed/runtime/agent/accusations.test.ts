@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Accusations } from './accusations'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
-test('what a member is accused of without proof is told, newest word only, until nothing more is heard of it for a while', () => {
+test('the latest unproven accusation of each member is reported until it expires', () => {
   let nowMs = 0
   const accusations = new Accusations(() => nowMs)
   expect(accusations.alarms()).toEqual([])
@@ -17,7 +17,7 @@ test('what a member is accused of without proof is told, newest word only, until
   ])
 })
 
-test('a proof is told for ever, over a restart too, until the member is trusted again', () => {
+test('a proof is reported, also after a restart, until the member is trusted again', () => {
   let now = 0
   const accusations = new Accusations(() => now, [{ nodeId: 'n4', text: 'It lied before.', proof: 'AAAA' }])
   accusations.add('n1', 'It signed two different pre-prepares.', Uint8Array.of(1, 2, 3))

@@ -1,8 +1,8 @@
-/** Where the members are: as the console says, and as the group itself says. */
+/** Member addresses, which come from the console and from the group's replicated membership. */
 import type { PeerAddress } from '#contract/agent'
 import type { ReportedMember } from '#core/observation'
 
-/** `host:port`; null where it is none. The host of an IPv6 address stands in brackets. */
+/** Parses `host:port`, with an IPv6 host in brackets. Null if invalid. */
 export function parseAddress(nodeId: string, address: string): PeerAddress | null {
   const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(address)
   const host = match?.[1] ?? match?.[2]
@@ -10,9 +10,12 @@ export function parseAddress(nodeId: string, address: string): PeerAddress | nul
   return host === undefined || !(port >= 1 && port <= 65_535) ? null : { nodeId, host, port }
 }
 
-/** Everyone who is named, once. What the console says of an address goes before what the group remembers of it. */
-export function allAddresses(told: readonly PeerAddress[], members: readonly ReportedMember[]): readonly PeerAddress[] {
-  const found = new Map(told.map((each) => [each.nodeId, each]))
+/** Merges both sources. The console's address of a member takes precedence. */
+export function allAddresses(
+  configured: readonly PeerAddress[],
+  members: readonly ReportedMember[],
+): readonly PeerAddress[] {
+  const found = new Map(configured.map((each) => [each.nodeId, each]))
   for (const { id, address } of members) {
     const parsed = found.has(id) ? null : parseAddress(id, address)
     if (parsed !== null) found.set(id, parsed)

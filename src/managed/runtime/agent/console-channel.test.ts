@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events'
 import { afterEach, expect, test } from 'vitest'
 import { openConsoleChannel } from './console-channel'
 
-/** Stands for Electron's MessagePortMain. */
+/** A fake of Electron's MessagePortMain. */
 class Port extends EventEmitter {
   readonly posted: unknown[] = []
   started = false
@@ -44,7 +44,7 @@ test('messages travel over the port that the first message brings', () => {
   expect(closed).toEqual(['the channel to the console closed'])
 })
 
-test('a first message without a port ends it', () => {
+test('a first message without a port closes the channel', () => {
   const { parent, closed } = underElectron()
   parent.emit('message', { data: null, ports: [] })
   expect(closed).toHaveLength(1)

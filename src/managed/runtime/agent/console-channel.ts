@@ -11,7 +11,7 @@ export interface ConsoleChannel {
 
 export interface ChannelHandlers {
   readonly onMessage: (message: unknown) => void
-  /** The other end is gone, or speaks nonsense. */
+  /** The console has disconnected, or sent invalid data. */
   readonly onClose: (why: string) => void
 }
 
@@ -76,13 +76,13 @@ function overLines(handlers: ChannelHandlers): ConsoleChannel {
   const { stdout } = process
   // On Windows, Electron replaces `process.stdin` with an empty stream.
   const stdin: Socket = process.platform === 'win32' ? new Socket({ fd: 0, writable: false }) : process.stdin
-  let rest = ''
+  let partialLine = ''
   stdin.setEncoding('utf8')
   stdin.on('data', (chunk: string) => {
-    const lines = (rest + chunk).split('\n')
-    rest = lines.pop() ?? ''
+    const lines = (partialLine + chunk).split('\n')
+    partialLine = lines.pop() ?? ''
     for (const line of lines) if (line.length > 0) receiveLine(line, handlers)
-    if (rest.length > AGENT_LIMITS.lineBytesMax) handlers.onClose('a message is too long')
+    if (partialLine.length > AGENT_LIMITS.lineBytesMax) handlers.onClose('a message is too long')
   })
   stdin.on('end', () => {
     handlers.onClose('standard input closed')
@@ -90,7 +90,7 @@ function overLines(handlers: ChannelHandlers): ConsoleChannel {
   stdin.on('error', () => {
     handlers.onClose('standard input failed')
   })
-  // Nobody reads any more: standard input closes as well, or has.
+  // The console has stopped reading, so standard input is closing too.
   stdout.on('error', () => {
     handlers.onClose('standard output closed')
   })

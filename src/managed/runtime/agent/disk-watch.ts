@@ -1,8 +1,9 @@
+/** Monitors the free space on a member's disk. */
 import fs from 'node:fs'
 import type { Alarm } from '#core/observation'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
-/** Null if the system does not tell. */
+/** Null if the system does not report it. */
 export function freeBytesIn(directory: string): number | null {
   try {
     const { bavail, bsize } = fs.statfsSync(directory)
@@ -12,13 +13,13 @@ export function freeBytesIn(directory: string): number | null {
   }
 }
 
-/** Looks now and then how much room the log still has; an alarm before the node has to stop. */
+/** Polls the free space, and raises an alarm before a full disk stops the node. */
 export class DiskWatch {
   private current: readonly Alarm[] = []
   private readonly timer: NodeJS.Timeout
 
   constructor(directory: string) {
-    const look = (): void => {
+    const check = (): void => {
       fs.statfs(directory, (error, { bavail, bsize } = { bavail: 0, bsize: 0 } as fs.StatsFs) => {
         if (error) return
         const freeBytes = bavail * bsize
@@ -26,8 +27,8 @@ export class DiskWatch {
         this.current = freeBytes < AGENT_PROCESS_LIMITS.diskFreeBytesMin ? [{ code: 'disk-nearly-full', text }] : []
       })
     }
-    look()
-    this.timer = setInterval(look, AGENT_PROCESS_LIMITS.diskCheckIntervalMs)
+    check()
+    this.timer = setInterval(check, AGENT_PROCESS_LIMITS.diskCheckIntervalMs)
     this.timer.unref()
   }
 

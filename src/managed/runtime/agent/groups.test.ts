@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Groups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
-test('frames of unknown groups are counted, and raise one alarm that lapses', () => {
+test('frames of unknown groups are counted, and raise one alarm that expires', () => {
   let nowMs = 0
   const groups = new Groups(() => nowMs)
   expect(groups.alarms()).toEqual([])

@@ -19,31 +19,31 @@ import type { SessionExpiry } from './session-expiry'
 /** The numbers by which frames name their group. */
 export const GROUP = { data: 0, configuration: 1 } as const
 
-/** In place of a group's number, in an optional frame: the frame says whether its sender may rest. */
-export const REST_FRAMES = 127
+/** A reserved group number for the optional frames that carry the sender's quiescence stage. */
+export const QUIESCENCE_FRAMES = 127
 
 export interface Group {
   readonly driver: Driver
   readonly wal: Wal
   /** Only in a group that has clients. It runs from `add` to `stop`. */
   readonly expiry?: Pick<SessionExpiry, 'start' | 'stop'>
-  /** The driver itself, or what stands around it. */
+  /** The driver, or its wrapper. */
   readonly runner: { tick(): void; flush(): void; describe(): GroupObservation }
 }
 
-/** What the rest of a node needs of its groups. A sharded cluster has its own (`sharded.ts`). */
+/** The node's interface to its groups. `Groups` implements it, and `sharded.ts` for a sharded cluster. */
 export interface NodeGroups {
-  /** The group that speaks for the member: that of the data, or else the configuration group. */
+  /** The group whose status represents the member: the data group if there is one, or else the configuration group. */
   readonly main: Pick<Group, 'driver' | 'wal'>
   readonly all: readonly Pick<Group, 'driver' | 'wal'>[]
-  /** The groups whose messages and flushes make up the figures of the member. */
-  readonly counted: readonly Pick<Group, 'driver' | 'wal'>[]
-  /** The processes that the groups know of; one may come twice. */
+  /** The groups whose messages and flushes count towards the member's metrics. */
+  readonly metered: readonly Pick<Group, 'driver' | 'wal'>[]
+  /** The members of all groups, possibly with duplicates. */
   readonly members: readonly ReportedMember[]
   /** Returns undefined unless the group runs here and is open to clients. */
-  served(number: number): Driver | undefined
-  /** Returns the member that a client asks next for a group that is not served here; null if there is none. */
-  elsewhere(number: number): string | null
+  clientDriver(number: number): Driver | undefined
+  /** The member to redirect a client to, for a group that is not served here; null if there is none. */
+  redirectTarget(number: number): string | null
   receive(from: string, frame: Uint8Array, number: number): void
   tick(): void
   gone(memberId: string): void
@@ -84,23 +84,23 @@ export class Groups implements NodeGroups {
     return present(this.all[0], 'a node runs a group')
   }
 
-  get counted(): readonly Group[] {
+  get metered(): readonly Group[] {
     return [this.main]
   }
 
-  served(number: number): Driver | undefined {
+  clientDriver(number: number): Driver | undefined {
     return number === GROUP.data ? this.get(number)?.driver : undefined
   }
 
-  elsewhere(): null {
+  redirectTarget(): null {
     return null
   }
 
   control({ control, group }: GroupControl, done: (outcome: ControlOutcome) => void): void {
     if (control.kind === 'change-table' || typeof group === 'number')
       return done({ kind: 'refused', code: 'not-supported', message: 'This cluster has no shards.' })
-    const asked = this.get(GROUP[group ?? 'data'])
-    if (asked) asked.driver.control(control, done)
+    const target = this.get(GROUP[group ?? 'data'])
+    if (target) target.driver.control(control, done)
     else done({ kind: 'not-leader', leaderId: null })
   }
 
@@ -114,7 +114,7 @@ export class Groups implements NodeGroups {
     return {
       ...(this.unknownFrames > 0 && { 'framesRefused.unknown-group': this.unknownFrames }),
       ...(data && { appliedHash: data.driver.state.hash() }),
-      // With the end of the log, which of two logs holds more: where a majority is lost, that decides who goes on.
+      // With the last index, it shows whose log is most up to date, which picks the survivor in a forced recovery.
       ...(lastTerm !== undefined && { lastTerm }),
     }
   }

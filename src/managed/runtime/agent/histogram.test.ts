@@ -21,7 +21,7 @@ test('percentiles are within 1.6 % of those of the sorted list, and the maximum 
   )
 })
 
-test('nothing was measured: null, never 0', () => {
+test('an empty histogram returns null, never 0', () => {
   const histogram = new Histogram()
   expect([histogram.percentileMs(0.5), histogram.maxMs(), histogram.count]).toEqual([null, null, 0])
 })

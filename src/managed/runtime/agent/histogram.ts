@@ -27,7 +27,7 @@ export class Histogram {
     return this.total === 0 ? null : this.maxUs / 1000
   }
 
-  /** The latency that `share` of all do not exceed; null where there are none. */
+  /** The quantile for `share` in [0, 1]; null without samples. */
   percentileMs(share: number): number | null {
     if (this.total === 0) return null
     let left = Math.max(1, Math.ceil(share * this.total))

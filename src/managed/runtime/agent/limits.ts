@@ -1,52 +1,51 @@
+/** Timeouts, intervals and size limits of the agent process and its load generator. */
+
 export const AGENT_PROCESS_LIMITS = {
-  /** A process that is to end does so by then, whatever is still open. */
+  /** A stopping process exits after this long, even with work pending. */
   exitTimeoutMs: 2_000,
-  /** After a pause of the process (SIGSTOP, sleep) at most so many ticks are made up for; the rest never happened. */
+  /** After a process pause (SIGSTOP, sleep), at most this many missed ticks are delivered. The others are dropped. */
   ticksAtOnceMax: 3,
-  /**
-   * With reads by lease so many at least, or an election timeout of them: then no lease that was held before the pause
-   * is held after it.
-   */
+  /** With lease reads: this many or an election timeout, whichever is more, so that no lease outlives the pause. */
   ticksAtOnceMaxLeased: 10,
   /** `changed` is sent at most once in this time. */
   changedIntervalMs: 50,
-  /** Message rates are taken over at least this long. */
+  /** The shortest window for message rates. */
   rateWindowMs: 400,
-  /** In a rest a window must still hold messages of every kind. */
-  restingRateWindowMs: 5_000,
-  /** Vitals are taken over at least this long: two of the usual polls. */
-  vitalsWindowMs: 900,
-  /** A flush that has not ended after this long hangs. */
+  /** The same while quiesced: long enough to contain messages of every kind. */
+  quiescedRateWindowMs: 5_000,
+  /** The shortest window for member metrics: two typical polls. */
+  metricsWindowMs: 900,
+  /** A flush that takes longer is reported as hung. */
   flushHangsAfterMs: 3_000,
   diskCheckIntervalMs: 2_000,
   /** Free bytes below which the node raises an alarm: about the next two log segments. */
   diskFreeBytesMin: 64 * 1024 * 1024,
-  /** A proof that another member broke the protocol is an alarm for this long. */
+  /** How long an unproven accusation against another member stays an alarm. */
   accusationMs: 15_000,
   /** A frame of a group that does not run here is an alarm for this long. */
   unknownGroupAlarmMs: 60_000,
   /** A log is created while other groups serve clients, so its first segment is short. It holds the largest record. */
   firstSegmentBytes: 2 * 1024 * 1024,
   requestsPerClientMax: 16_384,
-  /** How often whoever leads looks for sessions that nobody used for their time to live. */
+  /** How often the leader checks for sessions whose time to live has passed. */
   sessionSweepMs: 5_000,
-  /** Ends of sessions proposed in one look; the others are for the next. */
-  sessionsEndedAtOnceMax: 64,
-  /** First start-up message; without one the process ends. */
+  /** Session expiries proposed per sweep. The others wait for the next. */
+  expiriesPerSweepMax: 64,
+  /** The process exits if no start message arrives within this time. */
   firstMessageTimeoutMs: 30_000,
 } as const
 
 export const LOAD_LIMITS = {
-  /** An operation has waited if it takes this long, and this many times the usual. */
-  waitsFromMs: 100,
-  waitsFromUsual: 5,
+  /** An operation counts as stalled (`waited`) if it takes this long, and this many times the baseline latency. */
+  stallMsMin: 100,
+  stallFactor: 5,
   sampleIntervalMs: 1_000,
   dispatchIntervalMs: 5,
   operationTimeoutMs: 2_000,
   sessionTimeoutMs: 2_000,
   /** A client that failed waits this long before it tries again, so that an unreachable cluster is not hammered. */
   pauseAfterFailureMs: 100,
-  /** Tokens that may collect while clients are busy, as time at the full rate. */
+  /** The capacity of the token bucket, as time at the full rate. */
   burstMs: 100,
   keysPerClient: 16,
 } as const

@@ -1,4 +1,4 @@
-/** Load on a cluster: logical clients with sessions of their own, each with one operation under way at a time. */
+/** The load generator: closed-loop logical clients, each with its own session and one operation in flight. */
 import { randomFillSync } from 'node:crypto'
 import { SessionPositions } from '../../core/machine'
 import { encodeQuery } from '../../core/statemachine'
@@ -14,11 +14,11 @@ interface LogicalClient {
   readonly number: number
   readonly cluster: OperationClient
   session: Session | null
-  /** No operation is under way, and none is waited for. */
+  /** Ready for the next operation. */
   idle: boolean
   operations: number
-  /** The operation under way; null if there is none, or if it was counted as waiting. */
-  watched: { readonly begunMs: number; readonly isWrite: boolean } | null
+  /** Null if no operation is in flight, or if it has already been counted as stalled. */
+  inFlight: { readonly startMs: number; readonly isWrite: boolean } | null
 }
 
 const NO_COUNTS = { reads: 0, writes: 0, errors: 0, unknownOutcomes: 0, waited: 0, writesWaited: 0, writesFailed: 0 }
@@ -35,7 +35,7 @@ export class LoadGenerator {
   private readonly latencies = new Histogram()
   private counts = { ...NO_COUNTS }
   /** The lowest median of a sample since the settings changed; null before the first. */
-  private usualMs: number | null = null
+  private baselineMs: number | null = null
   private outvotedBefore = 0
   private sampledAtMs = performance.now()
   private readonly timers: NodeJS.Timeout[]
@@ -71,22 +71,22 @@ export class LoadGenerator {
   adjust(settings: LoadSettings): void {
     if (settings.valueBytes !== this.value.length) this.value = randomFillSync(new Uint8Array(settings.valueBytes))
     this.settings = settings
-    this.usualMs = null
+    this.baselineMs = null
     while (this.clients.length < settings.clients) {
       const number = this.clients.length
-      // Without a leader each client keeps to one member, so that its writes do not conflict with each other.
+      // In a leaderless group each client sticks to one member, so that its own writes do not conflict.
       const cluster =
         this.cluster.isLeaderless === true
           ? atLevel(this.cluster, { level: 'eventual', positions: new SessionPositions(), lane: number })
           : this.cluster
-      this.clients.push({ number, cluster, session: null, idle: true, operations: 0, watched: null })
+      this.clients.push({ number, cluster, session: null, idle: true, operations: 0, inFlight: null })
     }
-    // One that is dropped finishes what it has under way; it is only not given more.
+    // A removed client completes its operation in flight, and gets no more.
     for (const { session } of this.clients.splice(settings.clients)) session?.leave()
     this.dispatch()
   }
 
-  /** Where the cluster's members are from now on. */
+  /** Updates the members' addresses. */
   setMembers(members: readonly PeerAddress[]): void {
     this.cluster.setMembers(members)
   }
@@ -115,11 +115,11 @@ export class LoadGenerator {
       this.nextIdle = (this.nextIdle + 1) % this.clients.length
       if (!client?.idle) continue
       if (rate !== null) this.tokens -= 1
-      this.give(client)
+      this.startOperation(client)
     }
   }
 
-  private give(client: LogicalClient): void {
+  private startOperation(client: LogicalClient): void {
     client.idle = false
     const { session } = client
     if (session?.state !== 'open') this.open(client)
@@ -134,40 +134,40 @@ export class LoadGenerator {
       if (!isWanted) return
       if (opened.ok) {
         client.session = opened.value
-        this.free(client)
-      } else this.ended(client, 'errors', performance.now())
+        this.markIdle(client)
+      } else this.complete(client, 'errors', performance.now())
     })
   }
 
   private read(client: LogicalClient): void {
-    const begunMs = performance.now()
-    client.watched = { begunMs, isWrite: false }
+    const startMs = performance.now()
+    client.inFlight = { startMs, isWrite: false }
     client.cluster.run({
       kind: 'read',
       payload: encodeQuery({ kind: 'get', key: this.key(client) }),
       repeatable: true,
-      deadlineMs: begunMs + LOAD_LIMITS.operationTimeoutMs,
+      deadlineMs: startMs + LOAD_LIMITS.operationTimeoutMs,
       done: (outcome) => {
-        this.ended(client, outcome.kind === 'ok' ? 'reads' : 'errors', begunMs)
+        this.complete(client, outcome.kind === 'ok' ? 'reads' : 'errors', startMs)
       },
     })
   }
 
   private write(client: LogicalClient, session: Session): void {
-    const begunMs = performance.now()
-    client.watched = { begunMs, isWrite: true }
+    const startMs = performance.now()
+    client.inFlight = { startMs, isWrite: true }
     const [key, value] = [this.key(client), this.value]
     // A put would add a sibling each time.
     session.write(
       this.cluster.isLeaderless === true ? { kind: 'replace', key, value, context: null } : { kind: 'put', key, value },
-      begunMs + LOAD_LIMITS.operationTimeoutMs,
+      startMs + LOAD_LIMITS.operationTimeoutMs,
       (outcome) => {
         if (outcome.kind === 'failed' && outcome.code === 'session-expired') client.session = null
         if (outcome.kind === 'unknown' || outcome.kind === 'failed') this.counts.writesFailed += 1
-        this.ended(
+        this.complete(
           client,
           outcome.kind === 'unknown' ? 'unknownOutcomes' : outcome.kind === 'failed' ? 'errors' : 'writes',
-          begunMs,
+          startMs,
         )
       },
     )
@@ -178,40 +178,44 @@ export class LoadGenerator {
     return `load/${client.number}/${client.operations % LOAD_LIMITS.keysPerClient}`
   }
 
-  private ended(client: LogicalClient, how: 'reads' | 'writes' | 'errors' | 'unknownOutcomes', begunMs: number): void {
+  private complete(
+    client: LogicalClient,
+    counter: 'reads' | 'writes' | 'errors' | 'unknownOutcomes',
+    startMs: number,
+  ): void {
     if (this.stopped) return
-    this.counts[how] += 1
-    this.countIfWaiting(client)
-    client.watched = null
-    if (how === 'reads' || how === 'writes') {
-      this.latencies.addMs(performance.now() - begunMs)
-      this.free(client)
+    this.counts[counter] += 1
+    this.countIfStalled(client)
+    client.inFlight = null
+    if (counter === 'reads' || counter === 'writes') {
+      this.latencies.addMs(performance.now() - startMs)
+      this.markIdle(client)
     } else
       setTimeout(() => {
-        this.free(client)
+        this.markIdle(client)
       }, LOAD_LIMITS.pauseAfterFailureMs)
   }
 
-  private countIfWaiting(client: LogicalClient): void {
-    const { watched } = client
+  private countIfStalled(client: LogicalClient): void {
+    const { inFlight } = client
     if (
-      watched === null ||
-      performance.now() - watched.begunMs <
-        Math.max(LOAD_LIMITS.waitsFromMs, LOAD_LIMITS.waitsFromUsual * (this.usualMs ?? 0))
+      inFlight === null ||
+      performance.now() - inFlight.startMs <
+        Math.max(LOAD_LIMITS.stallMsMin, LOAD_LIMITS.stallFactor * (this.baselineMs ?? 0))
     )
       return
-    client.watched = null
+    client.inFlight = null
     this.counts.waited += 1
-    if (watched.isWrite) this.counts.writesWaited += 1
+    if (inFlight.isWrite) this.counts.writesWaited += 1
   }
 
-  private free(client: LogicalClient): void {
+  private markIdle(client: LogicalClient): void {
     client.idle = true
     if (this.stopped || this.clients[client.number] !== client) return
-    if (this.settings.ratePerSecond === null) this.give(client)
+    if (this.settings.ratePerSecond === null) this.startOperation(client)
   }
 
-  /** Answers that enough others contradicted, since the last sample. */
+  /** PBFT: the replies since the last sample that contradicted the accepted result. */
   private outvoted(): number {
     let total = 0
     for (const count of this.cluster.outvoted().values()) total += count
@@ -223,9 +227,9 @@ export class LoadGenerator {
   private sample(): void {
     const now = performance.now()
     const { latencies, counts } = this
-    for (const client of this.clients) this.countIfWaiting(client)
+    for (const client of this.clients) this.countIfStalled(client)
     const p50Ms = latencies.percentileMs(0.5)
-    if (p50Ms !== null) this.usualMs = Math.min(p50Ms, this.usualMs ?? p50Ms)
+    if (p50Ms !== null) this.baselineMs = Math.min(p50Ms, this.baselineMs ?? p50Ms)
     this.onSample({
       atMs: Date.now(),
       intervalMs: now - this.sampledAtMs,

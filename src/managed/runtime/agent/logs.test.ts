@@ -21,8 +21,8 @@ const write = (log: Storage | undefined) =>
   })
 
 /**
- * A node that has run twice and has written to each of its logs both times. If it is sharded, it had group 1 at first,
- * then groups 1 and 2. `putBack` restores a part of its folder as it was in between.
+ * A node that has run twice, writing to each log both times. If sharded, it ran group 1, then groups 1 and 2. `restore`
+ * resets a part of its directory to the state between the runs.
  */
 async function stoppedNode(kind: Partial<NodeStart>) {
   const parent = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-logs-'))
@@ -30,7 +30,7 @@ async function stoppedNode(kind: Partial<NodeStart>) {
     fs.rmSync(parent, { recursive: true })
   })
   const [directory, older] = [path.join(parent, 'n1'), path.join(parent, 'older')]
-  const start = async (hasLived = true, groups: readonly number[] = []): Promise<string> => {
+  const start = async (hasRunBefore = true, groups: readonly number[] = []): Promise<string> => {
     const opened = await openLogs(
       {
         kind: 'start-node',
@@ -38,7 +38,7 @@ async function stoppedNode(kind: Partial<NodeStart>) {
         nodeId: 'n1',
         directory,
         credentialsFile: '',
-        hasLived,
+        hasLived: hasRunBefore,
         listen: { host: '::1', port: 1 },
         members: [],
         protocol: 'raft',
@@ -68,21 +68,21 @@ async function stoppedNode(kind: Partial<NodeStart>) {
   await start(false, [1])
   fs.cpSync(directory, older, { recursive: true })
   await start(true, [1, 2])
-  const putBack = (name: string): void => {
+  const restore = (name: string): void => {
     fs.rmSync(path.join(directory, name), { recursive: true })
     fs.cpSync(path.join(older, name), path.join(directory, name), { recursive: true })
   }
-  return { start, putBack, directory, marks: logMarkFolderOf(directory) }
+  return { start, restore, directory, marks: logMarkFolderOf(directory) }
 }
 
 test.each(['voter', 'witness'] as const)(
   'a %s does not start on an older copy of its configuration log, unless it has no marks',
   async (member) => {
-    const { start, putBack, marks } = await stoppedNode({
+    const { start, restore, marks } = await stoppedNode({
       protocol: 'chain',
       members: [{ nodeId: 'n1', host: '::1', port: 1, member }],
     })
-    putBack('configuration')
+    restore('configuration')
     expect(await start()).toMatch(/^corrupt: .*older copy.*configuration/)
     fs.rmSync(marks, { recursive: true })
     expect(await start()).toBe('starts')
@@ -92,15 +92,15 @@ test.each(['voter', 'witness'] as const)(
 test.each(['groups/1', 'groups/groups.json', 'groups', ''])(
   'a sharded node does not start on an older copy of n1/%s, unless it has no marks',
   async (name) => {
-    const { start, putBack, marks } = await stoppedNode(SHARDED)
-    putBack(name)
+    const { start, restore, marks } = await stoppedNode(SHARDED)
+    restore(name)
     expect(await start()).toMatch(/^corrupt: .*older copy/)
     fs.rmSync(marks, { recursive: true })
     expect(await start()).toBe('starts')
   },
 )
 
-test('the marks of an earlier life do not hold up a sharded node that begins again with an empty folder', async () => {
+test('old marks do not block a sharded node that starts afresh with an empty directory', async () => {
   const { start, directory } = await stoppedNode(SHARDED)
   fs.rmSync(directory, { recursive: true })
   expect([await start(false, [1]), await start()]).toEqual(['starts', 'starts'])
@@ -109,7 +109,7 @@ test('the marks of an earlier life do not hold up a sharded node that begins aga
 test.each([
   ['groups/1', 'groups/2', SHARDED],
   ['.', 'configuration', { protocol: 'chain' }],
-] as const)('the log of %s in the place of %s is damage', async (from, to, kind) => {
+] as const)('the log of %s in the directory of %s is corruption', async (from, to, kind) => {
   const { start, directory } = await stoppedNode(kind)
   fs.copyFileSync(path.join(directory, from, 'identity.json'), path.join(directory, to, 'identity.json'))
   expect(await start()).toMatch(/^corrupt: In .* belongs to node n1 of cluster c/)

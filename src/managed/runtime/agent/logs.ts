@@ -1,4 +1,6 @@
-/** The logs of a node, one for each of its groups. If one is damaged or lost, the member is damaged. */
+/**
+ * Opens and closes a node's write-ahead logs, one per group. If any is corrupt or lost, the whole member is corrupt.
+ */
 import path from 'node:path'
 import { ok, type Result } from '#core/base'
 import { hasConfigurationGroup } from '../../core/protocols'
@@ -7,27 +9,27 @@ import { openWal } from '../disk'
 import type { RecoveredRecord } from '../ports'
 import type { OpenedWal, OpenFailureCode } from '../wal'
 import { GROUP } from './groups'
-import { foreignAsDamage, inGroup } from './log-failures'
+import { foreignAsCorrupt, inGroup } from './log-failures'
 import { ShardLogs } from './shard-logs'
 
 export interface Logs {
-  /** The logs that every start has, by the number of their group. */
+  /** The logs that exist at every start, by group number. */
   readonly fixed: ReadonlyMap<number, OpenedWal>
   /** Null unless the cluster is sharded. */
   readonly shards: ShardLogs | null
 }
 
-/** The log of the data lies in the node's folder itself. Another identity keeps one log from passing for the other. */
-function placesOf({ protocol, directory, clusterId, nodeId, members, shards }: NodeStart) {
-  const outside = (name: string) =>
+/** The data group's log is in the node's directory itself. Distinct identities keep the logs from being swapped. */
+function logLocations({ protocol, directory, clusterId, nodeId, members, shards }: NodeStart) {
+  const externalMark = (name: string) =>
     hasLogMarkFolder({ protocol, shards }) && { outsideMark: path.join(logMarkFolderOf(path.resolve(directory)), name) }
-  const data = { group: GROUP.data, directory, identity: { clusterId, nodeId }, ...outside('mark') }
+  const data = { group: GROUP.data, directory, identity: { clusterId, nodeId }, ...externalMark('mark') }
   if (!hasConfigurationGroup(protocol)) return [data]
   const configuration = {
     group: GROUP.configuration,
     directory: path.join(directory, 'configuration'),
     identity: { clusterId: `${clusterId}/configuration`, nodeId },
-    ...outside('configuration'),
+    ...externalMark('configuration'),
   }
   return members.some((each) => each.nodeId === nodeId && each.member === 'witness')
     ? [configuration]
@@ -35,34 +37,34 @@ function placesOf({ protocol, directory, clusterId, nodeId, members, shards }: N
 }
 
 /**
- * Opens all logs or none. `tellProgress` is called now and then while they are read: the console waits as long as it
- * hears this.
+ * Opens all logs or none. `reportProgress` is called periodically during recovery, which extends the console's start
+ * timeout.
  */
 export async function openLogs(
   start: NodeStart,
   nowMs: () => number,
-  tellProgress: () => void,
+  reportProgress: () => void,
 ): Promise<Result<Logs, OpenFailureCode>> {
-  let toldAtMs = nowMs()
+  let reportedAtMs = nowMs()
   const onProgress = (): void => {
-    if (nowMs() - toldAtMs < AGENT_LIMITS.progressEveryMs) return
-    toldAtMs = nowMs()
-    tellProgress()
+    if (nowMs() - reportedAtMs < AGENT_LIMITS.progressEveryMs) return
+    reportedAtMs = nowMs()
+    reportProgress()
   }
   const fixed = new Map<number, OpenedWal>()
   const open = async (
     options: Omit<Parameters<typeof openWal>[0], 'nowMs'>,
   ): Promise<Result<OpenedWal, OpenFailureCode>> => {
     const opened = await openWal({ ...options, nowMs, onProgress })
-    return opened.ok ? ok({ ...opened.value, recovered: telling(opened.value.recovered, onProgress) }) : opened
+    return opened.ok ? ok({ ...opened.value, recovered: withProgress(opened.value.recovered, onProgress) }) : opened
   }
   // Nothing is written before all logs exist.
-  const hasLived = (): boolean =>
+  const hasRunBefore = (): boolean =>
     start.hasLived || [...fixed.values()].some(({ recoveredRecords }) => recoveredRecords > 0)
-  for (const { group, ...place } of placesOf(start)) {
-    const opened = await open({ ...place, hasLived: hasLived() })
+  for (const { group, ...location } of logLocations(start)) {
+    const opened = await open({ ...location, hasLived: hasRunBefore() })
     if (!opened.ok) {
-      const error = fixed.size > 0 ? foreignAsDamage(opened.error) : opened.error
+      const error = fixed.size > 0 ? foreignAsCorrupt(opened.error) : opened.error
       await closeLogs({ fixed, shards: null })
       return {
         ok: false,
@@ -72,7 +74,7 @@ export async function openLogs(
     fixed.set(group, opened.value)
   }
   const logs = { fixed, shards: start.shards ? new ShardLogs(start, open) : null }
-  const found = (await logs.shards?.openFound(hasLived())) ?? ok()
+  const found = (await logs.shards?.openExisting(hasRunBefore())) ?? ok()
   return found.ok ? ok(logs) : closeLogs(logs).then(() => found)
 }
 
@@ -89,7 +91,7 @@ export async function closeLogs({ fixed, shards }: Logs): Promise<void> {
   )
 }
 
-function* telling(records: Iterable<RecoveredRecord>, onProgress: () => void): Generator<RecoveredRecord> {
+function* withProgress(records: Iterable<RecoveredRecord>, onProgress: () => void): Generator<RecoveredRecord> {
   for (const record of records) {
     onProgress()
     yield record

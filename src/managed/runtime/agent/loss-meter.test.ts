@@ -15,4 +15,4 @@ it('reports losses that keep occurring, until they have stopped', () => {
   expect([shares[3], shares[4], shares.at(-1)]).toEqual([0, 0.2, 0])
 })
 
-it('does not take a healed cut for loss', () => expect(Math.max(...sharesOf([0, 0, 5_000, 0, 0, 0]))).toBe(0))
+it('does not report a healed partition as loss', () => expect(Math.max(...sharesOf([0, 0, 5_000, 0, 0, 0]))).toBe(0))

@@ -1,15 +1,15 @@
-/** The share of a peer's frames that is being lost. */
+/** Estimates the loss rate of the frames from one peer, over a sliding window. */
 import type { FrameCounts } from '../ports'
 
 const INTERVAL_MS = 1_000
 const INTERVALS = 10
-/** A cut loses all its frames in one interval, however long it lasts. */
+/** Excludes partitions: all frames that one has lost are detected in a single interval. */
 const LOSSY_INTERVALS_MIN = 4
 
 export class LossMeter {
   private readings: (FrameCounts & { readonly atMs: number })[] = []
 
-  /** Returns whole percents as a share; 0 unless frames were lost in several of the last intervals. */
+  /** Returns a fraction, rounded up to whole percents; 0 unless frames were lost in several recent intervals. */
   read(atMs: number, counts: FrameCounts): number {
     if (atMs - (this.readings.at(-1)?.atMs ?? -Infinity) >= INTERVAL_MS)
       this.readings = [...this.readings.slice(-INTERVALS), { ...counts, atMs }]

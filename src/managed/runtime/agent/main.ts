@@ -1,6 +1,6 @@
 /**
- * The entry of a node process. The first message decides whether it is a node, a load generator or the clients of a
- * probe.
+ * The entry point of the agent process. The console's first message selects its role: a node, a load generator, or the
+ * clients of a consistency test (`probe` in messages).
  */
 import { AssertionError, unreachable, type Failure } from '#core/base'
 import type { ControlOutcome } from '../../core/machine'
@@ -24,7 +24,7 @@ import { openConsoleChannel } from './console-channel'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { LoadGenerator } from './load'
 import { startNode, type RunningNode } from './node'
-import { Prober } from './probe/prober'
+import { ConsistencyTestRunner } from './consistency-test/runner'
 
 const EXIT = { stopped: 0, failed: 1, abandoned: 2 } as const
 
@@ -33,17 +33,17 @@ type Role =
   | { readonly kind: 'starting' }
   | { readonly kind: 'node'; readonly node: RunningNode }
   | { readonly kind: 'load'; readonly load: LoadGenerator }
-  | { readonly kind: 'probe'; readonly prober: Prober }
+  | { readonly kind: 'probe'; readonly prober: ConsistencyTestRunner }
 
 let role: Role = { kind: 'none' }
-/** Rules that came before the node was up hold from its first frame on. */
+/** Link faults that arrive before the node is up apply from its first frame. */
 let rules: readonly LinkRule[] = []
 let behaviour: Behaviour = 'honest'
 let addresses: readonly PeerAddress[] | null = null
 /** How many forced recoveries each group has had. */
 const recoveries = new Map<number, number>()
-let ending = false
-let stopAsked = false
+let isExiting = false
+let isStopRequested = false
 
 const channel = openConsoleChannel({
   onMessage: (message) => {
@@ -60,7 +60,7 @@ const channel = openConsoleChannel({
     end(EXIT.abandoned)
   },
 })
-const patience = setTimeout(() => {
+const startTimer = setTimeout(() => {
   if (role.kind === 'none') end(EXIT.abandoned)
 }, AGENT_PROCESS_LIMITS.firstMessageTimeoutMs)
 
@@ -82,13 +82,13 @@ process.on('unhandledRejection', crashed)
 process.on('SIGTERM', () => {
   end(EXIT.stopped)
 })
-// A terminal sends it to the whole group; the console decides when its nodes end.
+// A terminal signals the whole process group, but only the console decides when its nodes stop.
 process.on('SIGINT', () => {
-  /* the channel closes if the console goes */
+  /* the channel closes if the console exits */
 })
 
 function receive(message: ToAgent): void {
-  if (ending) return
+  if (isExiting) return
   switch (message.kind) {
     case 'start-node':
       if (role.kind === 'none') startAsNode(message)
@@ -125,12 +125,12 @@ function receive(message: ToAgent): void {
       return
     case 'members':
       addresses = message.members
-      noteRecoveries(message.recoveries, message.groupRecoveries)
+      updateRecoveries(message.recoveries, message.groupRecoveries)
       if (role.kind === 'node') role.node.setAddresses(addresses)
       else if (role.kind === 'load') role.load.setMembers(addresses)
       return
     case 'control':
-      askNode(message.id, message)
+      handleControl(message.id, message)
       return
     case 'load-settings':
       if (role.kind === 'load') role.load.adjust(message.settings)
@@ -146,23 +146,23 @@ function receive(message: ToAgent): void {
   }
 }
 
-function noteRecoveries(ofGroupZero = 0, ofOthers: GroupRecoveries = []): void {
+function updateRecoveries(ofGroupZero = 0, ofOthers: GroupRecoveries = []): void {
   for (const { group, count } of [{ group: 0, count: ofGroupZero }, ...ofOthers])
     recoveries.set(group, Math.max(count, recoveries.get(group) ?? 0))
 }
 
-function askNode(id: number, request: GroupControl): void {
-  const answer = (outcome: ControlOutcome): void => {
+function handleControl(id: number, request: GroupControl): void {
+  const respond = (outcome: ControlOutcome): void => {
     channel.send({ kind: 'control-outcome', id, outcome })
   }
-  if (role.kind === 'node') role.node.control(request, answer)
-  else answer({ kind: 'not-leader', leaderId: null })
+  if (role.kind === 'node') role.node.control(request, respond)
+  else respond({ kind: 'not-leader', leaderId: null })
 }
 
 function startAsNode(start: NodeStart): void {
-  clearTimeout(patience)
+  clearTimeout(startTimer)
   role = { kind: 'starting' }
-  noteRecoveries(start.recoveries, start.shards?.recoveries)
+  updateRecoveries(start.recoveries, start.shards?.recoveries)
   startNode(start, rules, {
     send: channel.send,
     onFailed: failed,
@@ -178,12 +178,12 @@ function startAsNode(start: NodeStart): void {
     node.behave(behaviour)
     if (addresses !== null) node.setAddresses(addresses)
     channel.send({ kind: 'ready', port: node.port, recoveredEntries: node.recoveredEntries })
-    if (stopAsked) finish(EXIT.stopped)
+    if (isStopRequested) finish(EXIT.stopped)
   }, crashed)
 }
 
 function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
-  clearTimeout(patience)
+  clearTimeout(startTimer)
   const credentials = readCredentials(start.credentialsFile)
   if (!credentials.ok) {
     failed({
@@ -210,7 +210,7 @@ function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
       isSharded: start.isSharded,
       ...(key && { signCommand: commandSigner(key.value) }),
     })
-    role = { kind: 'probe', prober: new Prober(cluster, start.plan, channel) }
+    role = { kind: 'probe', prober: new ConsistencyTestRunner(cluster, start.plan, channel) }
     return
   }
   role = {
@@ -222,7 +222,7 @@ function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
 }
 
 function failed(failure: Failure<AgentFailureCode>, detail?: string): void {
-  if (ending) return
+  if (isExiting) return
   if (detail !== undefined) channel.send({ kind: 'log', level: 'error', text: detail.slice(0, 4000) })
   channel.send({
     kind: 'failed',
@@ -230,33 +230,33 @@ function failed(failure: Failure<AgentFailureCode>, detail?: string): void {
     message: failure.message.slice(0, 4000),
     hint: failure.hint ?? 'Start the node again.',
   })
-  ending = true
+  isExiting = true
   exitSoon(EXIT.failed)
-  // What the state is, is not known: nothing more is flushed but the message.
+  // The state is unknown, so nothing but this message is flushed.
   channel.flush(() => {
     process.exit(EXIT.failed)
   })
 }
 
 function end(code: number): void {
-  if (ending) return
-  stopAsked = true
+  if (isExiting) return
+  isStopRequested = true
   exitSoon(code)
   if (role.kind !== 'starting') finish(code)
 }
 
 function finish(code: number): void {
-  if (ending) return
-  ending = true
-  const leave = (): void => {
+  if (isExiting) return
+  isExiting = true
+  const exit = (): void => {
     channel.flush(() => {
       process.exit(code)
     })
   }
-  if (role.kind === 'node') role.node.stop(leave)
-  else if (role.kind === 'load') role.load.stop(leave)
-  else if (role.kind === 'probe') role.prober.stop(leave)
-  else leave()
+  if (role.kind === 'node') role.node.stop(exit)
+  else if (role.kind === 'load') role.load.stop(exit)
+  else if (role.kind === 'probe') role.prober.stop(exit)
+  else exit()
 }
 
 function exitSoon(code: number): void {

@@ -1,4 +1,4 @@
-/** One node: logs, transport, groups and state machine put together. */
+/** Starts one node: opens its logs, and wires up the transport, the groups, the state machine and the ticker. */
 import { fail, ok, present, type Failure, type Result } from '#core/base'
 import { lineageOf, type ControlOutcome, type MachineEvent } from '../../core/machine'
 import type { Alarm } from '#core/observation'
@@ -24,41 +24,41 @@ import type { OpenFailureCode } from '../wal'
 import { Accusations } from './accusations'
 import { allAddresses } from './addresses'
 import { DiskWatch } from './disk-watch'
-import { GROUP, Groups, REST_FRAMES, type NodeGroups } from './groups'
-import { toldBy } from './lies'
+import { GROUP, Groups, QUIESCENCE_FRAMES, type NodeGroups } from './groups'
+import { replyAs } from './byzantine-replies'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { closeLogs, openLogs, type Logs } from './logs'
 import { Observer } from './observe'
 import { openGroups } from './open-groups'
 import { protocolOf, type ChosenProtocol } from './protocol'
-import { serveClient, turnAway } from './requests'
+import { serveClient, rejectClient } from './requests'
 import { ShardedGroups, type ShardedParts } from './sharded'
 import { SignedCommands } from './signed-commands'
 import { createTicker, type Ticker } from './ticker'
-import { VitalsMeter } from './vitals'
+import { MetricsMeter } from './metrics'
 
 export interface RunningNode {
   readonly port: number
   readonly recoveredEntries: number
-  /** Sends what the node says of itself, as the answer to question `id`. */
+  /** Sends the node's observation in response to poll `id`. */
   observe(id: number): void
   setRules(rules: readonly LinkRule[]): void
-  /** What it does to other members and to clients from now on. */
+  /** Sets the Byzantine behaviour towards members and clients. */
   behave(behaviour: Behaviour): void
-  /** Whatever was proved of this member is forgotten. */
+  /** Discards all evidence against this member. */
   trust(nodeId: string): void
-  /** Where the members are now. */
+  /** Updates the members' addresses. */
   setAddresses(addresses: readonly PeerAddress[]): void
   control(request: GroupControl, done: (outcome: ControlOutcome) => void): void
-  /** Answers what waits, flushes, and gives everything back. */
+  /** Completes pending requests, flushes, and releases all resources. */
   stop(stopped: () => void): void
 }
 
 export interface NodeHost {
   readonly send: (message: FromAgent) => void
-  /** How many forced recoveries a group has had, as the console last said. */
+  /** The number of forced recoveries of a group, as last reported by the console. */
   readonly recoveries: (group: number) => number
-  /** The node cannot go on. */
+  /** Reports a fatal error. */
   readonly onFailed: (failure: Failure<AgentFailureCode>) => void
 }
 
@@ -74,10 +74,10 @@ const OPEN_CODES: Readonly<Record<OpenFailureCode, AgentFailureCode>> = {
 
 const agentFailure = (
   error: Failure<OpenFailureCode>,
-  sentence: (message: string) => string,
+  describe: (message: string) => string,
 ): Failure<AgentFailureCode> => ({
   code: OPEN_CODES[error.code],
-  message: sentence(error.message),
+  message: describe(error.message),
   hint: error.hint ?? 'Start the node again.',
 })
 
@@ -101,19 +101,19 @@ export async function startNode(
     log('info')(
       'The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.',
     )
-  const refused = async (
+  const abortStart = async (
     error: Failure<AgentFailureCode>,
     groups?: NodeGroups,
   ): Promise<Result<RunningNode, AgentFailureCode>> => {
-    // A turn may be due.
+    // A flush may already be scheduled.
     groups?.stop()
     await closeLogs(logs)
     return { ok: false, error }
   }
   const credentials = credentialsOf(start)
-  if (!credentials.ok) return refused(credentials.error)
+  if (!credentials.ok) return abortStart(credentials.error)
   const chosen = protocolOf(start)
-  if (!chosen.ok) return refused({ ...chosen.error, message: `The node did not start: ${chosen.error.message}` })
+  if (!chosen.ok) return abortStart({ ...chosen.error, message: `The node did not start: ${chosen.error.message}` })
   const node = assemble({
     start,
     credentials: credentials.value,
@@ -122,11 +122,11 @@ export async function startNode(
     host,
     log: { info: log('info'), warn: log('warn'), error: log('error') },
   })
-  if (!node.ok) return refused(agentFailure(node.error, (message) => `The node did not start: ${message}`))
+  if (!node.ok) return abortStart(agentFailure(node.error, (message) => `The node did not start: ${message}`))
   node.value.transport.setRules(rules)
   const listening = await node.value.transport.start()
   if (!listening.ok)
-    return refused(
+    return abortStart(
       { ...listening.error, message: `The node did not start: ${listening.error.message}` },
       node.value.groups,
     )
@@ -153,7 +153,7 @@ function credentialsOf({
   )
 }
 
-interface Parts {
+interface NodeParts {
   readonly start: NodeStart
   readonly credentials: Credentials
   readonly chosen: ChosenProtocol
@@ -165,58 +165,59 @@ interface Parts {
 interface Assembled {
   readonly groups: NodeGroups
   readonly ticker: Ticker
-  readonly rest: Rest
+  readonly quiescence: Rest
   readonly transport: TcpTransport
-  readonly meter: VitalsMeter
+  readonly meter: MetricsMeter
   readonly accusations: Accusations
-  /** That this node has lost data, where its leader knows it. */
-  readonly losses: readonly Alarm[]
+  /** Set once a leader's message shows that this node has lost acknowledged entries. */
+  readonly dataLossAlarms: readonly Alarm[]
   readonly clients: () => number
   readonly behave: (behaviour: Behaviour) => void
   readonly setAddresses: (addresses: readonly PeerAddress[]) => void
   readonly recoveredEntries: number
 }
 
-function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
+function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
   const { start, credentials, chosen, logs, host, log } = parts
   let clients = 0
   let behaviour: Behaviour = 'honest'
-  let told: readonly PeerAddress[] = start.members
-  let addresses: readonly PeerAddress[] = told
+  let configured: readonly PeerAddress[] = start.members
+  let addresses: readonly PeerAddress[] = configured
   const accusations = new Accusations(nowMs, start.proofs)
-  const losses: Alarm[] = []
+  const dataLossAlarms: Alarm[] = []
   let peerIds: readonly string[] = []
-  const { ticker, rest } = clockOf(
+  const { ticker, quiescence } = clockOf(
     start,
     () => groups,
     () => transport,
     () => peerIds,
   )
-  const onTime = forInput(start, ticker, () => groups)
+  const currentGroups = withTickCatchUp(start, ticker, () => groups)
   const transport: TcpTransport = new TcpTransport({
     credentials,
-    ...greetingOf(start),
+    ...handshakeOptionsOf(start),
     listen: start.listen,
     members: addresses,
     nowMs,
     random: Math.random,
     log,
     onGone: (peerId) => {
-      rest.forget(peerId)
+      quiescence.forget(peerId)
       groups.gone(peerId)
     },
     onFrame: (from, frame, group, isOptional) => {
-      onTime()
-      if (!isOptional || group !== REST_FRAMES || !rest.receive(from, frame)) groups.receive(from, frame, group)
+      currentGroups()
+      if (!isOptional || group !== QUIESCENCE_FRAMES || !quiescence.receive(from, frame))
+        groups.receive(from, frame, group)
     },
     onClient: (connection) =>
       !logs.fixed.has(GROUP.data)
-        ? turnAway(connection)
+        ? rejectClient(connection)
         : serveClient(connection, {
-            groups: onTime,
+            groups: currentGroups,
             meter,
             addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId),
-            told: (reply) => toldBy(behaviour, reply),
+            alterReply: (reply) => replyAs(behaviour, reply),
             onClients: (change) => {
               clients += change
             },
@@ -224,8 +225,8 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
               start.shards ? !isForMembersOnly(command) : (chosen.commands?.isSigned(command) ?? true),
           }),
   })
-  const readdress = (): void => {
-    addresses = allAddresses(told, groups.members)
+  const updateAddresses = (): void => {
+    addresses = allAddresses(configured, groups.members)
     peerIds = addresses.map(({ nodeId }) => nodeId).filter((id) => id !== start.nodeId)
     transport.setMembers(addresses)
   }
@@ -234,10 +235,10 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
   })
   const onEvent = (event: MachineEvent, group: number): void => {
     if (event.kind === 'misbehaviour') {
-      // A liar's own machine, which is honest, finds out about itself.
+      // A Byzantine member wraps a correct machine, which may accuse the member itself.
       if (event.nodeId !== start.nodeId) accusations.add(event.nodeId, event.what, event.proof)
-    } else if (event.kind === 'members-changed') readdress()
-    else if (event.kind === 'forgot') losses.splice(0, 1, lossOf(event, group, start))
+    } else if (event.kind === 'members-changed') updateAddresses()
+    else if (event.kind === 'forgot') dataLossAlarms.splice(0, 1, dataLossAlarm(event, group, start))
     else if (event.kind === 'removed' && group === GROUP.data) log.info('This node is no member of its group any more.')
     changed()
   }
@@ -246,7 +247,7 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
     onEvent,
     onChanged: changed,
     onBusy: () => {
-      rest.wake()
+      quiescence.wake()
     },
     onStopped: (failure) => {
       groups.stop()
@@ -256,20 +257,20 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
   })
   if (!opened.ok) return opened
   const groups: NodeGroups = opened.value
-  const meter = new VitalsMeter({
-    wals: () => groups.counted.map(({ wal }) => wal),
+  const meter = new MetricsMeter({
+    wals: () => groups.metered.map(({ wal }) => wal),
     certificateEndsAtMs: Date.parse(credentials.certificate.validTo),
     nowMs,
   })
-  readdress()
+  updateAddresses()
   return ok({
     groups,
     ticker,
-    rest,
+    quiescence,
     transport,
     meter,
     accusations,
-    losses,
+    dataLossAlarms,
     clients: () => clients,
     recoveredEntries: groups.main.driver.machine.status().lastIndex,
     behave: (next) => {
@@ -277,19 +278,19 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
       chosen.behave(next)
     },
     setAddresses: (next) => {
-      told = next
-      readdress()
+      configured = next
+      updateAddresses()
     },
   })
 }
 
-const greetingOf = ({ protocol, shards }: NodeStart): Pick<TcpOptions, 'protocol' | 'clientsMustKnow'> =>
+const handshakeOptionsOf = ({ protocol, shards }: NodeStart): Pick<TcpOptions, 'protocol' | 'requiresClientProtocol'> =>
   shards
-    ? { protocol: SHARDED_PROTOCOL, clientsMustKnow: true }
-    : { protocol, clientsMustKnow: PROTOCOLS[protocol].mayLie }
+    ? { protocol: SHARDED_PROTOCOL, requiresClientProtocol: true }
+    : { protocol, requiresClientProtocol: PROTOCOLS[protocol].mayLie }
 
 function groupsOf(
-  { start, chosen, logs, host }: Parts,
+  { start, chosen, logs, host }: NodeParts,
   {
     onChanged,
     ...wiring
@@ -322,22 +323,22 @@ function groupsOf(
   return opened.ok ? ok(groups) : opened
 }
 
-/** Clients believe no single member that may lie, so such a member need not know its age. */
+/** PBFT clients trust no single member, so its members need not track their staleness. */
 const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost): Pick<DriverOptions, 'levels'> =>
   PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } }
 
-function whoseLog(group: number, isSharded: boolean): string {
+function logSuffix(group: number, isSharded: boolean): string {
   if (group === (isSharded ? CONFIGURATION_GROUP : GROUP.configuration)) return ' of the configuration group'
   return isSharded ? ` of group ${group}` : ''
 }
 
-const lossOf = (
+const dataLossAlarm = (
   { index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>,
   group: number,
   { shards }: NodeStart,
 ): Alarm => ({
   code: 'data-lost',
-  text: `Its log${whoseLog(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
+  text: `Its log${logSuffix(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
 })
 
 function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): StateMachine {
@@ -345,40 +346,38 @@ function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): S
   return commands === undefined ? bare : new SignedCommands(bare)
 }
 
-/** The ticks of all groups, which slow down in a rest. */
+/** The ticker of all groups, which slows down during quiescence. */
 function clockOf(
   start: NodeStart,
   groups: () => NodeGroups,
   transport: () => TcpTransport,
   peerIds: () => readonly string[],
-): Pick<Assembled, 'ticker' | 'rest'> {
+): Pick<Assembled, 'ticker' | 'quiescence'> {
   const ticker = tickerOf(start, () => {
-    // Over a link that the Lab disturbs, members could not wake each other in time.
-    if (transport().hasRules) rest.wake()
-    rest.tick()
+    // With an injected link fault, members could not wake each other in time.
+    if (transport().hasRules) quiescence.wake()
+    quiescence.tick()
     groups().tick()
   })
-  const rest: Rest = new Rest({
+  const quiescence: Rest = new Rest({
     timing: start.timing,
     nowMs,
     peerIds,
     send: (to, frame) => {
-      transport().sendOptional(to, REST_FRAMES, frame)
+      transport().sendOptional(to, QUIESCENCE_FRAMES, frame)
     },
     onGone: (peerId) => {
       groups().gone(peerId)
     },
     onChange: () => {
-      ticker.setTickMs(rest.tickMs)
-      transport().setResting(rest.isResting)
+      ticker.setTickMs(quiescence.tickMs)
+      transport().setQuiesced(quiescence.isResting)
     },
   })
-  return { ticker, rest }
+  return { ticker, quiescence }
 }
 
-/**
- * A lease is as good as the clock that it is measured by: with leases the ticks that a pause swallowed are made up for.
- */
+/** Leases are measured in ticks, so with leases enough of the ticks missed in a pause are delivered to expire them. */
 function tickerOf({ timing, options }: NodeStart, tick: () => void): Ticker {
   const { ticksAtOnceMax, ticksAtOnceMaxLeased } = AGENT_PROCESS_LIMITS
   return createTicker({
@@ -389,8 +388,8 @@ function tickerOf({ timing, options }: NodeStart, tick: () => void): Ticker {
   })
 }
 
-/** The groups as every input is to find them: where an answer depends on the clock, with no tick outstanding. */
-function forInput({ options }: NodeStart, ticker: Ticker, groups: () => NodeGroups): () => NodeGroups {
+/** Returns the accessor that inputs use. With lease reads, it first delivers all overdue ticks. */
+function withTickCatchUp({ options }: NodeStart, ticker: Ticker, groups: () => NodeGroups): () => NodeGroups {
   if (options.reads !== 'lease') return groups
   return () => {
     ticker.catchUp()
@@ -402,11 +401,11 @@ function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: 
   const {
     groups,
     ticker,
-    rest,
+    quiescence,
     transport,
     meter,
     accusations,
-    losses,
+    dataLossAlarms,
     clients,
     behave,
     setAddresses,
@@ -418,11 +417,11 @@ function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: 
     nodeId: start.nodeId,
     endpoint: `${start.listen.host}:${port}`,
     groups,
-    rest,
+    quiescence,
     transport,
     meter,
     clients,
-    alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()],
+    alarms: () => [...disk.alarms(), ...dataLossAlarms, ...accusations.alarms()],
     nowMs,
     send,
   })
@@ -433,11 +432,11 @@ function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: 
     behave,
     setAddresses,
     observe: (id) => {
-      observer.answer(id)
+      observer.respond(id)
     },
     setRules: (rules) => {
-      // First, so that the others still hear of it.
-      rest.wake()
+      // Wake the others before the new rules can drop the message.
+      quiescence.wake()
       transport.setRules(rules)
     },
     trust: (nodeId) => {
@@ -447,7 +446,7 @@ function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: 
       groups.control(request, done)
     },
     stop: (stopped) => {
-      rest.wake()
+      quiescence.wake()
       ticker.stop()
       disk.close()
       groups.stop()
@@ -458,7 +457,7 @@ function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: 
   }
 }
 
-/** Calls at once, then at most once per `changedIntervalMs`; what came in between is told by one call at its end. */
+/** Calls immediately, then at most once per `changedIntervalMs`. Calls in between are merged into one trailing call. */
 function rateLimited(call: () => void): () => void {
   let waiting = false
   let again = false

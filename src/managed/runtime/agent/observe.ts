@@ -1,4 +1,4 @@
-/** What this node says of itself: the protocol's own word, and what transport and log measured. */
+/** Builds the node's observation for the console: the protocol's status, and the metrics of transport and log. */
 import type { FromAgent } from '#contract/agent'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '#core/observation'
@@ -9,16 +9,16 @@ import type { NodeGroups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { LossMeter } from './loss-meter'
 import { VERSION } from './version'
-import type { VitalsMeter } from './vitals'
+import type { MetricsMeter } from './metrics'
 
-export interface Observed {
+export interface ObserverOptions {
   readonly clusterId: string
   readonly nodeId: string
   readonly endpoint: string
   readonly groups: NodeGroups
-  readonly rest: Pick<Rest, 'isResting'>
+  readonly quiescence: Pick<Rest, 'isResting'>
   readonly transport: TcpTransport
-  readonly meter: VitalsMeter
+  readonly meter: MetricsMeter
   readonly alarms: () => readonly Alarm[]
   readonly clients: () => number
   readonly nowMs: () => number
@@ -50,28 +50,28 @@ function sentByPeer(statistics: Statistics): ReadonlyMap<string, Counts> {
   return counts
 }
 
-/** Keeps what the last observation counted, for rates. */
+/** Retains the previous counters, to compute rates. */
 export class Observer {
-  private readonly observed: Observed
+  private readonly options: ObserverOptions
   private readonly lossMeters = new Map<string, LossMeter>()
   private countedAtMs: number
-  private counted: ReadonlyMap<string, Counts> = new Map()
+  private previousCounts: ReadonlyMap<string, Counts> = new Map()
   private rates: ReadonlyMap<string, Counts> = new Map()
 
-  constructor(observed: Observed) {
-    this.observed = observed
-    this.countedAtMs = observed.nowMs()
+  constructor(options: ObserverOptions) {
+    this.options = options
+    this.countedAtMs = options.nowMs()
   }
 
-  answer(id: number): void {
-    this.observed.send({ kind: 'observation', id, observation: this.observe() })
+  respond(id: number): void {
+    this.options.send({ kind: 'observation', id, observation: this.observe() })
   }
 
-  /** The console knows where and when it asked, and fills in atMs, rttMs and source. */
+  /** The console overwrites `atMs`, `rttMs` and `source` with those of its poll. */
   private observe(): NodeObservation {
-    const { clusterId, nodeId, endpoint, groups, meter } = this.observed
+    const { clusterId, nodeId, endpoint, groups, meter } = this.options
     const { driver } = groups.main
-    const statistics = groups.counted.map((each) => each.driver.statistics())
+    const statistics = groups.metered.map((each) => each.driver.statistics())
     return {
       clusterId,
       nodeId,
@@ -83,7 +83,7 @@ export class Observer {
       groups: groups.describe(),
       links: this.links(statistics),
       alarms: [
-        ...this.observed.alarms(),
+        ...this.options.alarms(),
         ...groups.alarms(),
         ...(driver.machine.alarms?.() ?? []),
         ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : []),
@@ -103,8 +103,8 @@ export class Observer {
   }
 
   private links(statistics: Statistics): readonly LinkObservation[] {
-    this.count(statistics)
-    return this.observed.transport
+    this.updateRates(statistics)
+    return this.options.transport
       .statistics()
       .map((link) => ({
         peerId: link.peerId,
@@ -122,23 +122,25 @@ export class Observer {
     if (frames === undefined) return {}
     const meter = this.lossMeters.get(peerId) ?? new LossMeter()
     this.lossMeters.set(peerId, meter)
-    const lossShare = meter.read(this.observed.nowMs(), frames)
+    const lossShare = meter.read(this.options.nowMs(), frames)
     return lossShare > 0 ? { lossShare } : {}
   }
 
-  private count(statistics: Statistics): void {
-    const now = this.observed.nowMs()
+  private updateRates(statistics: Statistics): void {
+    const now = this.options.nowMs()
     const seconds = (now - this.countedAtMs) / 1000
     if (
       seconds * 1000 <
-      (this.observed.rest.isResting ? AGENT_PROCESS_LIMITS.restingRateWindowMs : AGENT_PROCESS_LIMITS.rateWindowMs)
+      (this.options.quiescence.isResting
+        ? AGENT_PROCESS_LIMITS.quiescedRateWindowMs
+        : AGENT_PROCESS_LIMITS.rateWindowMs)
     )
       return
     const rates = new Map<string, Counts>()
     const counts = sentByPeer(statistics)
     for (const [peerId, sent] of counts) {
-      const before = this.counted.get(peerId) ?? {}
-      // A group that was closed takes its counts with it.
+      const before = this.previousCounts.get(peerId) ?? {}
+      // The totals drop when a group is closed.
       rates.set(
         peerId,
         Object.fromEntries(
@@ -147,19 +149,19 @@ export class Observer {
       )
     }
     this.countedAtMs = now
-    this.counted = counts
+    this.previousCounts = counts
     this.rates = rates
   }
 
   private extras(statistics: Statistics): NodeObservation['extras'] {
-    const { groups, clients } = this.observed
+    const { groups, clients } = this.options
     const { driver } = groups.main
     const { tentative, snapshots } = driver.statistics()
     const { highestTerm } = driver.machine.status()
     const entriesApplied = total(statistics, (each) => each.entriesApplied)
-    const disks = groups.counted.map((each) => each.wal.statistics())
+    const disks = groups.metered.map((each) => each.wal.statistics())
     const flushes = total(disks, (each) => each.flushes)
-    // The busiest log speaks for the disk.
+    // The busiest log represents the disk.
     const disk = disks.reduce((busiest, each) => (each.flushes > busiest.flushes ? each : busiest))
     const measured = { fsyncP50Ms: disk.flushP50Ms, fsyncP99Ms: disk.flushP99Ms, recordsPerFsync: disk.recordsPerFlush }
     return {
@@ -177,13 +179,13 @@ export class Observer {
         ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone }
         : {}),
       ...refusedFrames(groups.all.flatMap((each) => Object.values(each.driver.statistics().peers))),
-      ...countedFrames(this.observed.transport.statistics()),
+      ...frameCounters(this.options.transport.statistics()),
       proposalsWaiting: total(statistics, ({ proposals }) => proposals.waiting),
       readsWaiting: total(statistics, ({ reads }) => reads.waiting),
       clients: clients(),
-      resting: this.observed.rest.isResting,
-      // Connections whose other end did not prove that it belongs to the cluster.
-      strangersRefused: this.observed.transport.strangers,
+      resting: this.options.quiescence.isResting,
+      // Connections that failed to authenticate.
+      strangersRefused: this.options.transport.authFailures,
       ...groups.extras(),
       ...(highestTerm === undefined ? {} : { highestTerm }),
       snapshotsTaken: total(statistics, (each) => each.snapshots.taken),
@@ -194,8 +196,8 @@ export class Observer {
   }
 }
 
-/** How many frames came from each peer; how many are missing or came twice only if there are any. */
-const countedFrames = (links: readonly LinkStatistics[]): Record<string, number> =>
+/** Frames received, missing and duplicated, per peer. Zero counts are omitted. */
+const frameCounters = (links: readonly LinkStatistics[]): Record<string, number> =>
   Object.fromEntries(
     links.flatMap(({ peerId, frames }) =>
       Object.entries({
@@ -206,12 +208,12 @@ const countedFrames = (links: readonly LinkStatistics[]): Record<string, number>
     ),
   )
 
-/** Frames of other members that this one has dropped since its start, by reason; nothing where there were none. */
+/** Frames from peers that were rejected since the start, by reason. Zero counts are omitted. */
 function refusedFrames(peers: readonly PeerTraffic[]): Record<string, number> {
   const counts: Record<string, number> = {}
   for (const { malformed, refused } of peers) {
-    for (const [why, count] of Object.entries({ ...(malformed > 0 ? { malformed } : {}), ...refused })) {
-      const name = `framesRefused.${why}`
+    for (const [reason, count] of Object.entries({ ...(malformed > 0 ? { malformed } : {}), ...refused })) {
+      const name = `framesRefused.${reason}`
       counts[name] = (counts[name] ?? 0) + count
     }
   }

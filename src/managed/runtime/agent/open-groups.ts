@@ -10,10 +10,10 @@ import type { TcpTransport } from '../tcp'
 import type { OpenedWal } from '../wal'
 import { GROUP, type Groups } from './groups'
 import type { Logs } from './logs'
-import { claimOf, forcedMembersOf, limitsOf } from './protocol'
+import { toReportedMember, forcedMembersOf, limitsOf } from './protocol'
 import { SessionExpiry } from './session-expiry'
 
-interface Parts extends Pick<DriverOptions, 'onStopped' | 'onBusy'> {
+interface GroupParts extends Pick<DriverOptions, 'onStopped' | 'onBusy'> {
   readonly onEvent: (event: MachineEvent, group: number) => void
   readonly start: NodeStart
   readonly logs: Logs
@@ -26,14 +26,14 @@ const KEY = `group/${GROUP.data}`
 
 export function openGroups(
   groups: Groups,
-  { start, logs, transport, data, onEvent, ...listeners }: Parts,
+  { start, logs, transport, data, onEvent, ...listeners }: GroupParts,
 ): Result<undefined, 'corrupt'> {
-  const members = start.members.map(claimOf)
+  const members = start.members.map(toReportedMember)
   const shared = (number: number, { wal, recovered }: OpenedWal) => {
     const endTurn = (): void => {
       if (groups.isStopped) return
       groups.get(number)?.runner.flush()
-      // Frames first: other members work on them while this one's disk is busy.
+      // Send first, so that peers work in parallel with the local disk write.
       transport.flush()
       wal.flush()
     }
@@ -48,7 +48,7 @@ export function openGroups(
       random: systemRandom,
       storage: wal,
       recovered,
-      transport: transport.of(number),
+      transport: transport.forGroup(number),
       requestFlush: () => {
         setImmediate(endTurn)
       },
@@ -84,8 +84,8 @@ export function openGroups(
       members,
       forcedMembers: forcedMembersOf(start),
       keys: [KEY],
-      told: (_key, told) => {
-        groups.get(GROUP.data)?.driver.told(told)
+      told: (_key, committed) => {
+        groups.get(GROUP.data)?.driver.told(committed)
       },
     })
     if (!opened.ok) return opened

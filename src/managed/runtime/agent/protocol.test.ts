@@ -10,7 +10,7 @@ import { raftOptionsOf } from '../../core/raft'
 import { encodeCommand } from '../../core/statemachine'
 import { DRIVER_LIMITS } from '../driver'
 import { commandSigner, ownCommand } from '../signer'
-import { claimOf, limitsOf, protocolOf } from './protocol'
+import { toReportedMember, limitsOf, protocolOf } from './protocol'
 
 const member = (nodeId: string, port: number) => ({ nodeId, host: '127.0.0.1', port })
 const START: NodeStart = {
@@ -44,12 +44,12 @@ function keyFile(text: string): string {
   writeFileSync(file, text)
   return file
 }
-const told = (start: Partial<NodeStart>): string => {
+const nameOrError = (start: Partial<NodeStart>): string => {
   const chosen = protocolOf({ ...START, ...start })
   return chosen.ok ? chosen.value.protocol.name : chosen.error.message
 }
 
-test('each name is a machine', () => {
+test('each protocol name selects its machine', () => {
   const [own, other] = [pair(), pair()]
   const keys = {
     privateKeyFile: keyFile(own.file),
@@ -58,10 +58,14 @@ test('each name is a machine', () => {
       { nodeId: 'n2', key: other.key },
     ],
   }
-  expect([told({}), told({ protocol: 'paxos' }), told({ protocol: 'pbft', keys })]).toEqual(['raft', 'paxos', 'pbft'])
+  expect([nameOrError({}), nameOrError({ protocol: 'paxos' }), nameOrError({ protocol: 'pbft', keys })]).toEqual([
+    'raft',
+    'paxos',
+    'pbft',
+  ])
 })
 
-test('who is preferred first has the highest priority, who is not named has none', () => {
+test('priorities follow the order of preference, and unlisted members have none', () => {
   expect(raftOptionsOf({ prefer: ['n8', 'n1'] }).priorities).toEqual(
     new Map([
       ['n8', 2],
@@ -71,7 +75,7 @@ test('who is preferred first has the highest priority, who is not named has none
   expect(raftOptionsOf({}).priorities).toEqual(new Map())
 })
 
-test('an option that is a number sets the limit of its name; less of the log stays after a snapshot that is taken sooner', () => {
+test('a numeric option sets the limit of the same name; more frequent snapshots retain fewer entries', () => {
   for (const [name, option] of Object.entries(OPTIONS))
     if (option.kind === 'number' && (option.unit === 'entries' || option.unit === 'bytes'))
       expect(DRIVER_LIMITS).toHaveProperty(name, option.default)
@@ -94,13 +98,14 @@ test('a PBFT node takes snapshots where its replicas have agreed on a checkpoint
   expect(chosen.ok && chosen.value.protocol.takesCheckpoints).toBe(true)
 })
 
-test('a key that is missing, not the one the group has, or of another kind is refused, and nothing of it is told', () => {
+test('a missing, mismatched or wrongly typed key is rejected without revealing it', () => {
   const [own, other, wrong] = [pair(), pair(), pair('x25519')]
   const publicKeys = [
     { nodeId: 'n1', key: own.key },
     { nodeId: 'n2', key: other.key },
   ]
-  const refusal = (privateKeyFile: string): string => told({ protocol: 'pbft', keys: { privateKeyFile, publicKeys } })
+  const refusal = (privateKeyFile: string): string =>
+    nameOrError({ protocol: 'pbft', keys: { privateKeyFile, publicKeys } })
   expect(refusal('/nowhere/key')).toBe('The node cannot sign: its key file is missing.')
   expect(refusal(keyFile('no key at all'))).toBe('The node cannot sign: its key file cannot be read.')
   expect(refusal(keyFile(wrong.file))).toBe('The node cannot sign: its key is not of Ed25519.')
@@ -108,7 +113,7 @@ test('a key that is missing, not the one the group has, or of another kind is re
   expect(refusal(keyFile(other.file))).not.toContain(other.file.split('\n')[1])
 })
 
-test('where clients sign, only what one of them signed is taken, or what a replica may propose by itself; a key that is none is refused', () => {
+test('with a client key, only signed commands and session expiries are accepted; an invalid key is rejected', () => {
   const [own, clients] = [pair(), pair()]
   const start = (clientKey: string): NodeStart => ({
     ...START,
@@ -130,7 +135,7 @@ test('where clients sign, only what one of them signed is taken, or what a repli
     .recover({
       groupId: 'c',
       nodeId: 'n1',
-      members: [claimOf(member('n1', 1))],
+      members: [toReportedMember(member('n1', 1))],
       timing: START.timing,
       random: seededRandom(1),
       limits: DRIVER_LIMITS,
@@ -145,21 +150,23 @@ test('where clients sign, only what one of them signed is taken, or what a repli
   if (!machine.ok) throw new Error(machine.error.message)
   machine.value.propose([sign(open), open, ownCommand(open)], [1, 2, 3])
   expect(machine.value.drain().refused.map(({ token }) => token)).toEqual([2, 3])
-  expect(told(start('bm8ga2V5'))).toBe('The node cannot tell what its clients signed: a public key cannot be read.')
+  expect(nameOrError(start('bm8ga2V5'))).toBe(
+    'The node cannot tell what its clients signed: a public key cannot be read.',
+  )
 })
 
-test('a PBFT replica goes on without its quorum on no word', () => {
+test('PBFT rejects a forced recovery', () => {
   const forced = { members: [member('n1', 1)], lastIndex: 3 }
-  expect(told({ forced })).toBe('raft')
-  expect(told({ forced, protocol: 'paxos' })).toBe('paxos')
-  expect(told({ forced, protocol: 'pbft' })).toContain('without its quorum')
+  expect(nameOrError({ forced })).toBe('raft')
+  expect(nameOrError({ forced, protocol: 'paxos' })).toBe('paxos')
+  expect(nameOrError({ forced, protocol: 'pbft' })).toContain('without its quorum')
 })
 
-test('a member is known by its kind and where it is', () => {
-  expect(claimOf(member('n1', 7))).toEqual({ id: 'n1', name: 'n1', address: '127.0.0.1:7', voter: true })
-  expect(claimOf({ nodeId: 'n2', host: '::1', port: 7, member: 'learner' })).toMatchObject({
+test('a member has its role and address', () => {
+  expect(toReportedMember(member('n1', 7))).toEqual({ id: 'n1', name: 'n1', address: '127.0.0.1:7', voter: true })
+  expect(toReportedMember({ nodeId: 'n2', host: '::1', port: 7, member: 'learner' })).toMatchObject({
     address: '[::1]:7',
     voter: false,
   })
-  expect(claimOf({ ...member('n3', 7), member: 'witness' })).toMatchObject({ voter: true, witness: true })
+  expect(toReportedMember({ ...member('n3', 7), member: 'witness' })).toMatchObject({ voter: true, witness: true })
 })

@@ -1,4 +1,4 @@
-/** Which machine a node runs, made of what it was started with. */
+/** Builds a node's protocol machine from its start message. */
 import { fail, ok, type Result } from '#core/base'
 import { entriesKept, type Protocol, type ProtocolName, type Signer } from '../../core/machine'
 import type { ReportedMember } from '#core/observation'
@@ -11,32 +11,32 @@ import { multiPrimaryOptionsOf, multiPrimaryProtocol } from '../../core/replicat
 import { quorumOptionsOf, quorumProtocol } from '../../core/replication/quorum'
 import type { Behaviour, MemberAddress, NodeStart, SigningKeys } from '#contract/agent'
 import { DRIVER_LIMITS, type DriverLimits } from '../driver'
-import { CommandCheck, openSigner, PUBLIC_KEY_BYTES, readPrivateKey, readPublicKey, SEED_BYTES } from '../signer'
-import { mayComeUnsigned } from './signed-commands'
+import { CommandVerifier, openSigner, PUBLIC_KEY_BYTES, readPrivateKey, readPublicKey, SEED_BYTES } from '../signer'
+import { isAllowedUnsigned } from './signed-commands'
 
 export interface ChosenProtocol {
   readonly protocol: Protocol
-  /** From now on: only where members may lie. */
+  /** Injects Byzantine behaviour. Has an effect only in PBFT. */
   behave(behaviour: Behaviour): void
-  /** Where clients sign their commands. */
-  readonly commands?: CommandCheck
+  /** Set if clients sign their commands. */
+  readonly commands?: CommandVerifier
 }
 
 const KEY_HINT = 'Put the key file of this node back, or delete the cluster and create it again.'
 
-const honest = (): void => {
-  /* nothing else is known here */
+const ignoreBehaviour = (): void => {
+  /* crash-tolerant protocols have no Byzantine behaviours */
 }
 
-/** As the protocols know a member. */
-export function claimOf({ nodeId, host, port, member = 'voter' }: MemberAddress): ReportedMember {
-  const claim = {
+/** Converts an address to the protocols' member record. */
+export function toReportedMember({ nodeId, host, port, member = 'voter' }: MemberAddress): ReportedMember {
+  const reported = {
     id: nodeId,
     name: nodeId,
     address: `${host.includes(':') ? `[${host}]` : host}:${port}`,
     voter: member !== 'learner',
   }
-  return member === 'witness' ? { ...claim, witness: true } : claim
+  return member === 'witness' ? { ...reported, witness: true } : reported
 }
 
 /** Sets the limits of the driver that options name. A protocol without the option has the driver's default. */
@@ -46,28 +46,30 @@ export function limitsOf(options: ProtocolOptions): Partial<DriverLimits> {
   return entries === undefined ? chosen : { ...chosen, trailingEntriesMax: entriesKept(entries) }
 }
 
-/** The machine of each protocol, as a node starts it. */
+/** The factory of each protocol. */
 const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<ChosenProtocol, 'bad-start'>>> = {
   raft: raftOf,
   paxos: paxosOf,
   pbft: pbftOf,
   quorum: quorumOf,
   'multi-primary': ({ options, isRefill }) =>
-    ok({ protocol: multiPrimaryProtocol({ ...multiPrimaryOptionsOf(options), isRefill }), behave: honest }),
-  'primary-backup': () => ok({ protocol: orderedProtocol('primary-backup'), behave: honest }),
-  chain: () => ok({ protocol: orderedProtocol('chain'), behave: honest }),
+    ok({ protocol: multiPrimaryProtocol({ ...multiPrimaryOptionsOf(options), isRefill }), behave: ignoreBehaviour }),
+  'primary-backup': () => ok({ protocol: orderedProtocol('primary-backup'), behave: ignoreBehaviour }),
+  chain: () => ok({ protocol: orderedProtocol('chain'), behave: ignoreBehaviour }),
 }
 
 export const protocolOf = (start: NodeStart): Result<ChosenProtocol, 'bad-start'> => MACHINES[start.protocol](start)
 
-/** This node is the only voter at first; the others learn from it, and vote again. */
+/**
+ * The membership of a forced recovery. This node is the only voter; the others catch up as learners before they vote.
+ */
 export const forcedMembersOf = ({
   nodeId,
   forced,
 }: Pick<NodeStart, 'nodeId' | 'forced'>): RaftOptions['forcedMembers'] =>
   forced && {
     members: forced.members.map((member) =>
-      claimOf({ ...member, member: member.nodeId === nodeId ? 'voter' : 'learner' }),
+      toReportedMember({ ...member, member: member.nodeId === nodeId ? 'voter' : 'learner' }),
     ),
     lastIndex: forced.lastIndex,
     acceptDataLoss: true,
@@ -81,22 +83,22 @@ export const raftWith = (start: Pick<NodeStart, 'nodeId' | 'options' | 'forced' 
   })
 
 function raftOf(start: NodeStart): Result<ChosenProtocol, 'bad-start'> {
-  return ok({ protocol: raftWith(start), behave: honest })
+  return ok({ protocol: raftWith(start), behave: ignoreBehaviour })
 }
 
 function paxosOf({ options, forced, restartedTerm }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
-  const left =
+  const recovery =
     forced === null
       ? null
-      : { survivors: forced.members.map(claimOf), lastIndex: forced.lastIndex, acceptDataLoss: true as const }
+      : { survivors: forced.members.map(toReportedMember), lastIndex: forced.lastIndex, acceptDataLoss: true as const }
   return ok({
-    protocol: paxosProtocol({ ...paxosOptionsOf(options), forced: left, restartedBallot: restartedTerm ?? null }),
-    behave: honest,
+    protocol: paxosProtocol({ ...paxosOptionsOf(options), forced: recovery, restartedBallot: restartedTerm ?? null }),
+    behave: ignoreBehaviour,
   })
 }
 
 function quorumOf({ options, isRefill }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
-  return ok({ protocol: quorumProtocol({ ...quorumOptionsOf(options), isRefill }), behave: honest })
+  return ok({ protocol: quorumProtocol({ ...quorumOptionsOf(options), isRefill }), behave: ignoreBehaviour })
 }
 
 function pbftOf({ nodeId, keys, options, forced, isRefill = false }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
@@ -110,35 +112,37 @@ function pbftOf({ nodeId, keys, options, forced, isRefill = false }: NodeStart):
   const clientKey = readPublicKey(keys.clientKey)
   if (!clientKey.ok)
     return fail('bad-start', `The node cannot tell what its clients signed: ${clientKey.error.message}`, KEY_HINT)
-  const commands = new CommandCheck(clientKey.value, mayComeUnsigned)
+  const commands = new CommandVerifier(clientKey.value, isAllowedUnsigned)
   return ok({
     ...pbftReplica({ signer: signer.value, tentative, isRefill, authenticate: (command) => commands.isValid(command) }),
     commands,
   })
 }
 
-/** A correct replica, until it is told to be none: what it says is twisted on its way out. */
+/** A correct replica whose outgoing messages are altered once a Byzantine behaviour is set. */
 function pbftReplica(options: PbftOptions): ChosenProtocol {
-  let liar: LiarMachine | null = null
+  let machine: LiarMachine | null = null
   let behaviour: Behaviour = 'honest'
   const begin = (opened: LiarMachine): void => {
-    liar = opened
-    liar.behave(behaviour)
+    machine = opened
+    machine.behave(behaviour)
   }
   return {
-    // Where clients sign, made up commands are one more lie that the others can tell.
+    // If clients sign, forged commands are one more fault that the others can detect.
     protocol: liarProtocol(options, { begin, inventsCommands: options.authenticate !== undefined }),
     behave: (next) => {
       behaviour = next
-      liar?.behave(next)
+      machine?.behave(next)
     },
   }
 }
 
-/** The signer of a node from its key file (PKCS #8) and the public keys (SPKI); the raw keys stand last in these. */
+/**
+ * Builds the signer from the node's key file (PKCS #8) and the public keys (SPKI). Both encodings end with the raw key.
+ */
 function signerOf(nodeId: string, keys: SigningKeys): Result<Signer, 'bad-start'> {
-  const refused = (why: string): Result<never, 'bad-start'> =>
-    fail('bad-start', `The node cannot sign: ${why}`, KEY_HINT)
+  const refused = (reason: string): Result<never, 'bad-start'> =>
+    fail('bad-start', `The node cannot sign: ${reason}`, KEY_HINT)
   const key = readPrivateKey(keys.privateKeyFile)
   if (!key.ok) return refused(key.error.message)
   const seed = Uint8Array.from(key.value.export({ format: 'der', type: 'pkcs8' }).subarray(-SEED_BYTES))

@@ -3,18 +3,18 @@ import { encodeRequest } from '../../core/wire'
 import type { ClientConnection } from '../tcp'
 import { serveClient, type RequestHost } from './requests'
 
-test('a look waits for its turn in the driver', () => {
-  const driver = { look: vi.fn(), state: { query: vi.fn(() => new Uint8Array(1)) } }
+test('a local read is paced by the driver', () => {
+  const driver = { readLocal: vi.fn(), state: { query: vi.fn(() => new Uint8Array(1)) } }
   const connection: ClientConnection = { send: vi.fn(), close: vi.fn(), room: () => 'free' }
   const host = {
-    groups: () => ({ served: () => driver }),
+    groups: () => ({ clientDriver: () => driver }),
     meter: { requested: vi.fn() },
     onClients: vi.fn(),
-    told: (reply: Uint8Array) => reply,
+    alterReply: (reply: Uint8Array) => reply,
   }
   serveClient(connection, host as unknown as RequestHost).onFrame(
     encodeRequest({ kind: 'look', id: 1, payload: Uint8Array.of(9) }),
   )
   expect(driver.state.query).not.toHaveBeenCalled()
-  expect(driver.look).toHaveBeenCalledExactlyOnceWith(Uint8Array.of(9), expect.any(Function), connection.room)
+  expect(driver.readLocal).toHaveBeenCalledExactlyOnceWith(Uint8Array.of(9), expect.any(Function), connection.room)
 })

@@ -6,39 +6,39 @@ import type { ProposalOutcome, ReadOutcome } from '../driver'
 import type { ClientConnection, ClientHandlers } from '../tcp'
 import type { NodeGroups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
-import type { VitalsMeter } from './vitals'
+import type { MetricsMeter } from './metrics'
 
 export interface RequestHost {
-  readonly groups: () => Pick<NodeGroups, 'served' | 'elsewhere'>
-  readonly meter: VitalsMeter
+  readonly groups: () => Pick<NodeGroups, 'clientDriver' | 'redirectTarget'>
+  readonly meter: MetricsMeter
   readonly addressOf: (nodeId: string) => PeerAddress | undefined
   readonly onClients: (change: 1 | -1) => void
-  /** What a client may propose. */
+  /** Whether a client may propose this command. */
   readonly accepts: (command: Uint8Array) => boolean
-  /** What becomes of an answer on its way out: as it is, another one from a node that lies, or null for none. */
-  readonly told: (reply: Uint8Array) => Uint8Array | null
+  /** Byzantine fault injection: returns the reply, a forged one, or null to send none. */
+  readonly alterReply: (reply: Uint8Array) => Uint8Array | null
 }
 
 export function serveClient(connection: ClientConnection, host: RequestHost): ClientHandlers {
-  let waiting = 0
+  let inFlight = 0
   const reply = (each: ClientReply): void => {
     connection.send(encodeReply(each))
   }
-  const answer = (id: number, payload: Uint8Array, standing?: Standing): void => {
-    const told = host.told(payload)
-    if (told !== null)
-      reply(standing ? { code: 'ok-at', id, standing, payload: told } : { code: 'ok', id, payload: told })
+  const replyOk = (id: number, payload: Uint8Array, standing?: Standing): void => {
+    const outgoing = host.alterReply(payload)
+    if (outgoing !== null)
+      reply(standing ? { code: 'ok-at', id, standing, payload: outgoing } : { code: 'ok', id, payload: outgoing })
   }
   const notLeader = (id: number, leaderId: string | null): void => {
     const leader = leaderId === null ? undefined : host.addressOf(leaderId)
     reply({ code: 'not-leader', id, leaderId: leader?.nodeId ?? '', host: leader?.host ?? '', port: leader?.port ?? 0 })
   }
-  const end = (id: number, outcome: ProposalOutcome | ReadOutcome): void => {
-    waiting -= 1
+  const complete = (id: number, outcome: ProposalOutcome | ReadOutcome): void => {
+    inFlight -= 1
     switch (outcome.kind) {
       case 'applied':
       case 'answered':
-        return answer(id, outcome.reply, outcome.standing)
+        return replyOk(id, outcome.reply, outcome.standing)
       case 'not-leader':
         return notLeader(id, outcome.leaderId)
       case 'unmet':
@@ -52,9 +52,9 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
   const handle = (request: ClientRequest): void => {
     const { kind, id, payload, group = 0 } = request
     const groups = host.groups()
-    const driver = groups.served(group)
+    const driver = groups.clientDriver(group)
     if (driver === undefined)
-      return kind === 'look' ? reply({ code: 'no-data', id }) : notLeader(id, groups.elsewhere(group))
+      return kind === 'look' ? reply({ code: 'no-data', id }) : notLeader(id, groups.redirectTarget(group))
     if (kind === 'who-leads') {
       const { isLeader, term, leaderId } = driver.machine.status()
       if (isLeader) reply({ code: 'leading', id, term })
@@ -62,7 +62,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       return
     }
     host.meter.requested()
-    if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) {
+    if (inFlight >= AGENT_PROCESS_LIMITS.requestsPerClientMax) {
       reply({ code: 'busy', id })
       return
     }
@@ -71,12 +71,12 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       reply({ code: 'malformed', id })
       return
     }
-    waiting += 1
+    inFlight += 1
     if (kind === 'look')
-      return driver.look(
+      return driver.readLocal(
         payload,
         (outcome) => {
-          end(id, outcome)
+          complete(id, outcome)
         },
         connection.room,
       )
@@ -85,7 +85,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       return driver.read(
         payload,
         (outcome) => {
-          end(id, outcome)
+          complete(id, outcome)
         },
         connection.room,
         demand,
@@ -95,11 +95,11 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       payload,
       (outcome) => {
         host.meter.decided(proposedAtMs, outcome.kind)
-        end(id, outcome)
+        complete(id, outcome)
       },
       (tentative, view) => {
-        const told = host.told(tentative)
-        if (told !== null) reply({ code: 'tentative', id, view, payload: told })
+        const outgoing = host.alterReply(tentative)
+        if (outgoing !== null) reply({ code: 'tentative', id, view, payload: outgoing })
       },
       demand,
     )
@@ -117,8 +117,8 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
   }
 }
 
-/** A member that only votes on who belongs sends every client away: clients never reach the configuration group. */
-export const turnAway = (connection: ClientConnection): ClientHandlers => ({
+/** A witness runs only the configuration group, which serves no clients, so it rejects every request. */
+export const rejectClient = (connection: ClientConnection): ClientHandlers => ({
   onFrame: (frame) => {
     const request = decodeRequest(frame)
     if (request === undefined) return connection.close()
@@ -132,6 +132,6 @@ export const turnAway = (connection: ClientConnection): ClientHandlers => ({
     )
   },
   onClose: () => {
-    /* nothing was kept */
+    /* nothing to release */
   },
 })

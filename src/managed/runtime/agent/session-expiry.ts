@@ -1,9 +1,9 @@
 /**
- * Ends the sessions of clients that are gone, so that others get the locks they held. Whoever leads watches the uses of
- * all sessions by its own clock, and proposes the end of one that was not used for its time to live.
+ * Expires the sessions of departed clients, which releases their locks. The leader times each session's last use on its
+ * own clock, and proposes an expiry once the time to live has passed.
  *
- * It looks at its own state, which costs nobody a message: a leader that is behind, or deposed and unaware, proposes
- * the end of a session together with the use that it saw last, and the machine ends no session that was used since.
+ * It reads only its local state, which needs no messages. That is safe even for a lagging or deposed leader: the
+ * proposal names the last use that it saw, and the state machine ignores it if the session has been used since.
  */
 import { encodeCommand, type SessionUse } from '../../core/statemachine'
 import { CLIENT_LIMITS } from '../client'
@@ -17,25 +17,25 @@ export interface SessionExpiryOptions {
   }
   /** The open sessions, as applied by this member. */
   readonly sessions: () => readonly SessionUse[]
-  /** A command as the group takes it from a member. */
+  /** Wraps a member's own command, for groups whose clients sign theirs. */
   readonly wrap: (command: Uint8Array) => Uint8Array
   /** Monotonic. */
   readonly nowMs: () => number
 }
 
-interface Seen {
+interface ObservedUse {
   readonly lastUse: number
   readonly sinceMs: number
 }
 
-const { sessionSweepMs, sessionsEndedAtOnceMax } = AGENT_PROCESS_LIMITS
+const { sessionSweepMs, expiriesPerSweepMax } = AGENT_PROCESS_LIMITS
 
 export class SessionExpiry {
   private readonly options: SessionExpiryOptions
-  private seen = new Map<string, Seen>()
+  private seen = new Map<string, ObservedUse>()
   private term: number | null = null
   private sweptMs = -Infinity
-  private underWay = 0
+  private inFlight = 0
   private timer: NodeJS.Timeout | null = null
 
   constructor(options: SessionExpiryOptions) {
@@ -57,26 +57,27 @@ export class SessionExpiry {
     const { driver, nowMs, sessions, wrap } = this.options
     const now = nowMs()
     const { isLeader, term } = driver.machine.status()
-    // A new leader counts anew, and so does one that was paused: it has not yet read what clients sent it meanwhile.
-    const goesOn = isLeader && term === this.term && now - this.sweptMs < 2 * sessionSweepMs
+    // A new leader restarts the timers. So does one that was paused, which has not yet read the renewals sent
+    // meanwhile.
+    const isContinuous = isLeader && term === this.term && now - this.sweptMs < 2 * sessionSweepMs
     this.term = term
     this.sweptMs = now
-    const before = goesOn ? this.seen : new Map<string, Seen>()
+    const before = isContinuous ? this.seen : new Map<string, ObservedUse>()
     this.seen = new Map()
     if (!isLeader) return
-    // Where proposals wait for a quorum, more of them would only wait with them.
-    let left = this.underWay === 0 ? sessionsEndedAtOnceMax : 0
+    // While earlier proposals wait for a quorum, more would only pile up.
+    let budget = this.inFlight === 0 ? expiriesPerSweepMax : 0
     for (const { clientId, lastUse } of sessions()) {
       const last = before.get(clientId)
       const sinceMs = last?.lastUse === lastUse ? last.sinceMs : now
-      const isDue = left > 0 && now - sinceMs >= CLIENT_LIMITS.sessionTimeToLiveMs
-      // What becomes of it shows in the sessions; if nothing does, it is proposed again after as long.
+      const isDue = budget > 0 && now - sinceMs >= CLIENT_LIMITS.sessionTimeToLiveMs
+      // The outcome is ignored: if the session remains, its expiry is proposed again after another time to live.
       this.seen.set(clientId, { lastUse, sinceMs: isDue ? now : sinceMs })
       if (!isDue) continue
-      left -= 1
-      this.underWay += 1
+      budget -= 1
+      this.inFlight += 1
       driver.propose(wrap(encodeCommand({ kind: 'expire-session', clientId, lastUse })), () => {
-        this.underWay -= 1
+        this.inFlight -= 1
       })
     }
   }

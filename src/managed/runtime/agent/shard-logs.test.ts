@@ -14,11 +14,11 @@ async function stoppedNode() {
   onTestFinished(() => {
     fs.rmSync(parent, { recursive: true, force: true })
   })
-  const start = async (hasLived: boolean, work?: (logs: ShardLogs) => Promise<unknown>) => {
+  const start = async (hasRunBefore: boolean, work?: (logs: ShardLogs) => Promise<unknown>) => {
     const logs = new ShardLogs({ directory, clusterId: 'shop', nodeId: 'n1' }, (options) =>
       openWal({ ...options, firstSegmentBytes: SEGMENT_BYTES, nowMs: () => 0 }),
     )
-    const opened = await logs.openFound(hasLived)
+    const opened = await logs.openExisting(hasRunBefore)
     const found = [...logs.found].map(([group, { founders }]) => [group, ...founders].join())
     await work?.(logs)
     await logs.closeAll()

@@ -1,11 +1,11 @@
 /**
- * The logs of the groups with data: one folder each under `groups`. A list beside them names every log that this node
- * has, so a folder that is missing is damage. A group is listed after its log exists and before it runs, and is taken
- * off the list before its folder is deleted.
+ * The write-ahead logs of a sharded node's data groups, one directory each under `groups`. `groups.json` lists them, so
+ * a missing directory is corruption. A group is listed after its log exists and before it runs, and is unlisted before
+ * its directory is deleted.
  *
- * Each log has a mark beside the node's folder, which shows up an older copy of the log (ADR 12). The mark is made
- * after the group is listed, and removed before it is taken off the list. So the mark of a group that is not listed
- * shows up an older copy of the list.
+ * Each log has a durability mark outside the node's directory, which detects a restored older copy (ADR 12). The mark
+ * is created after listing and removed before unlisting. So the mark of an unlisted group reveals an older copy of the
+ * list.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -16,31 +16,31 @@ import type { StorageFailureCode } from '../ports'
 import type { GroupLog, GroupLogs } from '../shards'
 import { olderCopy, storageFailure, type OpenedWal, type OpenFailureCode, type Wal } from '../wal'
 import { AGENT_PROCESS_LIMITS } from './limits'
-import { foreignAsDamage, inGroup } from './log-failures'
+import { foreignAsCorrupt, inGroup } from './log-failures'
 
-type Place = Pick<NodeStart, 'directory' | 'clusterId' | 'nodeId'>
+type NodeLocation = Pick<NodeStart, 'directory' | 'clusterId' | 'nodeId'>
 type Open = (options: Omit<Parameters<typeof openWal>[0], 'nowMs'>) => Promise<Result<OpenedWal, OpenFailureCode>>
 
 const LIST_FILE = 'groups.json'
 const LIST_BYTES_MAX = 1024 * 1024
-/** The ending of a folder that is being deleted. */
-const ENDED = '.ended'
-/** The name of a mark is this and the number of its group. */
-const MARK = 'group-'
+/** The suffix of a directory that is being deleted. */
+const DELETING_SUFFIX = '.ended'
+/** A mark's file name is this prefix and the group number. */
+const MARK_PREFIX = 'group-'
 
-/** The founders of each group. */
-type Listed = ReadonlyMap<number, readonly string[]>
+/** The founders (initial members) of each group. */
+type GroupList = ReadonlyMap<number, readonly string[]>
 
 export class ShardLogs implements GroupLogs {
   readonly found = new Map<number, GroupLog & { readonly founders: readonly string[] }>()
-  readonly #start: Place
+  readonly #start: NodeLocation
   readonly #open: Open
   readonly #folder: string
   readonly #marks: string
   readonly #wals = new Map<number, Wal>()
-  #listed: Listed = new Map()
+  #listed: GroupList = new Map()
 
-  constructor(start: Place, open: Open) {
+  constructor(start: NodeLocation, open: Open) {
     this.#start = start
     this.#open = open
     this.#folder = path.join(start.directory, 'groups')
@@ -52,8 +52,8 @@ export class ShardLogs implements GroupLogs {
     return this.#wals.get(group)
   }
 
-  async openFound(hasLived: boolean): Promise<Result<undefined, OpenFailureCode>> {
-    const read = attempt(() => this.#readList(hasLived))
+  async openExisting(hasRunBefore: boolean): Promise<Result<undefined, OpenFailureCode>> {
+    const read = catchStorageError(() => this.#readList(hasRunBefore))
     if (!read.ok) return read
     for (const [group, founders] of this.#listed) {
       const opened = await this.#openListed(group, founders)
@@ -67,7 +67,7 @@ export class ShardLogs implements GroupLogs {
     this.found.delete(group)
     void this.#openListed(group, founders).then((opened) => {
       if (opened.ok) return done(opened)
-      // Neither can happen: these logs take no lock, and a foreign one is told as damage.
+      // Neither code can occur: these logs take no lock, and a foreign log is reported as `corrupt`.
       const { code } = opened.error
       done({
         ok: false,
@@ -87,14 +87,14 @@ export class ShardLogs implements GroupLogs {
   /** A failure costs space only. */
   remove(group: number, done: () => void): void {
     const folder = this.#folderOf(group)
-    const unlisted = attempt(() => {
+    const unlisted = catchStorageError(() => {
       this.#removeMarks([group])
       this.#writeList(new Map([...this.#listed].filter(([id]) => id !== group)))
-      fs.renameSync(folder, folder + ENDED)
+      fs.renameSync(folder, folder + DELETING_SUFFIX)
       return ok()
     })
     if (unlisted.ok)
-      fs.rm(folder + ENDED, { recursive: true, force: true }, () => {
+      fs.rm(folder + DELETING_SUFFIX, { recursive: true, force: true }, () => {
         done()
       })
     else setImmediate(done)
@@ -120,16 +120,16 @@ export class ShardLogs implements GroupLogs {
     return new FolderDisk(this.#folder, NO_LOCK)
   }
 
-  #readList(hasLived: boolean): Result<undefined, 'corrupt'> {
+  #readList(hasRunBefore: boolean): Result<undefined, 'corrupt'> {
     fs.mkdirSync(this.#folder, { recursive: true })
     fs.mkdirSync(this.#marks, { recursive: true, mode: 0o700 })
     const marked = fs
       .readdirSync(this.#marks)
-      .filter((name) => name.startsWith(MARK))
-      .map((name) => Number(name.slice(MARK.length)))
+      .filter((name) => name.startsWith(MARK_PREFIX))
+      .map((name) => Number(name.slice(MARK_PREFIX.length)))
       .filter(Number.isSafeInteger)
     const bytes = this.#disk.read(LIST_FILE, LIST_BYTES_MAX)
-    if (bytes === null && !hasLived) {
+    if (bytes === null && !hasRunBefore) {
       this.#removeMarks(marked)
       return this.#writeList(new Map())
     }
@@ -148,11 +148,11 @@ export class ShardLogs implements GroupLogs {
       )
     this.#listed = listed
     for (const name of this.#disk.list())
-      if (name.endsWith(ENDED)) fs.rmSync(path.join(this.#folder, name), { recursive: true, force: true })
+      if (name.endsWith(DELETING_SUFFIX)) fs.rmSync(path.join(this.#folder, name), { recursive: true, force: true })
     return ok()
   }
 
-  #writeList(listed: Listed): Result<undefined, never> {
+  #writeList(listed: GroupList): Result<undefined, never> {
     this.#disk.replace(LIST_FILE, utf8Encode(JSON.stringify([...listed])))
     this.#listed = listed
     return ok()
@@ -161,17 +161,17 @@ export class ShardLogs implements GroupLogs {
   /** Durable when it returns. */
   #removeMarks(groups: readonly number[]): void {
     for (const group of groups) fs.rmSync(this.#markOf(group), { force: true })
-    if (fs.existsSync(this.#marks)) new FolderDisk(this.#marks, NO_LOCK).syncNames()
+    if (fs.existsSync(this.#marks)) new FolderDisk(this.#marks, NO_LOCK).syncDirectory()
   }
 
   #markOf(group: number): string {
-    return path.join(this.#marks, `${MARK}${group}`)
+    return path.join(this.#marks, `${MARK_PREFIX}${group}`)
   }
 
   /** Creates and lists the log first if it is not listed. */
   async #openListed(group: number, founders: readonly string[]): Promise<Result<GroupLog, OpenFailureCode>> {
     const { clusterId, nodeId } = this.#start
-    const place = {
+    const location = {
       directory: this.#folderOf(group),
       identity: { clusterId: `${clusterId}/${group}`, nodeId },
       isLocked: true,
@@ -179,18 +179,18 @@ export class ShardLogs implements GroupLogs {
     }
     const open: Open = async (options) => {
       const opened = await this.#open(options)
-      return opened.ok ? opened : { ok: false, error: inGroup(`group ${group}`, foreignAsDamage(opened.error)) }
+      return opened.ok ? opened : { ok: false, error: inGroup(`group ${group}`, foreignAsCorrupt(opened.error)) }
     }
     if (!this.#listed.has(group)) {
-      const created = await open(place)
+      const created = await open(location)
       if (!created.ok) return created
       await new Promise<void>((closed) => {
         created.value.wal.close(closed)
       })
-      const listed = attempt(() => this.#writeList(new Map([...this.#listed, [group, founders]])))
+      const listed = catchStorageError(() => this.#writeList(new Map([...this.#listed, [group, founders]])))
       if (!listed.ok) return listed
     }
-    const opened = await open({ ...place, hasLived: true, outsideMark: this.#markOf(group) })
+    const opened = await open({ ...location, hasLived: true, outsideMark: this.#markOf(group) })
     if (!opened.ok) return opened
     const { wal, recovered } = opened.value
     this.#wals.set(group, wal)
@@ -205,7 +205,7 @@ const isEntry = (entry: unknown): entry is [number, string[]] =>
   Array.isArray(entry[1]) &&
   entry[1].every((name) => typeof name === 'string')
 
-function parseList(bytes: Uint8Array): Listed | null {
+function parseList(bytes: Uint8Array): GroupList | null {
   try {
     const read: unknown = JSON.parse(utf8Decode(bytes) ?? '')
     return Array.isArray(read) && read.every(isEntry) ? new Map(read) : null
@@ -214,7 +214,7 @@ function parseList(bytes: Uint8Array): Listed | null {
   }
 }
 
-function attempt(work: () => Result<undefined, 'corrupt'>): Result<undefined, OpenFailureCode> {
+function catchStorageError(work: () => Result<undefined, 'corrupt'>): Result<undefined, OpenFailureCode> {
   try {
     return work()
   } catch (error) {

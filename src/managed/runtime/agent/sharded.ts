@@ -12,7 +12,7 @@ import type { TcpTransport } from '../tcp'
 import type { OpenedWal } from '../wal'
 import { freeBytesIn } from './disk-watch'
 import type { NodeGroups } from './groups'
-import { claimOf, limitsOf, raftWith } from './protocol'
+import { toReportedMember, limitsOf, raftWith } from './protocol'
 import { SessionExpiry } from './session-expiry'
 import type { ShardLogs } from './shard-logs'
 
@@ -28,7 +28,7 @@ export interface ShardedParts extends Pick<MemberOptions, 'nowMs' | 'recoveries'
 
 type Running = NodeGroups['main'] & { readonly expiry: SessionExpiry }
 
-/** The table says who leads a group with data, so `prefer` holds for the configuration group only. */
+/** The shard table chooses the leaders of data groups, so `prefer` applies only to the configuration group. */
 function protocolOfGroup({ start, shards }: ShardedParts, group: number): Protocol {
   if (group === CONFIGURATION_GROUP) return raftWith(start)
   return raftWith({
@@ -51,7 +51,7 @@ export class ShardedGroups implements NodeGroups {
       due.clear()
       if (!opened.ok) return
       for (const group of groups) opened.value.flush(group)
-      // Frames first: other members work on them while this one's disk is busy.
+      // Send first, so that peers work in parallel with the local disk write.
       transport.flush()
       for (const group of groups) running.get(group)?.wal.flush()
     }
@@ -59,7 +59,7 @@ export class ShardedGroups implements NodeGroups {
       ...parts,
       clusterId: start.clusterId,
       nodeId: start.nodeId,
-      members: start.members.map(claimOf),
+      members: start.members.map(toReportedMember),
       firstTable: shards.firstTable,
       timing: start.timing,
       random: systemRandom,
@@ -69,7 +69,7 @@ export class ShardedGroups implements NodeGroups {
       configurationLog: { storage: configurationLog.wal, recovered: configurationLog.recovered },
       after: (ms, run) => void (ms > 0 ? setTimeout(run, ms) : setImmediate(run)),
       send: (to, group, frame) => {
-        transport.sendInTurn(to, group, frame)
+        transport.sendFairly(to, group, frame)
       },
       requestFlush: (group) => {
         if (due.size === 0) setImmediate(endTurn)
@@ -112,7 +112,7 @@ export class ShardedGroups implements NodeGroups {
     return [...this.#running.values()]
   }
 
-  get counted(): readonly Running[] {
+  get metered(): readonly Running[] {
     return this.all
   }
 
@@ -120,11 +120,11 @@ export class ShardedGroups implements NodeGroups {
     return this.main.driver.machine.members
   }
 
-  served(group: number): Driver | undefined {
+  clientDriver(group: number): Driver | undefined {
     return this.#member.driverOf(group)
   }
 
-  elsewhere(group: number): string | null {
+  redirectTarget(group: number): string | null {
     return this.#member.memberOf(group)
   }
 
@@ -143,7 +143,7 @@ export class ShardedGroups implements NodeGroups {
   control({ control, group }: GroupControl, done: (outcome: ControlOutcome) => void): void {
     if (control.kind === 'change-table')
       return this.#member.changeTable(new Uint8Array(Buffer.from(control.command, 'base64')), done)
-    const driver = this.served(typeof group === 'number' ? group : CONFIGURATION_GROUP)
+    const driver = this.clientDriver(typeof group === 'number' ? group : CONFIGURATION_GROUP)
     if (driver) driver.control(control, done)
     else done({ kind: 'not-leader', leaderId: null })
   }
@@ -156,7 +156,7 @@ export class ShardedGroups implements NodeGroups {
     return []
   }
 
-  /** The figures of a group with data bear its id, as in `lastTerm.2`. */
+  /** A data group's metrics have its id as a suffix, as in `lastTerm.2`. */
   extras(): NodeObservation['extras'] {
     return Object.fromEntries(
       [...this.#running].flatMap(([group, { driver }]): [string, string | number][] => {

@@ -28,7 +28,7 @@ const commands = [
   ),
 ]
 
-test('signed commands do what they do unsigned, in the state, its hash and its snapshot', () => {
+test('signed and unsigned commands give the same state, hash and snapshot', () => {
   const [bare, signed] = [new ReplicatedMachine(), new SignedCommands(new ReplicatedMachine())]
   for (const command of commands) expect(signed.apply(sign(command))).toEqual(bare.apply(command))
   expect([signed.hash(), signed.snapshot()]).toEqual([bare.hash(), bare.snapshot()])
@@ -42,7 +42,7 @@ test('signed commands do what they do unsigned, in the state, its hash and its s
   expect(other.hash()).toBe(signed.hash())
 })
 
-test('executed tentatively they can be taken back', () => {
+test('a tentatively executed command can be rolled back', () => {
   const machine = new SignedCommands(new Revocable(new ReplicatedMachine()))
   for (const command of commands.slice(0, 2)) machine.apply(sign(command))
   const before = machine.hash()
@@ -53,7 +53,7 @@ test('executed tentatively they can be taken back', () => {
   expect(machine.hash()).toBe(before)
 })
 
-test('bytes that hold no command get a reply that says so', () => {
+test('bytes without a command get the reply malformed', () => {
   expect(decodeReply(new SignedCommands(new ReplicatedMachine()).apply(Uint8Array.of(9, 9)))).toEqual({
     kind: 'malformed',
   })

@@ -1,10 +1,10 @@
-/** The state machine of a group whose clients sign: it hears the commands without what they are signed with. */
+/** Wraps the state machine of a group whose clients sign their commands, and strips the signatures before applying. */
 import type { StateMachine, TentativeExecution } from '../../core/statemachine'
 import { decodeCommand } from '../../core/statemachine'
-import { commandIn } from '../signer'
+import { unwrapCommand } from '../signer'
 
-/** A replica ends the sessions of clients that are gone; no client has a use for that. */
-export const mayComeUnsigned = (command: Uint8Array): boolean => decodeCommand(command)?.kind === 'expire-session'
+/** Session expiry is the only command that replicas propose themselves, so it has no client signature. */
+export const isAllowedUnsigned = (command: Uint8Array): boolean => decodeCommand(command)?.kind === 'expire-session'
 
 export class SignedCommands implements StateMachine {
   readonly tentative: TentativeExecution | null
@@ -14,7 +14,7 @@ export class SignedCommands implements StateMachine {
     const { tentative = null } = inner
     this.#inner = inner
     this.tentative = tentative && {
-      apply: (bytes) => tentative.apply(commandIn(bytes)),
+      apply: (bytes) => tentative.apply(unwrapCommand(bytes)),
       confirm: () => {
         tentative.confirm()
       },
@@ -25,7 +25,7 @@ export class SignedCommands implements StateMachine {
   }
 
   apply(bytes: Uint8Array): Uint8Array {
-    return this.#inner.apply(commandIn(bytes))
+    return this.#inner.apply(unwrapCommand(bytes))
   }
 
   query(query: Uint8Array): Uint8Array {

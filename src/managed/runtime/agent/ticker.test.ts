@@ -19,7 +19,7 @@ function ticking(ticksAtOnceMax: number): {
   return { ticker, clock }
 }
 
-it('makes the ticks that are due, and none before it is started or after it is stopped', () => {
+it('delivers the due ticks, and none before start or after stop', () => {
   const { ticker, clock } = ticking(10)
   clock.nowMs += 500_000
   ticker.catchUp()
@@ -41,7 +41,7 @@ it('makes the ticks that are due, and none before it is started or after it is s
   expect(clock.ticks).toBe(3)
 })
 
-it('after a long pause makes up for so many, and never runs ahead afterwards', () => {
+it('delivers a bounded number of ticks after a long pause, and never runs ahead', () => {
   const { ticker, clock } = ticking(10)
   ticker.start()
   clock.nowMs += 3_600_000

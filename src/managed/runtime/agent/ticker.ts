@@ -1,8 +1,10 @@
+/** Turns real time into the ticks that drive the protocols, and catches up after a process pause. */
+
 export interface Ticker {
   start(): void
   /**
-   * Makes the ticks that are due already. For a lease, before every input: what a pause let come in must not meet a
-   * clock that stood still.
+   * Delivers overdue ticks. With leases, call it before every input, so that a request queued during a pause does not
+   * find an expired lease still valid.
    */
   catchUp(): void
   /** Changes the length of a tick. The next one is a whole tick away. */
@@ -12,7 +14,7 @@ export interface Ticker {
 
 export interface TickerOptions {
   readonly tickMs: number
-  /** After a pause of the process at most so many ticks are made up for; the rest never happened. */
+  /** After a process pause, at most this many missed ticks are delivered. The others are dropped. */
   readonly ticksAtOnceMax: number
   readonly nowMs: () => number
   readonly tick: () => void
@@ -35,7 +37,7 @@ export function createTicker({ tickMs: firstTickMs, ticksAtOnceMax, nowMs, tick 
   }
   const start = (): void => {
     dueMs = nowMs() + tickMs
-    // Long ticks are never made up for.
+    // The slow ticks of quiescence are never caught up.
     timer = setInterval(tickMs > firstTickMs ? tick : catchUp, tickMs)
   }
   return {

@@ -1,3 +1,4 @@
+/** The promise-based client API, on top of the callbacks of `core/client`. */
 import { randomBytes } from 'node:crypto'
 import { fail, ok, type Result } from '#core/base'
 import {
@@ -24,13 +25,11 @@ import type { OperationClient } from './types'
 
 export type ReadResult<Value> = Result<Value, Extract<Outcome, { kind: 'failed' }>['code']>
 
-/**
- * The client library for whoever likes promises; the same operations as `OperationClient` and `Session`, nothing added.
- */
+/** Wraps `OperationClient` and `Session` in promises, and adds no behaviour. */
 export interface Client {
   readonly cluster: OperationClient
   openSession(timeoutMs: number): Promise<ReadResult<Session>>
-  /** Linearizable. Null: the key holds nothing. */
+  /** Linearizable. Null if the key does not exist. */
   get(key: string, timeoutMs: number): Promise<ReadResult<Uint8Array | null>>
   /** Linearizable; pairs in the order of their keys, from `from` on. */
   list(
@@ -97,17 +96,17 @@ export function operate(session: Session, operation: Operation, deadlineMs: numb
   })
 }
 
-/** One read, or one look at the state of a member. */
+/** Runs one query. `look` reads a member's local, possibly stale state. */
 export function query(
   cluster: OperationClient,
-  asked: Query,
+  request: Query,
   deadlineMs: number,
   kind: 'read' | 'look' = 'read',
 ): Promise<OperationOutcome> {
   return new Promise((resolve) => {
     cluster.run({
       kind,
-      payload: encodeQuery(asked),
+      payload: encodeQuery(request),
       repeatable: true,
       deadlineMs,
       done: (outcome) => {
@@ -118,8 +117,8 @@ export function query(
 }
 
 /**
- * One operation without a session: one entry of the log, applied exactly once however often it is sent. The look before
- * it costs none.
+ * Runs one operation without a session, as one log entry that is applied exactly once however often it is sent. A local
+ * read (`place`) first fetches the position that deduplication needs, which costs no entry.
  */
 export function operateOnce(
   cluster: OperationClient,

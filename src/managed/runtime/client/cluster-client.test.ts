@@ -57,17 +57,17 @@ test('finds the leader and follows it when another takes its place', async () =>
   expect([one.proposals, two.proposals]).toEqual([['b'], ['a', 'b']])
 })
 
-test('the claim of the higher term wins over a leader that does not know yet', async () => {
-  const [old, young] = [await scripted('n1', leads(1)), await scripted('n2', follows)]
-  const client = clientOf([old, young])
+test('a higher term wins over a deposed leader', async () => {
+  const [old, successor] = [await scripted('n1', leads(1)), await scripted('n2', follows)]
+  const client = clientOf([old, successor])
   await run(client, 'a')
   old.behave(leads(1, silent))
-  young.behave(leads(2))
+  successor.behave(leads(2))
   expect(await run(client, 'b')).toMatchObject({ kind: 'ok', repeated: true })
   expect(client.leader()).toBe('n2')
 })
 
-test('a connection that breaks leaves what may be repeated to the next leader, and the rest unknown', async () => {
+test('after a broken connection a repeatable operation is retried, and any other is unknown', async () => {
   const node = await scripted(
     'n1',
     leads(1, (_request, _reply, socket) => {
@@ -88,12 +88,12 @@ test('at the deadline: unknown if it was sent, failed if it certainly was not', 
   const client = clientOf([node])
   expect(await pastDeadline(run(client, 'sent'), () => node.proposals.length > 0)).toMatchObject({ kind: 'unknown' })
   node.behave(follows)
-  const nobody = clientOf([await scripted('n2', follows)])
-  expect(await run(nobody, 'held', { deadlineMs: soon() })).toMatchObject({ kind: 'failed', code: 'no-leader' })
+  const leaderless = clientOf([await scripted('n2', follows)])
+  expect(await run(leaderless, 'held', { deadlineMs: soon() })).toMatchObject({ kind: 'failed', code: 'no-leader' })
   expect(await run(client, 'read', { kind: 'read', deadlineMs: soon() })).toMatchObject({ kind: 'failed' })
 })
 
-test('busy is waited out, too large is final', async () => {
+test('busy is retried, and too-large is final', async () => {
   let refusals = 3
   const node = await scripted(
     'n1',
@@ -108,7 +108,7 @@ test('busy is waited out, too large is final', async () => {
   expect(await run(client, 'large')).toMatchObject({ kind: 'failed', code: 'too-large' })
 })
 
-test('closing ends what waits, and refuses what comes', async () => {
+test('closing completes pending operations and rejects new ones', async () => {
   const node = await scripted('n1', leads(1, silent))
   const client = clientOf([node])
   const waiting = run(client, 'a')
@@ -119,17 +119,17 @@ test('closing ends what waits, and refuses what comes', async () => {
 })
 
 const standing = { position: { lineage: 'demo', index: 7 }, ageMs: 12 }
-const hasIt: Behaviour = ({ id, payload }, reply) => {
+const upToDate: Behaviour = ({ id, payload }, reply) => {
   reply({ code: 'ok-at', id, standing, payload })
 }
 const CAUSAL = { kind: 'read', demand: { level: 'causal', after: standing.position } } as const
 
-test('a weak read needs no leader, and goes on past members that are behind, silent or witnesses', async () => {
+test('a weak read needs no leader, and skips lagging members, silent members and witnesses', async () => {
   const members = [
-    await scripted('n1', hasIt),
-    await scripted('n2', hasIt),
-    await scripted('n3', hasIt),
-    await scripted('n4', hasIt),
+    await scripted('n1', upToDate),
+    await scripted('n2', upToDate),
+    await scripted('n3', upToDate),
+    await scripted('n4', upToDate),
   ] as const
   const client = clientOf(members)
   for (const { nodeId } of members)
@@ -160,7 +160,7 @@ test('a weak read needs no leader, and goes on past members that are behind, sil
   })
 })
 
-test('without a leader, a change whose answer is lost is not sent again; one for a member that is down had no effect', async () => {
+test('in a leaderless group a write with a lost reply is not retried, and one for a member that is down fails', async () => {
   const hangsUp: Behaviour = (_request, _reply, socket) => {
     socket.destroy()
   }

@@ -1,3 +1,4 @@
+/** Creates the client that fits a cluster's protocol, on real sockets. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CLIENT_LIMITS, ClusterClient, QuorumClient, ShardedClient } from '../../core/client'
 import type { ProtocolName } from '../../core/machine'
@@ -9,17 +10,17 @@ import type { MemberAddress, OperationClient, Shards } from './types'
 
 export interface ConnectOptions {
   readonly members: readonly MemberAddress[]
-  /** Of a client of this cluster. */
+  /** Client credentials of this cluster. */
   readonly credentials: Credentials
   readonly nowMs?: () => number
-  /** Left out: one whose leader answers for all. A group that tolerates liars refuses a client that does not say so. */
+  /** Default: any crash-tolerant protocol with a leader. A PBFT group rejects clients that do not declare it. */
   readonly protocol?: ProtocolName
   readonly isSharded?: boolean | undefined
-  /** Signs each command as the members of a group that tolerates liars ask. Left out: they do not. */
+  /** Signs each command, for a PBFT group that requires it. Default: unsigned. */
   readonly signCommand?: (command: Uint8Array) => Uint8Array
 }
 
-class AwaitedShards extends ShardedClient implements Shards {
+class AsyncShardedClient extends ShardedClient implements Shards {
   carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value> {
     return new Promise((resolve) => {
       this.start(procedure(this.router), ifClosed, resolve)
@@ -28,21 +29,19 @@ class AwaitedShards extends ShardedClient implements Shards {
 
   async settle(): Promise<void> {
     const untilMs = this.nowMs() + CLIENT_LIMITS.settleMsMax
-    // The outcome of a transaction leaves one turn after its end.
+    // A transaction's outcome is sent one turn after it ends.
     do await sleep(CLIENT_LIMITS.busyPauseMs)
     while (!this.groups.isIdle && this.nowMs() < untilMs)
   }
 }
 
-/**
- * A client that decides as the protocol of the cluster asks: on the leader's word, or on equal words of enough members.
- */
+/** Depending on the protocol, the client trusts one member's reply, or waits for enough matching replies. */
 export function connectCluster(options: ConnectOptions): OperationClient {
   const { members, credentials, nowMs, signCommand } = options
   const ports = realPorts(credentials, nowMs)
-  if (options.isSharded === true) return new AwaitedShards({ members, ports })
-  const described = options.protocol === undefined ? undefined : PROTOCOLS[options.protocol]
-  return described?.mayLie === true
+  if (options.isSharded === true) return new AsyncShardedClient({ members, ports })
+  const description = options.protocol === undefined ? undefined : PROTOCOLS[options.protocol]
+  return description?.mayLie === true
     ? new QuorumClient({ members, ports, signCommand })
-    : new ClusterClient({ members, ports }, described?.leaderless)
+    : new ClusterClient({ members, ports }, description?.leaderless)
 }

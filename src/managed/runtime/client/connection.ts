@@ -1,4 +1,6 @@
-/** One connection to one node. Requests written in one turn of the event loop leave together. */
+/**
+ * A client's connection to one node. It matches replies by request id, and batches the writes of one event loop turn.
+ */
 import type { Socket } from 'node:net'
 import { CLIENT_LIMITS, type Connection as ConnectionPort, type OnReply, type Operation } from '../../core/client'
 import type { Demand } from '../../core/machine'
@@ -10,7 +12,7 @@ import type { MemberAddress } from './types'
 export interface ConnectionOptions {
   readonly member: MemberAddress
   readonly credentials: Credentials
-  /** Empty: any whose leader answers for all. */
+  /** Empty accepts any crash-tolerant protocol. */
   readonly protocol: string
   readonly nowMs: () => number
   readonly onEnd: (reason: string) => void
@@ -20,19 +22,19 @@ export class Connection implements ConnectionPort {
   readonly member: MemberAddress
   private readonly options: ConnectionOptions
   private readonly dialled: Dialled
-  /** Null until the node has proved who it is, and welcomed the client. */
+  /** Null until the handshake is complete. */
   private socket: Socket | null = null
   private readonly pending = new Map<number, OnReply>()
   private nextId = 1
   private ended = false
   private queue: Uint8Array[] = []
   private scheduled = false
-  private heardMs: number
+  private lastReceivedMs: number
 
   constructor(options: ConnectionOptions) {
     this.options = options
     this.member = options.member
-    this.heardMs = options.nowMs()
+    this.lastReceivedMs = options.nowMs()
     const { credentials, member, protocol, nowMs } = options
     this.dialled = dialMember({
       credentials,
@@ -43,15 +45,15 @@ export class Connection implements ConnectionPort {
       onWelcome: (socket) => {
         this.socket = socket
         socket.on('data', () => {
-          this.heardMs = nowMs()
+          this.lastReceivedMs = nowMs()
         })
         this.schedule()
       },
       onFrame: (frame) => {
-        this.answered(frame)
+        this.handleReply(frame)
       },
       onEnd: (reason) => {
-        this.ending(reason)
+        this.handleClose(reason)
       },
     })
   }
@@ -69,7 +71,7 @@ export class Connection implements ConnectionPort {
   }
 
   silentForMs(): number {
-    return this.options.nowMs() - this.heardMs
+    return this.options.nowMs() - this.lastReceivedMs
   }
 
   request(
@@ -86,7 +88,7 @@ export class Connection implements ConnectionPort {
       return
     }
     const id = this.nextId++
-    if (this.pending.size === 0) this.heardMs = this.options.nowMs()
+    if (this.pending.size === 0) this.lastReceivedMs = this.options.nowMs()
     this.pending.set(id, onReply)
     const isAtLevel = demand !== undefined && (kind === 'propose' || kind === 'read')
     this.queue.push(
@@ -99,7 +101,7 @@ export class Connection implements ConnectionPort {
     this.dialled.end(reason)
   }
 
-  private ending(reason: string): void {
+  private handleClose(reason: string): void {
     this.ended = true
     this.socket = null
     const pending = [...this.pending.values()]
@@ -108,7 +110,7 @@ export class Connection implements ConnectionPort {
     for (const each of pending) each(null)
   }
 
-  private answered(frame: Uint8Array): void {
+  private handleReply(frame: Uint8Array): void {
     const reply = decodeReply(frame)
     if (reply === undefined) {
       this.end('an answer that cannot be read')

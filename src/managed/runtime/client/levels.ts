@@ -2,8 +2,8 @@ import { withLevel, type LevelOptions } from '../../core/client'
 import type { OperationClient } from './types'
 
 /**
- * Returns a view of `client` whose operations all ask for one level. A view is cheap: it shares the connections of
- * `client`.
+ * Returns a view of `client` that runs every operation at one consistency level. It shares the connections, so it is
+ * cheap.
  */
 export function atLevel(client: OperationClient, options: LevelOptions): OperationClient {
   return {

@@ -8,12 +8,12 @@ import type { MemberAddress, OperationClient } from './types'
 type Behaviour = fixture.Behaviour
 const scripted = (nodeId: string, behaviour: Behaviour) => fixture.scripted(nodeId, behaviour, onTestFinished)
 
-const says =
+const replies =
   (text: string): Behaviour =>
   (request, reply) => {
     reply({ code: 'ok', id: request.id, payload: Buffer.from(text) })
   }
-const saysTentatively =
+const repliesTentatively =
   (text: string, view: number): Behaviour =>
   (request, reply) => {
     reply({ code: 'tentative', id: request.id, view, payload: Buffer.from(text) })
@@ -53,52 +53,52 @@ const run = (client: OperationClient, text: string, more: Partial<Operation> = {
       ...more,
     })
   })
-/** All were asked, and what they said did not decide. */
-const isAskedAgain = (nodes: readonly { readonly proposals: readonly string[] }[]): boolean =>
+/** All members got the request, and their replies formed no quorum. */
+const wasRetransmitted = (nodes: readonly { readonly proposals: readonly string[] }[]): boolean =>
   nodes.every(({ proposals }) => proposals.length > 0) && nodes.some(({ proposals }) => proposals.length > 1)
 const textOf = (outcome: Outcome): string =>
   outcome.kind === 'ok' ? Buffer.from(outcome.reply).toString() : outcome.kind
 
-test('everybody is asked, and two equal answers of four decide: a liar and a silent member are outvoted', async () => {
-  const { nodes, client } = await four([says('lie'), says('truth'), says('truth'), silent])
+test('all four members get the request, and two matching replies outvote a Byzantine and a silent one', async () => {
+  const { nodes, client } = await four([replies('lie'), replies('truth'), replies('truth'), silent])
   expect(textOf(await run(client, 'a'))).toBe('truth')
   await expect.poll(() => nodes.every(({ proposals }) => proposals.includes('a'))).toBe(true)
   await expect.poll(() => client.outvoted().get('n1')).toBe(1)
   expect([...client.outvoted().keys()]).toEqual(['n1'])
 })
 
-test('no single answer is believed, not even a refusal', async () => {
+test('no single reply is trusted, not even a rejection', async () => {
   const { nodes, client } = await four([
-    says('lie'),
+    replies('lie'),
     (request, reply) => {
       reply({ code: 'too-large', id: request.id })
     },
     silent,
     silent,
   ])
-  expect(await pastDeadline(run(client, 'a'), () => isAskedAgain(nodes))).toMatchObject({ kind: 'unknown' })
+  expect(await pastDeadline(run(client, 'a'), () => wasRetransmitted(nodes))).toMatchObject({ kind: 'unknown' })
   expect(await run(client, 'a', { kind: 'read', deadlineMs: performance.now() + 300 })).toMatchObject({
     kind: 'failed',
     code: 'no-leader',
   })
 })
 
-test('enough refusals are believed', async () => {
+test('enough matching rejections are trusted', async () => {
   const large: Behaviour = (request, reply) => {
     reply({ code: 'too-large', id: request.id })
   }
-  const { client } = await four([large, large, says('a'), silent])
+  const { client } = await four([large, large, replies('a'), silent])
   expect(await run(client, 'a')).toMatchObject({ kind: 'failed', code: 'too-large' })
 })
 
-test('who owes an answer is asked again, and what may not be repeated is not', async () => {
+test('only repeatable operations are retransmitted to members that have not replied', async () => {
   const { nodes, client } = await four([silent, silent, silent, silent])
   const repeated = run(client, 'again')
   const once = run(client, 'once', { repeatable: false })
   await expect
     .poll(() => nodes.every(({ proposals }) => proposals.filter((text) => text === 'again').length > 1))
     .toBe(true)
-  for (const node of nodes) node.behave(says('done'))
+  for (const node of nodes) node.behave(replies('done'))
   expect(await repeated).toMatchObject({ kind: 'ok', repeated: true })
   expect(await pastDeadline(once, () => nodes.every(({ proposals }) => proposals.includes('once')))).toMatchObject({
     kind: 'unknown',
@@ -106,28 +106,28 @@ test('who owes an answer is asked again, and what may not be repeated is not', a
   expect(nodes[0]?.proposals.filter((text) => text === 'once')).toHaveLength(1)
 })
 
-test('reads that differ because the state moved on are read again, and nobody is called a liar for it', async () => {
-  const { nodes, client } = await four([says('1'), says('2'), says('3'), says('4')])
+test('reads that differ because the state changed are retried, and count against no member', async () => {
+  const { nodes, client } = await four([replies('1'), replies('2'), replies('3'), replies('4')])
   const reading = run(client, 'x', { kind: 'read' })
-  for (const node of nodes) node.behave(says('5'))
+  for (const node of nodes) node.behave(replies('5'))
   expect(textOf(await reading)).toBe('5')
   expect(client.outvoted().size).toBe(0)
 })
 
 test('a member that went down and came back takes part again', async () => {
-  let torn = 0
-  const tears: Behaviour = (_request, _reply, socket) => {
-    torn += 1
+  let disconnects = 0
+  const hangsUp: Behaviour = (_request, _reply, socket) => {
+    disconnects += 1
     socket.destroy()
   }
-  const { nodes, client } = await four([tears, tears, tears, says('done')])
+  const { nodes, client } = await four([hangsUp, hangsUp, hangsUp, replies('done')])
   const waiting = run(client, 'a')
-  await expect.poll(() => torn).toBeGreaterThan(3)
-  nodes[0]?.behave(says('done'))
+  await expect.poll(() => disconnects).toBeGreaterThan(3)
+  nodes[0]?.behave(replies('done'))
   expect(textOf(await waiting)).toBe('done')
 })
 
-test('closing ends what waits, and refuses what comes', async () => {
+test('closing completes pending operations and rejects new ones', async () => {
   const { nodes, client } = await four([silent, silent, silent, silent])
   const waiting = run(client, 'a')
   await expect.poll(() => nodes.every(({ proposals }) => proposals.length > 0)).toBe(true)
@@ -136,28 +136,28 @@ test('closing ends what waits, and refuses what comes', async () => {
   expect(await run(client, 'b')).toMatchObject({ kind: 'failed', code: 'closed' })
 })
 
-test('tentative answers of a quorum in one view are taken, and those of fewer or of different views are not', async () => {
+test('tentative replies are accepted only from a quorum in one view', async () => {
   const { client } = await four([
-    saysTentatively('done', 2),
-    saysTentatively('done', 2),
-    saysTentatively('done', 2),
+    repliesTentatively('done', 2),
+    repliesTentatively('done', 2),
+    repliesTentatively('done', 2),
     silent,
   ])
   expect(textOf(await run(client, 'a'))).toBe('done')
   const { nodes, client: other } = await four([
-    saysTentatively('done', 2),
-    saysTentatively('done', 2),
-    saysTentatively('done', 1),
+    repliesTentatively('done', 2),
+    repliesTentatively('done', 2),
+    repliesTentatively('done', 1),
     silent,
   ])
-  expect(await pastDeadline(run(other, 'a'), () => isAskedAgain(nodes))).toMatchObject({ kind: 'unknown' })
+  expect(await pastDeadline(run(other, 'a'), () => wasRetransmitted(nodes))).toMatchObject({ kind: 'unknown' })
 })
 
-test('the last word of a member may be another one than its tentative answer, and accuses nobody', async () => {
+test('a final reply that differs from the tentative one is not a contradiction', async () => {
   const { client } = await four([
-    both(saysTentatively('undone', 0), says('done')),
-    both(saysTentatively('undone', 0), says('done')),
-    both(saysTentatively('done', 1), says('done')),
+    both(repliesTentatively('undone', 0), replies('done')),
+    both(repliesTentatively('undone', 0), replies('done')),
+    both(repliesTentatively('done', 1), replies('done')),
     silent,
   ])
   expect(textOf(await run(client, 'a'))).toBe('done')

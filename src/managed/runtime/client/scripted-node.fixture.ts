@@ -1,7 +1,7 @@
-/** Nodes made up for the tests of this folder: real sockets, scripted answers. */
+/** Fake nodes for client tests: real sockets, scripted replies. */
 import type { Socket } from 'node:net'
 import { decodeRequest, encodeReply, framed, type ClientReply, type ClientRequest } from '../../core/wire'
-import { Entrance } from '../handshake'
+import { Listener } from '../handshake'
 import { credentialsOf } from '#trust/credentials.fixture'
 import type { MemberAddress } from './types'
 
@@ -9,7 +9,7 @@ export type Behaviour = (request: ClientRequest, reply: (reply: ClientReply) => 
 
 export const CLIENT = credentialsOf('client', 'clients')
 
-/** A node that does as told with every request. */
+/** Starts a node that handles every request with `behaviour`. */
 export async function scripted(
   nodeId: string,
   behaviour: Behaviour,
@@ -18,9 +18,9 @@ export async function scripted(
   let current = behaviour
   const proposals: string[] = []
   const quiet = (): void => {
-    /* not looked at */
+    /* ignored */
   }
-  const entrance = new Entrance({
+  const listener = new Listener({
     credentials: credentialsOf('peer', nodeId),
     protocol: 'raft',
     log: { info: quiet, warn: quiet, error: quiet },
@@ -42,10 +42,10 @@ export async function scripted(
       },
     }),
   })
-  const port = await entrance.listen('127.0.0.1', 0)
+  const port = await listener.listen('127.0.0.1', 0)
   if (!port.ok) throw new Error(port.error.message)
   onEnd(() => {
-    entrance.close(() => false, quiet)
+    listener.close(() => false, quiet)
   })
   return {
     nodeId,

@@ -1,4 +1,6 @@
-/** Transactions on any cluster that agrees on an order: one log entry where there is one group. */
+/**
+ * Client transactions and sagas. With shards they go through the router; in a single group, a transaction is one entry.
+ */
 import type { Saga, SagaOutcome, SagaProgress, TransactionOutcome } from '../../core/shards'
 import type { Transaction } from '../../core/statemachine'
 import { operateOnce } from './client'

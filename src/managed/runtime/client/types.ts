@@ -1,3 +1,4 @@
+/** The runtime's additions to the client's types: network addresses, and promises for sharded clusters. */
 import type { Duplex } from 'node:stream'
 import type { OperationClient as PureClient } from '../../core/client'
 import type { Procedure, Router } from '../../core/shards'
@@ -6,7 +7,7 @@ export interface MemberAddress {
   readonly nodeId: string
   readonly host: string
   readonly port: number
-  /** Opens the way to the member, where its address means nothing here. Null: there is none now. */
+  /** Opens a tunnel to a member that is not directly reachable. Resolves with null if that fails. */
   readonly tunnel?: () => Promise<Duplex | null>
 }
 
@@ -14,7 +15,7 @@ export interface MemberAddress {
 export interface Shards {
   /** Resolves with `ifClosed` if the client is closed first. */
   carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value>
-  /** Waits for requests that are still under way, such as those that unlock the keys of a transaction. */
+  /** Waits for requests in flight, such as those that unlock a transaction's keys. */
   settle(): Promise<void>
   /** The members of the key's group; null before the table is known. */
   membersOf(key: string): readonly string[] | null

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { DirectFlushes, FLUSH_LIMITS } from './flusher'
 
 const after = (flushes: DirectFlushes, count: number, ms: number): boolean => {
-  for (let i = 0; i < count; i += 1) flushes.took(ms)
+  for (let i = 0; i < count; i += 1) flushes.record(ms)
   return flushes.allowed
 }
 
@@ -13,7 +13,7 @@ test('nothing runs on this thread until the disk has shown that it is fast', () 
   expect(after(flushes, 500, 0.1)).toBe(true)
 })
 
-test('one slow answer ends it, for many flushes', () => {
+test('one slow flush disables direct flushes for a long time', () => {
   const flushes = new DirectFlushes()
   after(flushes, 500, 0.1)
   expect(after(flushes, 1, FLUSH_LIMITS.directSlowMs)).toBe(false)
@@ -21,6 +21,6 @@ test('one slow answer ends it, for many flushes', () => {
   expect(after(flushes, 500, 0.1)).toBe(true)
 })
 
-test('a disk that is slow on the whole is never waited for on this thread', () => {
+test('a disk that is slow on average never gets direct flushes', () => {
   expect(after(new DirectFlushes(), 10_000, FLUSH_LIMITS.directMeanMsMax)).toBe(false)
 })

@@ -1,22 +1,22 @@
 /**
- * One write and one fdatasync. The file has its length already, so the flush has no metadata to journal.
+ * Durable writes: one write and one fdatasync. The file is preallocated, so there is no metadata to journal.
  *
- * Handing a flush to another thread and back costs two wake-ups, which on a quiet machine with a fast disk take as long
- * as the flush itself and stand in every commit. So while the disk answers fast, small flushes run on this thread; one
- * slow answer sends them back to the other thread, where a disk that stalls holds up nobody's heartbeats.
+ * Using the thread pool costs two wake-ups per commit, which on an idle machine with a fast disk take as long as the
+ * flush itself. So while the disk is fast, small flushes run directly on the main thread. One slow flush moves them
+ * back to the pool, where a stalled disk cannot delay heartbeats.
  */
 import fs from 'node:fs'
 
 export const FLUSH_LIMITS = {
   /**
-   * Larger writes are handed to another thread: copying takes time, and the system may hold up who dirties many pages.
+   * Larger writes use the thread pool: copying takes time, and the kernel may throttle a writer of many dirty pages.
    */
   directBytesMax: 64 * 1024,
-  /** Flushes run on this thread while they take less than this on average ... */
+  /** Flushes are direct only while their moving average is below this. */
   directMeanMsMax: 0.6,
-  /** (each new one moves the average by this share of the difference) */
+  /** The weight of a new sample in that average. */
   directGain: 1 / 32,
-  /** ... and none of the last `directPause` took this long. */
+  /** A flush that takes this long sends the next `directPause` flushes to the thread pool. */
   directSlowMs: 4,
   directPause: 256,
 } as const
@@ -32,16 +32,14 @@ export class DirectFlushes {
     return this.waitFlushes === 0 && this.meanMs < FLUSH_LIMITS.directMeanMsMax
   }
 
-  took(ms: number): void {
+  record(ms: number): void {
     this.meanMs += (Math.min(ms, FLUSH_LIMITS.directSlowMs) - this.meanMs) * FLUSH_LIMITS.directGain
     if (ms >= FLUSH_LIMITS.directSlowMs) this.waitFlushes = FLUSH_LIMITS.directPause
     else if (this.waitFlushes > 0) this.waitFlushes -= 1
   }
 }
 
-/**
- * Calls `durable` once all of `data` is on the disk at `position`, or with what went wrong; never before it returns.
- */
+/** Calls `durable` once all of `data` is on disk at `position`, or with the error. Never calls it synchronously. */
 export function writeDurably(
   fd: number,
   data: Uint8Array,
@@ -49,9 +47,9 @@ export function writeDurably(
   flushes: DirectFlushes,
   durable: Flushed,
 ): void {
-  const begunMs = performance.now()
+  const startMs = performance.now()
   const ended = (error: unknown): void => {
-    flushes.took(performance.now() - begunMs)
+    flushes.record(performance.now() - startMs)
     durable(error)
   }
   if (data.length > FLUSH_LIMITS.directBytesMax) {
@@ -77,7 +75,7 @@ export function overwrite(fd: number, data: Uint8Array, position: number): void 
   while (at < data.length) at += fs.writeSync(fd, data, at, data.length - at, position + at)
 }
 
-/** Writes all of `data` on another thread; a short write is carried on. */
+/** Writes all of `data` in the thread pool, continuing after short writes. */
 function writeAll(fd: number, data: Uint8Array, position: number, durable: Flushed): void {
   fs.write(fd, data, 0, data.length, position, (error, count) => {
     if (error) durable(error)

@@ -1,6 +1,6 @@
 /**
- * A folder as the disk of a log. A file is made under a temporary name and renamed once it is durable, so a file with
- * the name of another one is always whole.
+ * The `Disk` port on a real directory. Files are created under a temporary name and renamed once durable, so a file
+ * with its final name is always complete.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -10,13 +10,12 @@ import { DirectFlushes, overwrite, writeDurably } from './flusher'
 import type { FolderLock } from './lock'
 
 /**
- * Zeros are written and flushed in pieces of this size: one large flush would stand in the way of the log's own for its
- * whole length.
+ * Preallocation writes and flushes in chunks of this size, because one large flush would block the log's own flushes.
  */
 const ZERO_BYTES_PER_WRITE = 512 * 1024
-const UNFINISHED = '.new'
-const PIECE_BYTES = 64 * 1024
-const NOTHING = new Uint8Array()
+const TEMPORARY_SUFFIX = '.new'
+const CHUNK_BYTES = 64 * 1024
+const EMPTY = new Uint8Array()
 
 export class FolderDisk implements Disk {
   readonly place: string
@@ -25,11 +24,11 @@ export class FolderDisk implements Disk {
   private readonly flushes = new DirectFlushes()
   private outside: DiskFile | undefined
 
-  /** Removes files that were never finished: they hold nothing. */
+  /** Removes leftover temporary files, which hold nothing of value. */
   constructor(directory: string, lock: FolderLock) {
     this.place = directory
     this.lock = lock
-    for (const name of this.list()) if (name.endsWith(UNFINISHED)) this.remove(name)
+    for (const name of this.list()) if (name.endsWith(TEMPORARY_SUFFIX)) this.remove(name)
   }
 
   list(): readonly string[] {
@@ -40,15 +39,15 @@ export class FolderDisk implements Disk {
     const file = this.pathOf(name)
     if (!fs.existsSync(file)) return null
     const { size } = fs.statSync(file)
-    if (size > bytesMax) return NOTHING
-    return size > PIECE_BYTES ? readSparsely(file, size) : fs.readFileSync(file)
+    if (size > bytesMax) return EMPTY
+    return size > CHUNK_BYTES ? readSparsely(file, size) : fs.readFileSync(file)
   }
 
   open(name: string): DiskFile {
     return new FolderFile(fs.openSync(this.pathOf(name), 'r+'), this.flushes)
   }
 
-  /** Opens or makes a file in another folder. It is closed with this disk. */
+  /** Opens or creates a file in another directory. It is closed with this disk. */
   openOutside(file: string): DiskFile {
     fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 })
     this.outside = new FolderFile(fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o600), this.flushes)
@@ -57,9 +56,9 @@ export class FolderDisk implements Disk {
 
   replace(name: string, data: Uint8Array): void {
     const file = this.pathOf(name)
-    fs.writeFileSync(file + UNFINISHED, data, { flush: true })
-    fs.renameSync(file + UNFINISHED, file)
-    this.syncNames()
+    fs.writeFileSync(file + TEMPORARY_SUFFIX, data, { flush: true })
+    fs.renameSync(file + TEMPORARY_SUFFIX, file)
+    this.syncDirectory()
   }
 
   create(
@@ -68,7 +67,7 @@ export class FolderDisk implements Disk {
     bytes: number,
     created: (error: unknown, file: DiskFile | null) => void,
   ): void {
-    this.make(name, data, bytes).then(
+    this.createAtomically(name, data, bytes).then(
       (file) => {
         setImmediate(created, null, file)
       },
@@ -78,10 +77,10 @@ export class FolderDisk implements Disk {
     )
   }
 
-  private async make(name: string, data: Uint8Array, bytes: number): Promise<DiskFile> {
-    const unfinished = this.pathOf(name) + UNFINISHED
+  private async createAtomically(name: string, data: Uint8Array, bytes: number): Promise<DiskFile> {
+    const temporary = this.pathOf(name) + TEMPORARY_SUFFIX
     try {
-      const file = await fs.promises.open(unfinished, 'w')
+      const file = await fs.promises.open(temporary, 'w')
       try {
         await file.writeFile(data)
         const zeros = new Uint8Array(Math.min(bytes - data.length, ZERO_BYTES_PER_WRITE))
@@ -93,12 +92,12 @@ export class FolderDisk implements Disk {
       } finally {
         await file.close()
       }
-      await fs.promises.rename(unfinished, this.pathOf(name))
+      await fs.promises.rename(temporary, this.pathOf(name))
     } catch (error) {
-      fs.rmSync(unfinished, { force: true })
+      fs.rmSync(temporary, { force: true })
       throw error
     }
-    this.syncNames()
+    this.syncDirectory()
     return this.open(name)
   }
 
@@ -129,8 +128,8 @@ export class FolderDisk implements Disk {
     return path.join(this.place, name)
   }
 
-  /** Makes new names durable: they are only once the folder itself is flushed. */
-  syncNames(): void {
+  /** Flushes the directory, which makes new file names durable. */
+  syncDirectory(): void {
     if (process.platform === 'win32') return // A folder cannot be opened there; NTFS journals names by itself.
     const fd = fs.openSync(this.place, 'r')
     try {
@@ -175,17 +174,17 @@ class FolderFile implements DiskFile {
 }
 
 /**
- * A segment is mostly zeros, and records that were read keep all of it alive. Memory that is never written to costs
- * nothing, so zeros are not copied.
+ * A segment is mostly zeros, and recovered records keep its whole buffer alive. Untouched pages use no memory, so zeros
+ * are not copied.
  */
 function readSparsely(file: string, bytes: number): Uint8Array {
-  const [content, piece, zeros] = [Buffer.alloc(bytes), Buffer.alloc(PIECE_BYTES), Buffer.alloc(PIECE_BYTES)]
+  const [content, chunk, zeros] = [Buffer.alloc(bytes), Buffer.alloc(CHUNK_BYTES), Buffer.alloc(CHUNK_BYTES)]
   const descriptor = fs.openSync(file, 'r')
   try {
     for (let at = 0; ;) {
-      const length = fs.readSync(descriptor, piece, 0, Math.min(PIECE_BYTES, bytes - at), at)
+      const length = fs.readSync(descriptor, chunk, 0, Math.min(CHUNK_BYTES, bytes - at), at)
       if (length === 0) return content.subarray(0, at)
-      if (!piece.equals(zeros)) piece.copy(content, at, 0, length)
+      if (!chunk.equals(zeros)) chunk.copy(content, at, 0, length)
       at += length
     }
   } finally {

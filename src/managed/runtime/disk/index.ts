@@ -1,4 +1,4 @@
-/** Opens a folder as the log of one node. */
+/** Locks a directory, and opens the write-ahead log in it. */
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
@@ -12,11 +12,11 @@ export { FolderDisk, NO_LOCK }
 interface FolderOptions extends Omit<OpenOptions, 'newId' | 'outside'> {
   readonly directory: string
   /**
-   * A file outside `directory`, by which an older copy of the whole folder is recognised. The folder of that file holds
-   * marks only.
+   * A durability mark outside `directory`, which detects a restored older copy of it. The mark's directory holds only
+   * marks.
    */
   readonly outsideMark?: string
-  /** True if the caller holds the lock of a folder around `directory`. */
+  /** True if the caller holds the lock of a parent directory. */
   readonly isLocked?: boolean
 }
 

@@ -13,7 +13,7 @@ function newFolder(): string {
   return folder
 }
 
-/** Lets `starters` ask for the lock at once, releases it, and returns how many got it. */
+/** Makes `starters` concurrent attempts to lock, releases the locks, and returns how many succeeded. */
 async function holders(folder: string, starters: number): Promise<number> {
   const locks = (await Promise.all(Array.from({ length: starters }, () => lockFolder(folder)))).flatMap((each) =>
     each.ok ? [each.value] : [],
@@ -26,7 +26,7 @@ async function holders(folder: string, starters: number): Promise<number> {
 }
 
 describe.runIf(process.platform === 'linux')('the lock of a folder', () => {
-  test('is not kept from its owner by an abstract socket, which every user may bind', async () => {
+  test('cannot be blocked by an abstract socket, which any user may bind', async () => {
     const folder = newFolder()
     const { dev, ino } = fs.statSync(folder, { bigint: true })
     const squatter = net.createServer().listen(`\0quorate-${dev}-${ino}`)
@@ -42,14 +42,14 @@ describe.runIf(process.platform === 'linux')('the lock of a folder', () => {
     expect(fs.readdirSync(folder)).toEqual([])
   })
 
-  test('does not hold a copy of the folder', async () => {
+  test('does not apply to a copy of the folder', async () => {
     const [folder, copy] = [newFolder(), newFolder()]
     expect(await lockFolder(folder)).toMatchObject({ ok: true })
     fs.cpSync(folder, copy, { recursive: true })
     expect([await holders(folder, 1), await holders(copy, 1)]).toEqual([0, 1])
   })
 
-  test('is held by another process that lives, and not by one that has only the id of its holder', async () => {
+  test('is held by a live process, but not by one that reuses the PID', async () => {
     const folder = newFolder()
     await lockFolder(folder)
     const [own = ''] = fs.readdirSync(folder)

@@ -1,11 +1,11 @@
 /**
- * One process per folder. Node has no flock, and the lock must end with its process, however that ends.
+ * An exclusive lock on a data directory. Node has no flock, and the lock must be released however its process exits.
  *
- * On Linux it is an empty file in the folder itself, where no other user can put one. An abstract socket would not do,
- * since every user can see and bind its name. A socket file in the folder would make programs fail that copy the
- * folder.
- * Windows has a named pipe, and other systems a socket file in the user's temporary folder, which is stale exactly when
- * nobody listens on it.
+ * On Linux it is an empty file in the directory, where no other user can create one. An abstract socket would not do,
+ * since any user can see and bind its name. A socket file would break programs that copy the directory.
+ *
+ * Windows uses a named pipe. Other systems use a socket file in the user's temporary directory, which is stale exactly
+ * when it has no listener.
  */
 import fs from 'node:fs'
 import net from 'node:net'
@@ -28,12 +28,12 @@ export const NO_LOCK: FolderLock = {
 const LOCK_FILE = /^lock-(\d+)-/
 /** A hardened system may hide it. */
 const BOOT_ID = '/proc/sys/kernel/random/boot_id'
-/** In /proc/PID/stat, counted behind the command. */
+/** Field indexes in /proc/PID/stat, counted after the command name. */
 const FIELDS = { state: 0, threads: 17, startTicks: 19 } as const
 
-/** Throws what the system refuses. */
+/** Throws on system errors. */
 export async function lockFolder(directory: string): Promise<Result<FolderLock, 'in-use'>> {
-  const lock = process.platform === 'linux' ? lockInside(directory) : await lockByName(directory)
+  const lock = process.platform === 'linux' ? lockWithFile(directory) : await lockWithSocket(directory)
   return lock
     ? ok(lock)
     : fail(
@@ -44,10 +44,10 @@ export async function lockFolder(directory: string): Promise<Result<FolderLock, 
 }
 
 /**
- * A starter makes its own file first and looks for others then. So of two starters at least one sees the other: both
- * may step back, and never do both go on. Returns null if the folder is in use.
+ * Each process creates its own file, and then looks for others. Of two contenders at least one sees the other, so both
+ * may fail, but never both succeed. Returns null if the directory is in use.
  */
-function lockInside(directory: string): FolderLock | null {
+function lockWithFile(directory: string): FolderLock | null {
   const own = present(lockFileOf('self', directory), 'this process runs')
   const remove = (name: string): void => {
     fs.rmSync(path.join(directory, name), { force: true })
@@ -70,9 +70,7 @@ function lockInside(directory: string): FolderLock | null {
   }
 }
 
-/**
- * The name tells a process from later ones with its id, and a folder from its copies. Null if the process has ended.
- */
+/** A process's lock file name, which differs after PID reuse and in a copy of the directory. Null if it has exited. */
 function lockFileOf(pid: string, directory: string): string | null {
   let stat: string
   try {
@@ -83,7 +81,7 @@ function lockFileOf(pid: string, directory: string): string | null {
     throw error
   }
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  // Its parent has not asked for its end yet. While another of its threads is left, that one may still write.
+  // A zombie counts as exited, unless another of its threads remains and may still write.
   if (fields[FIELDS.state] === 'Z' && fields[FIELDS.threads] === '1') return null
   const boot = fs.existsSync(BOOT_ID) ? fs.readFileSync(BOOT_ID, 'utf8').trim() : ''
   return [
@@ -96,10 +94,9 @@ function lockFileOf(pid: string, directory: string): string | null {
 }
 
 /**
- * Named after what the folder is, not what it is called: two paths to one folder are one lock. Returns null if the
- * folder is in use.
+ * The socket is named by device and inode, so all paths to a directory share one lock. Returns null if it is in use.
  */
-async function lockByName(directory: string): Promise<FolderLock | null> {
+async function lockWithSocket(directory: string): Promise<FolderLock | null> {
   const { dev, ino } = fs.statSync(directory, { bigint: true })
   const name = `quorate-${dev}-${ino}`
   const isPipe = process.platform === 'win32'
@@ -116,7 +113,7 @@ async function lockByName(directory: string): Promise<FolderLock | null> {
       () => null,
     )
   const lock = await attempt()
-  if (lock !== null || isPipe || (await someoneListens(address))) return lock
+  if (lock !== null || isPipe || (await hasListener(address))) return lock
   fs.rmSync(address, { force: true })
   return attempt()
 }
@@ -131,8 +128,8 @@ function listen(address: string): Promise<net.Server> {
   })
 }
 
-/** Other errors prove nothing: a paused holder has a full queue in the end. */
-function someoneListens(address: string): Promise<boolean> {
+/** Other errors do not prove the lock stale: a paused holder's accept queue eventually fills. */
+function hasListener(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = net.connect(address)
     socket.once('connect', () => {

@@ -4,7 +4,7 @@ import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { openWal } from '.'
 
-test('a folder from before a refill is an older copy', async () => {
+test('a folder from before a rebuild is an older copy', async () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-mark-'))
   onTestFinished(() => {
     fs.rmSync(folder, { recursive: true })

@@ -1,21 +1,21 @@
 /**
- * What a machine lets the driver execute before it is decided: at most the commands of one index, which are then
- * decided or undone.
+ * PBFT's tentative execution: applies the commands of one index before they commit, then confirms them or rolls them
+ * back. At most one index is pending.
  */
 import { assert } from '#core/base'
 import type { Committed, Tentative } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
 import type { Proposals } from './proposals'
 
-interface Standing extends Tentative {
+interface PendingExecution extends Tentative {
   readonly replies: readonly Uint8Array[]
 }
 
 const NONE: readonly Uint8Array[] = []
 
-export class Ahead {
+export class TentativeExecutor {
   readonly #stateMachine: StateMachine
-  #standing: Standing | null = null
+  #pending: PendingExecution | null = null
   confirmed = 0
   undone = 0
 
@@ -23,50 +23,52 @@ export class Ahead {
     this.#stateMachine = stateMachine
   }
 
-  /** The state machine can take commands back. */
-  get isPossible(): boolean {
+  /** The state machine can roll commands back. */
+  get isSupported(): boolean {
     return (this.#stateMachine.tentative ?? null) !== null
   }
 
-  /** The state is one that may be taken back. */
-  get stands(): boolean {
-    return this.#standing !== null
+  /** The state includes uncommitted commands. */
+  get isPending(): boolean {
+    return this.#pending !== null
   }
 
   /**
-   * Does nothing if the state machine cannot take commands back. The answers tell clients that they rest on what is not
-   * decided yet; the machine's last word on a proposal comes with its decision.
+   * Executes the commands, and sends replies that are marked as tentative. The final replies follow on commit. Does
+   * nothing if the state machine cannot roll back.
    */
   execute(tentative: Tentative, proposals: Proposals): void {
-    assert(this.#standing === null, 'one tentative execution stands at a time')
+    assert(this.#pending === null, 'one tentative execution stands at a time')
     const { tentative: execution } = this.#stateMachine
     if (!execution) return
     const replies = tentative.commands.map(({ command }) => execution.apply(command))
-    this.#standing = { ...tentative, replies }
+    this.#pending = { ...tentative, replies }
     for (const [i, { token }] of tentative.commands.entries()) {
       const reply = replies[i]
-      if (token !== 0 && reply !== undefined) proposals.tellTentatively(token, reply, tentative.term)
+      if (token !== 0 && reply !== undefined) proposals.replyTentatively(token, reply, tentative.term)
     }
   }
 
-  /** The replies to the first commands of `committed`, which need not be applied again; empty where nothing stands. */
+  /**
+   * Returns the replies of the first commands of `committed`, which are already applied; empty if nothing is pending.
+   */
   confirm(committed: readonly Committed[]): readonly Uint8Array[] {
-    const standing = this.#standing
-    if (standing === null) return NONE
-    const decided = committed.filter(({ index, command }) => command !== null && index === standing.index)
+    const pending = this.#pending
+    if (pending === null) return NONE
+    const decided = committed.filter(({ index, command }) => command !== null && index === pending.index)
     assert(
-      committed[0]?.index === standing.index && decided.length === standing.commands.length,
+      committed[0]?.index === pending.index && decided.length === pending.commands.length,
       'what is decided is what was executed before',
     )
-    this.#standing = null
+    this.#pending = null
     this.confirmed++
     this.#stateMachine.tentative?.confirm()
-    return standing.replies
+    return pending.replies
   }
 
   undo(): void {
-    if (this.#standing === null) return
-    this.#standing = null
+    if (this.#pending === null) return
+    this.#pending = null
     this.undone++
     this.#stateMachine.tentative?.undo()
   }

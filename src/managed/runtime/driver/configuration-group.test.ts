@@ -8,7 +8,7 @@ const IDS = ['n1', 'n2', 'n3']
 function threeVoters() {
   const queue: (() => void)[] = []
   const cutOff = new Set<string>()
-  const told: Record<string, string | null> = {}
+  const learned: Record<string, string | null> = {}
   const at = (id: string): ConfigurationGroup => present(groups[IDS.indexOf(id)], 'a voter')
   const groups = IDS.map((nodeId, seed) => {
     const log: LogRecord[] = []
@@ -44,45 +44,45 @@ function threeVoters() {
         }),
       keys: ['data'],
       told: (_key, bytes) => {
-        told[nodeId] = utf8Decode(bytes)
+        learned[nodeId] = utf8Decode(bytes)
       },
     })
     return present(opened.ok ? opened.value : null, 'an empty log opens')
   })
-  const pass = (ticks: number): void => {
+  const advance = (ticks: number): void => {
     for (let tick = 0; tick < ticks; tick++) {
       for (const group of groups) group.tick()
       while (queue.length > 0) queue.shift()?.()
     }
   }
-  pass(60)
+  advance(60)
   const propose = (id: string, expected: string | null, next: string): void => {
     at(id).propose('data', expected === null ? null : utf8Encode(expected), utf8Encode(next))
   }
-  return { cutOff, told, pass, propose, leader: present(at('n1').driver.status().leaderId, 'a leader') }
+  return { cutOff, learned, advance, propose, leader: present(at('n1').driver.status().leaderId, 'a leader') }
 }
 
-test('of rival requests one wins, all are told, and a late one changes nothing', () => {
-  const { told, pass, propose } = threeVoters()
+test('one of several concurrent proposals wins, all members learn it, and a late one changes nothing', () => {
+  const { learned, advance, propose } = threeVoters()
   for (const id of IDS) propose(id, null, `by ${id}`)
-  pass(5)
-  const won = present(told['n1'], 'a winner')
-  expect(told).toEqual({ n1: won, n2: won, n3: won })
+  advance(5)
+  const won = present(learned['n1'], 'a winner')
+  expect(learned).toEqual({ n1: won, n2: won, n3: won })
   propose('n2', won, 'second')
-  pass(5)
+  advance(5)
   propose('n3', won, 'late')
-  pass(5)
-  expect(told).toEqual({ n1: 'second', n2: 'second', n3: 'second' })
+  advance(5)
+  expect(learned).toEqual({ n1: 'second', n2: 'second', n3: 'second' })
 })
 
-test('the wish of a leader that is cut off does not wait for the partition to heal', () => {
-  const { cutOff, told, pass, propose, leader } = threeVoters()
+test('the proposal of a partitioned leader does not commit after the partition heals', () => {
+  const { cutOff, learned, advance, propose, leader } = threeVoters()
   for (const id of IDS) cutOff.add(id)
   propose(leader, null, 'me alone')
-  pass(60)
+  advance(60)
   // With a longer log it would win against a single other voter.
   cutOff.delete(leader)
   cutOff.delete(leader === 'n1' ? 'n2' : 'n1')
-  pass(100)
-  expect(told).toEqual({})
+  advance(100)
+  expect(learned).toEqual({})
 })

@@ -1,7 +1,7 @@
 /**
- * The configuration group: a Raft group that says who belongs to other groups. One key for each group holds its
- * configuration as bytes, and changes by compare-and-swap only. Pure and synchronous like the driver, so the simulator
- * runs it too.
+ * The configuration group: a Raft group that stores the membership of other groups, for primary-backup and chain
+ * replication. Each group's configuration is the value of one key, and changes only by compare-and-swap. It is pure and
+ * synchronous like the driver, so the simulator runs it too.
  */
 import { ok, toHex, type Result } from '#core/base'
 import type { GroupObservation } from '#core/observation'
@@ -22,13 +22,11 @@ export interface ConfigurationGroupOptions extends Omit<
   DriverOptions,
   'protocol' | 'stateMachine' | 'groupId' | 'levels' | 'onApply' | 'onRestored'
 > {
-  /** Only in a recovery that an operator asked for. */
+  /** Set only in a forced recovery. */
   readonly forcedMembers?: RaftOptions['forcedMembers']
-  /** The keys of the groups that this member is told of. */
+  /** The keys that this member watches. */
   readonly keys: readonly string[]
-  /**
-   * Called from `flush` after each decision, also after a restart. The value may be out of date, or the same as before.
-   */
+  /** Called from `flush` whenever entries were applied, also after a restart. The value may be stale or unchanged. */
   readonly told: (key: string, configuration: Uint8Array) => void
 }
 
@@ -37,9 +35,9 @@ interface Request {
   readonly next: Uint8Array
 }
 
-/** A read and then a swap, under way for one key. */
+/** A read followed by a compare-and-swap, in flight for one key. */
 interface Attempt {
-  /** The newest one. */
+  /** The latest request for the key. */
   request: Request
   readonly term: number
   readonly untilTick: number
@@ -48,14 +46,14 @@ interface Attempt {
 const LIMITS: Partial<DriverLimits> = { snapshotAfterEntries: 1_000, trailingEntriesMax: 100, proposalsWaitingMax: 256 }
 
 export class ConfigurationGroup {
-  /** Takes frames, controls and `stop`. Ticks and flushes go through this class. */
+  /** Use it directly for frames, controls and `stop`. Ticks and flushes go through this class. */
   readonly driver: Driver
   readonly #options: ConfigurationGroupOptions
   readonly #attempts = new Map<string, Attempt>()
   #ticks = 0
-  #toldIndex = 0
+  #notifiedIndex = 0
 
-  /** All voters keep the configurations and may lead, also the witnesses of the cluster. */
+  /** All voters store the configurations and may lead, including the cluster's witnesses. */
   static open(options: ConfigurationGroupOptions): Result<ConfigurationGroup, 'corrupt'> {
     const opened = Driver.open({
       ...options,
@@ -78,14 +76,14 @@ export class ConfigurationGroup {
   }
 
   /**
-   * Asks for `next` if the key holds `expected` (null: nothing yet). The request may be lost or late; the machine
-   * repeats it while it wants the change. A strong read comes first: a member that is cut off would leave out all
-   * others, and that wish must not wait in a log until the partition heals.
+   * Proposes `next` if the key holds `expected` (null: unset). The request may be lost or late, so the caller repeats
+   * it while it wants the change. A linearizable read comes first: a partitioned member would propose to evict all
+   * others, and that proposal must not sit in a log until the partition heals.
    */
   propose(key: string, expected: Uint8Array | null, next: Uint8Array): void {
     const { term } = this.driver.machine.status()
     const earlier = this.#attempts.get(key)
-    // A new leader is asked at once: the member that is to be left out may have been the last one.
+    // Only a new term starts a new attempt, and does so at once: the member to evict may have been the previous leader.
     if (earlier?.term === term) {
       earlier.request = { expected, next }
       return
@@ -111,13 +109,13 @@ export class ConfigurationGroup {
   flush(): void {
     this.driver.flush()
     const { appliedIndex, isLeader } = this.driver.machine.status()
-    if (appliedIndex === this.#toldIndex) return
-    this.#toldIndex = appliedIndex
-    // The heartbeats of a read carry the decision to the others a tick sooner.
+    if (appliedIndex === this.#notifiedIndex) return
+    this.#notifiedIndex = appliedIndex
+    // A dummy read triggers heartbeats, which carry the commit index to the followers a tick sooner.
     if (isLeader) this.driver.read(encodeQuery({ kind: 'place' }), () => undefined)
     for (const key of this.#options.keys) {
-      const held = this.#ask({ kind: 'get', key })
-      if (held?.kind === 'value') this.#options.told(key, held.value)
+      const stored = this.#queryLocal({ kind: 'get', key })
+      if (stored?.kind === 'value') this.#options.told(key, stored.value)
     }
   }
 
@@ -125,10 +123,10 @@ export class ConfigurationGroup {
     return { ...this.driver.describe(), purpose: 'configuration' }
   }
 
-  /** A copy does no harm: a key never holds the same configuration twice. */
+  /** A duplicate is harmless, because a key never holds the same configuration twice. */
   #commandOf(key: string, { expected, next }: Request): Uint8Array {
     const clientId = toHex(Uint8Array.from({ length: 8 }, () => this.#options.random.integer(0, 256)))
-    const place = this.#ask({ kind: 'place' })
+    const place = this.#queryLocal({ kind: 'place' })
     return encodeCommand({
       kind: 'once',
       clientId,
@@ -137,7 +135,7 @@ export class ConfigurationGroup {
     })
   }
 
-  #ask(query: Query): Reply | null {
+  #queryLocal(query: Query): Reply | null {
     return decodeReply(this.driver.state.query(encodeQuery(query))) ?? null
   }
 }

@@ -1,4 +1,4 @@
-/** What operators asked of the group through this node, until its outcome is known. */
+/** The callbacks of pending control requests, such as membership changes and leadership transfers, by token. */
 import type { ControlOutcome } from '../../core/machine'
 
 type Done = (outcome: ControlOutcome) => void

@@ -1,17 +1,18 @@
 /**
- * Carries out the effects of a protocol machine, in this order: PERSIST, THEN SEND, THEN APPLY.
+ * Executes the effects of a protocol machine, like the Ready loop of etcd's raft. A "turn" is the inputs since the last
+ * `flush`, which handles their effects in this order: PERSIST, THEN SEND, THEN APPLY.
  *
- * 1. Persist: the write is started first. Messages that speak of it (votes, acknowledgements) leave in its completion,
- *    never before. A failed write stops the node for good: what the disk holds is no longer known.
- * 2. Send: messages that need no write, among them a leader's entries, which travel while its own disk works.
- * 3. Apply: decided commands, whose replies go to their clients; then reads that are safe. Snapshots stand in the same
- *    order: one that comes from another member replaces the state before what is decided behind it is applied, and
- *    nothing is applied until it is durable here; one that is taken is of the state behind the last command applied.
- * 4. Execute ahead, where the machine allows it: what may be undone comes behind all that speaks of the state, and is
- *    decided or undone before anything else happens to it.
+ * 1. Persist: start the write. Messages that depend on it (votes, acknowledgements) are sent only on its completion.
+ *    A failed write stops the node permanently, because the disk's contents are then unknown.
+ * 2. Send the messages that need no write. They include a leader's entries, which travel during its own write.
+ * 3. Apply committed commands and reply to their clients, then serve the reads that are safe. Snapshots keep their
+ *    position in this order. A received one replaces the state before later commands, which wait until it is durable.
+ *    A local one captures the state after the last applied command.
+ * 4. Execute tentatively, if the machine allows it. This follows everything that reads the state, and is confirmed or
+ *    rolled back before the state changes again.
  *
- * Synchronous, without clock, timer or randomness of its own: the same driver runs in a process and in a simulator, and
- * knows no protocol.
+ * The driver is synchronous and protocol-independent, with no clock, timer or randomness of its own. So the same code
+ * runs in a process and in the simulator.
  */
 import { assert, ok, present, type Failure, type Result } from '#core/base'
 import type {
@@ -29,18 +30,18 @@ import type {
 } from '../../core/machine'
 import type { GroupObservation } from '#core/observation'
 import type { Room, StorageFailureCode } from '../ports'
-import { Ahead } from './ahead'
+import { TentativeExecutor } from './ahead'
 import { Controls } from './controls'
 import { Levels } from './levels'
 import { DRIVER_LIMITS, type DriverLimits } from './limits'
-import { Pace } from './pace'
+import { TurnBudget } from './turn-budget'
 import { Proposals } from './proposals'
 import { Reads } from './reads'
 import { recover } from './recovery'
-import { isIdle } from './rest'
+import { isIdle } from './quiescence'
 import type { SnapshotStore } from './snapshot-store'
 import { Snapshots } from './snapshots'
-import { StoreRequests } from './store-requests'
+import { LeaderlessRequests } from './leaderless-requests'
 import { GroupTraffic } from './traffic'
 import type {
   DriverOptions,
@@ -53,7 +54,7 @@ import type {
 } from './types'
 import { Writes } from './writes'
 
-/** What an entry weighs in the log beside its command, so that one that holds none counts too. */
+/** An entry's size in the log without its command, so that empty entries count too. */
 const ENTRY_OVERHEAD_BYTES = 24
 const ALWAYS_FREE = (): Room => 'free'
 
@@ -63,33 +64,30 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #limits: DriverLimits
   readonly #proposals = new Proposals()
   readonly #reads: Reads
-  /** Apart from the reads: they wait for nothing but their turn, and are no reason not to rest. */
-  readonly #looks: Reads
+  /** Separate from `#reads`: they wait only for the turn's budget, and do not prevent quiescence. */
+  readonly #localReads: Reads
   readonly #levels: Levels
-  /** Null unless the machine is a store. */
-  readonly #requests: StoreRequests | null
+  /** Null unless the protocol is leaderless. */
+  readonly #leaderless: LeaderlessRequests | null
   readonly #controls = new Controls()
   readonly #traffic: GroupTraffic
   readonly #writes = new Writes()
-  readonly #ahead: Ahead
+  readonly #ahead: TentativeExecutor
   readonly #snapshots: Snapshots
-  /**
-   * What is to be done to the state, in order: some waits for a snapshot that is being installed, or for the next turn.
-   */
+  /** Queued state changes, in order. They may wait for a snapshot installation, or for the next turn. */
   #steps: StateStep[] = []
-  readonly #applyPace: Pace
+  readonly #applyBudget: TurnBudget
   #isFlushRequested = false
   #token = 0
   #appliedIndex: number
   #entriesApplied = 0
   #appends = 0
-  #strangers = 0
+  #nonMemberFrames = 0
   #isStopped = false
   #failure: Failure<StorageFailureCode> | null = null
 
   /**
-   * Reads the recovered records and restores the state of the newest snapshot. Fails where they are not what a node of
-   * this version writes.
+   * Replays the recovered records, and restores the newest snapshot. Fails if the log is not valid for this version.
    */
   static open<Machine extends ProtocolMachine>(options: DriverOptions<Machine>): Result<Driver<Machine>, 'corrupt'> {
     const limits = { ...DRIVER_LIMITS, ...options.limits }
@@ -110,10 +108,10 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const { nodeId, members, stateMachine, storage } = options
     this.#options = options
     this.#limits = limits
-    this.#applyPace = new Pace(limits, options.nowMs)
+    this.#applyBudget = new TurnBudget(limits, options.nowMs)
     this.#reads = new Reads(limits, options.timing.electionTicks, options.nowMs)
-    this.#looks = new Reads(limits, options.timing.electionTicks, options.nowMs)
-    this.#ahead = new Ahead(stateMachine)
+    this.#localReads = new Reads(limits, options.timing.electionTicks, options.nowMs)
+    this.#ahead = new TentativeExecutor(stateMachine)
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
     this.#levels = new Levels(
@@ -123,8 +121,8 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       () => this.#appliedIndex,
       () => ++this.#token,
     )
-    this.#requests =
-      'request' in machine ? new StoreRequests(machine, this.#proposals, this.#reads, this.#levels.lineage) : null
+    this.#leaderless =
+      'request' in machine ? new LeaderlessRequests(machine, this.#proposals, this.#reads, this.#levels.lineage) : null
     this.#snapshots = new Snapshots({
       machine,
       stateMachine,
@@ -147,7 +145,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isStopped) return
     this.machine.tick()
     this.#reads.tick()
-    this.#looks.tick()
+    this.#localReads.tick()
     this.#levels.tick()
     this.#requestFlush()
   }
@@ -155,10 +153,10 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   /** A frame arrived. The driver keeps views of it: the caller must not reuse its memory. */
   receive(from: string, frame: Uint8Array): void {
     if (this.#isStopped) return
-    const traffic = this.#traffic.with(from)
-    if (traffic === null) this.#strangers++
-    // A stranger too: the members that this node knows of may be out of date, and the machine knows what it may take
-    // from whom.
+    const traffic = this.#traffic.ofPeer(from)
+    if (traffic === null) this.#nonMemberFrames++
+    // Frames of non-members are delivered too: the local membership may be stale, and the machine decides what to
+    // accept.
     const kind = this.machine.receive(from, frame)
     traffic?.received(kind, frame.length)
     if (kind !== null) this.#requestFlush()
@@ -177,56 +175,60 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const { commandBytesMax, proposalsWaitingMax, turnBytesMax } = this.#limits
     const proposals = this.#proposals
     if (this.#isStopped) return proposals.refuseAtOnce(done, { kind: 'not-leader', leaderId: null })
-    const why = demand && !this.#requests && this.#levels.refusalOf(demand)
-    if (why) return proposals.refuseAtOnce(done, { kind: 'unmet', why })
+    const reason = demand && !this.#leaderless && this.#levels.refusalOf(demand)
+    if (reason) return proposals.refuseAtOnce(done, { kind: 'unmet', why: reason })
     if (command.length > commandBytesMax) return proposals.refuseAtOnce(done, { kind: 'too-large' })
     if (proposals.waiting >= proposalsWaitingMax || proposals.collectedBytes + command.length > turnBytesMax) {
       return proposals.refuseAtOnce(done, { kind: 'busy' })
     }
-    if (this.#requests) this.#requests.ask(proposals.add(++this.#token, done), 'command', command, demand)
+    if (this.#leaderless) this.#leaderless.submit(proposals.add(++this.#token, done), 'command', command, demand)
     else
       proposals.collect(
         ++this.#token,
         command,
-        demand ? this.#levels.telling('strong', done) : done,
-        this.#ahead.isPossible ? onTentative : undefined,
+        demand ? this.#levels.withPosition('strong', done) : done,
+        this.#ahead.isSupported ? onTentative : undefined,
       )
     this.#requestFlush()
   }
 
   /**
-   * A read of the state machine, linearizable unless `demand` asks for less. `done` is called exactly once; a refusal
-   * may come before `read` returns. It is not answered while `room` says that the client has none.
+   * Reads the state machine, linearizably unless `demand` names a weaker level. `done` is called exactly once; a
+   * refusal may come before `read` returns. The reply is deferred while `room` reports that the client's buffer is
+   * full.
    */
   read(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room = ALWAYS_FREE, demand?: Demand): void {
     const reads = this.#reads
     if (this.#isStopped) return reads.refuse(done, { kind: 'dropped', why: 'stopped' })
     if (reads.waiting >= this.#limits.readsWaitingMax) return reads.refuse(done, { kind: 'busy' })
     const token = ++this.#token
-    if (this.#requests) {
+    if (this.#leaderless) {
       reads.add(token, { query, done, room })
-      this.#requests.ask(token, 'query', query, demand)
+      this.#leaderless.submit(token, 'query', query, demand)
       return this.#requestFlush()
     }
-    const answer = demand ? this.#levels.read(token, demand) : this.machine.read(token)
-    if (answer.kind !== 'waiting') return reads.refuse(done, answer)
-    reads.add(token, { query, done: demand ? this.#levels.telling(demand.level, done) : done, room })
+    const result = demand ? this.#levels.read(token, demand) : this.machine.read(token)
+    if (result.kind !== 'waiting') return reads.refuse(done, result)
+    reads.add(token, { query, done: demand ? this.#levels.withPosition(demand.level, done) : done, room })
     this.#requestFlush()
   }
 
-  /** A read of the state as it is, which may be old. It costs the group nothing, and is paced as other reads are. */
-  look(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room): void {
+  /** Reads the local, possibly stale state without contacting the group. It is paced like other reads. */
+  readLocal(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room): void {
     if (this.#isStopped) return done({ kind: 'dropped', why: 'stopped' })
-    this.#looks.addReady(++this.#token, { query, done, room })
+    this.#localReads.addReady(++this.#token, { query, done, room })
     this.#requestFlush()
   }
 
-  /** The state as it is: that of the state machine, or a store's own. */
+  /** The local state: the state machine, or a leaderless protocol's own replica. */
   get state(): Pick<DriverOptions['stateMachine'], 'query' | 'hash'> {
     return this.#options.stateMachine
   }
 
-  /** Asks something of the group itself. `done` is called exactly once; a refusal may come before `control` returns. */
+  /**
+   * Submits a control request, such as a membership change. `done` is called exactly once; a refusal may come before
+   * `control` returns.
+   */
   control(request: Control, done: (outcome: ControlOutcome) => void): void {
     if (this.#isStopped) return done({ kind: 'not-leader', leaderId: null })
     if (this.#controls.waiting >= this.#limits.controlsWaitingMax) {
@@ -242,19 +244,19 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#requestFlush()
   }
 
-  /** Passes on what the configuration group holds. */
+  /** Passes the machine a configuration that the configuration group has committed. */
   told(configuration: Uint8Array): void {
     this.machine.told?.(configuration)
     this.#requestFlush()
   }
 
-  /** Passes on a hint that the process of a member has ended. */
+  /** Passes the machine a hint that a member's process has exited. */
   gone(memberId: string): void {
     this.machine.gone?.(memberId)
     this.#requestFlush()
   }
 
-  /** Ends the turn: persists, sends and applies all that the inputs since the last flush brought about. */
+  /** Ends the turn: persists, sends and applies the effects of all inputs since the last flush. */
   flush(): void {
     this.#isFlushRequested = false
     if (this.#isStopped) return
@@ -275,28 +277,28 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (effects.reconfigure) this.#options.onReconfigure?.(effects.reconfigure)
     if (effects.undoTentative === true) this.#ahead.undo()
     this.#steps.push(effects)
-    this.#changeState()
+    this.#advanceState()
     if (this.#hasStopped()) return
-    const hasMoreReads = this.#answer(effects)
+    const hasMoreReads = this.#respond(effects)
     const hasMoreSteps = this.#steps.length > 0
     if (effects.tentative && !hasMoreSteps && !this.#hasStopped())
       this.#ahead.execute(effects.tentative, this.#proposals)
     for (const event of effects.events) {
       if (event.kind === 'misbehaviour' && event.refusal !== undefined)
-        this.#traffic.with(event.nodeId)?.refused(event.refusal)
+        this.#traffic.ofPeer(event.nodeId)?.refused(event.refusal)
       this.#options.onEvent?.(event)
     }
-    // Entries to apply and replies come in chunks, so that messages are looked at in between.
+    // Applying and replying are spread over turns, so that messages are handled in between.
     const hasMore = hasMoreReads || (hasMoreSteps && !this.#snapshots.isInstalling)
     if (!this.#hasStopped() && (hasMore || this.machine.hasEffects)) this.#requestFlush()
   }
 
-  /** This member's own word on the group, for its NodeObservation. */
+  /** This member's view of the group, for its NodeObservation. */
   describe(): GroupObservation {
     return this.machine.describe()
   }
 
-  /** Exact figures for tests and checkers; screens use `describe()`. */
+  /** The exact status, for tests and checkers. The console uses `describe()`. */
   status(): DriverStatus {
     const { machine } = this
     return {
@@ -317,13 +319,13 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       tentative: { confirmed: this.#ahead.confirmed, undone: this.#ahead.undone },
       appends: this.#appends,
       peers: this.#traffic.snapshot(),
-      strangers: this.#strangers,
+      strangers: this.#nonMemberFrames,
       snapshots: this.#snapshots.statistics(),
       stopped: this.#failure,
     }
   }
 
-  /** Answers all that waits with `unknown` or `dropped` and accepts nothing more. Storage is left to its owner. */
+  /** Completes pending requests as `unknown` or `dropped`, and accepts no more. The owner closes the storage. */
   stop(): void {
     if (this.#isStopped) return
     this.#isStopped = true
@@ -332,11 +334,11 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#snapshots.stop()
     this.#proposals.stop()
     this.#reads.dropAll('stopped')
-    this.#looks.dropAll('stopped')
+    this.#localReads.dropAll('stopped')
     this.#controls.stop()
   }
 
-  /** A call, so that the compiler does not take an earlier answer for granted. */
+  /** A method, so that TypeScript does not narrow the flag across callbacks that may set it. */
   #hasStopped(): boolean {
     return this.#isStopped
   }
@@ -351,8 +353,8 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (!this.#writes.add(persist)) return this.#durable(persist)
     if (persist.records.length === 0) return
     this.#appends++
-    // A store has applied its records already.
-    if (this.#requests) for (const { payload } of persist.records) this.#snapshots.applied(payload.length)
+    // A leaderless protocol has already applied its records.
+    if (this.#leaderless) for (const { payload } of persist.records) this.#snapshots.applied(payload.length)
     const locations = this.#append(persist.records, () => {
       for (const each of this.#writes.completed(persist)) this.#durable(each)
       this.#requestFlush()
@@ -381,30 +383,30 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
 
   #send(frames: readonly Frame[]): void {
     for (const { to, kind, bytes } of frames) {
-      this.#traffic.with(to)?.sent(kind, bytes.length)
+      this.#traffic.ofPeer(to)?.sent(kind, bytes.length)
       this.#options.transport.send(to, bytes, kind)
     }
   }
 
-  #changeState(): void {
-    this.#applyPace.begin()
-    while (!this.#snapshots.isInstalling && !this.#applyPace.isOver) {
-      // Without a copy: they are entries that the machine holds until they are applied.
+  #advanceState(): void {
+    this.#applyBudget.begin()
+    while (!this.#snapshots.isInstalling && !this.#applyBudget.isSpent) {
+      // No copy is needed: the machine retains these entries until they are applied.
       const step = this.#steps.shift()
       if (step === undefined || (step.install !== null && !this.#install(step))) return
-      const left = this.#apply(step.apply)
-      // Whoever heard of an outcome may have ended this node.
+      const remaining = this.#apply(step.apply)
+      // A proposer's callback may have stopped this node.
       if (this.#hasStopped()) return
-      if (left.length > 0) this.#steps.unshift({ ...step, install: null, apply: left })
-      // Only once all that the machine has handed out is applied.
+      if (remaining.length > 0) this.#steps.unshift({ ...step, install: null, apply: remaining })
+      // Snapshot only once all entries that the machine has emitted are applied.
       const mayBeDue =
-        this.#options.protocol.takesCheckpoints !== true && !this.#ahead.stands && this.#steps.length === 0
+        this.#options.protocol.takesCheckpoints !== true && !this.#ahead.isPending && this.#steps.length === 0
       const isDue = mayBeDue && this.#snapshots.isDue(this.#appliedIndex)
-      if ((step.checkpoint && left.length === 0) || isDue) this.#snapshots.take(this.#appliedIndex)
+      if ((step.checkpoint && remaining.length === 0) || isDue) this.#snapshots.take(this.#appliedIndex)
     }
   }
 
-  /** False where the rest of the step has to wait, or must not be. */
+  /** Returns false if the step's commands must wait for the installation, or must not be applied. */
   #install(step: StateStep): boolean {
     const received = present(step.install, 'there is a snapshot to install')
     assert(received.head.index >= this.#appliedIndex, 'a snapshot that is installed is not older than the state')
@@ -425,13 +427,13 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#appliedIndex = head.index
     this.#options.onRestored?.(head.index)
     this.machine.installed(head)
-    this.#changeState()
+    this.#advanceState()
     this.#requestFlush()
   }
 
   /**
-   * Gives those that are left for the next turn, since the replies are large. What shares an index is applied together:
-   * the state is always that of an index.
+   * Applies entries until the turn's budget is spent, and returns the remainder. Commands that share an index are
+   * applied together, so the state always corresponds to an index.
    */
   #apply(committed: readonly Committed[]): readonly Committed[] {
     if (committed.length === 0) return committed
@@ -442,7 +444,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     let count = 0
     let last = 0
     for (const { index, command, token } of committed) {
-      if (this.#applyPace.isOver && index !== last) break
+      if (this.#applyBudget.isSpent && index !== last) break
       last = index
       this.#appliedIndex = index
       count++
@@ -450,9 +452,9 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       if (command === null) continue
       bytes += command.length
       const reply = replies[commands++] ?? stateMachine.apply(command)
-      this.#applyPace.applied(reply)
+      this.#applyBudget.chargeCommand(reply)
       onApply?.(index, command, reply)
-      if (token !== 0) this.#proposals.applyDone(token, reply)
+      if (token !== 0) this.#proposals.complete(token, reply)
     }
     this.#entriesApplied += count
     this.#snapshots.applied(bytes)
@@ -460,18 +462,19 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     return committed.slice(count)
   }
 
-  /** True where reads are left for the next turn. */
-  #answer(effects: Effects): boolean {
+  /** Completes reads, rejected proposals and control requests. Returns true if reads remain for the next turn. */
+  #respond(effects: Effects): boolean {
     const { stateMachine } = this.#options
     this.#reads.drop(effects.droppedReads, 'leadership-lost')
     this.#reads.becameSafe(effects.safeReads)
     this.#levels.endTurn(effects)
-    // It was asked before it knew that it keeps none.
+    // These reads arrived before the member learned that it is a witness.
     if (this.machine.isStateless === true) this.#reads.dropAll('leadership-lost')
-    const hasMore = !this.#ahead.stands && this.#reads.answer(this.#appliedIndex, (query) => stateMachine.query(query))
-    this.#requests?.answer(effects.answers)
+    const hasMore =
+      !this.#ahead.isPending && this.#reads.serve(this.#appliedIndex, (query) => stateMachine.query(query))
+    this.#leaderless?.complete(effects.answers)
     for (const { token, refusal } of effects.refused) this.#proposals.refuse(token, refusal)
     for (const { token, outcome } of effects.controls) this.#controls.settle(token, outcome)
-    return this.#looks.answer(this.#appliedIndex, (query) => stateMachine.query(query)) || hasMore
+    return this.#localReads.serve(this.#appliedIndex, (query) => stateMachine.query(query)) || hasMore
   }
 }

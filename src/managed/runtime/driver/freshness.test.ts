@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Freshness } from './freshness'
 
-test('after a rest an answer waits for a new read, but for no more than a heartbeat', () => {
+test('after quiescence a reply waits for a new read index, for at most one heartbeat', () => {
   let [nowMs, token] = [0, 0]
   const freshness = new Freshness(
     () => nowMs,
@@ -13,7 +13,7 @@ test('after a rest an answer waits for a new read, but for no more than a heartb
   }
   const waitsAfter = (ms: number): boolean => {
     nowMs += ms
-    freshness.renewIfOld()
+    freshness.refreshIfStale()
     return freshness.isAwaited
   }
   freshness.tick()

@@ -1,17 +1,17 @@
 /**
- * How old the state of this member may be. A word of the leader proves little: the word may be late, and the leader may
- * be deposed. So the member makes a linearizable read of its own now and then. Once it has applied the index of that
- * read, it holds all that was acknowledged before the read began.
+ * Bounds the staleness of this member's state. A leader's message proves little: it may be delayed, or the leader
+ * deposed. So the member periodically makes a linearizable read of its own. Once it has applied that read's index, it
+ * holds every write that was acknowledged before the read began.
  */
 import type { Effects, Timing } from '../../core/machine'
 
 /** Election timeouts between two reads. */
-const EVERY_TIMEOUTS = 2
+const INTERVAL_ELECTION_TIMEOUTS = 2
 
-interface OwnRead {
+interface InternalRead {
   readonly token: number
-  readonly begunMs: number
-  /** Null until the read is safe. */
+  readonly startMs: number
+  /** The read index; null until it is confirmed. */
   index: number | null
 }
 
@@ -19,11 +19,11 @@ export class Freshness {
   readonly #nowMs: () => number
   readonly #timing: Timing
   readonly #beginRead: () => number | null
-  /** Ticks for which answers still wait for the read under way. */
+  /** For how many more ticks replies wait for the read in flight. */
   #awaitedTicks = 0
   #ticksLeft = 0
-  #read: OwnRead | null = null
-  /** Null until the first read has ended. */
+  #read: InternalRead | null = null
+  /** The start time of the last completed read; null before the first. */
   #freshAtMs: number | null = null
 
   /** `beginRead` returns the token of a new read; null if the machine refuses it. */
@@ -47,12 +47,12 @@ export class Freshness {
   }
 
   /**
-   * In a rest the reads are seconds apart. So the first answer after it waits for a new read, for at most one
+   * During quiescence these reads are seconds apart. So the first reply afterwards waits for a new one, for at most one
    * heartbeat.
    */
-  renewIfOld(): void {
+  refreshIfStale(): void {
     const { tickMs, electionTicks, heartbeatTicks } = this.#timing
-    if (this.#read !== null || (this.ageMs() ?? 0) <= (EVERY_TIMEOUTS + 1) * electionTicks * tickMs) return
+    if (this.#read !== null || (this.ageMs() ?? 0) <= (INTERVAL_ELECTION_TIMEOUTS + 1) * electionTicks * tickMs) return
     this.#awaitedTicks = heartbeatTicks
     this.#begin()
   }
@@ -60,8 +60,8 @@ export class Freshness {
   #begin(): void {
     const token = this.#beginRead()
     if (token === null) return
-    this.#read = { token, begunMs: this.#nowMs(), index: null }
-    this.#ticksLeft = EVERY_TIMEOUTS * this.#timing.electionTicks
+    this.#read = { token, startMs: this.#nowMs(), index: null }
+    this.#ticksLeft = INTERVAL_ELECTION_TIMEOUTS * this.#timing.electionTicks
   }
 
   endTurn({ safeReads, droppedReads }: Pick<Effects, 'safeReads' | 'droppedReads'>, appliedIndex: number): void {
@@ -69,7 +69,7 @@ export class Freshness {
     if (read === null) return
     read.index ??= safeReads.find(({ tokens }) => tokens.includes(read.token))?.index ?? null
     const isApplied = read.index !== null && read.index <= appliedIndex
-    if (isApplied) this.#freshAtMs = read.begunMs
+    if (isApplied) this.#freshAtMs = read.startMs
     if (isApplied || droppedReads.includes(read.token)) this.#read = null
   }
 }

@@ -1,14 +1,16 @@
 /**
- * Consistency levels over an ordered log. The state of every member is a prefix of the one committed order. So a member
- * answers a read below `strong` by itself, as soon as it has applied the position of the session. A write needs no
- * wait: the log puts it after everything that anybody has seen.
+ * Consistency levels over an ordered log. Every member's state is a prefix of the committed order. So a member serves a
+ * read below `strong` locally, as soon as it has applied the session's position. A write need not wait: the log orders
+ * it after everything that any client has seen.
+ *
+ * Positions are comparable only within one lineage, the history of a group between two forced recoveries.
  */
 import type { Demand, DemandRefusal, Effects, Level, ProtocolMachine, ReadAnswer, Standing } from '../../core/machine'
 import { Freshness } from './freshness'
 import type { Reads } from './reads'
 import type { DriverOptions, ProposalOutcome, ReadOutcome } from './types'
 
-interface Behind {
+interface WaitingRead {
   readonly token: number
   readonly index: number
   readonly untilTick: number
@@ -20,9 +22,9 @@ export class Levels {
   readonly #machine: ProtocolMachine
   readonly #reads: Reads
   readonly #freshness: Freshness | null
-  /** How long a read waits for its position. The client then asks again, or asks another member. */
+  /** How long a read waits for its position. The client then retries, possibly at another member. */
   readonly #waitTicks: number
-  #behind: Behind[] = []
+  #waiting: WaitingRead[] = []
   #ticks = 0
 
   constructor(
@@ -46,24 +48,24 @@ export class Levels {
           })
   }
 
-  /** Returns why this member can never meet the demand; null if it may. */
+  /** Returns why this member can never serve the request; null if it may. */
   refusalOf({ after }: Demand): DemandRefusal | null {
     if (after !== null && after.lineage !== this.lineage()) return 'other-lineage'
     if (after !== null && !('index' in after)) return 'other-lineage'
     return this.#machine.isStateless === true ? 'no-data' : null
   }
 
-  /** Returns a callback that adds to an answer what the state is at that moment. */
-  telling<Outcome extends ProposalOutcome | ReadOutcome>(
+  /** Wraps `done`, adding the state's current position and staleness to a successful outcome. */
+  withPosition<Outcome extends ProposalOutcome | ReadOutcome>(
     level: Level,
     done: (outcome: Outcome) => void,
   ): (outcome: Outcome) => void {
     return (outcome) => {
-      done('reply' in outcome ? { standing: this.#standing(level), ...outcome } : outcome)
+      done('reply' in outcome ? { standing: this.#positionAndAge(level), ...outcome } : outcome)
     }
   }
 
-  #standing(level: Level): Standing {
+  #positionAndAge(level: Level): Standing {
     return {
       position: { lineage: this.lineage(), index: this.#appliedIndex() },
       ageMs: level === 'strong' ? 0 : (this.#freshness?.ageMs() ?? null),
@@ -73,11 +75,11 @@ export class Levels {
   /** Begins a read. One below `strong` is held until the state has reached its position. */
   read(token: number, demand: Demand): ReadAnswer | ReadOutcome {
     const { level, after } = demand
-    const why = this.refusalOf(demand)
-    if (why !== null) return { kind: 'unmet', why }
+    const reason = this.refusalOf(demand)
+    if (reason !== null) return { kind: 'unmet', why: reason }
     if (level === 'strong') return this.#machine.read(token, true)
-    this.#freshness?.renewIfOld()
-    this.#behind.push({
+    this.#freshness?.refreshIfStale()
+    this.#waiting.push({
       token,
       index: after !== null && 'index' in after ? after.index : 0,
       untilTick: this.#ticks + this.#waitTicks,
@@ -92,13 +94,13 @@ export class Levels {
 
   endTurn(effects: Effects): void {
     this.#freshness?.endTurn(effects, this.#appliedIndex())
-    if (this.#behind.length === 0 || this.#freshness?.isAwaited === true) return
-    const behind = this.#behind
-    this.#behind = []
-    for (const read of behind) {
+    if (this.#waiting.length === 0 || this.#freshness?.isAwaited === true) return
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const read of waiting) {
       if (read.index <= this.#appliedIndex()) this.#reads.release(read.token)
       else if (read.untilTick <= this.#ticks) this.#reads.end(read.token, { kind: 'unmet', why: 'not-yet' })
-      else this.#behind.push(read)
+      else this.#waiting.push(read)
     }
   }
 }

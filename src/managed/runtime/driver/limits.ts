@@ -7,27 +7,22 @@ export interface DriverLimits extends MachineLimits {
   /** Bytes of commands collected in one turn. */
   readonly turnBytesMax: number
   readonly controlsWaitingMax: number
-  /**
-   * Bytes of replies made before messages are looked at again, for commands and for reads each. One reply always fits.
-   */
+  /** Reply bytes per turn, for commands and for reads each. One reply always fits. */
   readonly replyBytesMax: number
-  /**
-   * The time that making them may take. It is short, since the groups of a process take their turns one after the
-   * other.
-   */
+  /** Time per turn for computing them. It is short, because the groups of a process run one after another. */
   readonly replyMsMax: number
   /** A command counts against that time if its reply is at least this large. */
   readonly timedReplyBytesMin: number
-  /** A snapshot is taken once so many entries were applied since the last one, */
+  /** A snapshot is due after this many applied entries. */
   readonly snapshotAfterEntries: number
-  /** or so many bytes of them, */
+  /** It is also due after this many applied bytes. */
   readonly snapshotAfterBytes: number
   /**
-   * but not before these bytes are so many times the state of the last one: else a large state is written over and over
-   * (thesis, section 5.1.3).
+   * A due snapshot waits until the applied bytes are this multiple of the last one's size. Otherwise a large state
+   * would be rewritten constantly (Raft thesis, section 5.1.3).
    */
   readonly snapshotExpansion: number
-  /** Chunks of one write: the log of the protocol waits behind no more than these. */
+  /** Snapshot bytes per write, which bounds the delay of the protocol's own appends. */
   readonly snapshotWriteBytesMax: number
 }
 

@@ -1,4 +1,6 @@
-/** Proposals of this node from their arrival to their outcome: first collected for the turn, then with the machine. */
+/**
+ * Tracks this node's proposals by token: they are batched during a turn, then passed to the machine until completion.
+ */
 import type { LeadershipTerm, Standing } from '../../core/machine'
 import type { OnTentative, ProposalOutcome } from './types'
 
@@ -54,11 +56,11 @@ export class Proposals {
     done(outcome)
   }
 
-  tellTentatively(token: number, reply: Uint8Array, term: LeadershipTerm): void {
+  replyTentatively(token: number, reply: Uint8Array, term: LeadershipTerm): void {
     this.#onTentative.get(token)?.(reply, term)
   }
 
-  applyDone(token: number, reply: Uint8Array, standing?: Standing): void {
+  complete(token: number, reply: Uint8Array, standing?: Standing): void {
     const done = this.#waiting.get(token)
     if (done === undefined) return
     this.#waiting.delete(token)
@@ -77,7 +79,7 @@ export class Proposals {
     done(refusal)
   }
 
-  /** What the machine never saw was certainly not appended; the fate of the others is not known. */
+  /** Proposals that never reached the machine definitely failed. The outcome of the others is unknown. */
   stop(): void {
     for (const token of this.takeCollected().tokens) this.refuse(token, { kind: 'not-leader', leaderId: null })
     for (const token of [...this.#waiting.keys()]) this.refuse(token, { kind: 'unknown', why: 'stopped' })

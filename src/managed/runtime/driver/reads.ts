@@ -1,8 +1,11 @@
-/** Reads of this node: waiting until they are safe, then until the state has applied enough, then for their turn. */
+/**
+ * This node's pending reads. A linearizable read waits until it is safe (the protocol has confirmed its read index),
+ * then until that index is applied, then for a turn with budget left.
+ */
 import type { SafeReads, Standing } from '../../core/machine'
 import type { Room } from '../ports'
 import type { DriverLimits } from './limits'
-import { Pace } from './pace'
+import { TurnBudget } from './turn-budget'
 import type { ReadOutcome } from './types'
 
 interface Read {
@@ -11,30 +14,27 @@ interface Read {
   readonly room: () => Room
 }
 
-/**
- * A safe read waits at most so many election timeouts for its index: a member that was removed meanwhile never gets
- * there.
- */
+/** How many election timeouts a safe read waits for its index. A member that was removed meanwhile never reaches it. */
 const APPLY_ELECTIONS_MAX = 30
 
 export class Reads {
   readonly #electionTicks: number
   #ticks = 0
   readonly #limits: DriverLimits
-  readonly #pace: Pace
+  readonly #budget: TurnBudget
   readonly #reads = new Map<number, Read>()
   #safe: (SafeReads & { readonly untilTick: number })[] = []
-  /** Tokens of those that may be answered. */
+  /** Tokens of the reads that can be served now. */
   #ready: number[] = []
-  /** The same, of clients that had no room for an answer. */
-  #held: number[] = []
+  /** Tokens of ready reads whose client's buffer is full. */
+  #blocked: number[] = []
   answered = 0
   refused = 0
 
   constructor(limits: DriverLimits, electionTicks: number, nowMs?: () => number) {
     this.#electionTicks = electionTicks
     this.#limits = limits
-    this.#pace = new Pace(limits, nowMs)
+    this.#budget = new TurnBudget(limits, nowMs)
   }
 
   get waiting(): number {
@@ -45,7 +45,7 @@ export class Reads {
     this.#reads.set(token, read)
   }
 
-  /** Adds a read that waits for nothing but its turn, or refuses it if too many wait. */
+  /** Adds a read that is ready at once, or rejects it if too many are pending. */
   addReady(token: number, read: Read): void {
     if (this.waiting >= this.#limits.readsWaitingMax) return this.refuse(read.done, { kind: 'busy' })
     this.add(token, read)
@@ -62,13 +62,13 @@ export class Reads {
       this.#safe.push({ index, tokens, untilTick: this.#ticks + APPLY_ELECTIONS_MAX * this.#electionTicks })
   }
 
-  /** The read may be answered from the state as it is. */
+  /** Marks the read as ready to be served from the current state. */
   release(token: number): void {
     this.#ready.push(token)
   }
 
-  /** Passes on the reply of a store. A reply is not kept for a client that has no room for it. */
-  answerWith(token: number, reply: Uint8Array, standing?: Standing): void {
+  /** Completes a read with a leaderless protocol's reply. If the client's buffer is full, the reply is discarded. */
+  complete(token: number, reply: Uint8Array, standing?: Standing): void {
     const read = this.#reads.get(token)
     if (read?.room() !== 'free') return this.end(token, { kind: 'busy' })
     this.#reads.delete(token)
@@ -76,41 +76,41 @@ export class Reads {
     read.done(standing ? { kind: 'answered', reply, standing } : { kind: 'answered', reply })
   }
 
-  /** Ends a read without an answer. */
+  /** Fails a read. */
   end(token: number, outcome: ReadOutcome): void {
     const read = this.#reads.get(token)
     this.#reads.delete(token)
     if (read) this.refuse(read.done, outcome)
   }
 
-  /** Those whose client had no room are looked at again. */
+  /** Times out safe reads, and retries the blocked ones. */
   tick(): void {
     this.#ticks++
     while ((this.#safe[0]?.untilTick ?? Infinity) < this.#ticks)
       this.drop(this.#safe.shift()?.tokens ?? [], 'leadership-lost')
-    if (this.#held.length === 0) return
-    this.#ready = [...this.#held, ...this.#ready]
-    this.#held = []
+    if (this.#blocked.length === 0) return
+    this.#ready = [...this.#blocked, ...this.#ready]
+    this.#blocked = []
   }
 
-  /** Answers the safe reads whose index is applied, as many as one turn may. True where some are left for the next. */
-  answer(appliedIndex: number, query: (query: Uint8Array) => Uint8Array): boolean {
+  /** Serves the safe reads whose index is applied, within the turn's budget. Returns true if some remain. */
+  serve(appliedIndex: number, query: (query: Uint8Array) => Uint8Array): boolean {
     this.#findReady(appliedIndex)
     if (this.#ready.length === 0) return false
-    this.#pace.begin()
-    let looked = 0
+    this.#budget.begin()
+    let visited = 0
     for (const token of this.#ready) {
-      if (this.#pace.isOver) break
-      looked++
+      if (this.#budget.isSpent) break
+      visited++
       const read = this.#reads.get(token)
       if (read === undefined || !this.#hasRoom(token, read)) continue
       this.#reads.delete(token)
       this.answered++
       const reply = query(read.query)
-      this.#pace.answered(reply)
+      this.#budget.chargeRead(reply)
       read.done({ kind: 'answered', reply })
     }
-    this.#ready = this.#ready.slice(looked)
+    this.#ready = this.#ready.slice(visited)
     return this.#ready.length > 0
   }
 
@@ -121,12 +121,12 @@ export class Reads {
     this.#safe = this.#safe.filter((safe) => !isReady(safe))
   }
 
-  /** Else the read is held, but takes no place that others need. */
+  /** If the client's buffer is full, blocks the read; or rejects it, if other clients may need its slot. */
   #hasRoom(token: number, { done, room }: Read): boolean {
     const found = room()
     if (found === 'free') return true
     if (found === 'full' && this.waiting <= this.#limits.readsWaitingMax / 2) {
-      this.#held.push(token)
+      this.#blocked.push(token)
       return false
     }
     this.#reads.delete(token)
@@ -134,14 +134,14 @@ export class Reads {
     return false
   }
 
-  drop(tokens: Iterable<number>, why: 'leadership-lost' | 'stopped'): void {
-    for (const token of tokens) this.end(token, { kind: 'dropped', why })
+  drop(tokens: Iterable<number>, reason: 'leadership-lost' | 'stopped'): void {
+    for (const token of tokens) this.end(token, { kind: 'dropped', why: reason })
   }
 
-  dropAll(why: 'leadership-lost' | 'stopped'): void {
+  dropAll(reason: 'leadership-lost' | 'stopped'): void {
     this.#safe = []
     this.#ready = []
-    this.#held = []
-    this.drop([...this.#reads.keys()], why)
+    this.#blocked = []
+    this.drop([...this.#reads.keys()], reason)
   }
 }

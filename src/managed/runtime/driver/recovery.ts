@@ -1,4 +1,7 @@
-/** Machine and state as they were when the node ended: records go to those who wrote them, in the order written. */
+/**
+ * Recovery at start: replays the log in order into the protocol machine and the snapshot store, then restores the state
+ * machine from the newest snapshot.
+ */
 import { AssertionError, fail, ok, type Result } from '#core/base'
 import { MACHINE_RECORD_TYPE_MAX, type ProtocolMachine, type StoreState } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
@@ -38,13 +41,13 @@ export function recover<Machine extends ProtocolMachine>(
       if (!read.ok) return read
       continue
     }
-    const found = store.found(record)
+    const found = store.replay(record)
     if (!found.ok) return found
     const read = found.value === null ? ok() : recovery.snapshot(found.value)
     if (!read.ok) return read
   }
-  const whole = store.finish()
-  if (!whole.ok) return whole
+  const complete = store.finish()
+  if (!complete.ok) return complete
   const restored = restoreNewest({ ...options, stateMachine }, store)
   if (!restored.ok) return restored
   const machine = recovery.finish()

@@ -1,7 +1,6 @@
 /**
- * Binary form of snapshots in storage: chunks of the state, then one end record that makes them a snapshot. Both carry
- * the number of the snapshot within this log, so that they may lie between other records and what was never finished is
- * told apart.
+ * The log records of a snapshot: chunks of the state, then an end record that commits them. Both carry the snapshot's
+ * id within this log, so they can be interleaved with other records, and incomplete snapshots can be recognised.
  */
 import { ByteWriter, readWhole } from '#core/base'
 import { MACHINE_RECORD_TYPE_MAX, type LogRecord, type SnapshotHead } from '../../core/machine'
@@ -26,7 +25,7 @@ export const encodeChunk = ({ id, chunk, bytes }: ChunkRecord): LogRecord => ({
   payload: new ByteWriter().varint(id).varint(chunk).raw(bytes).bytes,
 })
 
-/** Null where the payload is none. The bytes are a view of it. */
+/** Null if the payload is invalid. `bytes` is a view of it. */
 export const decodeChunk = (payload: Uint8Array): ChunkRecord | null =>
   readWhole(payload, (reader) => {
     const record = { id: reader.varint(), chunk: reader.varint(), bytes: reader.raw(reader.left) }
@@ -39,7 +38,7 @@ export function encodeEnd({ id, head }: EndRecord): LogRecord {
   return { type: SNAPSHOT_RECORD_TYPES.end, payload: writer.bytes }
 }
 
-/** Null where the payload is none. The meta are a view of it. */
+/** Null if the payload is invalid. `meta` is a view of it. */
 export const decodeEnd = (payload: Uint8Array): EndRecord | null =>
   readWhole(payload, (reader) => {
     const id = reader.varint()

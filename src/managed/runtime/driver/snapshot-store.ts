@@ -1,6 +1,6 @@
 /**
- * The newest durable snapshot of this node, read back chunk by chunk from where it lies in storage. What was begun and
- * never finished is ignored at the next start and goes with the records around it.
+ * Locates this node's newest durable snapshot in the log, and reads it back chunk by chunk. An incomplete snapshot is
+ * ignored during recovery, and compacted with the records around it.
  */
 import { assert, fail, ok, present, type Result } from '#core/base'
 import type {
@@ -13,7 +13,7 @@ import type {
 } from '../../core/machine'
 import { decodeChunk, decodeEnd, SNAPSHOT_RECORD_TYPES } from './snapshot-records'
 
-/** A whole snapshot in storage. */
+/** A complete snapshot in storage. */
 export interface StoredSnapshot {
   readonly id: number
   readonly head: SnapshotHead
@@ -32,11 +32,11 @@ const corrupt = (message: string): Result<never, 'corrupt'> => fail('corrupt', m
 
 export class SnapshotStore implements SnapshotSource {
   readonly #storage: RecordReader
-  /** Chunks found at start that have no end yet, by the number of their snapshot. */
+  /** During recovery: the chunks that have no end record yet, by snapshot id. */
   readonly #unfinished = new Map<number, RecordLocation[]>()
   #newest: StoredSnapshot | null = null
-  /** The last end record found at start had lost chunks: it may stand only if a whole snapshot comes behind it. */
-  #isNewestBroken = false
+  /** The last replayed end record lacked chunks. That is corruption unless a complete snapshot follows. */
+  #isNewestIncomplete = false
   #id = 0
   #sent = 0
   #bytesSent = 0
@@ -68,16 +68,16 @@ export class SnapshotStore implements SnapshotSource {
     return bytes
   }
 
-  /** The whole state of the newest snapshot; null where its parts are not what its end says. */
+  /** The state of the newest snapshot; null if its size does not match the end record. */
   state(): Uint8Array | null {
     const newest = present(this.#newest, 'there is a snapshot')
-    return joined(
+    return joinChunks(
       Array.from({ length: newest.head.chunks }, (_, chunk) => this.#chunk(newest, chunk)),
       newest.head.stateBytes,
     )
   }
 
-  /** The oldest record of the newest snapshot; null where there is none. */
+  /** The first record of the newest snapshot; null without a snapshot. */
   oldest(): RecordLocation | null {
     return this.#newest?.locations[0] ?? null
   }
@@ -87,41 +87,39 @@ export class SnapshotStore implements SnapshotSource {
     this.#newest = snapshot
   }
 
-  /**
-   * At start, in the order written: the head of the snapshot that this record completes, null where it completes none.
-   */
-  found(record: RecoveredRecord): Result<SnapshotHead | null, 'corrupt'> {
-    if (record.type === SNAPSHOT_RECORD_TYPES.chunk) return this.#foundChunk(record, record.location)
-    if (record.type === SNAPSHOT_RECORD_TYPES.end) return this.#foundEnd(record, record.location)
+  /** Replays one record during recovery, in log order. Returns the head of the snapshot that it completes, or null. */
+  replay(record: RecoveredRecord): Result<SnapshotHead | null, 'corrupt'> {
+    if (record.type === SNAPSHOT_RECORD_TYPES.chunk) return this.#replayChunk(record, record.location)
+    if (record.type === SNAPSHOT_RECORD_TYPES.end) return this.#replayEnd(record, record.location)
     return corrupt(`The log holds a record of type ${record.type}, which this version does not know.`)
   }
 
-  /** At start, when all records were seen. */
+  /** Ends the recovery, after the last record. */
   finish(): Result<undefined, 'corrupt'> {
     this.#unfinished.clear()
-    return this.#isNewestBroken ? corrupt('The newest snapshot in the log has lost a part.') : ok()
+    return this.#isNewestIncomplete ? corrupt('The newest snapshot in the log has lost a part.') : ok()
   }
 
-  #foundChunk(record: LogRecord, location: RecordLocation): Result<null, 'corrupt'> {
+  #replayChunk(record: LogRecord, location: RecordLocation): Result<null, 'corrupt'> {
     const found = decodeChunk(record.payload)
     if (!found) return corrupt('A part of a snapshot cannot be read.')
     this.#id = Math.max(this.#id, found.id)
     const locations = this.#unfinished.get(found.id)
-    // One whose beginning was given back with older records is never completed.
+    // A snapshot whose first chunks were compacted is never completed.
     if (locations?.length === found.chunk) locations.push(location)
     else if (found.chunk === 0) this.#unfinished.set(found.id, [location])
     return ok(null)
   }
 
-  #foundEnd(record: LogRecord, location: RecordLocation): Result<SnapshotHead | null, 'corrupt'> {
+  #replayEnd(record: LogRecord, location: RecordLocation): Result<SnapshotHead | null, 'corrupt'> {
     const found = decodeEnd(record.payload)
     if (!found) return corrupt('The end of a snapshot cannot be read.')
     const { id, head } = found
     this.#id = Math.max(this.#id, id)
     const locations = this.#unfinished.get(id) ?? []
     for (const each of this.#unfinished.keys()) if (each <= id) this.#unfinished.delete(each)
-    this.#isNewestBroken = locations.length !== head.chunks
-    if (this.#isNewestBroken) return ok(null)
+    this.#isNewestIncomplete = locations.length !== head.chunks
+    if (this.#isNewestIncomplete) return ok(null)
     this.#newest = { id, head, locations: [...locations, location] }
     return ok(head)
   }
@@ -135,8 +133,8 @@ export class SnapshotStore implements SnapshotSource {
   }
 }
 
-/** The chunks as one; null where they are not as long as the state. */
-export function joined(chunks: readonly Uint8Array[], stateBytes: number): Uint8Array | null {
+/** Concatenates the chunks; null if their total length is not `stateBytes`. */
+export function joinChunks(chunks: readonly Uint8Array[], stateBytes: number): Uint8Array | null {
   if (chunks.reduce((sum, chunk) => sum + chunk.length, 0) !== stateBytes) return null
   const state = new Uint8Array(stateBytes)
   let at = 0

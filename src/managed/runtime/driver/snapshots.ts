@@ -1,15 +1,15 @@
 /**
- * Takes snapshots of the state and installs those that come from other members. Either way the chunks go into storage
- * piece by piece, between the records of the protocol; the end record, with the protocol's hard records in the same
- * write, makes them a snapshot. Once that is durable the protocol is told, and what lies before is given back. One
- * snapshot is written at a time.
+ * Takes local snapshots, and installs those received from other members. In both cases the chunks are appended to the
+ * log gradually, between the protocol's records. The end record commits the snapshot, with the protocol's hard state in
+ * the same write. Once that is durable, the protocol is notified and the earlier log is released. One snapshot is
+ * written at a time.
  */
 import { assert, present } from '#core/base'
 import type { LogRecord, ProtocolMachine, ReceivedSnapshot, RecordLocation, SnapshotHead } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
 import type { DriverLimits } from './limits'
 import { encodeChunk, encodeEnd } from './snapshot-records'
-import { joined, type SnapshotStore } from './snapshot-store'
+import { joinChunks, type SnapshotStore } from './snapshot-store'
 import type { SnapshotStatistics } from './types'
 
 const NO_STATE = new Uint8Array(0)
@@ -19,33 +19,33 @@ export interface SnapshotsHost {
   readonly stateMachine: StateMachine
   readonly store: SnapshotStore
   readonly limits: DriverLimits
-  /** Calls `durable` once the records are; never where the storage fails or the driver stops. */
+  /** Calls `durable` once the records are durable; never if the storage fails or the driver stops. */
   readonly append: (records: readonly LogRecord[], durable: () => void) => readonly RecordLocation[]
   readonly release: (location: RecordLocation) => void
-  /** The state is now that of a snapshot, which is durable. */
+  /** A received snapshot is durable, and has replaced the state. */
   readonly installed: (head: SnapshotHead) => void
 }
 
-/** A snapshot on its way into storage. */
-interface Writing {
+/** A snapshot that is being written. */
+interface SnapshotWrite {
   readonly id: number
   readonly head: SnapshotHead
   readonly chunks: readonly Uint8Array[]
   /** Came from another member. */
   readonly isReceived: boolean
   readonly locations: RecordLocation[]
-  /** The end was appended: it is too late to give it up. */
+  /** The end record was appended, so the write can no longer be cancelled. */
   isEnded: boolean
 }
 
 export class Snapshots {
   readonly #host: SnapshotsHost
   /** The first is being written. */
-  #queue: Writing[] = []
-  /** Since the newest snapshot, taken or installed, durable or not. */
+  #queue: SnapshotWrite[] = []
+  /** Bytes applied since the newest snapshot, whether taken or installed, durable or not. */
   #bytesSince = 0
-  #indexBefore: number
-  #stateBytesBefore: number
+  #previousIndex: number
+  #previousStateBytes: number
   #taken = 0
   #installed = 0
   #refused = 0
@@ -55,8 +55,8 @@ export class Snapshots {
   constructor(host: SnapshotsHost) {
     this.#host = host
     const newest = host.store.latest()
-    this.#indexBefore = newest?.index ?? 0
-    this.#stateBytesBefore = newest?.stateBytes ?? 0
+    this.#previousIndex = newest?.index ?? 0
+    this.#previousStateBytes = newest?.stateBytes ?? 0
   }
 
   get isInstalling(): boolean {
@@ -81,27 +81,27 @@ export class Snapshots {
     }
   }
 
-  /** Entries of so many bytes were applied. */
+  /** Counts applied bytes towards the next snapshot. */
   applied(bytes: number): void {
     this.#bytesSince += bytes
   }
 
-  /** True where enough was applied since the last snapshot, and none is under way. */
+  /** True if enough was applied since the last snapshot, and none is being written. */
   isDue(appliedIndex: number): boolean {
     const { snapshotAfterEntries, snapshotAfterBytes, snapshotExpansion } = this.#host.limits
-    if (this.#queue.length > 0 || appliedIndex === this.#indexBefore) return false
-    const isLong = appliedIndex - this.#indexBefore >= snapshotAfterEntries || this.#bytesSince >= snapshotAfterBytes
-    return isLong && this.#bytesSince >= snapshotExpansion * this.#stateBytesBefore
+    if (this.#queue.length > 0 || appliedIndex === this.#previousIndex) return false
+    const isLong = appliedIndex - this.#previousIndex >= snapshotAfterEntries || this.#bytesSince >= snapshotAfterBytes
+    return isLong && this.#bytesSince >= snapshotExpansion * this.#previousStateBytes
   }
 
-  /** Takes one of the state as it is, which is that of `index`. */
+  /** Snapshots the current state, which is that of `index`. */
   take(index: number): void {
     const { machine, stateMachine, limits, store } = this.#host
-    // Without its state, so that a later start knows that there was none.
+    // A witness writes no chunks, so that it knows after a restart that it has no state.
     const isStateless = machine.isStateless === true
     const state = isStateless ? NO_STATE : stateMachine.snapshot()
     const chunks: Uint8Array[] = []
-    // At least one, so that an empty state is told from a snapshot that comes without its state.
+    // Any other member writes at least one, to distinguish an empty state from none.
     for (let at = 0; !isStateless && (at === 0 || at < state.length); at += limits.snapshotChunkBytes)
       chunks.push(state.subarray(at, at + limits.snapshotChunkBytes))
     const meta = machine.snapshotMeta(index, state)
@@ -115,16 +115,13 @@ export class Snapshots {
     this.#begin({ id: store.nextId(), head, chunks, isReceived: false, locations: [], isEnded: false })
   }
 
-  /**
-   * Starts to install one that came from another member. False where its bytes are not the state that its head says:
-   * nothing has changed.
-   */
+  /** Starts to install a received snapshot. Returns false, changing nothing, if its chunks do not match its head. */
   install({ head, chunks }: ReceivedSnapshot): boolean {
-    if (!this.#isWhole(head, chunks)) {
+    if (!this.#verify(head, chunks)) {
       this.#refused++
       return false
     }
-    // What is not yet whole is older than this one, and no one waits for it.
+    // Cancel incomplete writes: they are older, and nothing waits for them.
     const [first] = this.#queue
     this.#queue = first?.isEnded === true ? [first] : []
     this.#begin({ id: this.#host.store.nextId(), head, chunks, isReceived: true, locations: [], isEnded: false })
@@ -136,14 +133,14 @@ export class Snapshots {
   }
 
   /**
-   * Tried out before anything is written, since what is in storage with its end is what the next start will build on.
-   * The state goes back to what it was: it must not run ahead of the index that this node says it has applied.
+   * Restores the snapshot on trial before writing it, because the next start relies on any complete snapshot in the
+   * log. The state is then reverted, since it must not run ahead of the applied index.
    */
-  #isWhole(head: SnapshotHead, chunks: readonly Uint8Array[]): boolean {
+  #verify(head: SnapshotHead, chunks: readonly Uint8Array[]): boolean {
     if (chunks.length !== head.chunks) return false
-    // Without its state: for members that keep none.
+    // A snapshot for a witness has no state.
     if (chunks.length === 0) return true
-    const state = joined(chunks, head.stateBytes)
+    const state = joinChunks(chunks, head.stateBytes)
     if (state === null) return false
     const { stateMachine } = this.#host
     const before = stateMachine.snapshot()
@@ -153,15 +150,15 @@ export class Snapshots {
     return isSame
   }
 
-  #begin(writing: Writing): void {
-    this.#indexBefore = writing.head.index
-    this.#stateBytesBefore = writing.head.stateBytes
+  #begin(writing: SnapshotWrite): void {
+    this.#previousIndex = writing.head.index
+    this.#previousStateBytes = writing.head.stateBytes
     this.#bytesSince = 0
     this.#queue.push(writing)
-    if (this.#queue[0] === writing) this.#writeOn(writing)
+    if (this.#queue[0] === writing) this.#writeNext(writing)
   }
 
-  #writeOn(writing: Writing): void {
+  #writeNext(writing: SnapshotWrite): void {
     const { limits, machine, append } = this.#host
     const { id, head, chunks, locations } = writing
     const records: LogRecord[] = []
@@ -177,15 +174,15 @@ export class Snapshots {
     const own = records.length + (writing.isEnded ? 1 : 0)
     if (writing.isEnded) records.push(encodeEnd({ id, head }), ...machine.hardRecords())
     const at = append(records, () => {
-      // It may have been given up for a newer one.
+      // It may have been cancelled for a newer one.
       if (this.#queue[0] !== writing) return
       if (writing.isEnded) this.#finish(writing)
-      else this.#writeOn(writing)
+      else this.#writeNext(writing)
     })
     for (const location of at.slice(0, own)) locations.push(location)
   }
 
-  #finish(writing: Writing): void {
+  #finish(writing: SnapshotWrite): void {
     const { machine, store, stateMachine, installed } = this.#host
     const { id, head, locations } = writing
     this.#queue.shift()
@@ -193,7 +190,7 @@ export class Snapshots {
     if (writing.isReceived) {
       this.#installed++
       if (head.chunks > 0) {
-        const state = present(joined(writing.chunks, head.stateBytes), 'a snapshot that was tried out is whole')
+        const state = present(joinChunks(writing.chunks, head.stateBytes), 'a snapshot that was tried out is whole')
         assert(
           stateMachine.restore(state).ok && stateMachine.hash() === head.stateHash,
           'a snapshot that was tried out restores',
@@ -206,10 +203,10 @@ export class Snapshots {
     }
     this.#release()
     const [next] = this.#queue
-    if (next !== undefined && next.locations.length === 0) this.#writeOn(next)
+    if (next !== undefined && next.locations.length === 0) this.#writeNext(next)
   }
 
-  /** Everything before the newest snapshot may go, but for what the protocol still reads. */
+  /** Releases the log before the newest snapshot, except for records that the protocol still needs. */
   #release(): void {
     const { machine, store, release } = this.#host
     const oldest = present(store.oldest(), 'there is a durable snapshot')

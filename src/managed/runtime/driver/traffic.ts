@@ -1,4 +1,4 @@
-/** Counts of what passes between this node and its peers. */
+/** Counts one group's messages and bytes, per peer and message kind. */
 import type { FrameRefusal, ProtocolMachine } from '../../core/machine'
 import type { PeerTraffic } from './types'
 
@@ -7,14 +7,14 @@ export class GroupTraffic {
   readonly #nodeId: string
   readonly #machine: ProtocolMachine
 
-  constructor(nodeId: string, founders: ProtocolMachine['members'], machine: ProtocolMachine) {
+  constructor(nodeId: string, initialMembers: ProtocolMachine['members'], machine: ProtocolMachine) {
     this.#nodeId = nodeId
     this.#machine = machine
-    for (const { id } of founders) if (id !== nodeId) this.#peers.set(id, new Traffic())
+    for (const { id } of initialMembers) if (id !== nodeId) this.#peers.set(id, new Traffic())
   }
 
-  /** Null if `id` is no member as far as this node knows. */
-  with(id: string): Traffic | null {
+  /** Null if `id` is not a known member. */
+  ofPeer(id: string): Traffic | null {
     const found = this.#peers.get(id)
     if (found !== undefined) return found
     if (id === this.#nodeId || !this.#machine.members.some((member) => member.id === id)) return null
@@ -48,8 +48,8 @@ class Traffic {
     else this.#received.set(kind, (this.#received.get(kind) ?? 0) + 1)
   }
 
-  refused(why: FrameRefusal): void {
-    this.#refused.set(why, (this.#refused.get(why) ?? 0) + 1)
+  refused(reason: FrameRefusal): void {
+    this.#refused.set(reason, (this.#refused.get(reason) ?? 0) + 1)
   }
 
   snapshot(): PeerTraffic {

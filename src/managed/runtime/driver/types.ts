@@ -1,4 +1,4 @@
-/** What a node process gives its driver, and what it gets back. */
+/** The driver's options, request outcomes and statistics. */
 import type { Failure, Random } from '#core/base'
 import type {
   DemandRefusal,
@@ -30,13 +30,13 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly random: Random
   readonly storage: Storage
   readonly transport: Transport
-  /** Not used for a store, which keeps its own state. */
+  /** Unused by leaderless protocols, which hold their own state. */
   readonly stateMachine: StateMachine
-  /** The wall clock in whole milliseconds. Stores need it. */
+  /** The wall clock in whole milliseconds. Leaderless protocols need it. */
   readonly wallMs?: () => number
-  /** A clock that never goes back, to end a turn whose replies take long. Left out: only their bytes end it. */
+  /** A monotonic clock, to limit a turn's time for replies. Without it, only their bytes are limited. */
   readonly nowMs?: () => number
-  /** All that the storage found at start, in the order written. Read once, during construction. */
+  /** The records recovered from storage, in log order. Iterated once, during construction. */
   readonly recovered: Iterable<RecoveredRecord>
   /**
    * Asks the owner to call `flush()` at the end of the current turn of the event loop (setImmediate in a process, an
@@ -45,37 +45,35 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly requestFlush: () => void
   /** Role, term, leader or members changed, or another member broke the protocol. */
   readonly onEvent?: (event: MachineEvent) => void
-  /** Called in each turn that is a reason not to rest. */
+  /** Called in each turn with work that prevents quiescence. */
   readonly onBusy?: (() => void) | undefined
-  /** Takes the machine's requests to the configuration group. `Driver.told` brings the answers. */
+  /** Forwards the machine's request to the configuration group. Results return through `Driver.setConfiguration`. */
   readonly onReconfigure?: (request: Reconfiguration) => void
-  /**
-   * A command was applied and gave this reply; for observers. Called in the order of the log, before the proposer hears
-   * of it.
-   */
+  /** For observers: called for each applied command, in log order, before the proposer's callback. */
   readonly onApply?: (index: number, command: Uint8Array, reply: Uint8Array) => void
-  /** The storage failed: the driver has stopped for good, has answered everything it held, and must be thrown away. */
+  /**
+   * The storage failed. The driver has stopped permanently, has completed all pending requests, and must be discarded.
+   */
   readonly onStopped?: (failure: Failure<StorageFailureCode>) => void
   /**
-   * The state was replaced by that of a snapshot as of `index`: one from another member, or at start before anything is
-   * applied.
+   * A snapshot at `index` has replaced the state: a received one, or the local one at start before anything is applied.
    */
   readonly onRestored?: (index: number) => void
   /**
-   * The lineage of positions, and a clock that never goes back. Left out: the lineage is `groupId`, and the age of the
-   * state is unknown.
+   * The lineage of session positions, which changes with each forced recovery, and a monotonic clock. By default the
+   * lineage is `groupId`, and staleness is unknown.
    */
   readonly levels?: { readonly lineage: () => string; readonly nowMs: () => number }
   readonly limits?: Partial<DriverLimits>
 }
 
-/** Nothing was done about a request with a demand. */
+/** The requested consistency level or position could not be provided. The request had no effect. */
 interface Unmet {
   readonly kind: 'unmet'
   readonly why: DemandRefusal
 }
 
-/** An answer has a `standing` if its request had a demand. */
+/** A reply carries the state's position and staleness if the request named a consistency level. */
 export type ProposalOutcome =
   | { readonly kind: 'applied'; readonly reply: Uint8Array; readonly standing?: Standing }
   | Unmet
@@ -83,10 +81,7 @@ export type ProposalOutcome =
   | { readonly kind: 'too-large' }
   | ProposalRefusal
 
-/**
- * Told before the outcome, perhaps more than once: the reply, if what was executed so far is decided as it was in
- * `term`.
- */
+/** Called before the outcome, possibly several times, with a reply that holds if the execution of `term` commits. */
 export type OnTentative = (reply: Uint8Array, term: LeadershipTerm) => void
 
 export type ReadOutcome =
@@ -95,35 +90,35 @@ export type ReadOutcome =
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
   | { readonly kind: 'busy' }
   /**
-   * Leadership was lost or the node stopped before the read was safe, or nobody waits for its answer. Reads change
-   * nothing: ask again elsewhere.
+   * Leadership was lost or the node stopped before the read was safe, or the client disconnected. It is safe to retry
+   * elsewhere.
    */
   | { readonly kind: 'dropped'; readonly why: 'leadership-lost' | 'stopped' | 'client-gone' }
 
 export interface PeerTraffic {
-  /** Messages since start, by kind, as the protocol names them. What never passed is absent. */
+  /** Messages since the start, by the protocol's message kind. Zero counts are omitted. */
   readonly sent: Readonly<Record<string, number>>
   readonly received: Readonly<Record<string, number>>
   readonly bytesSent: number
   readonly bytesReceived: number
   /** Frames from this peer that did not decode. */
   readonly malformed: number
-  /** Frames from this peer that were dropped for what they say, by reason. What never happened is absent. */
+  /** Frames from this peer that were rejected for their content, by reason. Zero counts are omitted. */
   readonly refused: Readonly<Partial<Record<FrameRefusal, number>>>
 }
 
-/** Since start, but for the last two. */
+/** Counters since the start, except for the last two fields. */
 export interface SnapshotStatistics {
   readonly taken: number
-  /** How often another member was given the last chunk of one. */
+  /** How often a snapshot's last chunk was sent to another member. */
   readonly sent: number
   readonly installed: number
-  /** From other members, and not the state that they said. */
+  /** Received snapshots that failed verification. */
   readonly refused: number
   /** Bytes of state. */
   readonly bytesWritten: number
   readonly bytesSent: number
-  /** Being written, or waiting for it. */
+  /** Snapshots that are being written or queued. */
   readonly underWay: number
   /** The newest durable one. */
   readonly newest: SnapshotHead | null
@@ -138,7 +133,7 @@ export interface DriverStatistics {
   }
   readonly reads: { readonly answered: number; readonly refused: number; readonly waiting: number }
   readonly entriesApplied: number
-  /** Executions before a decision that were decided so, and that were taken back. */
+  /** Tentative executions that were committed, and that were rolled back. */
   readonly tentative: { readonly confirmed: number; readonly undone: number }
   readonly appends: number
   readonly peers: Readonly<Record<string, PeerTraffic>>
@@ -155,5 +150,5 @@ export interface DriverStatus extends MachineStatus {
   readonly stateHash: string
 }
 
-/** What a turn gave for the state, where a snapshot has to be installed first. */
+/** The effects of one turn on the state, which may have to wait for a snapshot installation. */
 export type StateStep = Pick<Effects, 'install' | 'apply' | 'checkpoint'>

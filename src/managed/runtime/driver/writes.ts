@@ -1,4 +1,6 @@
-/** The writes of a machine that are not yet durable, in order. A write without records rides on those before it. */
+/**
+ * The queue of a machine's writes that are not yet durable. A write without records completes with the one before it.
+ */
 import { assert } from '#core/base'
 import type { Persist } from '../../core/machine'
 
@@ -12,7 +14,7 @@ export class Writes {
     return true
   }
 
-  /** Returns the write that has become durable, and those that rode on it. */
+  /** Dequeues the write that has become durable, and the empty writes directly after it. */
   completed(persist: Persist): readonly Persist[] {
     assert(this.#pending[0] === persist, 'writes become durable in the order given')
     const next = this.#pending.findIndex((each, i) => i > 0 && each.records.length > 0)

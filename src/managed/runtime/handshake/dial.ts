@@ -1,6 +1,6 @@
 /**
- * A connection to one member, used once both ends have proved who they are. It goes over the member's local socket
- * where there is one, over TLS otherwise.
+ * The dialling side of the handshake: connects to a member, authenticates mutually, and exchanges hello and welcome. It
+ * uses the member's local socket if there is one, and TLS otherwise.
  */
 import type { X509Certificate } from 'node:crypto'
 import net from 'node:net'
@@ -9,7 +9,7 @@ import tls from 'node:tls'
 import { decodeWelcome, encodeHello, framed, FrameReader, PROTOCOL_VERSION, refusalText } from '../../core/wire'
 import { isHolder, type Credentials } from '#trust/credentials'
 import { postQuantumFailure } from '#trust/key-exchange'
-import { TRUST_LIMITS } from './limits'
+import { HANDSHAKE_LIMITS } from './limits'
 import { localSocketOf } from './local-socket'
 import { DiallerProof } from './proof'
 
@@ -21,28 +21,25 @@ export interface DialOptions {
     readonly port: number
     readonly tunnel?: () => Promise<Duplex | null>
   }
-  /**
-   * The consensus protocol that this end speaks or believes in; empty where a client takes any whose leader answers for
-   * all.
-   */
+  /** The protocol that this end expects; empty if a client accepts any crash-tolerant one. */
   readonly protocol: string
   readonly timeoutMs: number
-  /** Largest frame taken from the member, in bytes. */
+  /** The largest frame accepted from the member, in bytes. */
   readonly frameBytesMax: number
-  /** The member is the one that was meant, and takes this end. */
+  /** The member has the expected identity, and has accepted the connection. */
   readonly onWelcome: (socket: net.Socket) => void
   readonly onFrame: (frame: Uint8Array) => void
-  /** Called once, however it ends; `refusal`: another program, another node or a node that refuses answers there. */
+  /** Called once on close. `refusal`: the other end is another program or node, or has rejected the hello. */
   readonly onEnd: (reason: string, refusal: boolean) => void
 }
 
 export interface Dialled {
-  /** The member's host has answered that nothing listens on the port. */
+  /** The connection attempt failed with ECONNREFUSED. */
   readonly isPortClosed: boolean
   end(reason: string): void
 }
 
-const NO_MEMBER = 'what answers there is no member of this cluster'
+const NOT_A_MEMBER = 'what answers there is no member of this cluster'
 
 export function dialMember(options: DialOptions): Dialled {
   return new Dial(options)
@@ -51,64 +48,65 @@ export function dialMember(options: DialOptions): Dialled {
 class Dial implements Dialled {
   isPortClosed = false
   readonly #options: DialOptions
-  readonly #reader = new FrameReader(TRUST_LIMITS.proofBytesMax)
-  readonly #patience: NodeJS.Timeout
+  readonly #reader = new FrameReader(HANDSHAKE_LIMITS.proofBytesMax)
+  readonly #handshakeTimer: NodeJS.Timeout
   #socket: net.Socket
   #proof: DiallerProof | null = null
   #certificate: X509Certificate | null = null
-  #isWelcome = false
-  #isOver = false
+  #isEstablished = false
+  #isClosed = false
 
   constructor(options: DialOptions) {
     this.#options = options
     const { clusterId } = options.credentials
     const { tunnel } = options.member
     const local = tunnel === undefined ? localSocketOf({ clusterId, ...options.member }) : null
-    this.#socket = local !== null ? this.#local(local) : tunnel === undefined ? this.#secure() : new net.Socket()
-    if (tunnel !== undefined) void this.#through(tunnel)
-    this.#patience = setTimeout(() => {
+    this.#socket =
+      local !== null ? this.#connectLocal(local) : tunnel === undefined ? this.#connectTls() : new net.Socket()
+    if (tunnel !== undefined) void this.#connectTunnel(tunnel)
+    this.#handshakeTimer = setTimeout(() => {
       this.end('no answer to the greeting')
     }, options.timeoutMs)
   }
 
   end(reason: string, refusal = false): void {
-    if (this.#isOver) return
-    this.#isOver = true
-    clearTimeout(this.#patience)
+    if (this.#isClosed) return
+    this.#isClosed = true
+    clearTimeout(this.#handshakeTimer)
     this.#socket.destroy()
     this.#options.onEnd(reason, refusal)
   }
 
-  #local(path: string): net.Socket {
+  #connectLocal(path: string): net.Socket {
     const socket = net.connect({ path })
     const proof = new DiallerProof(this.#options.credentials)
-    const elsewhere = (): void => {
-      if (!this.#isOver) this.#socket = this.#secure()
+    const fallBackToTls = (): void => {
+      if (!this.#isClosed) this.#socket = this.#connectTls()
     }
-    socket.once('error', elsewhere)
+    socket.once('error', fallBackToTls)
     socket.once('connect', () => {
-      socket.off('error', elsewhere)
+      socket.off('error', fallBackToTls)
       this.#proof = proof
-      this.#listen(socket)
+      this.#attach(socket)
       socket.write(framed([proof.nonce]))
     })
     return socket
   }
 
-  async #through(tunnel: () => Promise<Duplex | null>): Promise<void> {
+  async #connectTunnel(tunnel: () => Promise<Duplex | null>): Promise<void> {
     const stream = await tunnel()
-    if (this.#isOver) stream?.destroy()
+    if (this.#isClosed) stream?.destroy()
     else if (stream === null) this.end('its host cannot be reached')
-    else this.#socket = this.#secure(stream)
+    else this.#socket = this.#connectTls(stream)
   }
 
-  #secure(stream?: Duplex): net.Socket {
+  #connectTls(stream?: Duplex): net.Socket {
     const {
       credentials,
       member: { host, port },
     } = this.#options
-    // Who it is, is asked of its certificate and its welcome: it may have any address.
-    // Left out, `rejectUnauthorized` would follow the environment.
+    // A member may have any address, so its identity is checked by certificate and welcome, not by host name.
+    // `rejectUnauthorized` is explicit because its default follows the environment.
     const socket = tls.connect({
       ...(stream === undefined ? { host, port } : { socket: stream }),
       secureContext: credentials.context,
@@ -116,31 +114,31 @@ class Dial implements Dialled {
       checkServerIdentity: () => undefined,
     })
     socket.setNoDelay(true)
-    this.#listen(socket)
+    this.#attach(socket)
     socket.once('secureConnect', () => {
       const unmet = postQuantumFailure()
       if (unmet !== null) return this.end(unmet.message, true)
       this.#certificate = socket.getPeerX509Certificate() ?? null
-      this.#greet(socket)
+      this.#sendHello(socket)
     })
     return socket
   }
 
-  #listen(socket: net.Socket): void {
+  #attach(socket: net.Socket): void {
     let reason = 'the connection was closed'
     let refusal = false
     socket.on('data', (chunk) => {
       if (
         !this.#reader.push(chunk, (frame) => {
-          if (!this.#isOver) this.#receive(socket, frame)
+          if (!this.#isClosed) this.#receive(socket, frame)
         })
       )
         this.end('a frame over the limit')
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      // What the system says of a connection has a code like ECONNRESET. All else is what TLS says of the other end.
+      // System errors have codes like ECONNRESET. Any other error is a TLS failure of the other end.
       refusal = error.code === 'EPROTO' || !/^E[A-Z]+$/.test(error.code ?? '')
-      reason = refusal ? NO_MEMBER : error.message
+      reason = refusal ? NOT_A_MEMBER : error.message
       this.isPortClosed = error.code === 'ECONNREFUSED'
     })
     socket.on('close', () => {
@@ -148,7 +146,7 @@ class Dial implements Dialled {
     })
   }
 
-  #greet(socket: net.Socket): void {
+  #sendHello(socket: net.Socket): void {
     const {
       credentials: { kind, clusterId, name, salt },
       member,
@@ -162,23 +160,23 @@ class Dial implements Dialled {
   }
 
   #receive(socket: net.Socket, frame: Uint8Array): void {
-    if (this.#isWelcome) this.#options.onFrame(frame)
-    else if (this.#certificate === null) this.#prove(socket, frame)
-    else this.#welcomed(socket, frame, this.#certificate)
+    if (this.#isEstablished) this.#options.onFrame(frame)
+    else if (this.#certificate === null) this.#handleProof(socket, frame)
+    else this.#handleWelcome(socket, frame, this.#certificate)
   }
 
-  #prove(socket: net.Socket, frame: Uint8Array): void {
+  #handleProof(socket: net.Socket, frame: Uint8Array): void {
     const proven = this.#proof?.receive(frame) ?? null
     if (proven === null) {
-      this.end(NO_MEMBER, true)
+      this.end(NOT_A_MEMBER, true)
       return
     }
     this.#certificate = proven.certificate
-    socket.write(framed([proven.answer]))
-    this.#greet(socket)
+    socket.write(framed([proven.response]))
+    this.#sendHello(socket)
   }
 
-  #welcomed(socket: net.Socket, frame: Uint8Array, certificate: X509Certificate): void {
+  #handleWelcome(socket: net.Socket, frame: Uint8Array, certificate: X509Certificate): void {
     const { member, frameBytesMax, onWelcome } = this.#options
     const welcome = decodeWelcome(frame)
     if (welcome === undefined) {
@@ -197,8 +195,8 @@ class Dial implements Dialled {
       )
       return
     }
-    clearTimeout(this.#patience)
-    this.#isWelcome = true
+    clearTimeout(this.#handshakeTimer)
+    this.#isEstablished = true
     this.#reader.frameBytesMax = frameBytesMax
     onWelcome(socket)
   }

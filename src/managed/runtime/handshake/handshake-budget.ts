@@ -1,34 +1,34 @@
-import { TRUST_LIMITS } from './limits'
+import { HANDSHAKE_LIMITS } from './limits'
 
-interface Account {
-  left: number
+interface Bucket {
+  tokens: number
   atMs: number
 }
 
 /**
- * How many TLS handshakes each address may still begin: whoever floods a member takes little of its time, and nothing
- * of other addresses.
+ * Rate-limits TLS handshakes with a token bucket per address, so that a flood costs little CPU and does not lock out
+ * other addresses.
  */
 export class HandshakeBudget {
   readonly #nowMs: () => number
-  readonly #accounts = new Map<string, Account>()
+  readonly #buckets = new Map<string, Bucket>()
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
   }
 
   take(from: string | undefined): boolean {
-    // This machine has many addresses of its own.
+    // All loopback addresses share one bucket.
     const address = from === undefined || /^(::ffff:)?127\.|^::1$/.test(from) ? 'loopback' : from
-    const { handshakesAtOnce, handshakesPerSecond, addressesMax } = TRUST_LIMITS
+    const { handshakeBurst, handshakesPerSecond, addressesMax } = HANDSHAKE_LIMITS
     const atMs = this.#nowMs()
-    const before = this.#accounts.get(address) ?? { left: handshakesAtOnce, atMs }
-    const left = Math.min(handshakesAtOnce, before.left + ((atMs - before.atMs) * handshakesPerSecond) / 1000)
-    // The one used last stands last; the first is forgotten where there are too many.
-    this.#accounts.delete(address)
-    this.#accounts.set(address, { left: left >= 1 ? left - 1 : left, atMs })
-    const [first] = this.#accounts.size > addressesMax ? this.#accounts.keys() : []
-    if (first !== undefined) this.#accounts.delete(first)
-    return left >= 1
+    const before = this.#buckets.get(address) ?? { tokens: handshakeBurst, atMs }
+    const tokens = Math.min(handshakeBurst, before.tokens + ((atMs - before.atMs) * handshakesPerSecond) / 1000)
+    // The map is in LRU order, and its first entry is evicted when it is full.
+    this.#buckets.delete(address)
+    this.#buckets.set(address, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs })
+    const [oldest] = this.#buckets.size > addressesMax ? this.#buckets.keys() : []
+    if (oldest !== undefined) this.#buckets.delete(oldest)
+    return tokens >= 1
   }
 }

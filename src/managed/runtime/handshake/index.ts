@@ -1,4 +1,4 @@
 export { dialMember, type Dialled } from './dial'
-export { Entrance, type Admitted } from './entrance'
-export { TRUST_LIMITS } from './limits'
+export { Listener, type ConnectionHandler } from './listener'
+export { HANDSHAKE_LIMITS } from './limits'
 export { localSocketOf } from './local-socket'

@@ -1,20 +1,19 @@
-export const TRUST_LIMITS = {
-  /** The largest frame before both ends have proved who they are. */
+/** Limits on the time and memory that handshakes and partial frames may use. */
+
+export const HANDSHAKE_LIMITS = {
+  /** The largest frame before authentication. */
   proofBytesMax: 2 * 1024,
-  /** A connection whose other end has not proved who it is and said hello by then is closed. */
+  /** The time to authenticate and send the hello, after which the connection is closed. */
   proofTimeoutMs: 3_000,
-  /** Connections without proof. One more, and the oldest is closed: whoever can prove it does so at once. */
-  unprovenMax: 64,
-  /**
-   * TLS handshakes that one address may begin, each second and at once. Each takes about half a millisecond of this
-   * process.
-   */
+  /** Beyond this many, the oldest unauthenticated connection is closed. A legitimate one authenticates quickly. */
+  unauthenticatedMax: 64,
+  /** The rate and burst of TLS handshakes per address. Each costs about half a millisecond of CPU. */
   handshakesPerSecond: 100,
-  handshakesAtOnce: 200,
+  handshakeBurst: 200,
   addressesMax: 1_024,
-  /** Memory of all frames that have begun and not ended. With one more, the oldest loses its connection. */
+  /** Total memory of partially received frames. Beyond it, the connection with the oldest one is closed. */
   unfinishedBytesMax: 64 * 1024 * 1024,
-  /** A frame that has begun has to end within so long. */
+  /** A partially received frame must be complete within this time. */
   frameTimeoutMs: 20_000,
   sweepIntervalMs: 1_000,
 } as const

@@ -1,7 +1,7 @@
 /**
- * Where a member listens for those of its own machine and user: a socket in a folder that only its owner can enter. It
- * saves the cost of encryption. Where there is none (Windows, another temporary folder), TLS over the member's port
- * does the same.
+ * The path of a member's Unix socket, for processes of the same machine and user. It is in a directory that only the
+ * owner can enter, which saves the cost of encryption. Without it (Windows, a different temporary directory),
+ * connections use TLS on the member's port.
  */
 import { createHash } from 'node:crypto'
 import fs from 'node:fs'
@@ -19,10 +19,10 @@ export interface LocalMember {
   readonly port: number
 }
 
-/** Null where a member at this address cannot be reached that way. */
+/** Null if a member at this address can have no local socket. */
 export function localSocketOf({ clusterId, nodeId, host, port }: LocalMember): string | null {
   if (!/^127\.|^::1$|^localhost$/.test(host)) return null
-  const directory = ownDirectory()
+  const directory = privateDirectory()
   if (directory === null) return null
   const name = createHash('sha256')
     .update(JSON.stringify([clusterId, nodeId, host, port]))
@@ -33,10 +33,9 @@ export function localSocketOf({ clusterId, nodeId, host, port }: LocalMember): s
 }
 
 /**
- * Made where it is missing. Null where it is somebody else's, or others may enter: what they put there is not to be
- * trusted.
+ * Creates the directory if needed. Null if another user owns it or has access, since its contents are then untrusted.
  */
-function ownDirectory(): string | null {
+function privateDirectory(): string | null {
   const uid = process.getuid?.()
   if (uid === undefined) return null
   const directory = path.join(os.tmpdir(), `quorate-${uid}`)

@@ -1,13 +1,12 @@
 /**
- * Proof of identity where nobody else can listen or write: on a local socket that only its owner can open. Each end
- * signs what both have said so far with the key of its certificate; what follows is neither signed nor encrypted.
+ * Challenge-response authentication on a local socket, which only its owner can open. Each end signs the transcript so
+ * far with its certificate's key. Later traffic is neither signed nor encrypted.
  *
  *     dialler: nonce
  *     server:  nonce | certificate | signature over both nonces and this certificate
- *     dialler: certificate | signature over all that, and this certificate
+ *     dialler: certificate | signature over both nonces and both certificates
  *
- * The certificate that a dialler was shown is part of what it signs: a member cannot pass the signature on to another
- * one and speak for the dialler.
+ * The dialler signs the server's certificate too, so a member cannot relay the signature to impersonate the dialler.
  */
 import { createHash, randomBytes, sign, verify, X509Certificate } from 'node:crypto'
 import { ByteReader, ByteWriter } from '#core/base'
@@ -15,28 +14,33 @@ import type { Credentials } from '#trust/credentials'
 
 const NONCE_BYTES = 32
 const DOMAIN = 'quorate local proof 1'
-const ENDS = { server: 'server', dialler: 'dialler' } as const
+const ROLES = { server: 'server', dialler: 'dialler' } as const
 
-type Said = readonly Uint8Array[]
+type Transcript = readonly Uint8Array[]
 
-const digest = (end: keyof typeof ENDS, said: Said): Buffer => {
-  const hash = createHash('sha256').update(DOMAIN).update(ENDS[end])
-  // Each part is hashed by itself: no two different lists give the same bytes.
-  for (const part of said) hash.update(createHash('sha256').update(part).digest())
+const digest = (role: keyof typeof ROLES, transcript: Transcript): Buffer => {
+  const hash = createHash('sha256').update(DOMAIN).update(ROLES[role])
+  // Hashing each part separately makes the encoding unambiguous.
+  for (const part of transcript) hash.update(createHash('sha256').update(part).digest())
   return hash.digest()
 }
 
-function proofOf(credentials: Credentials, end: keyof typeof ENDS, said: Said, nonce: Uint8Array): Uint8Array {
+function proofOf(
+  credentials: Credentials,
+  role: keyof typeof ROLES,
+  transcript: Transcript,
+  nonce: Uint8Array,
+): Uint8Array {
   const certificate = credentials.certificate.raw
-  const signature = sign('sha256', digest(end, [...said, certificate]), credentials.privateKey)
+  const signature = sign('sha256', digest(role, [...transcript, certificate]), credentials.privateKey)
   return new ByteWriter().raw(nonce).sized(certificate).sized(signature).bytes
 }
 
-/** The certificate, where its authority is ours and its key signed what was said; null otherwise. */
-function proven(
+/** Returns the certificate if the cluster's CA issued it and its key signed the transcript; otherwise null. */
+function verifyProof(
   credentials: Credentials,
-  end: keyof typeof ENDS,
-  said: Said,
+  role: keyof typeof ROLES,
+  transcript: Transcript,
   reader: ByteReader,
 ): X509Certificate | null {
   const raw = reader.sized()
@@ -44,39 +48,39 @@ function proven(
   if (!reader.finished) return null
   try {
     const certificate = new X509Certificate(raw)
-    const isOurs =
+    const isValid =
       certificate.verify(credentials.authorityKey) &&
-      verify('sha256', digest(end, [...said, raw]), certificate.publicKey, signature)
-    return isOurs ? certificate : null
+      verify('sha256', digest(role, [...transcript, raw]), certificate.publicKey, signature)
+    return isValid ? certificate : null
   } catch {
     return null
   }
 }
 
-/** The end that was dialled. */
+/** The listener's side. */
 export class ServerProof {
   readonly #credentials: Credentials
-  #said: Said | null = null
+  #transcript: Transcript | null = null
 
   constructor(credentials: Credentials) {
     this.#credentials = credentials
   }
 
-  /** What to answer, then who the dialler is; null where it did not prove it. */
-  receive(frame: Uint8Array): { readonly answer: Uint8Array } | { readonly certificate: X509Certificate } | null {
-    if (this.#said !== null) {
-      const certificate = proven(this.#credentials, 'dialler', this.#said, new ByteReader(frame))
+  /** Returns the response to the first frame, and the dialler's certificate for the second; null on failure. */
+  receive(frame: Uint8Array): { readonly response: Uint8Array } | { readonly certificate: X509Certificate } | null {
+    if (this.#transcript !== null) {
+      const certificate = verifyProof(this.#credentials, 'dialler', this.#transcript, new ByteReader(frame))
       return certificate && { certificate }
     }
     if (frame.length !== NONCE_BYTES) return null
     const nonce = randomBytes(NONCE_BYTES)
-    const theirs = Uint8Array.from(frame)
-    this.#said = [theirs, nonce, this.#credentials.certificate.raw]
-    return { answer: proofOf(this.#credentials, 'server', [theirs, nonce], nonce) }
+    const diallerNonce = Uint8Array.from(frame)
+    this.#transcript = [diallerNonce, nonce, this.#credentials.certificate.raw]
+    return { response: proofOf(this.#credentials, 'server', [diallerNonce, nonce], nonce) }
   }
 }
 
-/** The end that dials. */
+/** The dialler's side. */
 export class DiallerProof {
   readonly nonce: Uint8Array = randomBytes(NONCE_BYTES)
   readonly #credentials: Credentials
@@ -85,15 +89,15 @@ export class DiallerProof {
     this.#credentials = credentials
   }
 
-  /** What to answer, and who the server is; null where it did not prove it. */
-  receive(frame: Uint8Array): { readonly answer: Uint8Array; readonly certificate: X509Certificate } | null {
+  /** Returns the response to send, and the server's certificate; null on failure. */
+  receive(frame: Uint8Array): { readonly response: Uint8Array; readonly certificate: X509Certificate } | null {
     const reader = new ByteReader(frame)
     const nonce = Uint8Array.from(reader.raw(NONCE_BYTES))
-    const certificate = proven(this.#credentials, 'server', [this.nonce, nonce], reader)
+    const certificate = verifyProof(this.#credentials, 'server', [this.nonce, nonce], reader)
     return (
       certificate && {
         certificate,
-        answer: proofOf(this.#credentials, 'dialler', [this.nonce, nonce, certificate.raw], new Uint8Array(0)),
+        response: proofOf(this.#credentials, 'dialler', [this.nonce, nonce, certificate.raw], new Uint8Array(0)),
       }
     )
   }

@@ -3,43 +3,43 @@ import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { credentialsOf } from '#trust/credentials.fixture'
 import { HandshakeBudget } from './handshake-budget'
-import { TRUST_LIMITS } from './limits'
+import { HANDSHAKE_LIMITS } from './limits'
 import { DiallerProof, ServerProof } from './proof'
 import { UnfinishedFrames } from './unfinished-frames'
 
 const [n1, n2, n3] = [credentialsOf('peer', 'n1'), credentialsOf('peer', 'n2'), credentialsOf('peer', 'n3')]
 
-test('each end of a local socket learns who the other is', () => {
+test('both ends of a local socket authenticate each other', () => {
   const [dialler, server] = [new DiallerProof(n1), new ServerProof(n2)]
-  const shown = server.receive(dialler.nonce)
-  const answered = shown !== null && 'answer' in shown ? dialler.receive(shown.answer) : null
-  expect(answered?.certificate.subject).toBe(n2.certificate.subject)
-  expect(server.receive(answered?.answer ?? new Uint8Array(0))).toMatchObject({
+  const serverProof = server.receive(dialler.nonce)
+  const diallerProof = serverProof !== null && 'response' in serverProof ? dialler.receive(serverProof.response) : null
+  expect(diallerProof?.certificate.subject).toBe(n2.certificate.subject)
+  expect(server.receive(diallerProof?.response ?? new Uint8Array(0))).toMatchObject({
     certificate: { subject: n1.certificate.subject },
   })
 })
 
-test('a member in the middle cannot pass on the proof of another', () => {
+test('a member in the middle cannot relay the proof of another', () => {
   const [dialler, middle, server] = [new DiallerProof(n1), new ServerProof(n3), new ServerProof(n2)]
-  // n3 tells n2 the nonce of n1, and answers n1 with its own certificate.
+  // n3 forwards n1's nonce to n2, and responds to n1 with its own certificate.
   const fromServer = server.receive(dialler.nonce)
   const fromMiddle = middle.receive(dialler.nonce)
-  if (fromServer === null || fromMiddle === null || !('answer' in fromServer) || !('answer' in fromMiddle))
+  if (fromServer === null || fromMiddle === null || !('response' in fromServer) || !('response' in fromMiddle))
     throw new Error('both answer a nonce')
-  const answered = dialler.receive(fromMiddle.answer)
-  expect(answered).not.toBeNull()
-  expect(server.receive(answered?.answer ?? new Uint8Array(0))).toBeNull()
+  const diallerProof = dialler.receive(fromMiddle.response)
+  expect(diallerProof).not.toBeNull()
+  expect(server.receive(diallerProof?.response ?? new Uint8Array(0))).toBeNull()
 })
 
-test('no bytes are a proof, and none make an end throw', () => {
+test('random or altered bytes are rejected without throwing', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 600 }), fc.nat(), fc.integer({ min: 1, max: 255 }), (bytes, at, by) => {
       const dialler = new DiallerProof(n1)
       expect(dialler.receive(bytes)).toBeNull()
       const server = new ServerProof(n2)
-      const shown = server.receive(dialler.nonce)
-      if (shown === null || !('answer' in shown)) throw new Error('it answers a nonce')
-      const changed = Uint8Array.from(shown.answer)
+      const serverProof = server.receive(dialler.nonce)
+      if (serverProof === null || !('response' in serverProof)) throw new Error('it answers a nonce')
+      const changed = Uint8Array.from(serverProof.response)
       changed[at % changed.length] = ((changed[at % changed.length] as number) + by) & 0xff
       expect(dialler.receive(changed)).toBeNull()
       expect(server.receive(bytes)).toBeNull()
@@ -48,21 +48,21 @@ test('no bytes are a proof, and none make an end throw', () => {
   )
 })
 
-test('an address that floods has few handshakes, and takes none from others', () => {
+test('a flooding address is rate-limited, and others are not affected', () => {
   let nowMs = 0
   const budget = new HandshakeBudget(() => nowMs)
   const taken = (address: string, tries: number): number =>
     Array.from({ length: tries }, () => budget.take(address)).filter(Boolean).length
-  expect(taken('10.0.0.1', 10_000)).toBe(TRUST_LIMITS.handshakesAtOnce)
+  expect(taken('10.0.0.1', 10_000)).toBe(HANDSHAKE_LIMITS.handshakeBurst)
   expect(taken('10.0.0.2', 5)).toBe(5)
   expect(taken('127.0.0.1', 10_000) + taken('127.9.9.9', 10_000) + taken('::ffff:127.0.0.2', 5)).toBe(
-    TRUST_LIMITS.handshakesAtOnce,
+    HANDSHAKE_LIMITS.handshakeBurst,
   )
   nowMs = 1_000
-  expect(taken('10.0.0.1', 10_000)).toBe(TRUST_LIMITS.handshakesPerSecond)
+  expect(taken('10.0.0.1', 10_000)).toBe(HANDSHAKE_LIMITS.handshakesPerSecond)
 })
 
-test('frames that never end hold a limited memory for a limited time, and the oldest goes first', () => {
+test('partial frames are limited in memory and time, and the oldest is evicted first', () => {
   vi.useFakeTimers()
   let nowMs = 0
   const frames = new UnfinishedFrames(() => nowMs)
@@ -76,7 +76,7 @@ test('frames that never end hold a limited memory for a limited time, and the ol
     frames.hold(connections[at] as unknown as Socket, frame)
   }
   const gone = (): number[] => connections.flatMap(({ destroyed }, at) => (destroyed ? [at] : []))
-  const third = (): Uint8Array => new Uint8Array(TRUST_LIMITS.unfinishedBytesMax / 3)
+  const third = (): Uint8Array => new Uint8Array(HANDSHAKE_LIMITS.unfinishedBytesMax / 3)
   for (const at of [0, 1, 2]) hold(at, third())
   expect(gone()).toEqual([])
   hold(0, null)
@@ -84,11 +84,11 @@ test('frames that never end hold a limited memory for a limited time, and the ol
   expect(gone()).toEqual([])
   hold(4, third())
   expect(gone()).toEqual([1])
-  // One frame after the other on one connection is no frame that never ends.
-  nowMs = TRUST_LIMITS.frameTimeoutMs
+  // Each new frame on a connection restarts its timeout.
+  nowMs = HANDSHAKE_LIMITS.frameTimeoutMs
   hold(3, third())
   nowMs += 1
-  vi.advanceTimersByTime(TRUST_LIMITS.sweepIntervalMs)
+  vi.advanceTimersByTime(HANDSHAKE_LIMITS.sweepIntervalMs)
   expect(gone()).toEqual([1, 2, 4])
   frames.close()
   vi.useRealTimers()

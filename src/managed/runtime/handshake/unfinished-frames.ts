@@ -1,16 +1,16 @@
 import type { Socket } from 'node:net'
-import { TRUST_LIMITS } from './limits'
+import { HANDSHAKE_LIMITS } from './limits'
 
-interface Held {
+interface PartialFrame {
   readonly frame: Uint8Array
   readonly sinceMs: number
 }
 
-/** The memory of frames that have begun and not ended, on all connections together: limited in size and in time. */
+/** Limits the total memory and the age of partially received frames across all connections, by closing offenders. */
 export class UnfinishedFrames {
   readonly #nowMs: () => number
   /** The oldest first. */
-  readonly #held = new Map<Socket, Held>()
+  readonly #partial = new Map<Socket, PartialFrame>()
   /** Runs only while frames are held. */
   #timer: NodeJS.Timeout | undefined
   #bytes = 0
@@ -19,19 +19,19 @@ export class UnfinishedFrames {
     this.#nowMs = nowMs
   }
 
-  /** The frame that comes on this connection now; null: none has begun. */
+  /** Records the connection's current partial frame; null if it has none. */
   hold(socket: Socket, frame: Uint8Array | null): void {
-    const before = this.#held.get(socket)?.frame ?? null
+    const before = this.#partial.get(socket)?.frame ?? null
     if (before === frame) return
-    this.#held.delete(socket)
+    this.#partial.delete(socket)
     this.#bytes += (frame?.length ?? 0) - (before?.length ?? 0)
-    if (frame !== null) this.#held.set(socket, { frame, sinceMs: this.#nowMs() })
+    if (frame !== null) this.#partial.set(socket, { frame, sinceMs: this.#nowMs() })
     this.#timer ??= setInterval(() => {
-      this.#endLate()
-    }, TRUST_LIMITS.sweepIntervalMs).unref()
-    for (const [oldest] of this.#held) {
-      if (this.#bytes <= TRUST_LIMITS.unfinishedBytesMax) return
-      this.#end(oldest)
+      this.#evictExpired()
+    }, HANDSHAKE_LIMITS.sweepIntervalMs).unref()
+    for (const [oldest] of this.#partial) {
+      if (this.#bytes <= HANDSHAKE_LIMITS.unfinishedBytesMax) return
+      this.#evict(oldest)
     }
   }
 
@@ -40,13 +40,13 @@ export class UnfinishedFrames {
     this.#timer = undefined
   }
 
-  #endLate(): void {
-    const beganMs = this.#nowMs() - TRUST_LIMITS.frameTimeoutMs
-    for (const [socket, { sinceMs }] of this.#held) if (sinceMs < beganMs) this.#end(socket)
-    if (this.#held.size === 0) this.close()
+  #evictExpired(): void {
+    const cutoffMs = this.#nowMs() - HANDSHAKE_LIMITS.frameTimeoutMs
+    for (const [socket, { sinceMs }] of this.#partial) if (sinceMs < cutoffMs) this.#evict(socket)
+    if (this.#partial.size === 0) this.close()
   }
 
-  #end(socket: Socket): void {
+  #evict(socket: Socket): void {
     this.hold(socket, null)
     socket.destroy()
   }

@@ -1,4 +1,4 @@
-/** Lines for a person who looks into a node. Not the replicated log. */
+/** A node's diagnostic logger, not the replicated log. */
 export interface Log {
   info(text: string): void
   warn(text: string): void

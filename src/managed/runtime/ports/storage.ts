@@ -11,17 +11,17 @@ export type StorageFailureCode = 'no-space' | 'disk-failed' | 'corrupt'
 
 export interface Storage extends RecordReader {
   /**
-   * Queues records after all earlier ones and calls `done` once they are durable, or with the failure. After a failure
-   * nothing more is accepted: what the disk holds is no longer known, so the node must stop (fsync is never retried).
-   * Returns the location of each record at once, though it may be read back only once durable or still buffered.
+   * Appends the records, and calls `done` once they are durable, or with the failure. After a failure nothing more is
+   * accepted: the disk's contents are unknown, so the node must stop (fsync is never retried). Returns the records'
+   * locations immediately. A record can be read back while it is buffered, or once it is durable.
    */
   append(
     records: readonly LogRecord[],
     done: (result: Result<undefined, StorageFailureCode>) => void,
   ): readonly RecordLocation[]
   /**
-   * Records before `location` are no longer needed: their space may be given back, now or later, in whole or not at
-   * all. What is given back is not found at the next start. Never throws; a failure to remove costs space only.
+   * Allows the records before `location` to be deleted: now, later or never. Deleted records are not recovered at the
+   * next start. Never throws; a failed deletion only wastes space.
    */
   release(location: RecordLocation): void
   /** Bytes on disk. */

@@ -37,14 +37,14 @@ function proposal() {
       timers = timers.filter(({ atMs }) => atMs > nowMs)
       for (const { run } of due) run()
     },
-    reply: (copy: number, reply: typeof OK | ReturnType<typeof notLeader>, from?: string) => {
-      const { to, id } = present(sent[copy], 'the copy was sent')
+    reply: (attempt: number, reply: typeof OK | ReturnType<typeof notLeader>, from?: string) => {
+      const { to, id } = present(sent[attempt], 'the copy was sent')
       calls.receive(from ?? to, Uint8Array.of(CALL_KINDS.reply, ...encodeReply({ ...reply, id } satisfies ClientReply)))
     },
   }
 }
 
-test('a call follows the word of a follower, and only the member that was asked can answer it', () => {
+test('a call follows a redirect, and accepts a reply only from its target', () => {
   const { answers, reply } = proposal()
   reply(0, notLeader('n4'))
   reply(1, OK, 'n3')
@@ -54,7 +54,7 @@ test('a call follows the word of a follower, and only the member that was asked 
   expect(answers).toEqual([{ kind: 'answered', reply: OK.payload, repeated: false, by: 'n4' }])
 })
 
-test('a call leaves a member that is gone without waiting for it, and says that the first copy may have taken effect', () => {
+test('a call to a failed member is retried without waiting, and reports that the first attempt may have taken effect', () => {
   const { calls, answers, pass, reply } = proposal()
   calls.gone('n2')
   pass(MEMBER_LIMITS.callPauseMs)
@@ -62,7 +62,7 @@ test('a call leaves a member that is gone without waiting for it, and says that 
   expect(answers).toMatchObject([{ kind: 'answered', repeated: true }])
 })
 
-test('when the time is over, a command has failed only if every copy was refused', () => {
+test('at the deadline a command has failed only if every attempt was rejected', () => {
   const [refused, unanswered] = [proposal(), proposal()]
   refused.reply(0, notLeader(''))
   for (const { pass } of [refused, unanswered]) pass(WITHIN_MS)

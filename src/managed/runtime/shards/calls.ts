@@ -1,6 +1,6 @@
 /**
- * How a procedure of this member asks any group. A call is a client's request, sent over the connections between
- * members:
+ * RPC from a member's background procedures (slot moves, transaction recovery) to any group, with leader discovery and
+ * retries. A call is a client request that travels over the links between members:
  *
  *     frame: kind u8 | request or reply of core/wire
  */
@@ -11,18 +11,18 @@ import type { ProposalOutcome, ReadOutcome } from '../driver'
 import type { MemberLimits } from './limits'
 import type { MemberOptions } from './types'
 
-/** In place of a group's id: the frame belongs to no group. */
+/** A reserved group id for these frames. */
 export const CALLS = 0x7fff_ffff
 
-/** The first byte of such a frame. These numbers are the format. */
-export const CALL_KINDS = { request: 0, reply: 1, spaceQuestion: 2, space: 3 } as const
+/** The first byte of such a frame. Part of the wire format. */
+export const CALL_KINDS = { request: 0, reply: 1, spaceRequest: 2, space: 3 } as const
 
 export type Outcome = ProposalOutcome | ReadOutcome
 
 export interface CallHost extends Pick<MemberOptions, 'nodeId' | 'random' | 'nowMs' | 'after' | 'send'> {
   readonly limits: MemberLimits
-  /** Carries a request out on this member. */
-  readonly serve: (ask: Ask, done: (outcome: Outcome) => void) => void
+  /** Executes a request on this member. */
+  readonly serve: (request: Ask, done: (outcome: Outcome) => void) => void
   /** Null if this member does not run the group, or knows no leader. */
   readonly leaderOf: (group: number) => string | null
   /** The members that may lead the group. */
@@ -30,24 +30,24 @@ export interface CallHost extends Pick<MemberOptions, 'nodeId' | 'random' | 'now
 }
 
 interface Call {
-  readonly ask: Ask
+  readonly request: Ask
   readonly untilMs: number
-  readonly done: (answer: Answer) => void
-  /** The ids of the copies that have no reply yet. */
-  readonly copies: Set<number>
-  /** How many copies may have taken effect. */
-  doubts: number
-  /** The copy that the call waits for; null during a pause. */
+  readonly done: (response: Answer) => void
+  /** The request ids of the attempts that have no reply yet. */
+  readonly attempts: Set<number>
+  /** How many attempts may have taken effect. */
+  uncertainAttempts: number
+  /** The attempt that the call waits for; null during a pause. */
   awaited: number | null
-  repeatMs: number
-  /** Counts through the candidates. */
-  turn: number
-  /** The last refusal was followed without a pause. */
+  retryMs: number
+  /** The round-robin index into the candidates. */
+  nextCandidate: number
+  /** The last redirect was followed without a pause. */
   wasRedirected: boolean
-  isOver: boolean
+  isDone: boolean
 }
 
-const FINAL: Readonly<Partial<Record<ClientReply['code'], string>>> = {
+const FATAL_ERRORS: Readonly<Partial<Record<ClientReply['code'], string>>> = {
   'too-large': 'The request is too large for one entry of the log.',
   malformed: 'The member cannot read the request.',
   'other-lineage': 'The group was recovered by force after this position.',
@@ -57,8 +57,8 @@ const FINAL: Readonly<Partial<Record<ClientReply['code'], string>>> = {
 export class Calls implements Reach {
   readonly random: Reach['random']
   readonly #host: CallHost
-  readonly #copies = new Map<number, { readonly call: Call; readonly to: string }>()
-  /** Who answered last for each group, or was named as its leader. */
+  readonly #attempts = new Map<number, { readonly call: Call; readonly to: string }>()
+  /** The presumed leader of each group: the member that replied last, or that a redirect named. */
   readonly #leaders = new Map<number, string>()
   readonly #goneAtMs = new Map<string, number>()
   #nextId: number
@@ -78,19 +78,19 @@ export class Calls implements Reach {
     this.#host.after(ms, run)
   }
 
-  ask(ask: Ask, withinMs: number, done: (answer: Answer) => void): void {
+  ask(request: Ask, withinMs: number, done: (response: Answer) => void): void {
     const untilMs = this.nowMs() + withinMs
-    this.#sendCopy({
-      ask,
+    this.#sendAttempt({
+      request,
       untilMs,
       done,
-      copies: new Set(),
-      doubts: 0,
+      attempts: new Set(),
+      uncertainAttempts: 0,
       awaited: null,
-      repeatMs: this.#host.limits.callRepeatMs,
-      turn: 0,
+      retryMs: this.#host.limits.callRetryMs,
+      nextCandidate: 0,
       wasRedirected: false,
-      isOver: false,
+      isDone: false,
     })
   }
 
@@ -98,7 +98,7 @@ export class Calls implements Reach {
   receive(from: string, frame: Uint8Array): void {
     const body = frame.subarray(1)
     const reply = frame[0] === CALL_KINDS.reply ? decodeReply(body) : undefined
-    if (reply) return this.#replied(from, reply)
+    if (reply) return this.#handleReply(from, reply)
     const request = frame[0] === CALL_KINDS.request ? decodeRequest(body) : undefined
     if (request === undefined || request.kind === 'who-leads') return
     const { id, group = 0, payload } = request
@@ -108,10 +108,10 @@ export class Calls implements Reach {
     })
   }
 
-  /** The process of a member has probably ended: calls that wait for it go to another member now. */
+  /** Handles a hint that a member's process has exited: calls that wait for it are retried elsewhere. */
   gone(memberId: string): void {
     this.#goneAtMs.set(memberId, this.nowMs())
-    for (const [id, { call, to }] of [...this.#copies]) if (to === memberId && call.awaited === id) this.#pause(call)
+    for (const [id, { call, to }] of [...this.#attempts]) if (to === memberId && call.awaited === id) this.#pause(call)
   }
 
   #send(to: string, kind: number, body: Uint8Array, name: string): void {
@@ -123,7 +123,7 @@ export class Calls implements Reach {
   }
 
   #targetOf(call: Call): string {
-    const { group, member, kind } = call.ask
+    const { group, member, kind } = call.request
     const { nodeId, leaderOf, candidatesOf } = this.#host
     if (member !== undefined) return member
     const leader = leaderOf(group)
@@ -131,96 +131,98 @@ export class Calls implements Reach {
     const known = this.#leaders.get(group) ?? null
     const best = [leader, known].find((each) => each !== null && !this.#isGone(each))
     if (typeof best === 'string') return best
-    const left = candidatesOf(group).filter((each) => !this.#isGone(each))
-    return left[call.turn++ % left.length] ?? nodeId
+    const alive = candidatesOf(group).filter((each) => !this.#isGone(each))
+    return alive[call.nextCandidate++ % alive.length] ?? nodeId
   }
 
-  #sendCopy(call: Call): void {
-    const { ask } = call
-    const { group, kind, payload, demand } = ask
+  #sendAttempt(call: Call): void {
+    const { request } = call
+    const { group, kind, payload, demand } = request
     const [id, to] = [this.#nextId++, this.#targetOf(call)]
-    this.#copies.set(id, { call, to })
-    call.copies.add(id)
+    this.#attempts.set(id, { call, to })
+    call.attempts.add(id)
     call.awaited = id
-    call.doubts++
-    this.after(Math.max(0, Math.min(call.repeatMs, call.untilMs - this.nowMs())), () => {
+    call.uncertainAttempts++
+    this.after(Math.max(0, Math.min(call.retryMs, call.untilMs - this.nowMs())), () => {
       if (call.awaited !== id) return
-      call.repeatMs = nextBackoff(call.repeatMs, this.#host.limits.callRepeatMsMax)
+      call.retryMs = nextBackoff(call.retryMs, this.#host.limits.callRetryMsMax)
       this.#leaders.delete(group)
-      this.#repeat(call)
+      this.#retry(call)
     })
-    // The procedure goes on in a turn of its own, not in the middle of the driver's.
+    // Resume the procedure in its own turn, not inside the driver's flush.
     if (to === this.#host.nodeId)
-      return this.#host.serve(ask, (outcome) => {
+      return this.#host.serve(request, (outcome) => {
         this.after(0, () => {
-          this.#replied(to, replyOf(id, outcome))
+          this.#handleReply(to, replyOf(id, outcome))
         })
       })
-    const request = demand && kind !== 'look' ? { kind: `${kind}-at` as const, demand } : { kind }
-    this.#send(to, CALL_KINDS.request, encodeRequest({ ...request, id, group, payload }), 'call')
+    const header = demand && kind !== 'look' ? { kind: `${kind}-at` as const, demand } : { kind }
+    this.#send(to, CALL_KINDS.request, encodeRequest({ ...header, id, group, payload }), 'call')
   }
 
-  #replied(from: string, reply: ClientReply): void {
-    const copy = this.#copies.get(reply.id)
-    if (copy?.to !== from) return
-    const { call } = copy
-    const { group, kind, member } = call.ask
-    this.#copies.delete(reply.id)
-    call.copies.delete(reply.id)
+  #handleReply(from: string, reply: ClientReply): void {
+    const attempt = this.#attempts.get(reply.id)
+    if (attempt?.to !== from) return
+    const { call } = attempt
+    const { group, kind, member } = call.request
+    this.#attempts.delete(reply.id)
+    call.attempts.delete(reply.id)
     this.#goneAtMs.delete(from)
     if (reply.code === 'ok' || reply.code === 'ok-at') {
       if (kind !== 'look' && member === undefined) this.#leaders.set(group, from)
       return this.#end(call, {
         kind: 'answered',
         reply: reply.payload,
-        repeated: call.doubts > 1,
+        repeated: call.uncertainAttempts > 1,
         by: from,
         ...(reply.code === 'ok-at' && { standing: reply.standing }),
       })
     }
-    if (reply.code !== 'unknown') call.doubts--
-    const message = FINAL[reply.code]
+    if (reply.code !== 'unknown') call.uncertainAttempts--
+    const message = FATAL_ERRORS[reply.code]
     if (message !== undefined) return this.#giveUp(call, reply.code, message)
     if (call.awaited !== reply.id) return
-    const named =
+    const leaderHint =
       reply.code === 'not-leader' && reply.leaderId !== '' && !this.#isGone(reply.leaderId) ? reply.leaderId : null
-    if (named === null) this.#leaders.delete(group)
-    else this.#leaders.set(group, named)
-    // Two members that name each other are not asked in a tight loop.
-    call.wasRedirected = named !== null && !call.wasRedirected
-    if (call.wasRedirected) this.#repeat(call)
+    if (leaderHint === null) this.#leaders.delete(group)
+    else this.#leaders.set(group, leaderHint)
+    // Pause at every second redirect, so that two members that name each other cause no tight loop.
+    call.wasRedirected = leaderHint !== null && !call.wasRedirected
+    if (call.wasRedirected) this.#retry(call)
     else this.#pause(call)
   }
 
   #pause(call: Call): void {
     call.awaited = null
     this.after(this.#host.limits.callPauseMs, () => {
-      this.#repeat(call)
+      this.#retry(call)
     })
   }
 
-  #repeat(call: Call): void {
-    if (call.isOver) return
-    if (this.nowMs() < call.untilMs) this.#sendCopy(call)
-    else this.#giveUp(call, 'no-leader', `Group ${call.ask.group} did not answer in time.`)
+  #retry(call: Call): void {
+    if (call.isDone) return
+    if (this.nowMs() < call.untilMs) this.#sendAttempt(call)
+    else this.#giveUp(call, 'no-leader', `Group ${call.request.group} did not answer in time.`)
   }
 
   #giveUp(call: Call, code: string, message: string): void {
     this.#end(
       call,
-      call.ask.kind === 'propose' && call.doubts > 0 ? { kind: 'unknown', message } : { kind: 'failed', code, message },
+      call.request.kind === 'propose' && call.uncertainAttempts > 0
+        ? { kind: 'unknown', message }
+        : { kind: 'failed', code, message },
     )
   }
 
-  #end(call: Call, answer: Answer): void {
-    call.isOver = true
+  #end(call: Call, response: Answer): void {
+    call.isDone = true
     call.awaited = null
-    for (const id of call.copies) this.#copies.delete(id)
-    call.done(answer)
+    for (const id of call.attempts) this.#attempts.delete(id)
+    call.done(response)
   }
 }
 
-/** What a client is told of an outcome. */
+/** Converts a driver's outcome to a wire reply. */
 export function replyOf(id: number, outcome: Outcome | { readonly kind: 'malformed' }): ClientReply {
   switch (outcome.kind) {
     case 'applied':

@@ -1,4 +1,7 @@
-/** A group with data that runs in this process, and the work that it does while it leads. */
+/**
+ * This process's replica of a data group (a shard), and its background work as leader: finishing transactions,
+ * maintaining slots, and reconciling members and leadership with the shard table.
+ */
 import type { Control, MachineEvent } from '../../core/machine'
 import type { GroupObservation, ShardEntry, ShardTable } from '#core/observation'
 import {
@@ -23,13 +26,13 @@ import {
 import type { Driver } from '../driver'
 import { Leadership } from './leadership'
 import type { MemberLimits } from './limits'
-import { InStep, nextStep } from './steering'
+import { InSyncTracker, nextStep } from './steering'
 import type { MemberOptions } from './types'
 
 export interface GroupHost extends Pick<MemberOptions, 'nodeId' | 'timing' | 'commitTimes'> {
   readonly limits: MemberLimits
   readonly reach: Reach
-  /** The table as this process knows it. It may be old. */
+  /** The local, possibly stale copy of the shard table. */
   readonly table: () => ShardTable
   readonly addressOf: (memberId: string) => string
 }
@@ -40,15 +43,15 @@ export class DataGroup {
   readonly #machine: ShardMachine
   readonly #host: GroupHost
   readonly #watch: TransactionWatch
-  readonly #inStep: InStep
-  /** Entries up to here were in the log at the start: applying them is no write. */
-  readonly #foundIndex: number
+  readonly #inSync: InSyncTracker
+  /** The last index at start. Replaying entries up to it does not count towards the write rate. */
+  readonly #recoveredIndex: number
   #leadership: Leadership | null = null
-  /** The index of the entry that changed the members last. */
+  /** The index of the latest membership change. */
   #membersIndex = 0
   #hasSeenOtherLeader = false
-  /** Until when this member keeps the leadership from the one that was preferred then. */
-  #stays: { readonly despite: string | undefined; readonly untilMs: number } | null = null
+  /** No leadership transfer before `untilMs`, unless the table's preferred leader changes. */
+  #transferHold: { readonly preferredLeader: string | undefined; readonly untilMs: number } | null = null
   #writes: { count: number; readonly sinceMs: number; readonly perSecond?: number }
 
   constructor(id: number, driver: Driver, machine: ShardMachine, host: GroupHost) {
@@ -57,8 +60,8 @@ export class DataGroup {
     this.#machine = machine
     this.#host = host
     this.#watch = new TransactionWatch(id, host.commitTimes)
-    this.#inStep = new InStep(host.limits, host.timing.electionTicks * host.timing.tickMs)
-    this.#foundIndex = driver.machine.status().lastIndex
+    this.#inSync = new InSyncTracker(host.limits, host.timing.electionTicks * host.timing.tickMs)
+    this.#recoveredIndex = driver.machine.status().lastIndex
     this.#writes = { count: 0, sinceMs: host.reach.nowMs() }
   }
 
@@ -67,42 +70,42 @@ export class DataGroup {
   }
 
   applied(index: number, command: Uint8Array): void {
-    if (index > this.#foundIndex && !isForMembersOnly(command)) this.#writes.count++
+    if (index > this.#recoveredIndex && !isForMembersOnly(command)) this.#writes.count++
   }
 
-  noticed(event: MachineEvent): void {
+  handleEvent(event: MachineEvent): void {
     if (event.kind === 'members-changed') this.#membersIndex = event.index
     if (event.kind !== 'leader-changed' || event.leaderId === null) return
     if (event.leaderId !== this.#host.nodeId) this.#hasSeenOtherLeader = true
-    else if (this.#hasSeenOtherLeader) this.#stay()
+    else if (this.#hasSeenOtherLeader) this.#holdTransfer()
   }
 
-  /** Called after each turn: a saga goes on without delay. */
+  /** Called after each turn, so that a saga proceeds without delay. */
   flushed(): void {
     if (!this.#machine.ledger.hasWork) return
-    this.#lead()?.carryOut('transactions', () =>
+    this.#activeLeadership()?.start('transactions', () =>
       finishWork({ ledger: () => this.#machine.ledger, watch: this.#watch, table: this.#host.table }),
     )
   }
 
   /** Begins the work that is due. */
-  review(): void {
+  reconcile(): void {
     const { table, reach, limits } = this.#host
     const nowMs = reach.nowMs()
     const { count, sinceMs } = this.#writes
     if (nowMs - sinceMs >= limits.rateWindowMs)
       this.#writes = { count: 0, sinceMs: nowMs, perSecond: Math.round((count * 1000) / (nowMs - sinceMs)) }
-    const leadership = this.#lead()
+    const leadership = this.#activeLeadership()
     const entry = this.#entry()
     if (leadership === null) return
-    if (needsTending(this.#machine, table())) leadership.carryOut('tend', () => tendShard(this.#machine, table))
+    if (needsTending(this.#machine, table())) leadership.start('tend', () => tendShard(this.#machine, table))
     if (entry === undefined) return
-    this.#inStep.note(entry.preferredLeader === this.#host.nodeId ? [] : this.driver.describe().peers, nowMs)
+    this.#inSync.update(entry.preferredLeader === this.#host.nodeId ? [] : this.driver.describe().peers, nowMs)
     if (this.#membersIndex > this.driver.machine.status().committedIndex) return
     const members = this.driver.machine.members.map(({ id }) => id)
     const isReported = members.length === entry.members.length && members.every((id) => entry.members.includes(id))
-    if (!isReported) leadership.carryOut('report', () => this.#report(members))
-    if (this.#stepFor(entry) !== null) leadership.carryOut('steer', () => this.#steer())
+    if (!isReported) leadership.start('report', () => this.#reportMembers(members))
+    if (this.#stepFor(entry) !== null) leadership.start('steer', () => this.#reconcileMembers())
   }
 
   describe(): GroupObservation {
@@ -125,8 +128,8 @@ export class DataGroup {
     this.driver.stop()
   }
 
-  /** Returns null unless this member leads and knows all that earlier leaders did. */
-  #lead(): Leadership | null {
+  /** Returns null unless this member leads and has applied all entries of earlier terms. */
+  #activeLeadership(): Leadership | null {
     this.#leadership = Leadership.of(this.driver, this.#host.reach, this.#leadership)
     return this.#leadership?.isCaughtUp === true ? this.#leadership : null
   }
@@ -135,28 +138,29 @@ export class DataGroup {
     return groupOf(this.#host.table(), this.id)
   }
 
-  #stay(): void {
-    this.#stays = {
-      despite: this.#entry()?.preferredLeader,
-      untilMs: this.#host.reach.nowMs() + this.#host.limits.leaderStaysMs,
+  #holdTransfer(): void {
+    this.#transferHold = {
+      preferredLeader: this.#entry()?.preferredLeader,
+      untilMs: this.#host.reach.nowMs() + this.#host.limits.transferHoldMs,
     }
   }
 
   #stepFor(entry: ShardEntry): Control | null {
     const { nodeId, addressOf, reach } = this.#host
     const nowMs = reach.nowMs()
-    const mayHandOver = this.#stays?.despite !== entry.preferredLeader || nowMs >= this.#stays.untilMs
+    const mayTransfer =
+      this.#transferHold?.preferredLeader !== entry.preferredLeader || nowMs >= this.#transferHold.untilMs
     return nextStep(entry, {
       nodeId,
       addressOf,
-      mayHandOver,
+      mayTransfer,
       members: this.driver.machine.members,
-      isInStep: (id) => this.#inStep.has(id, nowMs),
+      isInSync: (id) => this.#inSync.has(id, nowMs),
     })
   }
 
-  *#report(members: readonly string[]): Procedure<void> {
-    const { tableCallMs, reviewEveryMs } = this.#host.limits
+  *#reportMembers(members: readonly string[]): Procedure<void> {
+    const { tableCallMs, reconcileEveryMs } = this.#host.limits
     yield* ask(
       {
         group: CONFIGURATION_GROUP,
@@ -165,22 +169,22 @@ export class DataGroup {
       },
       tableCallMs,
     )
-    yield* pause(reviewEveryMs)
+    yield* pause(reconcileEveryMs)
   }
 
-  /** Reads the table first: by an old one this leader would undo what the one before it did. */
-  *#steer(): Procedure<void> {
-    const { tableCallMs, reviewEveryMs } = this.#host.limits
-    const answer = yield* ask({ group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY }, tableCallMs)
-    const table = answer.kind === 'answered' ? decodeTable(answer.reply) : null
+  /** Reads the table linearizably first: with a stale one, this leader would undo its predecessor's changes. */
+  *#reconcileMembers(): Procedure<void> {
+    const { tableCallMs, reconcileEveryMs } = this.#host.limits
+    const response = yield* ask({ group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY }, tableCallMs)
+    const table = response.kind === 'answered' ? decodeTable(response.reply) : null
     const entry = table ? groupOf(table, this.id) : undefined
     const step = entry ? this.#stepFor(entry) : null
-    if (step === null) return yield* pause(reviewEveryMs)
-    // Writes wait during a transfer, so one that fails is not tried again soon.
-    if (step.kind === 'transfer-leadership') this.#stay()
+    if (step === null) return yield* pause(reconcileEveryMs)
+    // A transfer blocks writes, so a failed one is not retried soon.
+    if (step.kind === 'transfer-leadership') this.#holdTransfer()
     yield* waitFor((reach, resume) => {
       this.driver.control(step, () => {
-        reach.after(reviewEveryMs, () => {
+        reach.after(reconcileEveryMs, () => {
           resume(undefined)
         })
       })

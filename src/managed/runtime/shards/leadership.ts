@@ -1,4 +1,6 @@
-/** One term of this member as the leader of a group. Its procedures end with it; the next leader begins them again. */
+/**
+ * Runs a leader's background procedures for one term. They are cancelled when it ends; the next leader restarts them.
+ */
 import { reachWhile, run, type Procedure, type Reach } from '../../core/shards'
 import type { Driver } from '../driver'
 
@@ -11,9 +13,9 @@ export class Leadership {
   readonly #inheritedIndex: number
   #isEnded = false
 
-  /** Returns the leadership that the driver has now: `before` if that goes on, and null if it does not lead. */
-  static of(driver: Driver, reach: Reach, before: Leadership | null): Leadership | null {
-    if (before !== null && before.#holds()) return before
+  /** Returns the driver's current leadership: `previous` if that term continues, and null if it is not the leader. */
+  static of(driver: Driver, reach: Reach, previous: Leadership | null): Leadership | null {
+    if (previous !== null && previous.#isCurrent()) return previous
     return driver.machine.status().isLeader ? new Leadership(driver, reach) : null
   }
 
@@ -22,10 +24,10 @@ export class Leadership {
     this.#driver = driver
     this.#term = term
     this.#inheritedIndex = lastIndex
-    this.#reach = reachWhile(reach, () => this.#holds())
+    this.#reach = reachWhile(reach, () => this.#isCurrent())
   }
 
-  /** The state holds all that earlier leaders committed. */
+  /** All entries of earlier terms are applied. */
   get isCaughtUp(): boolean {
     return this.#driver.machine.status().appliedIndex >= this.#inheritedIndex
   }
@@ -35,7 +37,7 @@ export class Leadership {
   }
 
   /** Begins a procedure, unless one of this name still runs. */
-  carryOut(name: string, begin: () => Procedure<unknown>): void {
+  start(name: string, begin: () => Procedure<unknown>): void {
     if (this.#running.has(name)) return
     this.#running.add(name)
     run(begin(), this.#reach, () => this.#running.delete(name))
@@ -46,7 +48,7 @@ export class Leadership {
     this.#isEnded = true
   }
 
-  #holds(): boolean {
+  #isCurrent(): boolean {
     const { isLeader, term } = this.#driver.machine.status()
     return !this.#isEnded && isLeader && term === this.#term
   }

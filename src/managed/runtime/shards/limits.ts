@@ -1,17 +1,16 @@
+/** Timeouts, intervals and size limits of a sharded cluster's member. */
+
 export const MEMBER_LIMITS = {
-  /** A page of a move holds the largest value, and a prepare the largest transaction, each with its wrapping. */
+  /** Fits a slot move's page with the largest value, or a prepare with the largest transaction, including headers. */
   commandBytesMax: 384 * 1024,
-  /** Leaders look this often for work that no change of the table and no event announced. */
-  reviewEveryMs: 100,
-  /**
-   * A call is sent again after this long without an answer. The time doubles, so that a slow link is not filled with
-   * copies.
-   */
-  callRepeatMs: 400,
-  callRepeatMsMax: 3_200,
+  /** How often leaders check for work that no table change or event has triggered. */
+  reconcileEveryMs: 100,
+  /** The retry timeout of a call. It doubles, so that retries do not saturate a slow link. */
+  callRetryMs: 400,
+  callRetryMsMax: 3_200,
   /** The pause after a member refused a call and named no leader. */
   callPauseMs: 20,
-  /** A member that is said to be gone is not asked for this long. */
+  /** How long a member is avoided after a hint that it has failed. */
   goneForMs: 1_000,
   /** How long a leader tries to read or change the table before it starts over. */
   tableCallMs: 2_000,
@@ -19,15 +18,14 @@ export const MEMBER_LIMITS = {
    * A leader that took over from another waits this long before it hands over to the preferred one: an operator may
    * have chosen it.
    */
-  leaderStaysMs: 10_000,
+  transferHoldMs: 10_000,
   /**
-   * A member is in step while it lacks at most this many entries. It gets the leadership after it has been so for
-   * `inStepForMs`.
+   * A follower is in sync while it lags by at most this many entries. It may become leader after `inSyncForMs` of that.
    */
-  inStepEntriesMax: 1_000,
-  inStepForMs: 500,
-  /** A log that found no room on the disk is created again after this long. */
-  createAgainMs: 2_000,
+  inSyncLagMax: 1_000,
+  inSyncForMs: 500,
+  /** The retry interval for creating a log on a full disk. */
+  createRetryMs: 2_000,
   /**
    * A move needs this much free disk on each member of its target, and `spaceFactor` times its own bytes: the log, and
    * two snapshots.
@@ -35,13 +33,13 @@ export const MEMBER_LIMITS = {
   spaceReserveBytes: 64 * 1024 * 1024,
   spaceFactor: 3,
   /**
-   * How long a move waits for news of a disk: shortly if the disk had room or is unknown, longer before it is taken
-   * back.
+   * How long a move waits for a disk space report: briefly if the disk had room or is unknown, and longer if the move
+   * would otherwise be rolled back.
    */
   spaceWaitMs: 50,
-  spaceDoubtMs: 1_000,
-  /** What a member said of its disk counts for this long. */
-  spaceKnownForMs: 60_000,
+  lowSpaceWaitMs: 1_000,
+  /** How long a disk space report is valid. */
+  spaceReportTtlMs: 60_000,
   /** Writes are counted over at least this long. */
   rateWindowMs: 1_000,
 } as const

@@ -26,7 +26,7 @@ const assign = (members: Members, wanted: readonly string[]) =>
     groups: [{ id: 1, wanted, preferredLeader: wanted[0] ?? '' }],
   })
 
-test('a group is added although the leader of the move dies, and then the cluster has nothing to do', () => {
+test('a group is added although the leader of the move dies, and the cluster then becomes idle', () => {
   const members = filled(2)
   expect(add(members)).toEqual({ kind: 'done' })
   members.until(() => members.table.moves.some(({ state }) => state === 'moving'))
@@ -42,7 +42,7 @@ test('a group is added although the leader of the move dies, and then the cluste
       .describe()
       .find(({ groupId }) => groupId === '3')?.shard?.keys,
   ).toBeGreaterThan(0)
-  members.pass(2_000)
+  members.advance(2_000)
   expect(members.nowMs - members.busyAtMs).toBeGreaterThan(1_000)
 })
 
@@ -52,7 +52,7 @@ test('after a restart the keys are served while the configuration group is down,
   finish(members)
   const { table } = members
   members.isLost = (_from, _to, group) => group === 0
-  // The log of group 0 is as it was if no later write has noted what is committed.
+  // Group 0 restarts with the first table, as if its commit index had never been persisted.
   for (const disk of members.disks.values()) disk.get(0)?.records.splice(0)
   for (const id of members.ids) members.start(id)
   expect(KEYS.map((key) => members.get(key, ownerOf(table, slotOf(key))))).toEqual(KEYS)
@@ -74,13 +74,13 @@ test('a group moves to other members and back, and a member that returns finds i
 test('a voter stays until the member that replaces it has caught up', () => {
   const members = filled(1)
   const { wanted, preferredLeader } = entryOf(members, 1)
-  const heir = present(
+  const replacement = present(
     members.ids.findLast((id) => !wanted.includes(id)),
     'a free member',
   )
-  members.kill(heir)
-  assign(members, [preferredLeader, ...wanted.filter((id) => id !== preferredLeader).slice(1), heir])
-  members.pass(2_000)
+  members.kill(replacement)
+  assign(members, [preferredLeader, ...wanted.filter((id) => id !== preferredLeader).slice(1), replacement])
+  members.advance(2_000)
   expect(
     members
       .at(preferredLeader)
@@ -88,7 +88,7 @@ test('a voter stays until the member that replaces it has caught up', () => {
       ?.machine.members.filter(({ voter }) => voter)
       .map(({ id }) => id),
   ).toEqual(wanted.toSorted())
-  members.start(heir)
+  members.start(replacement)
   finish(members)
 })
 
@@ -114,12 +114,12 @@ test('the leader that an operator chose stays for a while, then the preferred on
     .at(preferredLeader)
     .driverOf(1)
     ?.control({ kind: 'transfer-leadership', to: chosen }, () => undefined)
-  members.pass(MEMBER_LIMITS.leaderStaysMs - 100)
+  members.advance(MEMBER_LIMITS.transferHoldMs - 100)
   expect(members.leaderOf(1)).toBe(chosen)
   members.until(() => members.leaderOf(1) === preferredLeader)
 })
 
-test('a move to members with little disk left is taken back', () => {
+test('a move to members with little disk space is rolled back', () => {
   const members = filled(2)
   members.freeBytes.set(
     present(
@@ -134,10 +134,12 @@ test('a move to members with little disk left is taken back', () => {
   expect(KEYS.map((key) => members.get(key))).toEqual(KEYS)
 })
 
-test('a client cannot change the table, an operator hears why a change is refused, and hostile calls are dropped', () => {
+test('a client cannot change the table, a rejected change has a reason, and malformed calls are dropped', () => {
   const members = new Members(1)
   const remove = { kind: 'remove', after: 0, group: 1 } as const
-  expect(members.ask({ group: 0, kind: 'propose', payload: encodeTableChange(remove) })).toEqual({ kind: 'malformed' })
+  expect(members.request({ group: 0, kind: 'propose', payload: encodeTableChange(remove) })).toEqual({
+    kind: 'malformed',
+  })
   expect(members.change(remove)).toMatchObject({ kind: 'refused', message: 'Group 1 is the last group.' })
   const random = seededRandom(1)
   for (let count = 0; count < 2_000; count++)

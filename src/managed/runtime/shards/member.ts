@@ -1,10 +1,10 @@
 /**
- * One process of a sharded cluster. It runs the configuration group, and with the table of that group decides which
- * other groups to run.
+ * One process of a sharded cluster. It runs the configuration group, whose shard table determines which data groups it
+ * opens, closes and deletes.
  *
- * A group never begins from an empty log where it has run before. Its log stays until the group ends, and is deleted
- * only after the end is durable in the log of the configuration group. After a start that log is applied again from an
- * older table, so no log is created before it is applied in full.
+ * A group must never restart from an empty log on a process where it has run before. So its log is retained until the
+ * group's removal is durable in the configuration group's log. After a restart that log is replayed from an older
+ * table, so no group log is created until the replay is complete.
  */
 import { ok, present, type Failure, type Result } from '#core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
@@ -28,7 +28,7 @@ import { CALLS, Calls, type Outcome } from './calls'
 import { DataGroup } from './data-group'
 import { Leadership } from './leadership'
 import { MEMBER_LIMITS, type MemberLimits } from './limits'
-import { Space } from './space'
+import { DiskSpace } from './disk-space'
 import type { GroupLog, MemberOptions } from './types'
 
 export class ShardMember {
@@ -36,7 +36,7 @@ export class ShardMember {
   readonly #limits: MemberLimits
   readonly #configuration: ConfigurationMachine
   readonly #calls: Calls
-  readonly #space: Space
+  readonly #space: DiskSpace
   readonly #drivers = new Map<number, Driver>()
   readonly #groups = new Map<number, DataGroup>()
   /** The groups that have a log here, open or not. */
@@ -46,13 +46,13 @@ export class ShardMember {
   #leadership: Leadership | null = null
   #progress: MoveProgress | null = null
   /** The last index of the configuration group's log at the start. */
-  #foundIndex = 0
-  #reviewed: { readonly table: ShardTable; readonly atMs: number } | null = null
+  #recoveredIndex = 0
+  #reconciled: { readonly table: ShardTable; readonly atMs: number } | null = null
   #isStopped = false
 
   static open(options: MemberOptions): Result<ShardMember, 'corrupt'> {
     const member = new ShardMember(options)
-    const opened = member.#openFound()
+    const opened = member.#openExisting()
     if (!opened.ok) member.stop()
     return opened.ok ? ok(member) : opened
   }
@@ -62,7 +62,7 @@ export class ShardMember {
     this.#limits = { ...MEMBER_LIMITS, ...options.memberLimits }
     this.#configuration = new ConfigurationMachine(options.firstTable, options.sessionLimits)
     this.#logs = new Set(options.logs.found.keys())
-    this.#space = new Space(options, this.#limits)
+    this.#space = new DiskSpace(options, this.#limits)
     this.#calls = new Calls({
       ...options,
       limits: this.#limits,
@@ -71,15 +71,15 @@ export class ShardMember {
           if (!this.#isStopped) run()
         })
       },
-      serve: (ask, done) => {
-        this.#carryOut(ask, done)
+      serve: (request, done) => {
+        this.#execute(request, done)
       },
       leaderOf: (group) => this.driverOf(group)?.machine.status().leaderId ?? null,
       candidatesOf: (group) => this.#candidatesOf(group),
     })
   }
 
-  /** The table as this process knows it. It may be old. */
+  /** The local, possibly stale copy of the shard table. */
   get table(): ShardTable {
     return this.#configuration.table
   }
@@ -91,7 +91,8 @@ export class ShardMember {
 
   tick(): void {
     for (const driver of this.#drivers.values()) driver.tick()
-    if (this.#options.nowMs() - (this.#reviewed?.atMs ?? -Infinity) >= this.#limits.reviewEveryMs) this.#review()
+    if (this.#options.nowMs() - (this.#reconciled?.atMs ?? -Infinity) >= this.#limits.reconcileEveryMs)
+      this.#reconcile()
   }
 
   /**
@@ -112,18 +113,17 @@ export class ShardMember {
     this.driverOf(group)?.flush()
     if (this.#isStopped) return
     this.#groups.get(group)?.flushed()
-    if (group === CONFIGURATION_GROUP && this.#reviewed?.table !== this.table) this.#review()
+    if (group === CONFIGURATION_GROUP && this.#reconciled?.table !== this.table) this.#reconcile()
   }
 
-  /** Carries out the request of a client. `done` is called exactly once, perhaps before `serve` returns. */
-  serve(ask: Ask, done: (outcome: Outcome | { readonly kind: 'malformed' }) => void): void {
-    if (ask.kind === 'propose' && isForMembersOnly(ask.payload)) done({ kind: 'malformed' })
-    else this.#carryOut(ask, done)
+  /** Executes a client's request. `done` is called exactly once, possibly before `serve` returns. */
+  serve(request: Ask, done: (outcome: Outcome | { readonly kind: 'malformed' }) => void): void {
+    if (request.kind === 'propose' && isForMembersOnly(request.payload)) done({ kind: 'malformed' })
+    else this.#execute(request, done)
   }
 
   /**
-   * Returns a member of a group that does not run here, for a client to ask next. Null if the table does not know the
-   * group.
+   * Returns a member to redirect a client to, for a group that does not run here. Null if the table lacks the group.
    */
   memberOf(group: number): string | null {
     const others = groupOf(this.table, group)?.members.filter((id) => id !== this.#options.nodeId) ?? []
@@ -155,7 +155,7 @@ export class ShardMember {
     ]
   }
 
-  /** Answers all that waits, and accepts nothing more. The logs are left to their owner. */
+  /** Completes pending requests, and accepts no more. The owner closes the logs. */
   stop(): void {
     this.#isStopped = true
     for (const driver of this.#drivers.values()) driver.stop()
@@ -165,7 +165,7 @@ export class ShardMember {
     return present(this.driverOf(CONFIGURATION_GROUP), 'every process runs the configuration group')
   }
 
-  #carryOut({ group, kind, payload, demand }: Ask, done: (outcome: Outcome) => void): void {
+  #execute({ group, kind, payload, demand }: Ask, done: (outcome: Outcome) => void): void {
     const driver = this.driverOf(group)
     if (driver === undefined)
       done(kind === 'look' ? { kind: 'unmet', why: 'no-data' } : { kind: 'not-leader', leaderId: this.memberOf(group) })
@@ -187,14 +187,14 @@ export class ShardMember {
   }
 
   /** Groups with a log here run before the table is known: their keys do not depend on the configuration group. */
-  #openFound(): Result<unknown, 'corrupt'> {
+  #openExisting(): Result<unknown, 'corrupt'> {
     const { configurationLog, members, logs, onOpened } = this.#options
     const opened = this.#openDriver(CONFIGURATION_GROUP, configurationLog, members, this.#configuration)
     if (!opened.ok) return opened
-    this.#foundIndex = opened.value.machine.status().lastIndex
+    this.#recoveredIndex = opened.value.machine.status().lastIndex
     onOpened?.(CONFIGURATION_GROUP, opened.value, this.#configuration)
     for (const [id, log] of logs.found) {
-      const running = this.#run(id, log.founders, log)
+      const running = this.#startGroup(id, log.founders, log)
       if (!running.ok) return running
     }
     return ok()
@@ -247,10 +247,10 @@ export class ShardMember {
         requestFlush(group)
       },
       onEvent: (event) => {
-        this.#groups.get(group)?.noticed(event)
+        this.#groups.get(group)?.handleEvent(event)
         onEvent?.(event, group)
         // A new leader looks for its work at the next tick.
-        if (event.kind === 'role-changed') this.#reviewed = null
+        if (event.kind === 'role-changed') this.#reconciled = null
       },
       onApply: (index, command, reply) => {
         this.#groups.get(group)?.applied(index, command)
@@ -267,10 +267,10 @@ export class ShardMember {
     return opened
   }
 
-  #run(id: number, founders: readonly string[], log: GroupLog): Result<unknown, 'corrupt'> {
+  #startGroup(id: number, founders: readonly string[], log: GroupLog): Result<unknown, 'corrupt'> {
     const { firstTable, sessionLimits, ledgerLimits, onOpened } = this.#options
     const machine = new ShardMachine(id, firstTable, sessionLimits, ledgerLimits)
-    const opened = this.#openDriver(id, log, this.#firstMembers(founders), machine)
+    const opened = this.#openDriver(id, log, this.#initialMembers(founders), machine)
     if (!opened.ok) return opened
     const host = {
       ...this.#options,
@@ -285,7 +285,7 @@ export class ShardMember {
   }
 
   /** The members before the first entry of the log. A member that joins later begins as a learner. */
-  #firstMembers(founders: readonly string[]): readonly ReportedMember[] {
+  #initialMembers(founders: readonly string[]): readonly ReportedMember[] {
     return [...new Set([...founders, this.#options.nodeId])].map((each) => ({
       id: each,
       name: each,
@@ -294,18 +294,18 @@ export class ShardMember {
     }))
   }
 
-  #review(): void {
+  #reconcile(): void {
     if (this.#isStopped) return
-    this.#reviewed = { table: this.table, atMs: this.#options.nowMs() }
+    this.#reconciled = { table: this.table, atMs: this.#options.nowMs() }
     for (const id of new Set([...this.#logs, ...this.table.groups.map((entry) => entry.id)]))
-      if (!this.#changing.has(id)) this.#place(id)
+      if (!this.#changing.has(id)) this.#reconcileGroup(id)
     const groups = [...this.#groups.values()]
-    for (const group of groups) group.review()
+    for (const group of groups) group.reconcile()
     const before = this.#leadership
     this.#leadership = Leadership.of(this.#main, this.#calls, before)
     if (this.#leadership !== before) this.#progress = null
     if (this.#leadership?.isCaughtUp === true && isPlanRunning(this.table))
-      this.#leadership.carryOut('moves', () =>
+      this.#leadership.start('moves', () =>
         carryOutPlan({
           table: () => this.table,
           report: (progress) => {
@@ -318,19 +318,19 @@ export class ShardMember {
     if (this.#leadership?.isBusy === true || groups.some(({ isBusy }) => isBusy)) this.#options.onBusy?.()
   }
 
-  /** Opens, closes or deletes one group as the table says. */
-  #place(id: number): void {
+  /** Opens, closes or deletes one group, to match the table. */
+  #reconcileGroup(id: number): void {
     const { nodeId, logs } = this.#options
     const { appliedIndex, persistedIndex, lastIndex } = this.#main.machine.status()
-    const isReplayed = appliedIndex >= Math.min(this.#foundIndex, lastIndex)
+    const isReplayed = appliedIndex >= Math.min(this.#recoveredIndex, lastIndex)
     const entry = groupOf(this.table, id)
-    const hasEnded = entry === undefined && id < this.table.nextGroupId
-    const isPlaced = entry !== undefined && membersOf(entry).includes(nodeId)
+    const isRemoved = entry === undefined && id < this.table.nextGroupId
+    const isAssigned = entry !== undefined && membersOf(entry).includes(nodeId)
     const group = this.#groups.get(id)
     if (group === undefined) {
-      if (isPlaced && (isReplayed || this.#logs.has(id))) this.#open(entry)
-      else if (hasEnded && persistedIndex >= appliedIndex)
-        this.#change(
+      if (isAssigned && (isReplayed || this.#logs.has(id))) this.#open(entry)
+      else if (isRemoved && persistedIndex >= appliedIndex)
+        this.#changeLog(
           id,
           (done) => {
             logs.remove(id, done)
@@ -339,16 +339,16 @@ export class ShardMember {
         )
       return
     }
-    if (isPlaced) return
-    // While its own log names it, a member goes only if it has no leader to hear of its removal from, and the table is
-    // not an old one.
-    const isNamed = group.driver.machine.members.some((member) => member.id === nodeId)
-    const isForgotten =
+    if (isAssigned) return
+    // A replica that is still in its own membership closes only if the table is current, and it has no leader to learn
+    // of its removal from.
+    const isMember = group.driver.machine.members.some((member) => member.id === nodeId)
+    const isOrphaned =
       isReplayed && this.#main.machine.status().leaderId !== null && group.driver.machine.status().leaderId === null
-    if (hasEnded || !isNamed || isForgotten) this.#close(group)
+    if (isRemoved || !isMember || isOrphaned) this.#close(group)
   }
 
-  #change(id: number, begin: (done: () => void) => void, then?: () => void): void {
+  #changeLog(id: number, begin: (done: () => void) => void, then?: () => void): void {
     this.#changing.add(id)
     begin(() => {
       this.#changing.delete(id)
@@ -357,12 +357,12 @@ export class ShardMember {
   }
 
   #open({ id, founders }: ShardEntry): void {
-    this.#change(id, (done) => {
+    this.#changeLog(id, (done) => {
       this.#options.logs.open(id, founders, (opened) => {
         if (this.#isStopped) return
-        // The other groups go on. A move to this group is taken back for the same lack of room.
-        if (!opened.ok && opened.error.code === 'no-space') return this.#calls.after(this.#limits.createAgainMs, done)
-        const running = opened.ok ? this.#run(id, founders, opened.value) : opened
+        // The other groups keep running. A move to this group is rolled back for the same lack of space.
+        if (!opened.ok && opened.error.code === 'no-space') return this.#calls.after(this.#limits.createRetryMs, done)
+        const running = opened.ok ? this.#startGroup(id, founders, opened.value) : opened
         if (!running.ok) return this.#fail(running.error)
         this.#logs.add(id)
         done()
@@ -376,14 +376,14 @@ export class ShardMember {
     this.#groups.delete(id)
     this.#drivers.delete(id)
     this.#options.onClosed?.(id)
-    this.#change(id, (done) => {
+    this.#changeLog(id, (done) => {
       this.#options.logs.close(id, done)
     })
   }
 
   #fail(failure: Failure<StorageFailureCode>): void {
     if (this.#isStopped) return
-    if (failure.code === 'no-space') this.#space.tellFull(this.#main.machine.members.map(({ id }) => id))
+    if (failure.code === 'no-space') this.#space.reportFull(this.#main.machine.members.map(({ id }) => id))
     this.stop()
     this.#options.onStopped(failure)
   }

@@ -11,9 +11,9 @@ import { ShardMember } from './member'
 import type { GroupLog } from './types'
 
 const TIMING = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 }
-const PATIENCE_MS = 30_000
+const TIMEOUT_MS = 30_000
 
-interface KeptLog {
+interface StoredLog {
   readonly founders: readonly string[]
   readonly records: LogRecord[]
 }
@@ -22,7 +22,7 @@ export class Members {
   readonly ids = ['n1', 'n2', 'n3', 'n4', 'n5']
   readonly nodes = this.ids.map((id) => ({ id, zone: null }))
   readonly running = new Map<string, ShardMember>()
-  readonly disks = new Map(this.ids.map((id) => [id, new Map<number, KeptLog>([[0, { founders: [], records: [] }]])]))
+  readonly disks = new Map(this.ids.map((id) => [id, new Map<number, StoredLog>([[0, { founders: [], records: [] }]])]))
   readonly freeBytes = new Map<string, number>()
   /** Each time that a log was created, as `n1/2`. */
   readonly created: string[] = []
@@ -55,7 +55,7 @@ export class Members {
       this.table.groups.every(
         ({ id, wanted, members, preferredLeader }) =>
           this.leaderOf(id) === preferredLeader &&
-          [this.runners(id), members].every((ids) => ids.toSorted().join() === wanted.toSorted().join()),
+          [this.hostsOf(id), members].every((ids) => ids.toSorted().join() === wanted.toSorted().join()),
       )
     )
   }
@@ -64,7 +64,7 @@ export class Members {
     return present(this.running.get(id ?? ''), 'the member runs')
   }
 
-  runners(group: number): readonly string[] {
+  hostsOf(group: number): readonly string[] {
     return this.ids.filter((id) => this.running.get(id)?.driverOf(group))
   }
 
@@ -72,7 +72,7 @@ export class Members {
     return this.ids.find((id) => this.running.get(id)?.driverOf(group)?.machine.status().isLeader)
   }
 
-  pass(ms: number): void {
+  advance(ms: number): void {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       for (const run of this.#due.get(this.nowMs) ?? []) run()
       this.#due.delete(this.nowMs++)
@@ -80,9 +80,9 @@ export class Members {
     }
   }
 
-  until(holds: () => boolean): void {
-    for (const endMs = this.nowMs + PATIENCE_MS; !holds(); this.pass(5))
-      if (this.nowMs > endMs) throw new Error(`It never came true: ${String(holds)}`)
+  until(condition: () => boolean): void {
+    for (const endMs = this.nowMs + TIMEOUT_MS; !condition(); this.advance(5))
+      if (this.nowMs > endMs) throw new Error(`It never came true: ${String(condition)}`)
   }
 
   kill(id: string): void {
@@ -97,18 +97,18 @@ export class Members {
     })
   }
 
-  /** Asks the leader of the group, as a client would. */
-  ask(ask: Ask) {
-    this.until(() => this.leaderOf(ask.group) !== undefined)
+  /** Sends a request to the group's leader, as a client would. */
+  request(request: Ask) {
+    this.until(() => this.leaderOf(request.group) !== undefined)
     return this.#outcome<Parameters<Parameters<ShardMember['serve']>[1]>[0]>((done) => {
-      this.at(this.leaderOf(ask.group)).serve(ask, done)
+      this.at(this.leaderOf(request.group)).serve(request, done)
     })
   }
 
   put(key: string, value: string): void {
     const operation = { kind: 'put', key, value: utf8Encode(value) } as const
     const clientId = (++this.#writes).toString(16).padStart(16, '0')
-    this.ask({
+    this.request({
       group: ownerOf(this.table, slotOf(key)),
       kind: 'propose',
       payload: encodeCommand({ kind: 'once', clientId, after: 0, operation }),
@@ -116,7 +116,7 @@ export class Members {
   }
 
   get(key: string, group = ownerOf(this.table, slotOf(key))): string | null {
-    const outcome = this.ask({ group, kind: 'read', payload: encodeQuery({ kind: 'get', key }) })
+    const outcome = this.request({ group, kind: 'read', payload: encodeQuery({ kind: 'get', key }) })
     const reply = outcome.kind === 'answered' ? decodeReply(outcome.reply) : undefined
     return reply?.kind === 'value' ? utf8Decode(reply.value) : null
   }
@@ -129,7 +129,7 @@ export class Members {
         if (isAlive()) run()
       })
     }
-    const logOf = ({ founders, records }: KeptLog): GroupLog & Pick<KeptLog, 'founders'> => ({
+    const logOf = ({ founders, records }: StoredLog): GroupLog & Pick<StoredLog, 'founders'> => ({
       founders,
       recovered: records.map((record, location) => ({ ...record, location })),
       storage: {
@@ -156,13 +156,13 @@ export class Members {
       members: this.ids.map((id, at) => ({ id, name: id, address: id, voter: at < 3 })),
       configurationLog: logOf(present(disk.get(0), 'the log of group 0')),
       logs: {
-        found: new Map([...disk].filter(([group]) => group > 0).map(([group, kept]) => [group, logOf(kept)])),
+        found: new Map([...disk].filter(([group]) => group > 0).map(([group, stored]) => [group, logOf(stored)])),
         open: (group, founders, done) => {
           if (!disk.has(group)) this.created.push(`${nodeId}/${group}`)
-          const kept = disk.get(group) ?? { founders, records: [] }
-          disk.set(group, kept)
+          const stored = disk.get(group) ?? { founders, records: [] }
+          disk.set(group, stored)
           after(1, () => {
-            done(ok(logOf(kept)))
+            done(ok(logOf(stored)))
           })
         },
         close: (_group, done) => {

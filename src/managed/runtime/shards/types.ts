@@ -1,4 +1,4 @@
-/** What a process of a sharded cluster gets from its owner. */
+/** The options and ports of a `ShardMember`, supplied by its owner: the agent or the simulator. */
 import type { Failure, Random, Result } from '#core/base'
 import type { MachineEvent, Protocol, Timing } from '../../core/machine'
 import type { ReportedMember, ShardTable } from '#core/observation'
@@ -11,17 +11,17 @@ import type { MemberLimits } from './limits'
 export type GroupLog = Pick<DriverOptions, 'storage' | 'recovered'>
 
 /**
- * The logs of the groups with data. A log is kept until its group ends, also after this process has left the group: it
- * may join again, and must then know its votes. The owner refuses to start if a log is missing. The member makes one
- * call at a time for each group.
+ * The logs of the data groups. A log is retained until its group is removed, even after this process leaves the group:
+ * it may rejoin, and must then remember its votes. The owner refuses to start if a log is missing. The member makes one
+ * call at a time per group.
  */
 export interface GroupLogs {
   /**
-   * All logs that exist at the start, opened. The founders are kept with each: its log need not name them, and the
-   * table may not know the group yet.
+   * The logs that existed at start, opened. Each is stored with its founders (initial members), because the log need
+   * not name them, and the table may not contain the group yet.
    */
   readonly found: ReadonlyMap<number, GroupLog & { readonly founders: readonly string[] }>
-  /** Opens the log that was kept, or creates one. Calls back after it has returned. */
+  /** Opens the existing log, or creates one. Never calls back synchronously. */
   open(group: number, founders: readonly string[], done: (opened: Result<GroupLog, StorageFailureCode>) => void): void
   close(group: number, done: () => void): void
   /** Deletes a log that is closed. */
@@ -37,12 +37,12 @@ export interface MemberOptions {
   readonly firstTable: ShardTable
   readonly timing: Timing
   readonly random: Random
-  /** A clock that never goes back. */
+  /** A monotonic clock. */
   readonly nowMs: () => number
-  /** A timer. It runs after `after` has returned, also for 0 ms. */
+  /** A timer. It never fires synchronously, even for 0 ms. */
   readonly after: (ms: number, run: () => void) => void
   readonly protocol: (group: number) => Protocol
-  /** How many forced recoveries a group has had. Left out: none. */
+  /** The number of forced recoveries of a group. Default: 0. */
   readonly recoveries?: (group: number) => number
   readonly configurationLog: GroupLog
   readonly logs: GroupLogs
@@ -59,9 +59,9 @@ export interface MemberOptions {
   /** These two must be the same on all members. */
   readonly sessionLimits?: Partial<SessionLimits>
   readonly ledgerLimits?: Partial<LedgerLimits>
-  /** A log cannot be kept or read. The member has stopped for good. */
+  /** A log cannot be written or read. The member has stopped permanently. */
   readonly onStopped: (failure: Failure<StorageFailureCode>) => void
-  /** Called whenever there is a reason not to rest. */
+  /** Called whenever there is work that prevents quiescence. */
   readonly onBusy?: () => void
   readonly onEvent?: (event: MachineEvent, group: number) => void
   /** Called for group 0 too, which comes first. */

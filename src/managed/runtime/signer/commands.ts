@@ -1,7 +1,6 @@
 /**
- * Commands in a group that tolerates liars (Castro and Liskov, section 4.1: clients sign their requests). Each is
- * signed with the key that the clients of the group share, so that no replica can make one up or alter one. What a
- * replica proposes by itself is not signed; which of those are taken the group decides.
+ * Signed client commands for PBFT (Castro and Liskov, section 4.1). The group's clients share one key, so no replica
+ * can forge or alter a command. A replica's own proposals are unsigned, and a predicate decides which are allowed.
  */
 import { createHash, sign, verify, type KeyObject } from 'node:crypto'
 import { utf8Encode } from '#core/base'
@@ -9,54 +8,55 @@ import { SIGNATURE_BYTES } from './signer'
 
 export type SignCommand = (command: Uint8Array) => Uint8Array
 
-const OWN = 0
+const UNSIGNED = 0
 const SIGNED = 1
 const SIGNED_HEAD_BYTES = 1 + SIGNATURE_BYTES
-/** So that a signature under a command is one under nothing else. */
+/** Domain separation: a command's signature is valid for nothing else. */
 const DOMAIN = utf8Encode('quorate command\n')
-/** Commands that were found to be signed; each comes from its client, from whoever passes it on, and in a batch. */
-const REMEMBERED_MAX = 8_192
-const NOTHING = new Uint8Array(0)
+/** Verified commands are cached, because each arrives several times: from its client, forwarded, and in a batch. */
+const CACHE_SIZE_MAX = 8_192
+const EMPTY = new Uint8Array(0)
 
-const signed = (command: Uint8Array): Uint8Array => Buffer.concat([DOMAIN, command])
+const signedBytes = (command: Uint8Array): Uint8Array => Buffer.concat([DOMAIN, command])
 
-/** Equal commands have equal signatures (RFC 8032): sent again, it is the same request. */
+/** Signatures are deterministic (RFC 8032), so a retransmitted command is the same request. */
 export function commandSigner(key: KeyObject): SignCommand {
-  return (command) => Uint8Array.from(Buffer.concat([Uint8Array.of(SIGNED), sign(null, signed(command), key), command]))
+  return (command) =>
+    Uint8Array.from(Buffer.concat([Uint8Array.of(SIGNED), sign(null, signedBytes(command), key), command]))
 }
 
-/** What a replica proposes by itself. */
-export const ownCommand: SignCommand = (command) => Uint8Array.from(Buffer.concat([Uint8Array.of(OWN), command]))
+/** Wraps a command that a replica proposes itself. */
+export const ownCommand: SignCommand = (command) => Uint8Array.from(Buffer.concat([Uint8Array.of(UNSIGNED), command]))
 
-/** The command itself; nothing where the bytes hold none. */
-export function commandIn(bytes: Uint8Array): Uint8Array {
-  if (bytes[0] === OWN) return bytes.subarray(1)
-  return bytes[0] === SIGNED && bytes.length >= SIGNED_HEAD_BYTES ? bytes.subarray(SIGNED_HEAD_BYTES) : NOTHING
+/** Strips the tag and the signature. Empty if the bytes are malformed. */
+export function unwrapCommand(bytes: Uint8Array): Uint8Array {
+  if (bytes[0] === UNSIGNED) return bytes.subarray(1)
+  return bytes[0] === SIGNED && bytes.length >= SIGNED_HEAD_BYTES ? bytes.subarray(SIGNED_HEAD_BYTES) : EMPTY
 }
 
-export class CommandCheck {
+export class CommandVerifier {
   readonly #key: KeyObject
   readonly #isAllowedUnsigned: (command: Uint8Array) => boolean
-  readonly #known = new Set<string>()
+  readonly #verified = new Set<string>()
 
   constructor(clientKey: KeyObject, isAllowedUnsigned: (command: Uint8Array) => boolean) {
     this.#key = clientKey
     this.#isAllowedUnsigned = isAllowedUnsigned
   }
 
-  /** A client made it. */
+  /** Whether it has a valid client signature. */
   isSigned(bytes: Uint8Array): boolean {
     if (bytes[0] !== SIGNED || bytes.length < SIGNED_HEAD_BYTES) return false
-    const name = createHash('sha256').update(bytes).digest('base64')
-    if (this.#known.has(name)) return true
-    if (!verify(null, signed(commandIn(bytes)), this.#key, bytes.subarray(1, SIGNED_HEAD_BYTES))) return false
-    if (this.#known.size >= REMEMBERED_MAX) this.#known.clear()
-    this.#known.add(name)
+    const digest = createHash('sha256').update(bytes).digest('base64')
+    if (this.#verified.has(digest)) return true
+    if (!verify(null, signedBytes(unwrapCommand(bytes)), this.#key, bytes.subarray(1, SIGNED_HEAD_BYTES))) return false
+    if (this.#verified.size >= CACHE_SIZE_MAX) this.#verified.clear()
+    this.#verified.add(digest)
     return true
   }
 
-  /** A client made it, or a replica may. */
+  /** Whether it is signed by a client, or allowed without a signature. */
   isValid(bytes: Uint8Array): boolean {
-    return bytes[0] === OWN ? this.#isAllowedUnsigned(commandIn(bytes)) : this.isSigned(bytes)
+    return bytes[0] === UNSIGNED ? this.#isAllowedUnsigned(unwrapCommand(bytes)) : this.isSigned(bytes)
   }
 }

@@ -1,6 +1,5 @@
 /**
- * A private key of Ed25519 as it is stored: PKCS #8 in PEM. Whoever writes the file makes it readable by its owner
- * only.
+ * Reads Ed25519 keys. A private key is stored as PKCS #8 in PEM; the file's writer makes it readable only by its owner.
  */
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
 import fs from 'node:fs'
@@ -8,7 +7,7 @@ import { fail, ok, type Result } from '#core/base'
 
 const KEY_FILE_BYTES_MAX = 4096
 
-/** Why there is none never holds the error's own text, for that may hold a part of the key. */
+/** A failure never includes the underlying error's text, which may contain part of the key. */
 export function readPrivateKey(file: string): Result<KeyObject, 'bad-key'> {
   try {
     if (fs.statSync(file).size > KEY_FILE_BYTES_MAX) return fail('bad-key', 'its key file is too large.')

@@ -6,5 +6,5 @@ const LOW = 2 ** 26
 
 const next = (): number => (randomInt(HIGH) * LOW + randomInt(LOW)) / (HIGH * LOW)
 
-/** The system's secure source: nobody can tell what comes next from what came before. */
+/** A cryptographically secure `Random`. */
 export const systemRandom: Random = { next, integer: (low, high) => low + Math.floor(next() * (high - low)) }

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8Encode, type Result } from '#core/base'
-import { CommandCheck, commandIn, commandSigner, ownCommand } from './index'
+import { CommandVerifier, unwrapCommand, commandSigner, ownCommand } from './index'
 import { generateGroupKeys, signerOf } from './keys.fixture'
 import { openSigner, publicKeyOfSeed } from './signer'
 
@@ -46,7 +46,7 @@ describe('the signer', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (noise) => b?.verify('a', bytes, noise) === false))
   })
 
-  it('refuses a secret that is not the one of the public key', () => {
+  it('rejects a seed that does not match the public key', () => {
     const keys = generateGroupKeys(['a', 'b'])
     const a = keys.get('a')
     const b = keys.get('b')
@@ -60,20 +60,20 @@ describe('the signer', () => {
 describe('commands of clients', () => {
   const clients = generateKeyPairSync('ed25519')
   const sign = commandSigner(clients.privateKey)
-  const check = (): CommandCheck => new CommandCheck(clients.publicKey, (command) => command[0] === 7)
+  const check = (): CommandVerifier => new CommandVerifier(clients.publicKey, (command) => command[0] === 7)
   const some = fc.uint8Array({ maxLength: 60 })
 
-  it('come out as they went in, and equal ones are equal requests', () => {
+  it('round-trip, and are signed deterministically', () => {
     fc.assert(
       fc.property(some, (command) => {
-        expect(commandIn(sign(command))).toEqual(command)
-        expect(commandIn(ownCommand(command))).toEqual(command)
+        expect(unwrapCommand(sign(command))).toEqual(command)
+        expect(unwrapCommand(ownCommand(command))).toEqual(command)
         expect(sign(command)).toEqual(sign(command))
       }),
     )
   })
 
-  it('are taken only as a client signed them, whatever was taken before', () => {
+  it('are rejected if altered, even after the original was verified', () => {
     const checked = check()
     fc.assert(
       fc.property(some, fc.nat(), fc.integer({ min: 1, max: 255 }), (command, place, change) => {
@@ -87,15 +87,15 @@ describe('commands of clients', () => {
     )
   })
 
-  it('signed by somebody else, cut short or made up are not taken, and hold nothing', () => {
+  it('are rejected if signed with another key, truncated or random', () => {
     const stranger = commandSigner(generateKeyPairSync('ed25519').privateKey)
     expect(check().isValid(stranger(Uint8Array.of(1)))).toBe(false)
     expect(check().isValid(sign(Uint8Array.of(1)).subarray(0, 50))).toBe(false)
-    expect(commandIn(sign(Uint8Array.of(1)).subarray(0, 50))).toHaveLength(0)
+    expect(unwrapCommand(sign(Uint8Array.of(1)).subarray(0, 50))).toHaveLength(0)
     fc.assert(fc.property(some, (noise) => !check().isSigned(noise)))
   })
 
-  it("that a replica proposes by itself are no client's, and are taken where the group says so", () => {
+  it('without a signature are valid only if the predicate allows them', () => {
     const checked = check()
     expect([
       checked.isSigned(ownCommand(Uint8Array.of(7))),

@@ -14,7 +14,7 @@ import type { Signer } from '../../core/machine'
 export const PUBLIC_KEY_BYTES = 32
 export const SEED_BYTES = 32
 export const SIGNATURE_BYTES = 64
-/** What stands before the raw key in its DER form (RFC 8410), so that the platform takes raw keys. */
+/** The DER prefixes (RFC 8410) that turn a raw key into one that Node can import. */
 const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 
@@ -47,8 +47,8 @@ function publicKeyOf(raw: Uint8Array): KeyObject {
 export const publicKeyOfSeed = (seed: Uint8Array): Uint8Array => rawPublicKey(createPublicKey(privateKeyOf(seed)))
 
 /**
- * Signs with `seed` and verifies with the members' public keys. Fails where a key has the wrong length, or where
- * `nodeId`'s public key is not the seed's: a node that signs what the others cannot verify would only look silent.
+ * Signs with `seed`, and verifies with the members' public keys. Fails if a key has the wrong length, or if the seed
+ * does not match `nodeId`'s public key: a node with unverifiable signatures would merely look silent.
  */
 export function openSigner(
   nodeId: string,

@@ -1,6 +1,4 @@
-/**
- * The connections of clients, and the memory of answers that they have not read: limited for all together, and in time.
- */
+/** Tracks client connections, and disconnects slow readers. Unread replies are limited in total size and in age. */
 import type { Socket } from 'node:net'
 import type { Log } from '../ports'
 import { TCP_LIMITS } from './limits'
@@ -29,7 +27,7 @@ export class Clients {
     this.#outboxes.set(socket, outbox)
     socket.setTimeout(TCP_LIMITS.unreadTimeoutMs, () => {
       if (outbox.unread > 0)
-        this.end(socket, `it has read none of its answers for ${TCP_LIMITS.unreadTimeoutMs / 1000} s`)
+        this.disconnect(socket, `it has read none of its answers for ${TCP_LIMITS.unreadTimeoutMs / 1000} s`)
     })
   }
 
@@ -37,22 +35,22 @@ export class Clients {
     this.#outboxes.delete(socket)
   }
 
-  end(socket: Socket, why: string): void {
-    this.#log.warn(`A client was disconnected: ${why}.`)
+  disconnect(socket: Socket, reason: string): void {
+    this.#log.warn(`A client was disconnected: ${reason}.`)
     this.delete(socket)
     socket.destroy()
   }
 
-  /** `outbox` has just been written out. */
+  /** Enforces the total limit after `outbox` was flushed. */
   flushed(outbox: Outbox): void {
     if (outbox.unread <= SHARE_BYTES) return
     let bytes = 0
-    let most: readonly [Socket, Outbox] | null = null
+    let largest: readonly [Socket, Outbox] | null = null
     for (const each of this.#outboxes) {
       bytes += each[1].unread
-      if (most === null || each[1].unread > most[1].unread) most = each
+      if (largest === null || each[1].unread > largest[1].unread) largest = each
     }
-    if (most !== null && bytes > TCP_LIMITS.unreadBytesMax)
-      this.end(most[0], 'of all clients it has the most unread answers, and together they are too many')
+    if (largest !== null && bytes > TCP_LIMITS.unreadBytesMax)
+      this.disconnect(largest[0], 'of all clients it has the most unread answers, and together they are too many')
   }
 }

@@ -1,18 +1,18 @@
-/** What becomes of a connection that was let in: a peer's frames, or a client's. */
+/** Inbound connections after authentication: decides whether to accept a peer or client, and dispatches its frames. */
 import type { Socket } from 'node:net'
 import { ByteReader } from '#core/base'
 import type { Hello, Refusal } from '../../core/wire'
-import type { Admitted } from '../handshake'
+import type { ConnectionHandler } from '../handshake'
 import type { Clients } from './clients'
-import { Pieces } from './lanes'
+import { Reassembler } from './lanes'
 import { TCP_LIMITS } from './limits'
-import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PIECE, HEAD_PING, HEAD_PONG, type Link } from './link'
+import { PIGGYBACK_TIMESTAMP, HEAD_DATA, HEAD_GROUP, HEAD_FRAGMENT, HEAD_PING, HEAD_PONG, type Link } from './link'
 import { Outbox } from './outbox'
 import type { ClientConnection, TcpOptions } from './types'
 
 export interface InboundHost extends Pick<
   TcpOptions,
-  'credentials' | 'protocol' | 'clientsMustKnow' | 'onFrame' | 'onClient' | 'log'
+  'credentials' | 'protocol' | 'requiresClientProtocol' | 'onFrame' | 'onClient' | 'log'
 > {
   readonly linkTo: (peerId: string) => Link | undefined
   readonly markDirty: (outbox: Outbox) => void
@@ -24,25 +24,26 @@ export interface InboundHost extends Pick<
 export function refusalOf(hello: Hello, host: InboundHost): Refusal | null {
   if (hello.clusterId !== host.credentials.clusterId) return 'cluster'
   if (hello.to !== host.credentials.name) return 'node'
-  const knows =
-    hello.protocol === host.protocol || (hello.kind === 'client' && hello.protocol === '' && !host.clientsMustKnow)
-  if (!knows) return 'protocol'
+  const isCompatible =
+    hello.protocol === host.protocol ||
+    (hello.kind === 'client' && hello.protocol === '' && !host.requiresClientProtocol)
+  if (!isCompatible) return 'protocol'
   if (hello.kind === 'peer') return host.linkTo(hello.from) === undefined ? 'stranger' : null
   return host.clients.size >= TCP_LIMITS.clientsMax ? 'full' : null
 }
 
-export const admit = (hello: Hello, socket: Socket, host: InboundHost): Admitted =>
+export const admit = (hello: Hello, socket: Socket, host: InboundHost): ConnectionHandler =>
   hello.kind === 'peer' ? admitPeer(hello.from, socket, host) : admitClient(socket, host)
 
-/** Null unless the frame is a probe that carries its sequence number. */
+/** Null unless the frame is a ping with a sequence number. */
 function sequenceOf(frame: Uint8Array): number | null {
   if (frame[0] !== HEAD_PING) return null
   const reader = new ByteReader(frame, 1)
   const [sentUs, sequence] = [reader.varint(), reader.varint()]
-  return sentUs !== CARRYING_PROBE && reader.finished ? sequence : null
+  return sentUs !== PIGGYBACK_TIMESTAMP && reader.finished ? sequence : null
 }
 
-function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted {
+function admitPeer(peerId: string, socket: Socket, host: InboundHost): ConnectionHandler {
   const outbox = new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, host.markDirty)
   host.peers.get(peerId)?.destroy()
   host.peers.set(peerId, socket)
@@ -52,20 +53,20 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
     if (reader.failed) socket.destroy()
     else host.onFrame(peerId, reader.raw(reader.left), group, isOptional)
   }
-  const pieces = new Pieces((group, frame) => {
+  const pieces = new Reassembler((group, frame) => {
     host.onFrame(peerId, frame, group, false)
   })
-  const count = host.linkTo(peerId)?.tally.connection()
+  const count = host.linkTo(peerId)?.frameCounter.connection()
   const onFrame = (frame: Uint8Array): void => {
     count?.(sequenceOf(frame))
     const link = host.linkTo(peerId)
-    link?.heardFrom()
+    link?.markReceived()
     if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0, false)
     else if (frame[0] === HEAD_GROUP) onGroupFrame(new ByteReader(frame, 1))
-    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2)
+    else if (frame[0] === HEAD_PING && frame[1] === PIGGYBACK_TIMESTAMP && frame.length > 2)
       onGroupFrame(new ByteReader(frame, 2), true)
     else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
-    else if (frame[0] !== HEAD_PIECE || !pieces.add(new ByteReader(frame, 1))) socket.destroy()
+    else if (frame[0] !== HEAD_FRAGMENT || !pieces.add(new ByteReader(frame, 1))) socket.destroy()
   }
   return {
     frameBytesMax: TCP_LIMITS.frameBytesMax,
@@ -76,13 +77,13 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
   }
 }
 
-function admitClient(socket: Socket, host: InboundHost): Admitted {
+function admitClient(socket: Socket, host: InboundHost): ConnectionHandler {
   const outbox = new Outbox(socket, TCP_LIMITS.clientQueueBytesMax, host.markDirty)
   host.clients.add(socket, outbox)
   const connection: ClientConnection = {
     room: () => (socket.destroyed ? 'gone' : outbox.unread < TCP_LIMITS.clientReadsBytesMax ? 'free' : 'full'),
     send: (frame) => {
-      if (!socket.destroyed && !outbox.add(-1, frame)) host.clients.end(socket, 'it has too many unread answers')
+      if (!socket.destroyed && !outbox.add(-1, frame)) host.clients.disconnect(socket, 'it has too many unread answers')
     },
     close: () => {
       socket.end()

@@ -1,12 +1,12 @@
 import { expect, test, vi } from 'vitest'
 import { ByteReader, ByteWriter } from '#core/base'
-import { Lanes, Pieces } from './lanes'
+import { Lanes, Reassembler } from './lanes'
 
-/** A link of 100 KB/s that takes one piece each time it is looked at. */
-function slowLink(isLost: (piece: number) => boolean = () => false) {
+/** A link of 100 KB/s that accepts one fragment per poll. */
+function slowLink(isLost: (fragment: number) => boolean = () => false) {
   vi.useFakeTimers()
   const arrived: (readonly [number, Uint8Array])[] = []
-  const pieces = new Pieces((group, frame) => arrived.push([group, frame]))
+  const reassembler = new Reassembler((group, frame) => arrived.push([group, frame]))
   let [room, count] = [0, 0]
   const lanes = new Lanes({
     isFull: () => room <= 0,
@@ -15,13 +15,13 @@ function slowLink(isLost: (piece: number) => boolean = () => false) {
       room--
       arrived.push([bytes[0] ?? 0, bytes.slice(1)])
     },
-    sendPiece: (bytes) => {
+    sendFragment: (bytes) => {
       room--
-      if (!isLost(count++)) pieces.add(new ByteReader(bytes))
+      if (!isLost(count++)) reassembler.add(new ByteReader(bytes))
     },
   })
-  const pass = (looks: number): void => {
-    for (let look = 0; look < looks; look++) {
+  const pass = (polls: number): void => {
+    for (let poll = 0; poll < polls; poll++) {
       room = 1
       vi.advanceTimersToNextTimer()
     }
@@ -45,16 +45,16 @@ test('the vote of one group overtakes the page of another, and each group keeps 
   ])
 })
 
-test('the halves of two frames that each lost a piece are not joined', () => {
-  const { lanes, arrived, pass } = slowLink((piece) => piece === 1 || piece === 2)
+test('two frames that each lost a fragment are not merged', () => {
+  const { lanes, arrived, pass } = slowLink((fragment) => fragment === 1 || fragment === 2)
   for (const first of [1, 2, 3]) lanes.send(1, filled(2_000, first))
   pass(10)
   expect(arrived).toEqual([[1, filled(2_000, 3)]])
 })
 
-test('a piece that is longer than its frame, or of a frame over the limit, is refused', () => {
-  const pieces = new Pieces(() => undefined)
-  const piece = (length: number) =>
+test('a fragment is rejected if it exceeds its frame, or the frame exceeds the limit', () => {
+  const reassembler = new Reassembler(() => undefined)
+  const fragment = (length: number) =>
     new ByteReader(new ByteWriter().varint(1).varint(1).varint(length).varint(0).raw(filled(5, 0)).bytes)
-  expect([4, 2 ** 40, 5].map((length) => pieces.add(piece(length)))).toEqual([false, false, true])
+  expect([4, 2 ** 40, 5].map((length) => reassembler.add(fragment(length)))).toEqual([false, false, true])
 })

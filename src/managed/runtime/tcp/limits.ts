@@ -1,3 +1,5 @@
+/** Timeouts and buffer limits of the TCP transport. */
+
 export const TCP_LIMITS = {
   /** Between nodes. */
   frameBytesMax: 8 * 1024 * 1024,
@@ -9,39 +11,35 @@ export const TCP_LIMITS = {
   /** Bytes queued to one peer; the newest frame is dropped when it does not fit. The protocol sends again. */
   peerQueueBytesMax: 32 * 1024 * 1024,
   /**
-   * Groups that share a link take turns with pieces of at most this size, or of what a limited link carries in
-   * `pieceMs`.
+   * The fragment size for groups that share a link: at most this, or what a rate-limited link carries in `fragmentMs`.
    */
-  pieceBytesMax: 32 * 1024,
-  pieceBytesMin: 256,
-  pieceMs: 10,
+  fragmentBytesMax: 32 * 1024,
+  fragmentBytesMin: 256,
+  fragmentMs: 10,
   /**
-   * They fill the connection only up to this backlog, in bytes and on a limited link in time: what they have sent
-   * cannot be overtaken.
+   * Those groups fill the connection only up to this backlog, because sent data cannot be overtaken. It is in bytes,
+   * and on a rate-limited link also in time.
    */
   backlogBytesMax: 512 * 1024,
   backlogMsMax: 40,
-  backlogLookMs: 2,
-  /** The frames of at most this many groups are on their way in pieces at once. */
-  piecedGroupsMax: 64,
-  /**
-   * Bytes queued to one client. With more it is disconnected; reads are not answered before, but wait until it has read
-   * enough.
-   */
+  backlogPollMs: 2,
+  /** How many groups may have a fragmented frame in flight at once. */
+  fragmentedGroupsMax: 64,
+  /** A client with more queued bytes is disconnected. Its reads already wait at `clientReadsBytesMax`. */
   clientQueueBytesMax: 32 * 1024 * 1024,
   clientReadsBytesMax: 4 * 1024 * 1024,
   /** Bytes queued to all clients together. With more, the one that holds the most is disconnected. */
   unreadBytesMax: 128 * 1024 * 1024,
-  /** A client that has not read all its answers, and moves no byte for so long, is disconnected. */
+  /** A client with unread replies is disconnected after this long without any traffic. */
   unreadTimeoutMs: 20_000,
   clientsMax: 1024,
-  probeIntervalMs: 200,
-  restingProbeIntervalMs: 2_000,
-  /** A link counts as not connected this long after the first probe without an answer. */
-  probeTimeoutMs: 800,
+  pingIntervalMs: 200,
+  quiescedPingIntervalMs: 2_000,
+  /** A link counts as disconnected this long after the first unanswered ping. */
+  pingTimeoutMs: 800,
   /**
-   * A connection on which nothing is answered for this long is given up and dialled anew. Long, since a link rule may
-   * delay answers by seconds; a peer that restarted resets the old connection by itself.
+   * A connection without a pong for this long is redialled. It is long because a link rule may add seconds of delay; a
+   * restarted peer resets the old connection anyway.
    */
   deadAfterMs: 30_000,
 } as const

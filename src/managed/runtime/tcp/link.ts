@@ -1,4 +1,4 @@
-/** The outgoing half of a link: dials one peer, sends it frames, and measures the round trip with probes. */
+/** The outgoing half of a link: dials one peer, redials with backoff, sends frames, and measures the RTT with pings. */
 import { nextBackoff, assert, ByteReader, ByteWriter } from '#core/base'
 import type { KeyExchange } from '#core/observation'
 import type { LinkStatistics } from '../ports'
@@ -10,19 +10,19 @@ import { TCP_LIMITS } from './limits'
 import { Outbox } from './outbox'
 import { RateMeter } from './rate'
 import { Shaper } from './shaper'
-import { Tally } from './tally'
+import { FrameCounter } from './frame-counter'
 import type { OutgoingRule, TcpMember, TcpOptions } from './types'
 
-/** The byte before each frame between nodes. */
+/** The type byte that precedes each frame between nodes. */
 export const HEAD_DATA = 0
 export const HEAD_PING = 1
 export const HEAD_PONG = 2
 /** The number of a group follows, as a varint. `HEAD_DATA` is short for group 0. */
 export const HEAD_GROUP = 3
-/** A piece of a group's frame follows (lanes.ts). Only members of a sharded cluster send it. */
-export const HEAD_PIECE = 4
-/** A probe with this time and more bytes holds the frame of a group. Earlier versions only echo it. */
-export const CARRYING_PROBE = 0
+/** A fragment of a group's frame follows (lanes.ts). Only members of a sharded cluster send it. */
+export const HEAD_FRAGMENT = 4
+/** A ping with this timestamp and further bytes carries a group's frame. Earlier versions only echo it. */
+export const PIGGYBACK_TIMESTAMP = 0
 /** Weight of a new measurement in the smoothed round trip; RFC 6298 uses 1/8 at a far lower rate of samples. */
 const RTT_GAIN = 0.25
 
@@ -30,15 +30,15 @@ type State = 'down' | 'dialling' | 'up' | 'closed'
 
 export interface LinkHost extends Pick<TcpOptions, 'credentials' | 'protocol' | 'nowMs' | 'random' | 'log'> {
   readonly markDirty: (outbox: Outbox) => void
-  readonly heard: (peerId: string) => void
-  readonly portClosed: (peerId: string) => void
+  readonly onPong: (peerId: string) => void
+  readonly onPortClosed: (peerId: string) => void
 }
 
 export class Link {
   readonly shaper: Shaper
   readonly lanes: Lanes
   readonly peer: TcpMember
-  readonly tally = new Tally()
+  readonly frameCounter = new FrameCounter()
   private readonly host: LinkHost
   private readonly sent: RateMeter
   private state: State = 'down'
@@ -50,9 +50,9 @@ export class Link {
   /** How many frames were sent on this connection, those that a rule lost included. */
   private sequence = 0
   private rttMs: number | null = null
-  /** When the first probe since the last answer was sent; infinite if none was. */
-  private askedMs = Infinity
-  private lastHeardMs: number | null = null
+  /** When the oldest unanswered ping was sent; infinite if there is none. */
+  private oldestPingMs = Infinity
+  private lastReceivedMs: number | null = null
   private lastRefusal = ''
   private keyExchange: KeyExchange = null
 
@@ -68,8 +68,8 @@ export class Link {
       sendWhole: (bytes) => {
         this.send(HEAD_GROUP, bytes)
       },
-      sendPiece: (bytes) => {
-        this.send(HEAD_PIECE, bytes)
+      sendFragment: (bytes) => {
+        this.send(HEAD_FRAGMENT, bytes)
       },
     })
   }
@@ -78,7 +78,7 @@ export class Link {
     this.shaper.setRule(rule)
   }
 
-  /** Drops the frame where the link is down, full, or loses it by rule. */
+  /** Drops the frame if the link is down or full, or if a link rule loses it. */
   send(head: number, frame: Uint8Array): void {
     const { outbox } = this
     if (outbox === null) return
@@ -88,19 +88,19 @@ export class Link {
     })
   }
 
-  /** Answers on the peer's own connection are traffic of this link too: same rules, same count. */
+  /** Sends a response on the peer's inbound connection, under this link's rules and byte count. */
   sendOver(outbox: Outbox, head: number, frame: Uint8Array): void {
     this.shaper.pass(frame.length, () => {
       if (outbox.add(head, frame)) this.sent.add(frame.length + FRAME_PREFIX_BYTES + 1)
     })
   }
 
-  /** Something came from the peer, on whichever connection. */
-  heardFrom(): void {
-    this.lastHeardMs = this.host.nowMs()
+  /** Records that a frame arrived from the peer, on either connection. */
+  markReceived(): void {
+    this.lastReceivedMs = this.host.nowMs()
   }
 
-  /** The peer has just dialled this node, so it is there: no need to wait out the pause. */
+  /** The peer has just dialled this node, so it is up: skip the backoff. */
   peerAppeared(): void {
     this.redialMs = TCP_LIMITS.redialMsMin
     if (this.redialTimer !== null) this.dial()
@@ -121,10 +121,10 @@ export class Link {
       frameBytesMax: TCP_LIMITS.frameBytesMax,
       onWelcome: (socket) => {
         this.keyExchange = keyExchangeOf(socket)
-        this.welcomed(new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, this.host.markDirty))
+        this.handleWelcome(new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, this.host.markDirty))
       },
       onFrame: (frame) => {
-        this.answer(frame)
+        this.handlePong(frame)
       },
       onEnd: (reason, refusal) => {
         if (refusal && reason !== this.lastRefusal)
@@ -132,41 +132,40 @@ export class Link {
             `${this.peer.host}:${this.peer.port} is not node ${this.peer.nodeId} of this cluster: ${reason}.`,
           )
         if (refusal) this.lastRefusal = reason
-        if (this.connection === connection) this.down()
-        if (connection.isPortClosed && this.lastHeardMs !== null) this.host.portClosed(this.peer.nodeId)
+        if (this.connection === connection) this.handleClose()
+        if (connection.isPortClosed && this.lastReceivedMs !== null) this.host.onPortClosed(this.peer.nodeId)
       },
     })
     this.connection = connection
   }
 
-  /**
-   * One probe, with its time and its sequence number; also gives up a connection on which nothing is answered any more.
-   */
-  probe(): void {
+  /** Sends a ping with a timestamp and a sequence number, or closes a connection that has stopped responding. */
+  ping(): void {
     if (this.outbox === null) return
     const now = this.host.nowMs()
-    this.askedMs = Math.min(this.askedMs, now)
-    if (now - this.askedMs > TCP_LIMITS.deadAfterMs) {
+    this.oldestPingMs = Math.min(this.oldestPingMs, now)
+    if (now - this.oldestPingMs > TCP_LIMITS.deadAfterMs) {
       this.connection?.end('nothing was answered any more')
       return
     }
     this.send(
       HEAD_PING,
-      new ByteWriter().varint(Math.max(CARRYING_PROBE + 1, Math.round(now * 1000))).varint(this.sequence + 1).bytes,
+      new ByteWriter().varint(Math.max(PIGGYBACK_TIMESTAMP + 1, Math.round(now * 1000))).varint(this.sequence + 1)
+        .bytes,
     )
   }
 
   statistics(): LinkStatistics {
     const now = this.host.nowMs()
-    const connected = this.state === 'up' && now - this.askedMs <= TCP_LIMITS.probeTimeoutMs
+    const connected = this.state === 'up' && now - this.oldestPingMs <= TCP_LIMITS.pingTimeoutMs
     return {
       peerId: this.peer.nodeId,
       connected,
       rttMs: connected ? this.rttMs : null,
       bytesPerSecond: this.sent.perSecond(),
-      silentForMs: this.lastHeardMs === null ? null : now - this.lastHeardMs,
+      silentForMs: this.lastReceivedMs === null ? null : now - this.lastReceivedMs,
       ...(this.state === 'up' && { keyExchange: this.keyExchange }),
-      ...(this.tally.counts && { frames: this.tally.counts }),
+      ...(this.frameCounter.counts && { frames: this.frameCounter.counts }),
     }
   }
 
@@ -179,18 +178,18 @@ export class Link {
     this.outbox = null
   }
 
-  private welcomed(outbox: Outbox): void {
+  private handleWelcome(outbox: Outbox): void {
     this.lastRefusal = ''
     this.state = 'up'
     this.redialMs = TCP_LIMITS.redialMsMin
     this.rttMs = null
-    this.askedMs = Infinity
+    this.oldestPingMs = Infinity
     this.outbox = outbox
     this.sequence = 0
-    this.probe()
+    this.ping()
   }
 
-  private answer(frame: Uint8Array): void {
+  private handlePong(frame: Uint8Array): void {
     if (frame[0] !== HEAD_PONG) return
     const reader = new ByteReader(frame, 1)
     const sentUs = reader.varint()
@@ -198,21 +197,26 @@ export class Link {
     reader.varint()
     const now = this.host.nowMs()
     const measuredMs = now - sentUs / 1000
-    if (sentUs === CARRYING_PROBE || !reader.finished || measuredMs < -1 || measuredMs > TCP_LIMITS.deadAfterMs * 2)
+    if (
+      sentUs === PIGGYBACK_TIMESTAMP ||
+      !reader.finished ||
+      measuredMs < -1 ||
+      measuredMs > TCP_LIMITS.deadAfterMs * 2
+    )
       return
     const rttMs = Math.max(0, measuredMs)
     this.rttMs = this.rttMs === null ? rttMs : this.rttMs + RTT_GAIN * (rttMs - this.rttMs)
-    this.askedMs = Infinity
-    this.host.heard(this.peer.nodeId)
+    this.oldestPingMs = Infinity
+    this.host.onPong(this.peer.nodeId)
   }
 
-  private down(): void {
+  private handleClose(): void {
     this.connection = null
     this.outbox = null
     this.rttMs = null
     this.lanes.clear()
     if (this.state === 'closed') return
-    // A new connection tells at once whether the peer is gone.
+    // Redial immediately, to find out whether the peer's process has exited.
     if (this.state === 'up' && this.host.nowMs() - this.dialledMs >= TCP_LIMITS.redialMsMin) return this.dial()
     this.state = 'down'
     assert(this.redialTimer === null, 'one pause at a time')

@@ -8,7 +8,7 @@ import { Outbox } from './outbox'
 
 const MIB = 1024 * 1024
 
-/** A connection whose other end reads when it is told to. */
+/** A fake connection whose other end reads only if `isRead`. */
 function connection(isRead: boolean) {
   const writes: Uint8Array[][] = []
   const stream = new Duplex({
@@ -28,7 +28,7 @@ function connection(isRead: boolean) {
   return { socket, writes, outbox: new Outbox(socket, 32 * MIB, () => undefined) }
 }
 
-test('small frames of a turn leave in one buffer, and a large one is not copied, in one write all the same', () => {
+test('each turn makes one write, in which small frames share a buffer and large ones are not copied', () => {
   const { writes, outbox } = connection(true)
   const small = [1, 2, 3].map((byte) => new Uint8Array(10).fill(byte))
   const large = new Uint8Array(250_000).fill(9)
@@ -42,30 +42,30 @@ test('small frames of a turn leave in one buffer, and a large one is not copied,
   expect(Buffer.concat(writes.flat()).equals(framed([...small, ...small, large, large, ...small]))).toBe(true)
 })
 
-test('the answers that clients do not read are limited together: who holds the most is disconnected, and the log says why', () => {
+test('over the total limit of unread replies, the client with the most is disconnected with a warning', () => {
   const warnings: string[] = []
   const clients = new Clients({ info: () => undefined, warn: (text) => warnings.push(text), error: () => undefined })
   const all = Array.from({ length: 10 }, () => connection(false))
   for (const { socket, outbox } of all) clients.add(socket, outbox)
-  const give = (to: number, bytes: number): void => {
+  const send = (to: number, bytes: number): void => {
     const { outbox } = all[to] as (typeof all)[number]
     outbox.add(-1, new Uint8Array(bytes))
     outbox.flush()
     clients.flushed(outbox)
   }
-  give(3, 20 * MIB)
-  for (let i = 0; i < all.length; i++) give(i, 11 * MIB)
+  send(3, 20 * MIB)
+  for (let i = 0; i < all.length; i++) send(i, 11 * MIB)
   expect(TCP_LIMITS.unreadBytesMax).toBe(128 * MIB)
   expect(all.map(({ socket }) => socket.destroyed)).toEqual(all.map((_, i) => i === 3))
   expect(warnings).toEqual([expect.stringContaining('most unread answers')])
 })
 
-test('a client that reads none of its answers for long is disconnected, an idle one is not', () => {
+test('a client that stops reading its replies is disconnected, and an idle one is not', () => {
   const clients = new Clients({ info: () => undefined, warn: () => undefined, error: () => undefined })
-  const [idle, deaf] = [connection(false), connection(false)]
-  for (const { socket, outbox } of [idle, deaf]) clients.add(socket, outbox)
-  deaf.outbox.add(-1, new Uint8Array(10))
-  deaf.outbox.flush()
-  for (const { socket } of [idle, deaf]) socket.emit('timeout')
-  expect([idle.socket.destroyed, deaf.socket.destroyed, clients.size]).toEqual([false, true, 1])
+  const [idle, stalled] = [connection(false), connection(false)]
+  for (const { socket, outbox } of [idle, stalled]) clients.add(socket, outbox)
+  stalled.outbox.add(-1, new Uint8Array(10))
+  stalled.outbox.flush()
+  for (const { socket } of [idle, stalled]) socket.emit('timeout')
+  expect([idle.socket.destroyed, stalled.socket.destroyed, clients.size]).toEqual([false, true, 1])
 })

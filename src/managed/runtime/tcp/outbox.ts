@@ -1,15 +1,12 @@
 import type { Socket } from 'node:net'
 import { FRAME_PREFIX_BYTES, writeFramePrefix } from '../../core/wire'
 
-/**
- * A frame of at least so many bytes is written as it is. Smaller ones are copied into one buffer, which costs less than
- * a write of their own.
- */
-const WHOLE_BYTES_MIN = 16 * 1024
+/** Frames of at least this size are written without copying. Copying smaller ones into one buffer is cheaper. */
+const ZERO_COPY_BYTES_MIN = 16 * 1024
 
 /**
- * Frames for one connection, collected during a turn of the event loop and written at once. Their memory must not
- * change after that either.
+ * A connection's send buffer: it batches the frames of one event loop turn into one write. Frames must not be modified,
+ * even after the flush.
  */
 export class Outbox {
   private readonly socket: Socket
@@ -18,8 +15,8 @@ export class Outbox {
   private heads: number[] = []
   private frames: Uint8Array[] = []
   private bytes = 0
-  /** Of them those in frames that are written as they are. */
-  private wholeBytes = 0
+  /** The part of `bytes` that is written without copying. */
+  private zeroCopyBytes = 0
 
   constructor(socket: Socket, bytesMax: number, markDirty: (outbox: Outbox) => void) {
     this.socket = socket
@@ -27,12 +24,12 @@ export class Outbox {
     this.markDirty = markDirty
   }
 
-  /** Bytes that the other end has not taken. */
+  /** Bytes that are queued here or in the socket. */
   get unread(): number {
     return this.bytes + this.socket.writableLength
   }
 
-  /** False where the queue is full and the frame was dropped. `head` is one byte before the frame; -1: none. */
+  /** Returns false if the queue is full and the frame was dropped. `head` is the type byte, or -1 for none. */
   add(head: number, frame: Uint8Array): boolean {
     const size = FRAME_PREFIX_BYTES + (head < 0 ? 0 : 1) + frame.length
     if (this.unread + size > this.bytesMax) return false
@@ -40,29 +37,29 @@ export class Outbox {
     this.heads.push(head)
     this.frames.push(frame)
     this.bytes += size
-    if (frame.length >= WHOLE_BYTES_MIN) this.wholeBytes += frame.length
+    if (frame.length >= ZERO_COPY_BYTES_MIN) this.zeroCopyBytes += frame.length
     return true
   }
 
   flush(): void {
     const { frames, heads, socket } = this
     if (frames.length === 0) return
-    const isInParts = this.wholeBytes > 0
-    const copied = Buffer.allocUnsafe(this.bytes - this.wholeBytes)
+    const isVectored = this.zeroCopyBytes > 0
+    const copied = Buffer.allocUnsafe(this.bytes - this.zeroCopyBytes)
     this.frames = []
     this.heads = []
     this.bytes = 0
-    this.wholeBytes = 0
+    this.zeroCopyBytes = 0
     if (socket.destroyed) return
     let written = 0
     let at = 0
-    if (isInParts) socket.cork()
+    if (isVectored) socket.cork()
     for (let i = 0; i < frames.length; i += 1) {
       const frame = frames[i] as Uint8Array
       const head = heads[i] as number
       at = writeFramePrefix(copied, at, frame.length + (head < 0 ? 0 : 1))
       if (head >= 0) copied[at++] = head
-      if (frame.length < WHOLE_BYTES_MIN) {
+      if (frame.length < ZERO_COPY_BYTES_MIN) {
         copied.set(frame, at)
         at += frame.length
         continue
@@ -71,7 +68,7 @@ export class Outbox {
       socket.write(frame)
       written = at
     }
-    if (written < at) socket.write(isInParts ? copied.subarray(written) : copied)
-    if (isInParts) socket.uncork()
+    if (written < at) socket.write(isVectored ? copied.subarray(written) : copied)
+    if (isVectored) socket.uncork()
   }
 }

@@ -11,7 +11,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-/** A shaper whose frames are noted with the time at which they left. */
+/** A shaper that records when each frame is released. */
 function shaper(random: () => number = () => 0.5) {
   const left: string[] = []
   const shape = new Shaper({ nowMs: () => performance.now(), random, heldBytesMax: 1000 })
@@ -29,7 +29,7 @@ test('without a rule a frame leaves at once', () => {
   expect(left).toEqual(['a@0'])
 })
 
-test('a cut link loses what is sent and what is under way', () => {
+test('a cut link loses new frames and those in flight', () => {
   const { shape, pass, left } = shaper()
   shape.setRule({ ...RULE, latencyMs: 50 })
   pass('under way')
@@ -50,7 +50,7 @@ test('latency delays, and order holds when the rule is lifted', () => {
   expect(left).toEqual(['a@50', 'b@50'])
 })
 
-test('jitter adds up to its measure', () => {
+test('jitter adds a random share of its maximum', () => {
   const { shape, pass, left } = shaper(() => 0.5)
   shape.setRule({ ...RULE, latencyMs: 10, jitterMs: 20 })
   pass('a')
@@ -58,7 +58,7 @@ test('jitter adds up to its measure', () => {
   expect(left).toEqual(['a@20'])
 })
 
-test('loss loses the share it says', () => {
+test('the configured share of frames is lost', () => {
   let draw = 0
   const { shape, pass } = shaper(() => (draw++ % 10) / 10)
   shape.setRule({ ...RULE, loss: 0.3 })
@@ -79,7 +79,7 @@ test('no more bytes wait than the limit', () => {
   expect(Array.from({ length: 12 }, () => pass('a')).filter(Boolean)).toHaveLength(10)
 })
 
-test('a doubled frame leaves twice, before the next one', () => {
+test('a duplicated frame is sent twice, before the next one', () => {
   const draws = [0.1, 0.9]
   const { shape, pass, left } = shaper(() => draws.shift() ?? 1)
   shape.setRule({ ...RULE, latencyMs: 10, duplication: 0.5 })

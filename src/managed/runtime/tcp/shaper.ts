@@ -1,9 +1,10 @@
 /**
- * What a link rule does to the frames on their way out. Order is kept, as TCP keeps it: a late frame holds up the next.
+ * Injects link faults into outgoing frames: cuts, loss, latency, jitter, duplication and rate limits. As in TCP, order
+ * is preserved, so a delayed frame holds up the next.
  */
 import type { OutgoingRule } from './types'
 
-interface Held {
+interface DelayedFrame {
   readonly dueMs: number
   readonly bytes: number
   readonly release: () => void
@@ -18,9 +19,9 @@ export interface ShaperOptions {
 export class Shaper {
   private readonly options: ShaperOptions
   private rule: OutgoingRule | null = null
-  private held: Held[] = []
+  private held: DelayedFrame[] = []
   private heldBytes = 0
-  /** When the limited link has sent everything given to it so far. */
+  /** When the rate-limited link will have sent its backlog. */
   private freeAtMs = 0
   private timer: NodeJS.Timeout | null = null
 
@@ -28,7 +29,7 @@ export class Shaper {
     this.options = options
   }
 
-  /** What is on its way already keeps the delay it was given, unless the link is cut: then it is lost. */
+  /** Frames in flight keep their delay, unless the link is cut, which loses them. */
   setRule(rule: OutgoingRule | null): void {
     this.rule = rule
     this.freeAtMs = 0
@@ -40,12 +41,12 @@ export class Shaper {
     return this.rule?.bytesPerSecondMax ?? null
   }
 
-  /** How long a limited link takes for what it was given. */
+  /** How long a rate-limited link needs for its backlog. */
   get backlogMs(): number {
     return this.freeAtMs === 0 ? 0 : Math.max(0, this.freeAtMs - this.options.nowMs())
   }
 
-  /** Calls `release` now, later, twice or never. False where the frame is lost. */
+  /** Calls `release` now, later, twice or never. Returns false if the frame is lost. */
   pass(bytes: number, release: () => void): boolean {
     const { rule } = this
     if (rule === null && this.held.length === 0) {
@@ -84,13 +85,13 @@ export class Shaper {
     if (this.timer !== null || first === undefined) return
     this.timer = setTimeout(
       () => {
-        this.letGo()
+        this.releaseDue()
       },
       Math.max(0, first.dueMs - this.options.nowMs()),
     )
   }
 
-  private letGo(): void {
+  private releaseDue(): void {
     this.timer = null
     const now = this.options.nowMs()
     let count = 0

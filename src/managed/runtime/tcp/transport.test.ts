@@ -3,7 +3,7 @@ import tls from 'node:tls'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { freePorts } from '#test/integration/support/ports'
 import { encodeWelcome, framed, PROTOCOL_VERSION } from '../../core/wire'
-import { dialMember, TRUST_LIMITS } from '../handshake'
+import { dialMember, HANDSHAKE_LIMITS } from '../handshake'
 import type { Credentials } from '#trust/credentials'
 import { anAuthority, credentialsOf } from '#trust/credentials.fixture'
 import { TCP_LIMITS } from './limits'
@@ -25,14 +25,14 @@ async function node(nodeId: string, members: readonly TcpMember[], overrides: Pa
   const transport = new TcpTransport({
     credentials: credentialsOf('peer', nodeId),
     protocol: 'raft',
-    clientsMustKnow: false,
+    requiresClientProtocol: false,
     listen: { host: '127.0.0.1', port: self?.port ?? 0 },
     members,
     nowMs: () => performance.now(),
     random: Math.random,
     log: {
       info: () => {
-        /* not looked at */
+        /* ignored */
       },
       warn: (text) => warnings.push(text),
       error: (text) => warnings.push(text),
@@ -72,13 +72,17 @@ const connected = (each: Node, peerId: string): Promise<void> =>
     })
   })
 
-interface Guest {
+interface TestConnection {
   readonly socket: net.Socket
   readonly frames: string[]
 }
 
-/** Dials with these credentials; the connection once it is welcome, or why it is not. */
-function visit(member: TcpMember | undefined, credentials: Credentials, protocol = 'raft'): Promise<Guest | string> {
+/** Dials with these credentials. Resolves with the established connection, or the reason for the failure. */
+function dial(
+  member: TcpMember | undefined,
+  credentials: Credentials,
+  protocol = 'raft',
+): Promise<TestConnection | string> {
   const frames: string[] = []
   return new Promise((resolve) => {
     const dialled = dialMember({
@@ -103,10 +107,10 @@ function visit(member: TcpMember | undefined, credentials: Credentials, protocol
   })
 }
 
-async function guest(member: TcpMember | undefined): Promise<Guest> {
-  const arrived = await visit(member, credentialsOf('client', 'clients'))
-  if (typeof arrived === 'string') throw new Error(arrived)
-  return arrived
+async function connectClient(member: TcpMember | undefined): Promise<TestConnection> {
+  const result = await dial(member, credentialsOf('client', 'clients'))
+  if (typeof result === 'string') throw new Error(result)
+  return result
 }
 
 test('frames reach the peer in order, and the round trip is measured', async () => {
@@ -122,7 +126,7 @@ test('frames reach the peer in order, and the round trip is measured', async () 
   await expect.poll(() => one.transport.statistics()[0]?.silentForMs).toBeLessThan(1_000)
 })
 
-test('a peer that went and came back is dialled again', async () => {
+test('a restarted peer is redialled', async () => {
   const all = await members(2)
   const one = await node('n1', all)
   const two = await node('n2', all)
@@ -166,15 +170,15 @@ test('a connection of another node, protocol or kind is refused with the reason'
   await node('n1', all)
   const [one] = all
   const peer = credentialsOf('peer', 'n2')
-  expect(await visit(one, credentialsOf('peer', 'n7'))).toContain('does not know this node as a member')
-  expect(await visit(one, peer, 'paxos')).toContain('its group runs raft')
-  expect(await visit(one, credentialsOf('client', 'clients'), 'pbft')).toContain('its group runs raft')
-  expect(await visit(one && { ...one, nodeId: 'n3' }, peer)).toContain('it is node n1')
-  expect(await visit(one, peer)).toMatchObject({ frames: [] })
-  expect(await visit(one, credentialsOf('client', 'clients'), '')).toMatchObject({ frames: [] })
+  expect(await dial(one, credentialsOf('peer', 'n7'))).toContain('does not know this node as a member')
+  expect(await dial(one, peer, 'paxos')).toContain('its group runs raft')
+  expect(await dial(one, credentialsOf('client', 'clients'), 'pbft')).toContain('its group runs raft')
+  expect(await dial(one && { ...one, nodeId: 'n3' }, peer)).toContain('it is node n1')
+  expect(await dial(one, peer)).toMatchObject({ frames: [] })
+  expect(await dial(one, credentialsOf('client', 'clients'), '')).toMatchObject({ frames: [] })
 })
 
-test('a certificate is good for one name and one kind of holder', async () => {
+test('a certificate is valid for one name and one kind of holder', async () => {
   const all = await members(3)
   const one = await node('n1', all)
   const [n2, client] = [credentialsOf('peer', 'n2'), credentialsOf('client', 'clients')]
@@ -184,12 +188,12 @@ test('a certificate is good for one name and one kind of holder', async () => {
     { ...n2, kind: 'client' as const },
     { ...n2, name: 'n3', salt: client.salt },
   ]) {
-    expect(await visit(all[0], forged)).toContain('made for another name')
+    expect(await dial(all[0], forged)).toContain('made for another name')
   }
   expect(one.transport.statistics().every(({ silentForMs }) => silentForMs === null)).toBe(true)
 })
 
-test('who has no certificate of the cluster is told nothing and disturbs nobody, on the port and on the local socket', async () => {
+test('a certificate of another cluster is rejected without affecting peers, on the port and on the local socket', async () => {
   const all = await members(2)
   const [one, two] = [await node('n1', all), await node('n2', all)]
   await connected(one, 'n2')
@@ -197,9 +201,9 @@ test('who has no certificate of the cluster is told nothing and disturbs nobody,
   const stranger = credentialsOf('peer', 'n2', { authority: other })
   const elsewhere = { ...stranger, clusterId: 'no local socket has this name' }
   for (const credentials of [stranger, elsewhere])
-    expect(await visit(all[0], credentials)).toContain('no member of this cluster')
+    expect(await dial(all[0], credentials)).toContain('no member of this cluster')
   await vi.waitFor(() => {
-    expect(one.transport.strangers).toBe(2)
+    expect(one.transport.authFailures).toBe(2)
   })
   two.transport.send('n1', Buffer.from('still here'))
   await vi.waitFor(() => {
@@ -223,8 +227,8 @@ test('a member of another machine is reached over TLS', async () => {
   })
 })
 
-const ANSWERS = 10_000
-test('a client that is reached over TLS gets its last answers from a node that stops', async () => {
+const REPLIES = 10_000
+test('a stopping node delivers its last replies to a TLS client', async () => {
   vi.stubEnv('TMPDIR', '/nowhere')
   onTestFinished(() => {
     vi.unstubAllEnvs()
@@ -233,33 +237,33 @@ test('a client that is reached over TLS gets its last answers from a node that s
   const one = await node('n1', all, {
     onClient: (connection) => ({
       onFrame: () => {
-        // More than the system takes at once.
-        for (let i = 0; i < ANSWERS; i += 1) connection.send(Buffer.alloc(1_000))
+        // More than the socket buffer holds.
+        for (let i = 0; i < REPLIES; i += 1) connection.send(Buffer.alloc(1_000))
         one.transport.close(() => {
-          /* in its own time */
+          /* not awaited */
         })
       },
       onClose: () => {
-        /* as it should */
+        /* expected */
       },
     }),
   })
-  const client = await guest(all[0])
+  const client = await connectClient(all[0])
   client.socket.write(framed([Buffer.from('a')]))
   await vi.waitFor(() => {
-    expect(client.frames).toHaveLength(ANSWERS)
+    expect(client.frames).toHaveLength(REPLIES)
   })
 })
 
-test('where one answer decides nothing, a client has to know the protocol', async () => {
+test('a PBFT client must declare the protocol', async () => {
   const all = await members(1)
-  await node('n1', all, { protocol: 'pbft', clientsMustKnow: true })
+  await node('n1', all, { protocol: 'pbft', requiresClientProtocol: true })
   const client = credentialsOf('client', 'clients')
-  expect(await visit(all[0], client, '')).toContain('its group runs pbft')
-  expect(await visit(all[0], client, 'pbft')).toMatchObject({ frames: [] })
+  expect(await dial(all[0], client, '')).toContain('its group runs pbft')
+  expect(await dial(all[0], client, 'pbft')).toMatchObject({ frames: [] })
 })
 
-test('members come and go while it runs', async () => {
+test('members can be added and removed at run time', async () => {
   const all = await members(3)
   const [first, second] = [all.slice(0, 2), all]
   const [one, two] = [await node('n1', first), await node('n2', first)]
@@ -274,22 +278,22 @@ test('members come and go while it runs', async () => {
   })
   one.transport.setMembers(all.filter(({ nodeId }) => nodeId !== 'n2'))
   expect(one.transport.statistics().map(({ peerId }) => peerId)).toEqual(['n3'])
-  expect(await visit(all[0], credentialsOf('peer', 'n2'))).toContain('does not know this node as a member')
+  expect(await dial(all[0], credentialsOf('peer', 'n2'))).toContain('does not know this node as a member')
 })
 
-test('a member that moved is dialled where it is now, and the rules for it hold on', async () => {
+test('a member that moved is dialled at its new address, and its link rules still apply', async () => {
   const all = await members(2)
   const one = await node('n1', all)
   one.transport.setRules([{ to: 'n2', cut: false, latencyMs: 60, jitterMs: 0, loss: 0, bytesPerSecondMax: null }])
   const [port = 0] = await freePorts(1)
-  const there = all.map((member, i) => (i === 1 ? { ...member, port } : member))
-  await node('n2', there)
-  one.transport.setMembers(there)
+  const moved = all.map((member, i) => (i === 1 ? { ...member, port } : member))
+  await node('n2', moved)
+  one.transport.setMembers(moved)
   await connected(one, 'n2')
   expect(one.transport.statistics()[0]?.rttMs).toBeGreaterThanOrEqual(55)
 })
 
-test('a dialler that finds another cluster says so once, in words', async () => {
+test('a dialler that reaches another cluster warns once', async () => {
   const all = await members(2)
   await node('n2', all, { credentials: credentialsOf('peer', 'n2', { authority: anAuthority() }) })
   const one = await node('n1', all)
@@ -299,7 +303,7 @@ test('a dialler that finds another cluster says so once, in words', async () => 
   expect(one.warnings[0]).toContain('no member of this cluster')
 })
 
-test('rubbish without proof, and a frame of a client over the limit, end the connection, not the node', async () => {
+test('unauthenticated garbage and oversized client frames close the connection, not the node', async () => {
   const all = await members(2)
   const one = await node('n1', all)
   const port = all[0]?.port ?? 0
@@ -315,7 +319,7 @@ test('rubbish without proof, and a frame of a client over the limit, end the con
       socket.once('close', resolve)
     })
   }
-  const client = await guest(all[0])
+  const client = await connectClient(all[0])
   const prefix = Buffer.alloc(4)
   prefix.writeUInt32LE(TCP_LIMITS.clientFrameBytesMax + 1)
   client.socket.write(prefix)
@@ -324,12 +328,12 @@ test('rubbish without proof, and a frame of a client over the limit, end the con
   })
 })
 
-test('connections that prove nothing are closed: the oldest when there are too many, each after a while', async () => {
+test('unauthenticated connections time out, and the oldest is closed when there are too many', async () => {
   const all = await members(1)
   const one = await node('n1', all)
   const port = all[0]?.port ?? 0
   const closedAfterMs: number[] = []
-  for (let i = 0; i <= TRUST_LIMITS.unprovenMax; i += 1) {
+  for (let i = 0; i <= HANDSHAKE_LIMITS.unauthenticatedMax; i += 1) {
     const begunMs = performance.now()
     const socket = net
       .connect({ host: '127.0.0.1', port })
@@ -347,21 +351,21 @@ test('connections that prove nothing are closed: the oldest when there are too m
   await vi.waitFor(() => {
     expect(closedAfterMs[0]).toBeDefined()
   })
-  const client = await guest(all[0])
+  const client = await connectClient(all[0])
   client.socket.write(framed([Buffer.from('let in')]))
   await vi.waitFor(() => {
     expect(one.fromClients).toEqual(['let in'])
   })
   await vi.waitFor(() => {
-    expect(closedAfterMs.filter((ms) => ms > 0)).toHaveLength(TRUST_LIMITS.unprovenMax + 1)
-  }, TRUST_LIMITS.proofTimeoutMs + 6_000)
+    expect(closedAfterMs.filter((ms) => ms > 0)).toHaveLength(HANDSHAKE_LIMITS.unauthenticatedMax + 1)
+  }, HANDSHAKE_LIMITS.proofTimeoutMs + 6_000)
   expect(client.socket.destroyed).toBe(false)
 })
 
-test('clients arrive on the same listener and get their answers', async () => {
+test('clients use the same listener and get their replies', async () => {
   const all = await members(1)
   const one = await node('n1', all)
-  const client = await guest(all[0])
+  const client = await connectClient(all[0])
   client.socket.write(framed([Buffer.from('a')]))
   client.socket.write(framed([Buffer.from('b')]))
   await vi.waitFor(() => {
@@ -387,13 +391,13 @@ test('a cut shows as not connected at both ends, and heals', async () => {
   expect(two.received).toEqual([])
 })
 
-test('a port in use is said so', async () => {
+test('a port in use is reported', async () => {
   const all = await members(1)
   await node('n1', all)
   const second = new TcpTransport({
     credentials: credentialsOf('peer', 'n1'),
     protocol: 'raft',
-    clientsMustKnow: false,
+    requiresClientProtocol: false,
     listen: { host: '127.0.0.1', port: all[0]?.port ?? 0 },
     members: all,
     nowMs: () => 0,
@@ -426,15 +430,15 @@ test('a port in use is said so', async () => {
 
 test('groups share a link, and each frame arrives with the number of its group', async () => {
   const all = await members(2)
-  const heard: string[] = []
+  const received: string[] = []
   const [one] = await Promise.all([
     node('n1', all),
-    node('n2', all, { onFrame: (_from, frame, group) => heard.push(`${group}:${Buffer.from(frame).toString()}`) }),
+    node('n2', all, { onFrame: (_from, frame, group) => received.push(`${group}:${Buffer.from(frame).toString()}`) }),
   ])
   await connected(one, 'n2')
-  for (const group of [0, 1, 300]) one.transport.of(group).send('n2', Buffer.from('hello'))
+  for (const group of [0, 1, 300]) one.transport.forGroup(group).send('n2', Buffer.from('hello'))
   await vi.waitFor(() => {
-    expect(heard).toEqual(['0:hello', '1:hello', '300:hello'])
+    expect(received).toEqual(['0:hello', '1:hello', '300:hello'])
   })
 })
 
@@ -454,16 +458,16 @@ test('NODE_TLS_REJECT_UNAUTHORIZED=0 lets no impostor pass for a member', async 
     vi.unstubAllEnvs()
     impostor.close()
   })
-  const visited = await visit(member, credentialsOf('client', 'clients'))
-  expect(typeof visited === 'string' ? visited : 'welcome').toContain('no member of this cluster')
+  const result = await dial(member, credentialsOf('client', 'clients'))
+  expect(typeof result === 'string' ? result : 'welcome').toContain('no member of this cluster')
 })
 
 test('an optional frame reaches its group', async () => {
   const all = await members(2)
-  const heard: unknown[] = []
+  const received: unknown[] = []
   const one = await node('n1', all)
-  await node('n2', all, { onFrame: (from, frame, group) => heard.push([from, group, ...frame]) })
+  await node('n2', all, { onFrame: (from, frame, group) => received.push([from, group, ...frame]) })
   await connected(one, 'n2')
   one.transport.sendOptional('n2', 127, Uint8Array.of(2))
-  await expect.poll(() => heard).toEqual([['n1', 127, 2]])
+  await expect.poll(() => received).toEqual([['n1', 127, 2]])
 })

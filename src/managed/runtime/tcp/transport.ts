@@ -1,11 +1,15 @@
+/**
+ * A node's network transport: one listener for peers and clients, and one outgoing link per peer, shared by all groups.
+ * Writes are batched per turn of the event loop.
+ */
 import type { Socket } from 'node:net'
 import { ByteWriter, type Result } from '#core/base'
 import type { LinkStatistics, Transport } from '../ports'
-import { Entrance } from '../handshake'
+import { Listener } from '../handshake'
 import { Clients } from './clients'
 import { admit, refusalOf, type InboundHost } from './inbound'
 import { TCP_LIMITS } from './limits'
-import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PING, Link, type LinkHost } from './link'
+import { PIGGYBACK_TIMESTAMP, HEAD_DATA, HEAD_GROUP, HEAD_PING, Link, type LinkHost } from './link'
 import type { Outbox } from './outbox'
 import type { OutgoingRule, TcpMember, TcpOptions } from './types'
 
@@ -13,28 +17,28 @@ export class TcpTransport implements Transport {
   private readonly options: TcpOptions
   private readonly links = new Map<string, Link>()
   private readonly dirty = new Set<Outbox>()
-  private readonly entrance: Entrance
+  private readonly listener: Listener
   private readonly peers = new Map<string, Socket>()
   private readonly clients: Clients
   private readonly linkHost: LinkHost
   private rules: readonly OutgoingRule[] = []
   private flushScheduled = false
-  private probeTimer: NodeJS.Timeout | null = null
+  private pingTimer: NodeJS.Timeout | null = null
 
   constructor(options: TcpOptions) {
     this.options = options
     this.clients = new Clients(options.log)
     const markDirty = (outbox: Outbox): void => {
-      this.dirtied(outbox)
+      this.scheduleFlush(outbox)
     }
     this.linkHost = {
       ...options,
       markDirty,
-      heard: (peerId) => {
-        this.links.get(peerId)?.heardFrom()
+      onPong: (peerId) => {
+        this.links.get(peerId)?.markReceived()
       },
-      // While the peer's own connection stands, it lives, or its last frames are still to be read.
-      portClosed: (peerId) => {
+      // While the peer's inbound connection is open, it is alive, or its last frames are still unread.
+      onPortClosed: (peerId) => {
         if (!this.peers.has(peerId)) options.onGone?.(peerId)
       },
     }
@@ -47,7 +51,7 @@ export class TcpTransport implements Transport {
       peers: this.peers,
     }
     const { credentials, protocol, log } = options
-    this.entrance = new Entrance({
+    this.listener = new Listener({
       credentials,
       protocol,
       log,
@@ -56,24 +60,24 @@ export class TcpTransport implements Transport {
     })
   }
 
-  /** Listens, and begins to dial the peers. Gives the port. */
+  /** Listens, and starts dialling the peers. Resolves with the bound port. */
   async start(): Promise<Result<number, 'port-in-use' | 'bad-start'>> {
     const { host, port } = this.options.listen
-    const listening = await this.entrance.listen(host, port)
+    const listening = await this.listener.listen(host, port)
     if (!listening.ok) return listening
     for (const link of this.links.values()) link.dial()
-    this.setResting(false)
+    this.setQuiesced(false)
     return listening
   }
 
-  /** Resting members measure their round trips less often. */
-  setResting(isResting: boolean): void {
-    if (this.probeTimer) clearInterval(this.probeTimer)
-    this.probeTimer = setInterval(
+  /** Quiesced members ping less often. */
+  setQuiesced(isQuiesced: boolean): void {
+    if (this.pingTimer) clearInterval(this.pingTimer)
+    this.pingTimer = setInterval(
       () => {
-        for (const link of this.links.values()) link.probe()
+        for (const link of this.links.values()) link.ping()
       },
-      isResting ? TCP_LIMITS.restingProbeIntervalMs : TCP_LIMITS.probeIntervalMs,
+      isQuiesced ? TCP_LIMITS.quiescedPingIntervalMs : TCP_LIMITS.pingIntervalMs,
     )
   }
 
@@ -81,17 +85,17 @@ export class TcpTransport implements Transport {
     return this.rules.length > 0
   }
 
-  /** Connections that ended without proof of who was there, since the start. */
-  get strangers(): number {
-    return this.entrance.strangers
+  /** Connections since the start that closed without completing the handshake. */
+  get authFailures(): number {
+    return this.listener.authFailures
   }
 
   send(to: string, frame: Uint8Array): void {
     this.links.get(to)?.send(HEAD_DATA, frame)
   }
 
-  /** The same links for the frames of one group. `send` is that of group 0. */
-  of(group: number): Transport {
+  /** The transport of one group, over the shared links. This object's own `send` is for group 0. */
+  forGroup(group: number): Transport {
     return group === 0
       ? this
       : {
@@ -102,21 +106,21 @@ export class TcpTransport implements Transport {
         }
   }
 
-  /** Sends a frame of one of many busy groups. They take turns on the link, and each keeps its order. */
-  sendInTurn(to: string, group: number, frame: Uint8Array): void {
+  /** Sends through the link's round-robin queues, for many busy groups. Each group's frames stay in order. */
+  sendFairly(to: string, group: number, frame: Uint8Array): void {
     this.links.get(to)?.lanes.send(group, frame)
   }
 
   /**
-   * Sends a frame that members of earlier versions ignore. A frame of `of` would make them hang up, or raise an alarm.
+   * Sends a frame that earlier versions ignore. Sent through `forGroup`, it would make them disconnect or raise an
+   * alarm.
    */
   sendOptional(to: string, group: number, frame: Uint8Array): void {
-    this.links.get(to)?.send(HEAD_PING, new ByteWriter().varint(CARRYING_PROBE).varint(group).raw(frame).bytes)
+    this.links.get(to)?.send(HEAD_PING, new ByteWriter().varint(PIGGYBACK_TIMESTAMP).varint(group).raw(frame).bytes)
   }
 
   /**
-   * Whom to dial and to let in from now on. A link whose peer is where it was is left alone; one that is not wanted any
-   * more is closed.
+   * Sets the peers to dial and accept. Links to unchanged addresses stay; those of removed or moved peers are closed.
    */
   setMembers(members: readonly TcpMember[]): void {
     const wanted = new Map(
@@ -135,17 +139,17 @@ export class TcpTransport implements Transport {
       const link = new Link(this.linkHost, member)
       this.links.set(peerId, link)
       link.setRule(this.rules.find((rule) => rule.to === peerId) ?? null)
-      if (this.probeTimer) link.dial()
+      if (this.pingTimer) link.dial()
     }
   }
 
-  /** Replaces all rules in force. Peers not named are left alone. */
+  /** Replaces all link rules. Peers without a rule get no faults. */
   setRules(rules: readonly OutgoingRule[]): void {
     this.rules = rules
     for (const [peerId, link] of this.links) link.setRule(rules.find((rule) => rule.to === peerId) ?? null)
   }
 
-  /** Writes out what this turn of the event loop queued. Happens by itself when the turn ends. */
+  /** Writes the queued frames. Also runs automatically at the end of the event loop turn. */
   flush(): void {
     if (this.dirty.size === 0) return
     for (const outbox of this.dirty) {
@@ -159,15 +163,15 @@ export class TcpTransport implements Transport {
     return [...this.links.values()].map((link) => link.statistics())
   }
 
-  /** Refuses what is new, sends what is queued, and closes everything. */
+  /** Stops accepting, sends what is queued, and closes all connections. */
   close(closed: () => void): void {
-    if (this.probeTimer) clearInterval(this.probeTimer)
+    if (this.pingTimer) clearInterval(this.pingTimer)
     this.flush()
     for (const link of this.links.values()) link.close()
-    this.entrance.close((socket) => this.clients.has(socket), closed)
+    this.listener.close((socket) => this.clients.has(socket), closed)
   }
 
-  private dirtied(outbox: Outbox): void {
+  private scheduleFlush(outbox: Outbox): void {
     this.dirty.add(outbox)
     if (this.flushScheduled) return
     this.flushScheduled = true

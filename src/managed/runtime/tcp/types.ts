@@ -1,3 +1,4 @@
+/** The options and callbacks of the TCP transport. */
 import type { Log, Room } from '../ports'
 import type { Credentials } from '#trust/credentials'
 
@@ -7,7 +8,7 @@ export interface TcpMember {
   readonly port: number
 }
 
-/** What is done to the frames that go out to one peer. The shape of LinkRule in the contract of an agent. */
+/** The faults to inject into the frames for one peer. Mirrors `LinkRule` in the agent's contract. */
 export interface OutgoingRule {
   readonly to: string
   readonly cut: boolean
@@ -15,14 +16,14 @@ export interface OutgoingRule {
   readonly jitterMs: number
   /** Share of frames that are lost. */
   readonly loss: number
-  /** Share of frames that arrive twice. Left out: none. */
+  /** Share of frames that arrive twice. Default: 0. */
   readonly duplication?: number
   readonly bytesPerSecondMax: number | null
 }
 
-/** One connection of a client, for as long as it lasts. */
+/** The node's end of a client connection. */
 export interface ClientConnection {
-  /** For the answer to a read, which can wait. */
+  /** Backpressure for replies to reads, which can be deferred. */
   readonly room: () => Room
   /** Queues a frame; it leaves with the others of this turn. Does nothing once the connection is closed. */
   send(frame: Uint8Array): void
@@ -30,7 +31,7 @@ export interface ClientConnection {
 }
 
 export interface ClientHandlers {
-  /** The frame is a view: its memory is not used again. */
+  /** The frame is a view of a buffer that is never reused. */
   onFrame(frame: Uint8Array): void
   onClose(): void
 }
@@ -39,10 +40,12 @@ export interface TcpOptions {
   /** This member's own. */
   readonly credentials: Credentials
   readonly listen: { readonly host: string; readonly port: number }
-  /** The kind of the cluster, whatever groups it has. Who speaks another is refused. */
+  /** The cluster's protocol, regardless of its groups. A dialler that declares another is refused. */
   readonly protocol: string
-  /** True where one member's answer decides nothing, so that a client has to know the protocol. */
-  readonly clientsMustKnow: boolean
+  /**
+   * Clients must declare the protocol, because one that trusts a single leader's reply would be wrong (PBFT, shards).
+   */
+  readonly requiresClientProtocol: boolean
   /** All members, itself included or not; `setMembers` replaces them. */
   readonly members: readonly TcpMember[]
   readonly nowMs: () => number

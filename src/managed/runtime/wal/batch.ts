@@ -4,21 +4,21 @@ import { FLAG_END, FLAG_SEAL, lengthAt, RECORD_HEADER_BYTES, recordBytes, writeC
 
 type Done = Parameters<Storage['append']>[1]
 
-/** The records of one flush, laid out in memory as they will lie in the segment. */
+/** The records of one flush (group commit), encoded in memory exactly as they will be in the segment. */
 export class Batch {
   readonly segment: number
-  /** Where in the segment it begins. */
+  /** Its offset in the segment. */
   readonly start: number
   readonly number: number
   readonly done: Done[] = []
   records = 0
   bytes = 0
-  /** It ends its segment. */
+  /** It is the last batch of its segment. */
   sealed = false
-  /** To be used again once the batch is durable. */
+  /** The buffer, which is reused once the batch is durable. */
   memory: Uint8Array
   private readonly crc32: Disk['crc32']
-  /** The last record, whose checksum waits until it is known whether another follows. */
+  /** The offset of the last record. Its checksum is deferred until it is known whether it gets `FLAG_END`. */
   private last = -1
 
   constructor(segment: number, start: number, number: number, memory: Uint8Array, crc32: Disk['crc32']) {
@@ -31,12 +31,12 @@ export class Batch {
 
   /** Adds a record after the others; returns its offset in the segment. */
   add(record: LogRecord): number {
-    return this.place(record.type, 0, record.payload)
+    return this.appendRecord(record.type, 0, record.payload)
   }
 
   /** Ends the segment: nothing may be added to the batch after this. */
   seal(): void {
-    this.place(0, FLAG_SEAL, undefined)
+    this.appendRecord(0, FLAG_SEAL, undefined)
     this.sealed = true
   }
 
@@ -56,7 +56,7 @@ export class Batch {
     }
   }
 
-  private place(type: number, flags: number, payload: Uint8Array | undefined): number {
+  private appendRecord(type: number, flags: number, payload: Uint8Array | undefined): number {
     if (this.last >= 0) this.finish(0)
     const length = payload === undefined ? 0 : payload.length
     const size = recordBytes(length)

@@ -1,22 +1,23 @@
+/** The errors of the write-ahead log, with their messages and hints. */
 import { fail, type Failure, type Result } from '#core/base'
 import type { StorageFailureCode } from '../ports'
 
 /** Why a log could not be opened. */
 export type OpenFailureCode = StorageFailureCode | 'wrong-folder' | 'in-use'
 
-/** The closed code for an operating system's refusal, with what the person can do about it. */
-export function storageFailure(error: unknown, doing: string): Failure<'no-space' | 'disk-failed'> {
+/** Maps a system error to a failure code, with a hint for the operator. */
+export function storageFailure(error: unknown, action: string): Failure<'no-space' | 'disk-failed'> {
   const code = errorCode(error)
   if (code === 'ENOSPC' || code === 'EDQUOT') {
     return {
       code: 'no-space',
-      message: `There is no space left on the disk (${doing}: ${code}).`,
+      message: `There is no space left on the disk (${action}: ${code}).`,
       hint: 'Free space on the disk that holds the data folder, then start the node again. Nothing acknowledged was lost.',
     }
   }
   return {
     code: 'disk-failed',
-    message: `The disk refused (${doing}: ${code}).`,
+    message: `The disk refused (${action}: ${code}).`,
     hint: 'Check the disk and the permissions of the data folder, then start the node again; it reads back what is durable.',
   }
 }
@@ -28,7 +29,7 @@ export const corrupt = (where: string, what: string): Result<never, 'corrupt'> =
     'Acknowledged writes may be missing on this member. Rebuild it from the others (`quorate cluster member rebuild`), which removes its folder: copy that first if you want to look into it.',
   )
 
-/** `marks` is the folder of the marks that show it. */
+/** The log was replaced by an older copy. `marks` is the directory of the durability marks that prove it. */
 export const olderCopy = (message: string, marks: string): Result<never, 'corrupt'> =>
   fail(
     'corrupt',

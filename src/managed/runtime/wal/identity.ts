@@ -1,3 +1,4 @@
+/** `identity.json` binds a log directory to one node of one cluster, and to one log id. */
 import { fail, fromJson, ok, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
 import type { Disk } from '../ports'
 import { corrupt } from './failures'
@@ -8,21 +9,22 @@ export interface Identity {
   readonly nodeId: string
 }
 
-interface FoundIdentity extends Identity {
+interface StoredIdentity extends Identity {
   /**
-   * Undefined until the log is whole: each segment bears the id, and the mark is there. Then a missing file is damage.
+   * Undefined until every segment has the id and the durability mark exists. From then on, a missing file is
+   * corruption.
    */
   readonly log: LogId | undefined
 }
 
 const FILE = 'identity.json'
-/** Format 1 knows no log id. */
+/** Format 1 has no log id. */
 const FORMAT_VERSION = 2
 const LOG_ID = /^[0-9a-f]{16}$/
 const IDENTITY_BYTES_MAX = 4096
 
-/** Whose log this is; undefined if it is nobody's yet. */
-export function readIdentity(disk: Disk): Result<FoundIdentity | undefined, 'wrong-folder' | 'corrupt'> {
+/** Returns the log's owner; undefined for a new directory. */
+export function readIdentity(disk: Disk): Result<StoredIdentity | undefined, 'wrong-folder' | 'corrupt'> {
   const bytes = disk.read(FILE, IDENTITY_BYTES_MAX)
   if (bytes === null) return ok(undefined)
   const refuse = (what: string): Result<never, 'corrupt'> =>

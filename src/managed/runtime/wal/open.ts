@@ -4,7 +4,7 @@ import type { Disk, RecordLocation, RecoveredRecord } from '../ports'
 import { corrupt, storageFailure, type OpenFailureCode } from './failures'
 import { readIdentity, writeIdentity, type Identity } from './identity'
 import { WAL_LIMITS } from './limits'
-import { checkOutside, clearOutside, createMark, isMarked, Mark, type OutsideMark } from './mark'
+import { checkOutsideMark, clearOutsideMark, createMark, hasMark, Mark, type OutsideMark } from './mark'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { readRecords, recover, type Recovered } from './recover'
 import {
@@ -20,17 +20,17 @@ import { Wal } from './wal'
 
 export interface OpenOptions {
   readonly identity: Identity
-  /** For a log that has none yet. */
+  /** The id to assign if the log has none yet. */
   readonly newId: LogId
   /** Bytes of a new segment. */
   readonly segmentBytes?: number
-  /** Bytes of the very first segment, which is written before the call returns. Left out: as the others. */
+  /** The size of the first segment, which is written synchronously. Default: `segmentBytes`. */
   readonly firstSegmentBytes?: number
-  /** Whoever starts the node knows that it has run before: a folder without a log has lost it. */
+  /** The caller knows that the node has run before, so an empty directory means a lost log. */
   readonly hasLived?: boolean
   readonly outside?: OutsideMark | undefined
   readonly nowMs: () => number
-  /** A large log takes long to read: called now and then meanwhile. */
+  /** Called periodically during recovery, which takes long for a large log. */
   readonly onProgress?: () => void
 }
 
@@ -51,14 +51,14 @@ export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, Ope
   )
   assert(segmentBytes % 8 === 0, 'segmentBytes is a multiple of 8')
   try {
-    const owned = claim(disk, options)
+    const owned = claimDirectory(disk, options)
     if (!owned.ok) return owned
     const recovered = recover(disk, owned.value, options.onProgress)
     if (!recovered.ok) return recovered
     const { records, torn, tail } = recovered.value
     const newest =
       options.outside && owned.value !== undefined && tail
-        ? checkOutside(disk, options.outside, owned.value, locationOf(tail.segment, tail.offset))
+        ? checkOutsideMark(disk, options.outside, owned.value, locationOf(tail.segment, tail.offset))
         : ok()
     if (!newest.ok) return newest
     const wal = startWal(disk, options, segmentBytes, recovered.value, owned.value)
@@ -73,14 +73,17 @@ export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, Ope
   }
 }
 
-/** The id of the log on the disk; undefined if it has none yet. */
-function claim(disk: Disk, { identity, hasLived }: OpenOptions): Result<LogId | undefined, 'wrong-folder' | 'corrupt'> {
+/** Checks the directory's identity, or writes it if new. Returns the log's id; undefined if it has none yet. */
+function claimDirectory(
+  disk: Disk,
+  { identity, hasLived: hasRunBefore }: OpenOptions,
+): Result<LogId | undefined, 'wrong-folder' | 'corrupt'> {
   const found = readIdentity(disk)
   if (!found.ok) return found
   const { clusterId, nodeId } = identity
   if (found.value === undefined) {
-    if (listSegments(disk).length > 0 || isMarked(disk)) return corrupt(disk.place, 'its identity file is missing')
-    if (hasLived === true) return corrupt(disk.place, 'nothing is left of it')
+    if (listSegments(disk).length > 0 || hasMark(disk)) return corrupt(disk.place, 'its identity file is missing')
+    if (hasRunBefore === true) return corrupt(disk.place, 'nothing is left of it')
     writeIdentity(disk, identity)
     return ok(undefined)
   }
@@ -93,8 +96,8 @@ function claim(disk: Disk, { identity, hasLived }: OpenOptions): Result<LogId | 
 }
 
 /**
- * Makes durable what was read. The last flush is written again: if it failed before, its pages are in memory only and
- * count as clean, and flushing them would succeed without writing anything. What is torn is overwritten with zeros.
+ * Makes the recovered log durable, and zeroes a torn tail. The last batch is rewritten: if its fsync had failed, its
+ * pages are only in memory but marked clean, so another fsync would succeed without writing them.
  */
 function repair(segments: Segments, { tail, lastFlush, torn }: Recovered): void {
   for (const [sequence, file] of segments) {
@@ -105,17 +108,23 @@ function repair(segments: Segments, { tail, lastFlush, torn }: Recovered): void 
 }
 
 /**
- * Removes segments that were released and were still there when the process ended, after making the origin durable, as
- * in `repair`.
+ * Deletes released segments that the previous process left. First rewrites the origin, for the same reason as `repair`.
  */
 function removeReleased(disk: Disk, { origin, released }: Recovered): void {
   if (released.length > 0) disk.replace(ORIGIN_FILE, originBytes(disk, origin))
   for (const sequence of released) disk.remove(segmentName(sequence))
 }
 
-/** Gives the log its id and its mark. The identity names the id last: from then on a file that is missing is damage. */
-function giveId(disk: Disk, { identity, newId, outside }: OpenOptions, segments: Segments, end: RecordLocation): LogId {
-  if (outside) clearOutside(outside)
+/**
+ * Assigns the log id and creates the mark. The identity file comes last: from then on, a missing file is corruption.
+ */
+function assignId(
+  disk: Disk,
+  { identity, newId, outside }: OpenOptions,
+  segments: Segments,
+  end: RecordLocation,
+): LogId {
+  if (outside) clearOutsideMark(outside)
   for (const [sequence, file] of segments) {
     file.write(segmentHeader(disk, sequence, file.bytes, newId), 0)
     file.flush()
@@ -130,7 +139,7 @@ function startWal(
   options: OpenOptions,
   segmentBytes: number,
   recovered: Recovered,
-  known: LogId | undefined,
+  existingId: LogId | undefined,
 ): Wal {
   const first = new Uint8Array(recovered.segments.length === 0 ? (options.firstSegmentBytes ?? segmentBytes) : 0)
   if (first.length > 0) {
@@ -144,7 +153,7 @@ function startWal(
   removeReleased(disk, recovered)
   const tail = recovered.tail ?? { segment: 1, offset: SEGMENT_HEADER_BYTES, nextBatch: 1 }
   const end = locationOf(tail.segment, tail.offset)
-  const log = known ?? giveId(disk, options, segments, end)
+  const log = existingId ?? assignId(disk, options, segments, end)
   const mark = new Mark(disk, log, options.outside?.file)
   mark.advance(end)
   return new Wal({

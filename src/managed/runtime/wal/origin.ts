@@ -1,7 +1,7 @@
 /**
- * Where the log begins. A new log begins at segment 1; once records were released, at the segment that this file names.
- * The file is durable before any earlier segment is removed. So a missing segment from there on was lost, and an
- * earlier one that is still there was released and may go.
+ * `origin.json` names the log's first segment after compaction; a new log begins at segment 1. The file is durable
+ * before any earlier segment is deleted. So a missing segment from the origin on is data loss, and a remaining earlier
+ * one can be deleted.
  */
 import { fromJson, ok, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
 import type { Disk } from '../ports'
@@ -9,7 +9,7 @@ import { corrupt } from './failures'
 
 export interface Origin {
   readonly segment: number
-  /** The number of the first flush in it. */
+  /** The number of that segment's first batch. */
   readonly batch: number
 }
 

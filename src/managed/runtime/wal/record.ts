@@ -3,9 +3,9 @@
  *
  *     crc32 u32 | payload length u32 | batch u48 | type u8 | flags u8 | payload | zeros
  *
- * All integers are little endian. The CRC covers everything after it and is seeded with the record's own place
- * (segment and offset), so bytes left over from another segment, or moved, never pass. A batch is what one flush
- * carried: batch n+1 is written only once batch n is durable, which is what tells a torn tail from damage.
+ * All integers are little endian. The CRC covers everything after it, and is seeded with the record's segment and
+ * offset, so stale or misplaced bytes never pass. A batch is the records of one flush. Batch n+1 is written only once
+ * batch n is durable, which distinguishes a torn tail from corruption.
  */
 import type { Disk } from '../ports'
 import { WAL_LIMITS } from './limits'
@@ -30,7 +30,7 @@ export interface RecordHeader {
 export const recordBytes = (payloadBytes: number): number =>
   (RECORD_HEADER_BYTES + payloadBytes + ALIGNMENT - 1) & ~(ALIGNMENT - 1)
 
-/** Two places never share a seed within one segment; the multiplier is that of Fibonacci hashing. */
+/** Seeds are unique within a segment. The multiplier is that of Fibonacci hashing. */
 const seedOf = (segment: number, offset: number): number => (Math.imul(segment, 0x9e3779b1) ^ offset) >>> 0
 
 const wordAt = (bytes: Uint8Array, at: number): number =>
@@ -59,7 +59,7 @@ export function writeHeader(bytes: Uint8Array, at: number, { length, batch, type
   bytes[at + 15] = flags
 }
 
-/** Seals the record that lies at `at` in memory and will lie at `offset` of `segment`. */
+/** Checksums the record at `at` in memory, which will be written at `offset` of `segment`. */
 export function writeChecksum(crc32: Crc32, bytes: Uint8Array, at: number, segment: number, offset: number): void {
   setWord(
     bytes,
@@ -68,7 +68,7 @@ export function writeChecksum(crc32: Crc32, bytes: Uint8Array, at: number, segme
   )
 }
 
-/** The header at `at`, if a whole and undamaged record lies there; undefined otherwise. */
+/** Returns the header at `at` if the record is complete and valid; otherwise undefined. */
 export function readRecord(
   crc32: Crc32,
   bytes: Uint8Array,

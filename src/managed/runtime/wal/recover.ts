@@ -1,9 +1,9 @@
 /**
- * Reads every segment at start. The rule that tells a torn tail from damage: a batch is written only once the one
- * before it is durable. So a bad record may be followed by valid records of its own batch (pages of one write reach the
- * disk in any order), and that batch was never acknowledged; a valid record of a later batch proves that the bad one
- * had been durable, and that is damage. After Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage",
- * FAST 2018. The last flush has none after it to prove that it was durable: the mark proves it (mark.ts).
+ * Scans every segment at start, and distinguishes a torn tail from corruption. A batch is written only once the
+ * previous one is durable. So if a bad record is followed only by valid records of its own batch (the pages of one
+ * write reach the disk in any order), the write was torn and never acknowledged. A valid record of a later batch proves
+ * that the bad one had been durable, which is corruption. See Alagappan et al., "Protocol-Aware Recovery for
+ * Consensus-Based Storage", FAST 2018. The last batch has no successor, so the durability mark decides (mark.ts).
  */
 import { assert, ok, present, type Result } from '#core/base'
 import type { Disk, RecoveredRecord } from '../ports'
@@ -14,20 +14,20 @@ import { FIRST_ORIGIN, readOrigin, type Origin } from './origin'
 import { listSegments, locationOf, parseSegmentHeader, SEGMENT_HEADER_BYTES, segmentName, type LogId } from './segment'
 
 export interface Recovered {
-  /** How many records there are; `readRecords` gives them. */
+  /** The number of valid records, which `readRecords` yields. */
   readonly records: number
   readonly origin: Origin
   /** From the origin on, without a gap. */
   readonly segments: readonly number[]
   /** Segments before the origin that are still there. */
   readonly released: readonly number[]
-  /** The number of the first flush in each segment that holds one. */
+  /** The number of the first batch in each segment that holds one. */
   readonly firstBatches: ReadonlyMap<number, number>
   /** Where the next record goes; null if there is no segment yet. */
   readonly tail: { readonly segment: number; readonly offset: number; readonly nextBatch: number } | null
   /**
-   * The last flush, as it was found sound. Nobody knows whether it is on the disk: it may have failed, and be read from
-   * the page cache all the same.
+   * The valid bytes of the last batch. They may not be durable: after a failed fsync, the page cache still returns
+   * them.
    */
   readonly lastFlush: { readonly segment: number; readonly from: number; readonly data: Uint8Array } | null
   /** Bytes of an unfinished last batch that were found and are to be zeroed. */
@@ -50,11 +50,11 @@ interface SegmentEnd {
   readonly dirtyTo: number
 }
 
-/** `log`: undefined where the log was not given an id yet, and no mark. `onProgress` is called after each segment. */
+/** `log` is undefined if the log has no id or mark yet. `onProgress` is called after each segment. */
 export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => void): Result<Recovered, 'corrupt'> {
-  const began = readOrigin(disk)
-  if (!began.ok) return began
-  const origin = began.value
+  const storedOrigin = readOrigin(disk)
+  if (!storedOrigin.ok) return storedOrigin
+  const origin = storedOrigin.value
   const listed = listSegments(disk)
   const segments = listed.filter((sequence) => sequence >= origin.segment)
   const scan: Scan = { records: 0, batch: origin.batch - 1, from: 0, ended: true }
@@ -73,11 +73,11 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
     if (file.length !== header.bytes)
       return corrupt(name, `a segment has ${file.length} bytes instead of ${header.bytes}`)
     if (!sealed) {
-      // Prepared ahead and not used yet; a record in it would mean that the end of the segment before it was lost.
-      if (lastByteSet(file, SEGMENT_HEADER_BYTES) === SEGMENT_HEADER_BYTES) continue
+      // Preallocated and unused. A record in it would mean that the end of the previous segment was lost.
+      if (nonZeroEnd(file, SEGMENT_HEADER_BYTES) === SEGMENT_HEADER_BYTES) continue
       return corrupt(segmentName(sequence - 1), 'the end of a segment is missing, and a later segment holds records')
     }
-    // A segment begins with a flush of its own.
+    // Every segment begins with a new batch.
     firstBatches.set(sequence, scan.batch + 1)
     const end = scanSegment(disk, file, sequence, scan)
     if (typeof end === 'string') return corrupt(name, end)
@@ -101,8 +101,8 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
 }
 
 /**
- * The records that `recover` found sound, one segment in memory at a time: a log may be larger than memory. Payloads
- * are views of their segment; whoever keeps one keeps all of it.
+ * Yields the records that `recover` validated, one segment at a time, since a log may be larger than memory. Payloads
+ * are views, so retaining one retains its whole segment.
  */
 export function* readRecords(disk: Disk, found: Recovered): Generator<RecoveredRecord> {
   let left = found.records
@@ -125,7 +125,7 @@ export function* readRecords(disk: Disk, found: Recovered): Generator<RecoveredR
   assert(left === 0, 'the records that were found are still there')
 }
 
-/** Reads records to the end of what is valid; a string says why the segment is damaged. */
+/** Scans up to the last valid record. A string result describes corruption. */
 function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan): SegmentEnd | string {
   let offset = SEGMENT_HEADER_BYTES
   for (;;) {
@@ -137,13 +137,13 @@ function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan)
     scan.batch = header.batch
     scan.ended = (header.flags & FLAG_END) !== 0
     if ((header.flags & FLAG_SEAL) !== 0) {
-      if (lastByteSet(file, next) > next) return `bytes follow the end of the segment, from ${next}`
+      if (nonZeroEnd(file, next) > next) return `bytes follow the end of the segment, from ${next}`
       return { offset: next, sealed: true, dirtyTo: 0 }
     }
     scan.records += 1
     offset = next
   }
-  const dirtyTo = lastByteSet(file, offset)
+  const dirtyTo = nonZeroEnd(file, offset)
   const bad = scan.ended ? scan.batch + 1 : scan.batch
   const later = firstLaterBatch(disk, file, sequence, offset, dirtyTo, bad)
   if (later !== undefined) return `the record at ${offset} is not valid, but a later flush at ${later} is`
@@ -166,8 +166,8 @@ function firstLaterBatch(
   return undefined
 }
 
-/** The end of the last byte that is not zero, or `from` where all are. */
-function lastByteSet(file: Uint8Array, from: number): number {
+/** The offset after the last non-zero byte, or `from` if all are zero. */
+function nonZeroEnd(file: Uint8Array, from: number): number {
   const view = new DataView(file.buffer, file.byteOffset, file.length)
   let end = file.length
   while (end - 4 >= from && view.getUint32(end - 4) === 0) end -= 4

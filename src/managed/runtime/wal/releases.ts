@@ -1,18 +1,15 @@
-/**
- * Gives back the space of segments that are no longer needed, beside the log's work: first the new origin is made
- * durable, then they go.
- */
+/** Log compaction: deletes released segments in the background, after the log's new origin is durable. */
 import type { Disk } from '../ports'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { segmentName, type Segments } from './segment'
 
 export class Releases {
   private readonly disk: Disk
-  /** Those of the log, in order; removed ones are taken out. */
+  /** The log's segments in order, shared with `Wal`. Deleted ones are removed from the map. */
   private readonly segments: Segments
   private readonly firstBatches: Map<number, number>
   /** Segments before this one are not needed. */
-  private wanted = 0
+  private firstNeeded = 0
   /** Moving the origin here failed; it is tried again when more can be released. */
   private failedAt = 0
   isRunning = false
@@ -24,26 +21,26 @@ export class Releases {
   }
 
   /** True while there may be something to remove. */
-  get isBehind(): boolean {
-    return !this.isRunning && this.wanted > this.first() && this.wanted > this.failedAt
+  get hasWork(): boolean {
+    return !this.isRunning && this.firstNeeded > this.first() && this.firstNeeded > this.failedAt
   }
 
   segmentBegins(segment: number, batch: number): void {
     this.firstBatches.set(segment, batch)
   }
 
-  want(segment: number): void {
-    this.wanted = Math.max(this.wanted, segment)
+  releaseBefore(segment: number): void {
+    this.firstNeeded = Math.max(this.firstNeeded, segment)
   }
 
   /**
-   * Removes what is wanted before segment `to` and calls `finished`, unless a removal is under way already or nothing
-   * is to be removed.
+   * Deletes the released segments before `to`, and calls `finished`. Does neither if a deletion is running, or there is
+   * nothing to delete.
    */
   advance(to: number, finished: () => void): void {
-    const segment = Math.min(this.wanted, to)
+    const segment = Math.min(this.firstNeeded, to)
     const batch = this.firstBatches.get(segment)
-    if (!this.isBehind || segment <= this.first() || segment <= this.failedAt || batch === undefined) return
+    if (!this.hasWork || segment <= this.first() || segment <= this.failedAt || batch === undefined) return
     this.isRunning = true
     const origin = originBytes(this.disk, { segment, batch })
     this.disk.create(ORIGIN_FILE, origin, origin.length, (_error, file) => {

@@ -1,10 +1,10 @@
-/** The last `kept` numbers, for percentiles of what happened lately. */
+/** A ring buffer of the last `size` samples, for recent percentiles and means. */
 export class RecentSamples {
   private readonly values: Float64Array
   private count = 0
 
-  constructor(kept: number) {
-    this.values = new Float64Array(kept)
+  constructor(size: number) {
+    this.values = new Float64Array(size)
   }
 
   add(value: number): void {
@@ -12,7 +12,7 @@ export class RecentSamples {
     this.count += 1
   }
 
-  /** Percentiles of the `newest` numbers that are kept; null if there are none. `shares` are in [0, 1]. */
+  /** Percentiles of the `newest` retained samples; null if there are none. `shares` are in [0, 1]. */
   percentiles(shares: readonly number[], newest = this.count): readonly (number | null)[] {
     const sorted = new Float64Array(Math.min(newest, this.values.length))
       .map((_, back) => this.values[(this.count - 1 - back) % this.values.length] ?? 0)
@@ -21,10 +21,10 @@ export class RecentSamples {
   }
 
   mean(): number | null {
-    const kept = Math.min(this.count, this.values.length)
-    if (kept === 0) return null
+    const size = Math.min(this.count, this.values.length)
+    if (size === 0) return null
     let sum = 0
-    for (let i = 0; i < kept; i += 1) sum += this.values[i] ?? 0
-    return sum / kept
+    for (let i = 0; i < size; i += 1) sum += this.values[i] ?? 0
+    return sum / size
   }
 }

@@ -19,7 +19,7 @@ export const locationOf = (segment: number, offset: number): RecordLocation => s
 export const segmentOf = (location: RecordLocation): number => Math.floor(location / SEGMENT_STRIDE)
 export const offsetOf = (location: RecordLocation): number => location % SEGMENT_STRIDE
 
-/** 16 hex digits, drawn for each log: a node that begins again has another one. */
+/** 16 random hex digits that identify a log. A rebuilt node gets a new id. */
 export type LogId = string
 
 export const logIdBytes = (log: LogId): Uint8Array =>

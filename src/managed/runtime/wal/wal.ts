@@ -1,6 +1,7 @@
 /**
- * The log itself. Appends are laid out in memory at once and go to the disk at the end of the turn; while one flush
- * runs, later appends collect in the next batch. One flush at a time, so batches become durable in order.
+ * The write-ahead log, with group commit. Appends are encoded in memory immediately, and flushed at the end of the
+ * event loop turn. During a flush, later appends collect in the next batch. One flush runs at a time, so batches become
+ * durable in order.
  */
 import { assert, present, type Failure, type Result } from '#core/base'
 import type { Disk, LogRecord, RecordLocation, Storage, StorageFailureCode } from '../ports'
@@ -24,13 +25,13 @@ import {
 
 type Outcome = Result<undefined, StorageFailureCode>
 
-export interface WalStart {
+export interface WalOptions {
   readonly disk: Disk
   readonly log: LogId
   readonly mark: Mark
   /** All segments in order and without a gap; at least one. */
   readonly segments: Segments
-  /** The number of the first flush in each segment that holds one. */
+  /** The number of the first batch in each segment that holds one. */
   readonly firstBatches: ReadonlyMap<number, number>
   /** Where the next record goes. */
   readonly tail: { readonly segment: number; readonly offset: number; readonly nextBatch: number }
@@ -43,7 +44,7 @@ export interface WalStatistics {
   readonly flushes: number
   readonly records: number
   readonly bytes: number
-  /** Write and flush together, over the last flushes; null before the first. */
+  /** The latency of write plus fdatasync, over recent flushes; null before the first. */
   readonly flushP50Ms: number | null
   readonly flushP99Ms: number | null
   /** Over the last flushes. */
@@ -56,40 +57,40 @@ export class DamagedRead extends Error {
 }
 
 export class Wal implements Storage {
-  private readonly start: WalStart
+  private readonly options: WalOptions
   private readonly disk: Disk
   private readonly segments: Segments
   private lastSegment: number
   private tailSegment: number
   private tailOffset: number
   private nextBatch: number
-  /** Collects what is appended; the ones before it are full and wait for their flush. */
+  /** The batches that wait for a flush. The last one receives appends; the others are full. */
   private readonly waiting: Batch[] = []
   private flushing: Batch | null = null
   private flushBegunMs = 0
   private scheduled = false
-  private preparing = false
-  /** The next segment could not be prepared; no failure as long as the one in use has room. */
+  private isPreallocating = false
+  /** Preallocating the next segment failed. That is not fatal while the current one has room. */
   private earlyFailed = false
   private failure: Failure<StorageFailureCode> | null = null
   private closing: (() => void) | null = null
   private readonly releases: Releases
-  private spare: Uint8Array[] = []
+  private spareBuffers: Uint8Array[] = []
   private flushes = 0
   private recordsFlushed = 0
   private bytesFlushed = 0
   private readonly flushMs = new RecentSamples(WAL_LIMITS.flushSamplesKept)
   private readonly flushRecords = new RecentSamples(WAL_LIMITS.flushSamplesKept)
 
-  constructor(start: WalStart) {
-    this.start = start
-    this.disk = start.disk
-    this.segments = start.segments
-    this.lastSegment = Math.max(...start.segments.keys())
-    this.tailSegment = start.tail.segment
-    this.tailOffset = start.tail.offset
-    this.nextBatch = start.tail.nextBatch
-    this.releases = new Releases(start.disk, this.segments, start.firstBatches)
+  constructor(options: WalOptions) {
+    this.options = options
+    this.disk = options.disk
+    this.segments = options.segments
+    this.lastSegment = Math.max(...options.segments.keys())
+    this.tailSegment = options.tail.segment
+    this.tailOffset = options.tail.offset
+    this.nextBatch = options.tail.nextBatch
+    this.releases = new Releases(options.disk, this.segments, options.firstBatches)
     if (this.tailOffset === SEGMENT_HEADER_BYTES) this.releases.segmentBegins(this.tailSegment, this.nextBatch)
   }
 
@@ -103,8 +104,9 @@ export class Wal implements Storage {
       return records.map(() => 0)
     }
     const locations = new Array<RecordLocation>(records.length)
-    for (let i = 0; i < records.length; i += 1) locations[i] = this.place(present(records[i], 'within the records'))
-    this.collecting().done.push(done)
+    for (let i = 0; i < records.length; i += 1)
+      locations[i] = this.appendRecord(present(records[i], 'within the records'))
+    this.currentBatch().done.push(done)
     this.schedule()
     return locations
   }
@@ -113,9 +115,9 @@ export class Wal implements Storage {
     const sequence = segmentOf(location)
     const offset = offsetOf(location)
     const buffered =
-      this.flushing !== null && holds(this.flushing, sequence, offset)
+      this.flushing !== null && contains(this.flushing, sequence, offset)
         ? this.flushing
-        : this.waiting.find((batch) => holds(batch, sequence, offset))
+        : this.waiting.find((batch) => contains(batch, sequence, offset))
     if (buffered) return buffered.read(offset)
     const file = present(this.segments.get(sequence), 'a location names a segment of this log')
     const length = lengthAt(file.read(offset, RECORD_HEADER_BYTES), 0)
@@ -128,13 +130,13 @@ export class Wal implements Storage {
 
   /** Removes whole segments before the one that holds `location`, once all that was written to them is durable. */
   release(location: RecordLocation): void {
-    this.releases.want(segmentOf(location))
+    this.releases.releaseBefore(segmentOf(location))
     this.removeReleased()
   }
 
   private removeReleased(): void {
     if (this.failure !== null || this.closing !== null) return
-    // What is not durable yet is still to be written to its segment.
+    // Pending batches still need their segments.
     const inUse = this.flushing?.segment ?? this.waiting[0]?.segment ?? this.tailSegment
     this.releases.advance(Math.min(inUse, this.lastSegment), () => {
       this.removeReleased()
@@ -148,7 +150,7 @@ export class Wal implements Storage {
     return bytes
   }
 
-  /** Bytes of records, without what is only prepared. */
+  /** Bytes of records, without preallocated space. */
   bytesInUse(): number {
     let bytes = this.tailOffset
     for (const [sequence, segment] of this.segments) if (sequence < this.tailSegment) bytes += segment.bytes
@@ -178,12 +180,12 @@ export class Wal implements Storage {
     return { count, p50Ms, p99Ms }
   }
 
-  /** 0 if no flush is under way. */
+  /** 0 if no flush is in flight. */
   flushingForMs(): number {
-    return this.flushing === null ? 0 : this.start.nowMs() - this.flushBegunMs
+    return this.flushing === null ? 0 : this.options.nowMs() - this.flushBegunMs
   }
 
-  /** Finishes what is under way, closes the files and gives the folder up. Appends are no longer accepted. */
+  /** Completes pending writes, closes the files and unlocks the directory. Appends are no longer accepted. */
   close(closed: () => void): void {
     assert(this.closing === null, 'a log is closed once')
     this.closing = closed
@@ -191,22 +193,22 @@ export class Wal implements Storage {
   }
 
   /**
-   * Makes the next segment ahead of need. It is always the one after the last that exists: a gap would read as damage.
+   * Preallocates the next segment. It always follows the last existing one, since recovery treats a gap as corruption.
    */
-  private prepareAhead(): void {
+  private preallocate(): void {
     const sequence = this.lastSegment + 1
     const early = !this.waitsFor(sequence)
-    if (this.preparing || this.failure !== null || sequence > this.tailSegment + 1) return
+    if (this.isPreallocating || this.failure !== null || sequence > this.tailSegment + 1) return
     // An early attempt that failed is not repeated with every flush: the next is made when the segment is needed.
     if (early && (this.closing !== null || this.earlyFailed)) return
-    this.preparing = true
-    const { log, segmentBytes } = this.start
+    this.isPreallocating = true
+    const { log, segmentBytes } = this.options
     this.disk.create(
       segmentName(sequence),
       segmentHeader(this.disk, sequence, segmentBytes, log),
       segmentBytes,
       (error, file) => {
-        this.preparing = false
+        this.isPreallocating = false
         if (file) {
           this.segments.set(sequence, file)
           this.lastSegment = sequence
@@ -219,14 +221,14 @@ export class Wal implements Storage {
     )
   }
 
-  private place(record: LogRecord): RecordLocation {
+  private appendRecord(record: LogRecord): RecordLocation {
     const bytes = recordBytes(record.payload.length)
     assert(
       bytes <= WAL_LIMITS.recordBytesMax && bytes <= this.recordBytesMax(),
       'a record is no larger than a segment takes',
     )
-    let batch = this.collecting()
-    const segmentBytes = this.segments.get(this.tailSegment)?.bytes ?? this.start.segmentBytes
+    let batch = this.currentBatch()
+    const segmentBytes = this.segments.get(this.tailSegment)?.bytes ?? this.options.segmentBytes
     if (this.tailOffset + bytes + RECORD_HEADER_BYTES > segmentBytes) {
       batch.seal()
       this.tailSegment += 1
@@ -241,12 +243,12 @@ export class Wal implements Storage {
     return locationOf(this.tailSegment, offset)
   }
 
-  /** Largest record, header included, that any segment takes. */
+  /** The largest record that fits a segment, including its header. */
   recordBytesMax(): number {
-    return Math.min(WAL_LIMITS.recordBytesMax, this.start.segmentBytes - SEGMENT_HEADER_BYTES - RECORD_HEADER_BYTES)
+    return Math.min(WAL_LIMITS.recordBytesMax, this.options.segmentBytes - SEGMENT_HEADER_BYTES - RECORD_HEADER_BYTES)
   }
 
-  private collecting(): Batch {
+  private currentBatch(): Batch {
     return this.waiting.at(-1) ?? this.openBatch()
   }
 
@@ -255,7 +257,7 @@ export class Wal implements Storage {
       this.tailSegment,
       this.tailOffset,
       this.nextBatch,
-      this.spare.pop() ?? new Uint8Array(WAL_LIMITS.batchBytesInitial),
+      this.spareBuffers.pop() ?? new Uint8Array(WAL_LIMITS.batchBytesInitial),
       this.disk.crc32,
     )
     this.nextBatch += 1
@@ -279,28 +281,25 @@ export class Wal implements Storage {
   }
 
   /**
-   * The last segment that must exist before the batch is written. One that ends its segment needs the next as well:
-   * recovery takes a sealed segment without a successor for damage.
+   * The last segment that must exist before the batch is written. A sealing batch needs the next one too, since
+   * recovery treats a sealed segment without a successor as corruption.
    */
   private segmentNeeded(batch: Batch): number {
     return batch.sealed ? batch.segment + 1 : batch.segment
   }
 
-  /**
-   * Starts writing what was appended, unless a flush is under way. Called by itself when the turn of the event loop
-   * ends.
-   */
+  /** Starts writing the next batch, unless a flush is in flight. Also runs automatically at the end of the turn. */
   flush(): void {
     const batch = this.waiting[0]
     if (batch === undefined || this.flushing !== null || this.failure !== null) return
     if (this.segmentNeeded(batch) > this.lastSegment) {
-      this.prepareAhead()
+      this.preallocate()
       return
     }
     const segment = present(this.segments.get(batch.segment), 'segments up to the last are open')
     this.waiting.shift()
     if (batch.bytes === 0) {
-      // Appends of no records: nothing reaches the disk, so the number is not used up.
+      // An empty batch is never written, so its number is reused.
       this.nextBatch = batch.number
       for (const done of batch.done) done({ ok: true, value: undefined })
       this.finishIfIdle()
@@ -308,19 +307,19 @@ export class Wal implements Storage {
     }
     this.flushing = batch
     const data = batch.close()
-    this.flushBegunMs = this.start.nowMs()
+    this.flushBegunMs = this.options.nowMs()
     segment.writeDurably(data, batch.start, (error) => {
       this.flushing = null
       if (error !== null) {
         this.fail(error, 'writing the log', batch)
         return
       }
-      this.flushMs.add(this.start.nowMs() - this.flushBegunMs)
+      this.flushMs.add(this.options.nowMs() - this.flushBegunMs)
       try {
-        // Before anybody is told that the batch is durable.
-        this.start.mark.advance(locationOf(batch.segment, batch.start + data.length))
-      } catch (refused) {
-        this.fail(refused, 'writing the mark of the log', batch)
+        // The mark must advance before the batch is acknowledged.
+        this.options.mark.advance(locationOf(batch.segment, batch.start + data.length))
+      } catch (markError) {
+        this.fail(markError, 'writing the mark of the log', batch)
         return
       }
       this.flushed(batch, data.length)
@@ -332,20 +331,21 @@ export class Wal implements Storage {
     this.recordsFlushed += batch.records
     this.bytesFlushed += bytes
     this.flushRecords.add(batch.records)
-    if (batch.memory.length <= WAL_LIMITS.batchBytesMax && this.spare.length < 2) this.spare.push(batch.memory)
+    if (batch.memory.length <= WAL_LIMITS.batchBytesMax && this.spareBuffers.length < 2)
+      this.spareBuffers.push(batch.memory)
     for (const done of batch.done) done({ ok: true, value: undefined })
     const inUse = present(this.segments.get(batch.segment), 'a batch lies in a segment')
-    if (batch.start + bytes > inUse.bytes * WAL_LIMITS.prepareAtShare) this.prepareAhead()
-    // What collected meanwhile has waited long enough.
+    if (batch.start + bytes > inUse.bytes * WAL_LIMITS.prepareAtShare) this.preallocate()
+    // Flush the appends that arrived meanwhile without further delay.
     this.flush()
-    if (this.releases.isBehind) this.removeReleased()
+    if (this.releases.hasWork) this.removeReleased()
     this.finishIfIdle()
   }
 
-  /** After this nothing is accepted: what the disk holds is not known, and an fdatasync tried again may lie. */
-  private fail(error: unknown, doing: string, batch?: Batch): void {
+  /** Fails the log permanently: the disk's contents are unknown, and a retried fdatasync may falsely succeed. */
+  private fail(error: unknown, action: string, batch?: Batch): void {
     if (this.failure !== null) return
-    const failure = storageFailure(error, doing)
+    const failure = storageFailure(error, action)
     this.failure = failure
     const done = [...(batch?.done ?? []), ...this.waiting.flatMap((each) => each.done)]
     this.waiting.length = 0
@@ -355,7 +355,7 @@ export class Wal implements Storage {
 
   private finishIfIdle(): void {
     const closed = this.closing
-    if (closed === null || this.flushing !== null || this.preparing || this.releases.isRunning) return
+    if (closed === null || this.flushing !== null || this.isPreallocating || this.releases.isRunning) return
     if (this.waiting.length > 0 && this.failure === null) {
       this.schedule()
       return
@@ -365,11 +365,11 @@ export class Wal implements Storage {
     }
     for (const segment of this.segments.values()) segment.close()
     this.segments.clear()
-    this.start.mark.close(() => {
+    this.options.mark.close(() => {
       this.disk.close(closed)
     })
   }
 }
 
-const holds = (batch: Batch, segment: number, offset: number): boolean =>
+const contains = (batch: Batch, segment: number, offset: number): boolean =>
   batch.segment === segment && offset >= batch.start && offset < batch.start + batch.bytes

@@ -1,15 +1,15 @@
-/** The history of a probe, in memory for the checker and as lines for `quorate check`. */
+/** Records the history of a consistency test: in memory for the checker, and as JSON lines for `quorate check`. */
 import type { ConsistencyTestCounts } from '#contract/consistency-test'
 import { HistoryRecorder, type History, type Operation, type Value } from '#managed/core/checker'
 
-const COUNTED = { ok: 'ok', fail: 'failed', info: 'unknown' } as const
-/** Histories tell time in nanoseconds, as Jepsen's do. */
+const COUNTERS = { ok: 'ok', fail: 'failed', info: 'unknown' } as const
+/** History timestamps are in nanoseconds, as in Jepsen. */
 export const NS_PER_MS = 1e6
 
 export class Recording {
   readonly counts: ConsistencyTestCounts = { ok: 0, failed: 0, unknown: 0 }
-  /** True once the last reads of a key could not be taken as final. */
-  isOpen = false
+  /** True if the last reads of some key cannot be treated as final. */
+  lacksFinalReads = false
   private readonly recorder = new HistoryRecorder()
   private readonly events: { readonly index: number; readonly line: string }[] = []
   private readonly sources: (readonly string[])[] = []
@@ -20,13 +20,13 @@ export class Recording {
     this.elapsedMs = elapsedMs
   }
 
-  /** Call it before the request leaves, and what it returns after the answer has come. */
+  /** Records an invocation. Call it before sending, and the returned function on completion. */
   invoke(
     process: number,
     f: string,
     key: string | null,
     input: Value,
-  ): (type: keyof typeof COUNTED, value: Value, by: readonly string[]) => void {
+  ): (type: keyof typeof COUNTERS, value: Value, by: readonly string[]) => void {
     const index = this.recorder.size
     const write = (type: string, value: Value, by: readonly string[]): number => {
       const time = Math.round(this.elapsedMs() * NS_PER_MS)
@@ -40,7 +40,7 @@ export class Recording {
     return (type, value, by) => {
       this.recorder.complete(index, type, value, write(type, value, by))
       this.sources[index] = by
-      this.counts[COUNTED[type]]++
+      this.counts[COUNTERS[type]]++
     }
   }
 
@@ -48,11 +48,11 @@ export class Recording {
    * Records the removal of a key as a write with an unknown outcome, so that no checker takes the reads before it as
    * final. It is not counted.
    */
-  leaveOpen(process: number, key: string, keepsSiblings: boolean): void {
+  markNotFinal(process: number, key: string, keepsSiblings: boolean): void {
     const value = keepsSiblings ? { value: 'removed', replaces: [] } : 'removed'
     this.invoke(process, 'put', key, value)('info', value, [])
     this.counts.unknown--
-    this.isOpen = true
+    this.lacksFinalReads = true
   }
 
   history(): History {

@@ -1,4 +1,7 @@
-/** What the clients of a probe of transactions ask, and how their history is judged. */
+/**
+ * The transactional workloads of the consistency test, list-append and bank, each with its checker. The verdicts `kept`
+ * and `broken` mean that the history is valid or invalid.
+ */
 import { randomInt } from 'node:crypto'
 import {
   BANK,
@@ -25,7 +28,7 @@ const LIMITS = {
   appendsPerKey: 32,
   keysAtOnceMin: 6,
   keysPerTransactionMax: 4,
-  /** How many keys each of the last reads takes. */
+  /** Keys per final read. */
   keysPerRead: 64,
   readShare: 0.3,
   amountMax: 20,
@@ -46,19 +49,19 @@ export interface Model {
   /** Returns false if the cluster did not answer. */
   prepare(): Promise<boolean>
   step(client: number): Promise<void>
-  /** Reads what is not read yet of the last state. Returns false if some of it got no answer. */
+  /** Starts or resumes the final reads. Returns false if one failed. */
   readAll(): Promise<boolean>
   keys(): readonly string[]
-  judge(history: History): Verdict
+  check(history: History): Verdict
 }
 
-const ENDINGS = { committed: 'ok', unknown: 'info', unmet: 'fail', locked: 'fail', failed: 'fail' } as const
+const COMPLETIONS = { committed: 'ok', unknown: 'info', unmet: 'fail', locked: 'fail', failed: 'fail' } as const
 const textOf = (value: Uint8Array | null | undefined): string | null => (value ? Buffer.from(value).toString() : null)
-/** What no client wrote stays a text, so that the checker sees it. */
+/** An unexpected value stays a string, so that the checker sees it. */
 const numberOf = (text: string): Value => (/^-?\d{1,15}$/.test(text) ? Number(text) : text.slice(0, 64))
 
 /** Returns `count` different numbers below `end`. */
-function drawn(count: number, end: number): number[] {
+function pickDistinct(count: number, end: number): number[] {
   const numbers = new Set<number>()
   while (numbers.size < count) numbers.add(randomInt(end))
   return [...numbers]
@@ -87,7 +90,7 @@ export function listAppend({ prefix, settings }: ConsistencyTestPlan, send: Send
       read: read.map(nameOf),
       write: appends.map(([key, element]) => ({ kind: 'append', key: nameOf(key), value: Buffer.from(`${element},`) })),
     })
-    complete(ENDINGS[outcome.kind], steps(outcome.kind === 'committed' ? outcome.values : undefined), [])
+    complete(COMPLETIONS[outcome.kind], steps(outcome.kind === 'committed' ? outcome.values : undefined), [])
     return outcome.kind === 'committed'
   }
   return {
@@ -95,13 +98,13 @@ export function listAppend({ prefix, settings }: ConsistencyTestPlan, send: Send
     step: async (client) => {
       const [read, appends]: [number[], [number, number][]] = [[], []]
       const isReader = Math.random() < LIMITS.readShare
-      for (const place of drawn(randomInt(LIMITS.keysPerTransactionMax) + 1, active.length).flatMap(
+      for (const slot of pickDistinct(randomInt(LIMITS.keysPerTransactionMax) + 1, active.length).flatMap(
         (at) => active[at] ?? [],
       )) {
         const use = isReader ? 0 : randomInt(3)
-        if (use < 2) read.push(place.key)
-        if (use > 0) appends.push([place.key, ++elements])
-        if (use > 0 && ++place.appends === LIMITS.appendsPerKey) Object.assign(place, { key: keyCount++, appends: 0 })
+        if (use < 2) read.push(slot.key)
+        if (use > 0) appends.push([slot.key, ++elements])
+        if (use > 0 && ++slot.appends === LIMITS.appendsPerKey) Object.assign(slot, { key: keyCount++, appends: 0 })
       }
       await transact(client, read, appends)
     },
@@ -119,21 +122,21 @@ export function listAppend({ prefix, settings }: ConsistencyTestPlan, send: Send
       return true
     },
     keys: () => Array.from({ length: keyCount }, (_, key) => nameOf(key)),
-    judge: judgeLists,
+    check: checkLists,
   }
 }
 
-function judgeLists(history: History): Verdict {
+function checkLists(history: History): Verdict {
   const transactions = parseTransactions(history)
   assert(!('expected' in transactions), 'a probe records transactions as the checker reads them')
   const checking = listAppendCheck(transactions)
-  let turn = checking.next()
-  while (turn.done !== true) turn = checking.next()
+  let progress = checking.next()
+  while (progress.done !== true) progress = checking.next()
   const {
     anomalies: [anomaly],
     reason,
     isolation: check,
-  } = turn.value
+  } = progress.value
   if (anomaly !== undefined)
     return {
       verdict: 'broken',
@@ -144,13 +147,13 @@ function judgeLists(history: History): Verdict {
   const hasWrite = transactions.some(
     ({ operation, steps }) => operation.outcome === 'ok' && steps.some(({ kind }) => kind === 'append'),
   )
-  const doubt = reason ?? (hasWrite ? null : 'No write was completed.')
-  return { verdict: doubt === null ? 'kept' : 'undecided', check, sentence: doubt, evidence: [] }
+  const undecidedReason = reason ?? (hasWrite ? null : 'No write was completed.')
+  return { verdict: undecidedReason === null ? 'kept' : 'undecided', check, sentence: undecidedReason, evidence: [] }
 }
 
 /**
- * Jepsen's bank: a transfer expects the two balances that it has read, so every read of all accounts shows the same
- * sum.
+ * Jepsen's bank. A transfer is conditional on the two balances that it read, so every read of all accounts must show
+ * the same total.
  */
 export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, recording: Recording): Model {
   const accounts = Array.from({ length: BANK.accounts }, (_, account) => `${prefix}a${account}`)
@@ -168,7 +171,7 @@ export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, reco
     return balances !== null
   }
   const transfer = async (client: number): Promise<void> => {
-    const [[from = 0, to = 1], amount] = [drawn(2, accounts.length), randomInt(LIMITS.amountMax) + 1]
+    const [[from = 0, to = 1], amount] = [pickDistinct(2, accounts.length), randomInt(LIMITS.amountMax) + 1]
     const keys = [from, to].flatMap((account) => accounts[account] ?? [])
     const complete = recording.invoke(client, 'transfer', null, { from, to, amount })
     const before = await send({ read: keys })
@@ -180,11 +183,11 @@ export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, reco
         expect,
         write: expect.map(({ key, value }, at) => put(key, Number(textOf(value)) + (at === 0 ? -amount : amount))),
       }))
-    complete(outcome === null ? 'fail' : ENDINGS[outcome.kind], { from, to, amount }, [])
+    complete(outcome === null ? 'fail' : COMPLETIONS[outcome.kind], { from, to, amount }, [])
   }
   return {
     prepare: async () => {
-      // The expectation keeps a late copy from setting the accounts back. If it is unmet, an earlier try has opened
+      // The condition keeps a late duplicate from resetting the accounts. If it fails, an earlier attempt has created
       // them.
       const { kind } = await send({
         expect: accounts.map((key) => ({ key, value: null })),
@@ -197,7 +200,7 @@ export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, reco
     },
     readAll: () => read(settings.clients),
     keys: () => accounts,
-    judge: (history) => {
+    check: (history) => {
       const { verdict, check, sentence, evidence } = checkBank(history, BigInt(BANK.total))
       if (verdict !== 'ok')
         return { verdict: verdict === 'violated' ? 'broken' : 'undecided', check, sentence, evidence }
@@ -212,13 +215,13 @@ export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, reco
   }
 }
 
-/** `isRead`: the last state was read after the faults were undone. */
+/** `isRead`: the final reads succeeded after the faults were healed. */
 export function findingOfModel(
   model: Model,
   history: History,
   isRead: boolean,
 ): { finding: ConsistencyTestFinding; smallest: readonly Operation[] } {
-  const { verdict, check, sentence, evidence } = model.judge(history)
+  const { verdict, check, sentence, evidence } = model.check(history)
   const drawing = timeline(evidence.slice(-CONSISTENCY_TEST_LIMITS.shownMax), null, LIMITS.columns).slice(
     -CONSISTENCY_TEST_LIMITS.shownMax,
   )

@@ -1,6 +1,6 @@
 /**
- * Commands and queries to a store, which gives the levels and makes the replies itself. They are limited and counted as
- * proposals and reads.
+ * Passes commands and queries to a leaderless protocol, which enforces consistency levels and computes replies itself.
+ * They share the limits and counters of proposals and reads.
  */
 import type { Demand, ProtocolMachine, StoreAnswer, StoreOutcome, StoreRequest } from '../../core/machine'
 import type { Proposals } from './proposals'
@@ -8,12 +8,12 @@ import type { Reads } from './reads'
 
 const STRONG: Demand = { level: 'strong', after: null }
 
-export class StoreRequests {
+export class LeaderlessRequests {
   readonly #machine: ProtocolMachine
   readonly #proposals: Proposals
   readonly #reads: Reads
   readonly #lineage: () => string
-  readonly #waiting = new Map<number, { readonly kind: StoreRequest['kind']; readonly hasDemand: boolean }>()
+  readonly #waiting = new Map<number, { readonly kind: StoreRequest['kind']; readonly wantsPosition: boolean }>()
 
   constructor(machine: ProtocolMachine, proposals: Proposals, reads: Reads, lineage: () => string) {
     this.#machine = machine
@@ -22,18 +22,18 @@ export class StoreRequests {
     this.#lineage = lineage
   }
 
-  /** The token already waits among the proposals or the reads. */
-  ask(token: number, kind: StoreRequest['kind'], bytes: Uint8Array, demand: Demand | undefined): void {
+  /** The token must already be registered with the proposals or the reads. */
+  submit(token: number, kind: StoreRequest['kind'], bytes: Uint8Array, demand: Demand | undefined): void {
     const { level, after } = demand ?? STRONG
-    this.#waiting.set(token, { kind, hasDemand: demand !== undefined })
+    this.#waiting.set(token, { kind, wantsPosition: demand !== undefined })
     if (after !== null && (after.lineage !== this.#lineage() || 'index' in after))
       this.#settle(token, { kind: 'other-lineage' })
     else if (this.#machine.request?.({ token, kind, bytes, level, after: after?.vector ?? new Map() }) !== true)
       this.#settle(token, { kind: 'busy' })
   }
 
-  answer(answers: readonly StoreAnswer[] = []): void {
-    for (const { token, outcome } of answers) this.#settle(token, outcome)
+  complete(responses: readonly StoreAnswer[] = []): void {
+    for (const { token, outcome } of responses) this.#settle(token, outcome)
   }
 
   #settle(token: number, outcome: StoreOutcome): void {
@@ -43,10 +43,8 @@ export class StoreRequests {
     const isQuery = request.kind === 'query'
     if (outcome.kind === 'answered') {
       const { reply, vector, ageMs } = outcome
-      const standing = request.hasDemand ? { position: { lineage: this.#lineage(), vector }, ageMs } : undefined
-      return isQuery
-        ? this.#reads.answerWith(token, reply, standing)
-        : this.#proposals.applyDone(token, reply, standing)
+      const standing = request.wantsPosition ? { position: { lineage: this.#lineage(), vector }, ageMs } : undefined
+      return isQuery ? this.#reads.complete(token, reply, standing) : this.#proposals.complete(token, reply, standing)
     }
     const { kind } = outcome
     const refusal =

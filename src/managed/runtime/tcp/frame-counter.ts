@@ -1,18 +1,15 @@
 /**
- * Counts the frames of one peer against the peer's own count. Each probe carries its sequence number among the frames
- * of its connection, and frames keep their order. As in the reports of RTCP (RFC 3550, section 6.4.1), a loss and a
- * double between the same two probes cancel out.
+ * Counts the lost and duplicated frames from one peer. Each ping carries its sequence number among the frames of its
+ * connection, and frames stay in order. As in RTCP reports (RFC 3550, section 6.4.1), a loss and a duplicate between
+ * the same two pings cancel out.
  */
 import type { FrameCounts } from '../ports'
 
-export class Tally {
-  /** As of the latest probe. Null until one with a number has come: earlier versions send none. */
+export class FrameCounter {
+  /** As of the latest ping. Null until a numbered one arrives; earlier versions send none. */
   counts: FrameCounts | null = null
 
-  /**
-   * Returns the function that counts the frames of a new connection. It takes the number of a probe, and null for any
-   * other frame.
-   */
+  /** Returns the function to call for each frame of a new connection: with a ping's sequence number, or else null. */
   connection(): (sequence: number | null) => void {
     let [arrived, lastSequence] = [0, 0]
     return (sequence) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { unknown } from '#core/observation'
-import { VitalsMeter } from './vitals'
+import { MetricsMeter } from './metrics'
 
 function metered() {
   const now = { ms: 0, count: 0, flushMs: null as number | null, flushingMs: 0 }
@@ -8,7 +8,7 @@ function metered() {
     flushesAfter: () => ({ count: now.count, p50Ms: now.flushMs, p99Ms: now.flushMs }),
     flushingForMs: () => now.flushingMs,
   }
-  const meter = new VitalsMeter({ wals: () => [wal], certificateEndsAtMs: 1, nowMs: () => now.ms })
+  const meter = new MetricsMeter({ wals: () => [wal], certificateEndsAtMs: 1, nowMs: () => now.ms })
   const second = (count: number, flushMs: number | null, flushingMs = 0) => {
     Object.assign(now, { ms: now.ms + 1_000, count, flushMs, flushingMs })
     return meter.read('n1', 0)['flush-sustained-ms']

@@ -1,6 +1,6 @@
 /**
- * The health figures of this node. Requests only count and note their time; the rest is done when somebody asks, at
- * most about once a second.
+ * This node's health metrics. The request path only updates counters and a histogram. The metrics are computed when
+ * polled, at most about once a second.
  */
 import fs from 'node:fs'
 import { unknown, type Measured, type MemberMetrics } from '#core/observation'
@@ -9,16 +9,16 @@ import type { Wal } from '../wal'
 import { Histogram } from './histogram'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
-export interface Metered {
-  /** The slowest of these logs gives the figures of the disk. */
+export interface MeterOptions {
+  /** The disk metrics are those of the slowest of these logs. */
   readonly wals: () => readonly Pick<Wal, 'flushesAfter' | 'flushingForMs'>[]
   readonly certificateEndsAtMs: number
   /** Monotonic. */
   readonly nowMs: () => number
 }
 
-export class VitalsMeter {
-  private readonly metered: Metered
+export class MetricsMeter {
+  private readonly options: MeterOptions
   private readonly commits = new Histogram()
   private readonly sustained = new SustainedFlushes()
   private readonly leaderChanges = new HourCount()
@@ -32,28 +32,28 @@ export class VitalsMeter {
     count: 0,
     atMs: unknown('not-measured'),
   }
-  private vitals: MemberMetrics | null = null
+  private metrics: MemberMetrics | null = null
 
-  constructor(metered: Metered) {
-    this.metered = metered
-    this.readAtMs = metered.nowMs()
+  constructor(options: MeterOptions) {
+    this.options = options
+    this.readAtMs = options.nowMs()
   }
 
   requested(): void {
     this.counts.requests += 1
   }
 
-  /** Returns the time to give to `decided`. */
+  /** Returns the timestamp to pass to `decided`. */
   proposed(): number {
     this.pending += 1
     this.counts.pendingMax = Math.max(this.counts.pendingMax, this.pending)
-    return this.metered.nowMs()
+    return this.options.nowMs()
   }
 
-  /** A client that is sent on to the leader has not failed. */
+  /** A redirect to the leader is not a failure. */
   decided(proposedAtMs: number, outcome: 'applied' | 'not-leader' | 'busy' | 'too-large' | 'unknown' | 'unmet'): void {
     this.pending -= 1
-    if (outcome === 'applied') this.commits.addMs(this.metered.nowMs() - proposedAtMs)
+    if (outcome === 'applied') this.commits.addMs(this.options.nowMs() - proposedAtMs)
     else if (outcome !== 'not-leader') this.counts.failed += 1
   }
 
@@ -62,16 +62,16 @@ export class VitalsMeter {
     if (leaderId !== null && this.leaderId !== null && leaderId !== this.leaderId) this.counts.leaderChanges += 1
     this.leaderId = leaderId ?? this.leaderId
     if (snapshots !== this.snapshot.count) this.snapshot = { count: snapshots, atMs: Date.now() }
-    if (this.vitals === null || this.metered.nowMs() - this.readAtMs >= AGENT_PROCESS_LIMITS.vitalsWindowMs)
-      this.vitals = this.measure()
-    const flushingMs = Math.max(...this.metered.wals().map((wal) => wal.flushingForMs()))
+    if (this.metrics === null || this.options.nowMs() - this.readAtMs >= AGENT_PROCESS_LIMITS.metricsWindowMs)
+      this.metrics = this.measure()
+    const flushingMs = Math.max(...this.options.wals().map((wal) => wal.flushingForMs()))
     return flushingMs < AGENT_PROCESS_LIMITS.flushHangsAfterMs
-      ? this.vitals
-      : { ...this.vitals, 'flush-sustained-ms': rounded(flushingMs), 'flush-p99-ms': rounded(flushingMs) }
+      ? this.metrics
+      : { ...this.metrics, 'flush-sustained-ms': rounded(flushingMs), 'flush-p99-ms': rounded(flushingMs) }
   }
 
   private newFlushes(): ReturnType<Wal['flushesAfter']> {
-    return this.metered
+    return this.options
       .wals()
       .map((wal) => {
         const before = this.flushes.get(wal) ?? 0
@@ -88,7 +88,7 @@ export class VitalsMeter {
 
   private measure(): MemberMetrics {
     const {
-      metered: { nowMs, certificateEndsAtMs },
+      options: { nowMs, certificateEndsAtMs },
       counts,
       commits,
       readAtMs: fromMs,
@@ -96,7 +96,7 @@ export class VitalsMeter {
     const toMs = nowMs()
     const perSecond = (count: number): Measured<number> => rounded((count * 1000) / (toMs - fromMs))
     const { count, p50Ms, p99Ms } = this.newFlushes()
-    const vitals: Required<MemberMetrics> = {
+    const metrics: Required<MemberMetrics> = {
       'flush-p50-ms': rounded(p50Ms),
       'flush-p99-ms': rounded(p99Ms),
       'flush-sustained-ms': rounded(this.sustained.after({ fromMs, toMs, count, medianMs: p50Ms })),
@@ -108,7 +108,7 @@ export class VitalsMeter {
       'leader-changes-per-hour': this.leaderChanges.after(toMs, counts.leaderChanges),
       'memory-bytes': fromSystem(() => process.memoryUsage.rss()),
       'open-files': fromSystem(() => fs.readdirSync('/dev/fd').length - 1),
-      // Only the console can tell.
+      // Only the console can measure it.
       'clock-offset-ms': unknown('not-measured'),
       'certificate-ends-at': certificateEndsAtMs,
       'snapshot-taken-at': this.snapshot.atMs,
@@ -116,14 +116,14 @@ export class VitalsMeter {
     commits.clear()
     this.readAtMs = toMs
     this.counts = { requests: 0, failed: 0, pendingMax: this.pending, leaderChanges: 0 }
-    return vitals
+    return metrics
   }
 }
 
 const slower = (one: number | null, other: number | null): number | null =>
   one === null ? other : Math.max(one, other ?? 0)
 
-/** A system may have no such figure, or no descriptor left to read it with. */
+/** The platform may lack the metric, or the process may be out of file descriptors. */
 function fromSystem(read: () => number): Measured<number> {
   try {
     return rounded(read())

@@ -1,4 +1,7 @@
-/** One client of a probe: a session that moves between the members, with one request under way at a time. */
+/**
+ * One client of the key-value consistency test: a session that moves between members, with one request in flight. It
+ * records each request with Jepsen's outcomes: `ok`, `fail`, or `info` for unknown.
+ */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConsistencyTestPlan } from '#contract/consistency-test'
@@ -7,25 +10,25 @@ import type { Reply, SingleOperation } from '#managed/core/statemachine'
 import { atLevel, operateOnce, query, type OperationClient } from '../../client'
 import type { Recording } from './record'
 
-/** A write waits this many times as long as a read: an unknown outcome tells the checker little. */
-const WRITE_PATIENCE = 3
-/** No value of a probe is longer. */
+/** Writes get a longer timeout than reads, because an unknown outcome weakens the check. */
+const WRITE_TIMEOUT_FACTOR = 3
+/** No test value is longer. */
 const VALUE_BYTES_MAX = 64
-/** How often a write is offered to a member that does not lead. */
-const OFFER_EVERY_MS = 10
+/** The pause between attempts to write at members that are not the leader. */
+const RETRY_INTERVAL_MS = 10
 
-type Ending = 'ok' | 'fail' | 'info'
+type Completion = 'ok' | 'fail' | 'info'
 
 const textOf = (value: Uint8Array): string => Buffer.from(value.subarray(0, VALUE_BYTES_MAX)).toString()
 
-interface Shown {
+interface ReadResult {
   readonly values: readonly string[]
-  /** Replaces these values. Null unless the cluster keeps siblings. */
+  /** The causal context for overwriting these values. Null unless the cluster retains siblings. */
   readonly context: string | null
 }
 
-/** Null if the reply is no answer to a read. */
-function shownIn(reply: Reply): Shown | null {
+/** Null if the reply is not that of a read. */
+function readResultOf(reply: Reply): ReadResult | null {
   if (reply.kind === 'versions')
     return {
       values: reply.versions.flatMap(({ value }) => (value === null ? [] : [textOf(value)])).sort(),
@@ -36,21 +39,24 @@ function shownIn(reply: Reply): Shown | null {
 }
 
 /** Returns the members that hold the key: with shards, those of its group. */
-export const holdersOf = (cluster: OperationClient, { holders }: ConsistencyTestPlan, key: string): readonly string[] =>
-  cluster.shards?.membersOf(key) ?? holders
+export const replicasOf = (
+  cluster: OperationClient,
+  { holders }: ConsistencyTestPlan,
+  key: string,
+): readonly string[] => cluster.shards?.membersOf(key) ?? holders
 
-export class ProbeClient {
+export class TestClient {
   readonly number: number
   private readonly cluster: OperationClient
   private readonly plan: ConsistencyTestPlan
   private readonly recording: Recording
   private readonly positions = new SessionPositions()
-  /** What the last read of each key showed. */
-  private readonly seen = new Map<string, Shown>()
-  /** A member that gave no answer is left alone for a moment, so that the others still get load. */
+  /** The result of the last read of each key. */
+  private readonly lastReads = new Map<string, ReadResult>()
+  /** An unresponsive member is avoided briefly, so that the others still get load. */
   private readonly avoidedUntilMs = new Map<string, number>()
   private writes = 0
-  /** Who answered the latest request. */
+  /** The members that replied to the latest request. */
   private by: readonly string[] = []
 
   constructor(number: number, cluster: OperationClient, plan: ConsistencyTestPlan, recording: Recording) {
@@ -60,29 +66,29 @@ export class ProbeClient {
     this.recording = recording
   }
 
-  /** Returns null if no answer came. */
-  async get(key: string, member = this.drawMember(key)): Promise<readonly string[] | null> {
+  /** Returns null if the read failed. */
+  async get(key: string, member = this.pickMember(key)): Promise<readonly string[] | null> {
     const { keepsSiblings, patienceMs } = this.plan
     const complete = this.recording.invoke(this.number, 'get', key, null)
     const outcome = await query(
-      this.at(member),
+      this.clientAt(member),
       { kind: keepsSiblings ? 'versions' : 'get', key },
       this.cluster.nowMs() + patienceMs,
     )
-    const shown = outcome.kind === 'answered' ? shownIn(outcome.reply) : null
-    if (shown === null) this.avoid(member)
-    else this.seen.set(key, shown)
-    complete(shown === null ? 'fail' : 'ok', (keepsSiblings ? shown?.values : shown?.values[0]) ?? null, this.by)
-    return shown?.values ?? null
+    const result = outcome.kind === 'answered' ? readResultOf(outcome.reply) : null
+    if (result === null) this.avoid(member)
+    else this.lastReads.set(key, result)
+    complete(result === null ? 'fail' : 'ok', (keepsSiblings ? result?.values : result?.values[0]) ?? null, this.by)
+    return result?.values ?? null
   }
 
   /** Writes a value that no other request writes. Among siblings it replaces those that this client read last. */
   async put(
     key: string,
-    send = (operation: SingleOperation) => this.change(operation, this.drawMember(key)),
+    send = (operation: SingleOperation) => this.write(operation, this.pickMember(key)),
   ): Promise<void> {
     const text = `${this.number}-${++this.writes}`
-    const [value, { values, context } = { values: [], context: null }] = [Buffer.from(text), this.seen.get(key)]
+    const [value, { values, context } = { values: [], context: null }] = [Buffer.from(text), this.lastReads.get(key)]
     const recorded = this.plan.keepsSiblings ? { value: text, replaces: values } : text
     const complete = this.recording.invoke(this.number, 'put', key, recorded)
     complete(
@@ -93,38 +99,38 @@ export class ProbeClient {
   }
 
   /**
-   * Looks for a leader that answers after it was replaced. That lasts moments, during which ordinary writers still wait
-   * for it. So this write is offered to the other members for a while, and then read at the leader of before.
+   * Tries to catch a deposed leader serving a stale read. The window is short, and ordinary writers spend it waiting
+   * for the old leader. So this tries the write at the other members for a while, then reads at the old leader.
    */
-  async challenge(key: string, leader: string): Promise<void> {
-    const others = holdersOf(this.cluster, this.plan, key).filter((each) => each !== leader)
+  async provokeStaleRead(key: string, leader: string): Promise<void> {
+    const others = replicasOf(this.cluster, this.plan, key).filter((each) => each !== leader)
     const untilMs = this.cluster.nowMs() + this.plan.patienceMs
     await this.put(key, async (operation) => {
-      for (let turn = 0; this.cluster.nowMs() < untilMs; turn++) {
-        const ending = await this.changeAt(others[turn % others.length], operation)
-        if (ending !== 'fail') return ending
-        await sleep(OFFER_EVERY_MS)
+      for (let attempt = 0; this.cluster.nowMs() < untilMs; attempt++) {
+        const completion = await this.writeAt(others[attempt % others.length], operation)
+        if (completion !== 'fail') return completion
+        await sleep(RETRY_INTERVAL_MS)
       }
-      return this.changeAt(undefined, operation)
+      return this.writeAt(undefined, operation)
     })
     await this.get(key, leader)
   }
 
   /** Not part of the history. Returns true once the key is gone. */
   async remove(key: string, member: string): Promise<boolean> {
-    return (await this.change({ kind: 'delete', key }, member)) === 'ok'
+    return (await this.write({ kind: 'delete', key }, member)) === 'ok'
   }
 
-  /** `wanted` counts only where every member takes writes. */
-  private change(operation: SingleOperation, wanted: string | undefined): Promise<Ending> {
-    return this.changeAt(this.cluster.isLeaderless === true ? wanted : undefined, operation)
+  /** `preferred` applies only in a leaderless group. */
+  private write(operation: SingleOperation, preferred: string | undefined): Promise<Completion> {
+    return this.writeAt(this.cluster.isLeaderless === true ? preferred : undefined, operation)
   }
 
-  private async changeAt(member: string | undefined, operation: SingleOperation): Promise<Ending> {
+  private async writeAt(member: string | undefined, operation: SingleOperation): Promise<Completion> {
     const outcome = await operateOnce(
-      this.at(member),
+      this.clientAt(member),
       operation,
-      this.cluster.nowMs() + this.plan.patienceMs * (member === undefined ? WRITE_PATIENCE : 1),
+      this.cluster.nowMs() + this.plan.patienceMs * (member === undefined ? WRITE_TIMEOUT_FACTOR : 1),
     )
     if (outcome.kind === 'answered')
       return outcome.reply.kind === 'done' || outcome.reply.kind === 'not-found' ? 'ok' : 'fail'
@@ -132,7 +138,7 @@ export class ProbeClient {
     return outcome.kind === 'failed' ? 'fail' : 'info'
   }
 
-  private at(member: string | undefined): OperationClient {
+  private clientAt(member: string | undefined): OperationClient {
     this.by = []
     return atLevel(this.cluster, {
       level: this.plan.settings.consistency,
@@ -144,9 +150,9 @@ export class ProbeClient {
     })
   }
 
-  /** Now and then it names none: the client library's own choice is tried too. */
-  private drawMember(key: string): string | undefined {
-    const members = holdersOf(this.cluster, this.plan, key).filter(
+  /** Sometimes returns undefined, to test the client library's own choice too. */
+  private pickMember(key: string): string | undefined {
+    const members = replicasOf(this.cluster, this.plan, key).filter(
       (each) => (this.avoidedUntilMs.get(each) ?? 0) <= this.cluster.nowMs(),
     )
     return members[randomInt(members.length + 1)]

@@ -1,6 +1,7 @@
 /**
- * Where members and clients arrive. Nobody is believed, or told anything, before both ends have proved who they are.
- * Connections without proof are limited in number and time, and disturb no other connection.
+ * The listening side of the handshake, for peers and clients, over TLS and the local socket. Nothing is trusted or
+ * revealed before mutual authentication. Unauthenticated connections are limited in number and time, and affect no
+ * other connection.
  */
 import type { X509Certificate } from 'node:crypto'
 import fs from 'node:fs'
@@ -19,58 +20,58 @@ import {
 import type { Log } from '../ports'
 import { HandshakeBudget } from './handshake-budget'
 import { isHolder, type Credentials } from '#trust/credentials'
-import { TRUST_LIMITS } from './limits'
+import { HANDSHAKE_LIMITS } from './limits'
 import { localSocketOf } from './local-socket'
 import { ServerProof } from './proof'
 import { UnfinishedFrames } from './unfinished-frames'
 
-/** What becomes of a connection whose other end has proved who it is. */
-export interface Admitted {
+/** Handles an authenticated connection. */
+export interface ConnectionHandler {
   readonly frameBytesMax: number
-  /** The frame is a view: its memory is not used again. */
+  /** The frame is a view of a buffer that is never reused. */
   onFrame(frame: Uint8Array): void
   onClose(): void
 }
 
-export interface EntranceOptions {
+export interface ListenerOptions {
   readonly credentials: Credentials
-  /** The consensus protocol of the group, told in the welcome. */
+  /** The group's protocol, which is sent in the welcome. */
   readonly protocol: string
   readonly log: Log
-  /** `hello.from` is who it says. Why it is refused, or null. */
+  /** Returns why the connection is refused, or null. `hello.from` is already verified. */
   readonly refusalOf: (hello: Hello) => Refusal | null
-  /** Called once it was told that it is welcome. */
-  readonly admit: (hello: Hello, socket: net.Socket) => Admitted
+  /** Called after the welcome has been sent. */
+  readonly admit: (hello: Hello, socket: net.Socket) => ConnectionHandler
 }
 
 type State =
   | { readonly kind: 'proving'; readonly proof: ServerProof }
   | { readonly kind: 'greeting'; readonly certificate: X509Certificate }
   | { readonly kind: 'refused' }
-  | { readonly kind: 'admitted'; readonly to: Admitted }
+  | { readonly kind: 'admitted'; readonly handler: ConnectionHandler }
 
-export class Entrance {
-  /** Connections that ended without proof. */
-  strangers = 0
-  readonly #options: EntranceOptions
+export class Listener {
+  /** The number of connections that closed without completing the handshake. */
+  authFailures = 0
+  readonly #options: ListenerOptions
   readonly #tcp = net.createServer((socket) => {
-    this.#arrived(socket)
+    this.#acceptTcp(socket)
   })
   readonly #local = net.createServer((socket) => {
-    this.#arrivedLocally(socket)
+    this.#acceptLocal(socket)
   })
-  /** Each connection, with what is read and written on it: the same but for encryption. */
+  /** Maps each raw socket to the one used for I/O: its TLS wrapper, or itself. */
   readonly #sockets = new Map<net.Socket, net.Socket>()
   /** The oldest first. */
-  readonly #unproven = new Map<net.Socket, NodeJS.Timeout>()
+  readonly #unauthenticated = new Map<net.Socket, NodeJS.Timeout>()
   readonly #handshakes = new HandshakeBudget(() => performance.now())
   readonly #unfinished = new UnfinishedFrames(() => performance.now())
 
-  constructor(options: EntranceOptions) {
+  constructor(options: ListenerOptions) {
     this.#options = options
   }
 
-  /** Gives the port. */
+  /** Resolves with the bound port. */
   listen(host: string, port: number): Promise<Result<number, 'port-in-use' | 'bad-start'>> {
     return new Promise((resolve) => {
       this.#tcp.once('error', (error: NodeJS.ErrnoException) => {
@@ -105,11 +106,11 @@ export class Entrance {
     })
   }
 
-  /** Nobody new is let in. Those for whom `mayFinish` says so get what was written to them, the others are cut off. */
-  close(mayFinish: (socket: net.Socket) => boolean, closed: () => void): void {
+  /** Stops accepting. Connections that `shouldDrain` selects get their pending writes; the others are destroyed. */
+  close(shouldDrain: (socket: net.Socket) => boolean, closed: () => void): void {
     this.#unfinished.close()
     for (const socket of this.#sockets.values()) {
-      if (mayFinish(socket)) socket.destroySoon()
+      if (shouldDrain(socket)) socket.destroySoon()
       else socket.destroy()
     }
     if (this.#local.listening) this.#local.close()
@@ -118,7 +119,7 @@ export class Entrance {
     })
   }
 
-  /** The port is ours, so a socket that is left there was of a process that has ended. */
+  /** This process holds the port, so an existing socket file is stale. */
   #listenLocally(host: string, port: number, done: () => void): void {
     const {
       credentials: { clusterId, name },
@@ -133,20 +134,20 @@ export class Entrance {
       log.info(`Members on this machine are served over TLS: there can be no local socket (${error.message}).`)
       done()
     })
-    // Where it cannot be removed, the listener fails too and says why.
+    // If it cannot be removed, `listen` fails and reports why.
     fs.rm(path, { force: true }, () => {
       this.#local.listen({ path }, done)
     })
   }
 
-  #arrived(raw: net.Socket): void {
+  #acceptTcp(raw: net.Socket): void {
     if (!this.#handshakes.take(raw.remoteAddress)) {
-      this.strangers += 1
+      this.authFailures += 1
       raw.destroy()
       return
     }
     raw.setNoDelay(true)
-    this.#enter(raw)
+    this.#track(raw)
     const { credentials } = this.#options
     const socket = new tls.TLSSocket(raw, {
       isServer: true,
@@ -158,102 +159,103 @@ export class Entrance {
       /* a close event follows */
     })
     socket.once('secure', () => {
-      // The handshake has shown that the other end holds the key of its certificate; who issued that is asked here,
-      // whatever the clock says.
+      // TLS has shown that the other end holds its certificate's key. The issuer is checked here, independently of the
+      // clock.
       const certificate = socket.getPeerX509Certificate()
       if (certificate?.verify(credentials.authorityKey) === true)
-        this.#converse(socket, raw, { kind: 'greeting', certificate })
+        this.#readFrames(socket, raw, { kind: 'greeting', certificate })
       else raw.destroy()
     })
   }
 
-  #arrivedLocally(socket: net.Socket): void {
-    this.#enter(socket)
-    this.#converse(socket, socket, { kind: 'proving', proof: new ServerProof(this.#options.credentials) })
+  #acceptLocal(socket: net.Socket): void {
+    this.#track(socket)
+    this.#readFrames(socket, socket, { kind: 'proving', proof: new ServerProof(this.#options.credentials) })
   }
 
-  /** It has a little time to prove who it is, less where many others come. */
-  #enter(raw: net.Socket): void {
-    const [oldest] = this.#unproven.size >= TRUST_LIMITS.unprovenMax ? this.#unproven.keys() : []
+  /** Starts the authentication timeout, and evicts the oldest unauthenticated connection if there are too many. */
+  #track(raw: net.Socket): void {
+    const [oldest] =
+      this.#unauthenticated.size >= HANDSHAKE_LIMITS.unauthenticatedMax ? this.#unauthenticated.keys() : []
     oldest?.destroy()
     this.#sockets.set(raw, raw)
-    this.#unproven.set(
+    this.#unauthenticated.set(
       raw,
       setTimeout(() => {
         raw.destroy()
-      }, TRUST_LIMITS.proofTimeoutMs),
+      }, HANDSHAKE_LIMITS.proofTimeoutMs),
     )
     raw.on('error', () => {
       /* a close event follows */
     })
     raw.once('close', () => {
       this.#sockets.delete(raw)
-      if (this.#unproven.has(raw)) this.strangers += 1
-      this.#leaveUnproven(raw)
+      if (this.#unauthenticated.has(raw)) this.authFailures += 1
+      this.#clearAuthTimer(raw)
     })
   }
 
-  #leaveUnproven(raw: net.Socket): void {
-    clearTimeout(this.#unproven.get(raw))
-    this.#unproven.delete(raw)
+  #clearAuthTimer(raw: net.Socket): void {
+    clearTimeout(this.#unauthenticated.get(raw))
+    this.#unauthenticated.delete(raw)
   }
 
-  /** `raw` is the connection itself, `socket` what is read and written: the same but for encryption. */
-  #converse(socket: net.Socket, raw: net.Socket, begin: State): void {
+  /** `socket` is used for I/O: the TLS wrapper of `raw`, or `raw` itself. */
+  #readFrames(socket: net.Socket, raw: net.Socket, initial: State): void {
     this.#sockets.set(raw, socket)
-    let state = begin
-    const reader = new FrameReader(TRUST_LIMITS.proofBytesMax)
+    let state = initial
+    const reader = new FrameReader(HANDSHAKE_LIMITS.proofBytesMax)
     const receive = (frame: Uint8Array): void => {
-      if (state.kind === 'admitted') state.to.onFrame(frame)
-      else if (state.kind === 'greeting') state = this.#greeted(socket, raw, frame, state.certificate)
-      else if (state.kind === 'proving') state = prove(socket, state.proof, frame)
-      if (state.kind === 'admitted') reader.frameBytesMax = state.to.frameBytesMax
+      if (state.kind === 'admitted') state.handler.onFrame(frame)
+      else if (state.kind === 'greeting') state = this.#handleHello(socket, raw, frame, state.certificate)
+      else if (state.kind === 'proving') state = handleProof(socket, state.proof, frame)
+      if (state.kind === 'admitted') reader.frameBytesMax = state.handler.frameBytesMax
     }
     socket.on('data', (chunk) => {
-      const isSound = reader.push(chunk, (frame) => {
+      const isValid = reader.push(chunk, (frame) => {
         if (!socket.destroyed) receive(frame)
       })
-      if (!isSound) socket.destroy()
+      if (!isValid) socket.destroy()
       this.#unfinished.hold(socket, socket.destroyed ? null : reader.unfinished)
     })
     socket.once('close', () => {
       this.#unfinished.hold(socket, null)
-      if (state.kind === 'admitted') state.to.onClose()
+      if (state.kind === 'admitted') state.handler.onClose()
     })
   }
 
-  #greeted(socket: net.Socket, raw: net.Socket, frame: Uint8Array, certificate: X509Certificate): State {
+  #handleHello(socket: net.Socket, raw: net.Socket, frame: Uint8Array, certificate: X509Certificate): State {
     const { credentials, protocol, refusalOf, admit } = this.#options
     const hello = decodeHello(frame)
     if (hello === undefined) {
       socket.destroy()
       return REFUSED
     }
-    const isHonest = isHolder(certificate, { kind: hello.kind, name: hello.from, salt: hello.salt })
-    const refusal = hello.version !== PROTOCOL_VERSION ? 'version' : isHonest ? refusalOf(hello) : 'identity'
+    const matchesCertificate = isHolder(certificate, { kind: hello.kind, name: hello.from, salt: hello.salt })
+    const refusal = hello.version !== PROTOCOL_VERSION ? 'version' : matchesCertificate ? refusalOf(hello) : 'identity'
     const { clusterId, name, salt } = credentials
     socket.write(
       framed([encodeWelcome({ version: PROTOCOL_VERSION, refusal, clusterId, nodeId: name, protocol, salt })]),
     )
     if (refusal !== null) {
-      // Nothing more is heard of it, and it is closed in time even where the other end keeps it open.
+      // Further frames are ignored, and the authentication timeout closes the socket if the other end does not.
       socket.end()
       return REFUSED
     }
-    this.#leaveUnproven(raw)
-    return { kind: 'admitted', to: admit(hello, socket) }
+    this.#clearAuthTimer(raw)
+    return { kind: 'admitted', handler: admit(hello, socket) }
   }
 }
 
 const REFUSED: State = { kind: 'refused' }
 
-function prove(socket: net.Socket, proof: ServerProof, frame: Uint8Array): State {
+function handleProof(socket: net.Socket, proof: ServerProof, frame: Uint8Array): State {
   const proven = proof.receive(frame)
   if (proven === null) {
     socket.destroy()
     return REFUSED
   }
   if ('certificate' in proven) return { kind: 'greeting', certificate: proven.certificate }
-  socket.write(framed([proven.answer]))
+  socket.write(framed([proven.response]))
   return { kind: 'proving', proof }
 }

@@ -1,4 +1,7 @@
-/** The verdict on the history of a probe, with the requests that show it. */
+/**
+ * Checks the history of a key-value consistency test, and builds its report: the verdict, and a counterexample
+ * (`smallest`) or a sample. The verdicts `kept` and `broken` mean that the consistency level held or was violated.
+ */
 import {
   levelsBelow,
   CONSISTENCY_TEST_LIMITS,
@@ -48,7 +51,7 @@ function sampleOf({ operations }: History): readonly Operation[] {
     : []
 }
 
-/** `silent`: members that answered no read although every fault was undone. */
+/** `silent`: members that served no read even after all faults were healed. */
 export function findingOf(
   recording: Recording,
   { prefix, settings: { consistency } }: ConsistencyTestPlan,
@@ -87,16 +90,16 @@ export function findingOf(
     weaker: [],
     drawing: timeline(shown, wrong, LIMITS.columns).slice(-CONSISTENCY_TEST_LIMITS.shownMax),
   }
-  const doubt = [
+  const undecidedReason = [
     sample.length === 0 && 'No write was completed.',
     silent.length > 0 && `${silent.join(', ')} answered no read after the faults were undone.`,
     verdict === 'inconclusive' &&
-      recording.isOpen &&
+      recording.lacksFinalReads &&
       consistency !== 'strong' &&
       'Other faults keep the members from converging. Undo them, and probe again.',
   ].find((each) => each !== false)
-  if (verdict !== 'violated' && doubt !== undefined)
-    return { finding: { ...finding, verdict: 'undecided', sentence: doubt }, smallest }
+  if (verdict !== 'violated' && undecidedReason !== undefined)
+    return { finding: { ...finding, verdict: 'undecided', sentence: undecidedReason }, smallest }
   const weaker = levelsBelow(consistency).map((level) => ({
     level,
     verdict: VERDICTS[judgeLevel(history, level).verdict],

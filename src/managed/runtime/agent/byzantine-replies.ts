@@ -1,8 +1,8 @@
-/** What a member that lies tells its clients. What it tells the other members is the machine's part. */
+/** Byzantine fault injection into replies to clients. The protocol machine alters the messages to other members. */
 import type { Behaviour } from '#contract/agent'
 
-/** An answer as it leaves a node that behaves so; null where none leaves. */
-export function toldBy(behaviour: Behaviour, reply: Uint8Array): Uint8Array | null {
+/** The reply that a node with this behaviour sends; null if it sends none. */
+export function replyAs(behaviour: Behaviour, reply: Uint8Array): Uint8Array | null {
   switch (behaviour) {
     case 'honest':
       return reply
@@ -10,7 +10,7 @@ export function toldBy(behaviour: Behaviour, reply: Uint8Array): Uint8Array | nu
       return null
     case 'equivocate':
     case 'forge': {
-      // Well formed for who looks at nothing else, and never what honest members say.
+      // Looks well-formed, but always differs from the correct reply.
       const forged = Uint8Array.from(reply)
       if (forged.length === 0) return Uint8Array.of(0xff)
       forged[forged.length - 1] = (forged[forged.length - 1] as number) ^ 0xff

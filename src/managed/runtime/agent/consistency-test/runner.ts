@@ -1,5 +1,6 @@
 /**
- * The clients' side of a probe: load until the console ends it, the last reads, the removal of the keys, the verdict.
+ * Runs the clients of a Jepsen-style consistency test: load until the console ends it, final reads, deletion of the
+ * test's keys, and the check of the history. The console injects the faults.
  */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,46 +12,46 @@ import {
 } from '#contract/consistency-test'
 import { transact, type OperationClient } from '../../client'
 import type { ConsoleChannel } from '../console-channel'
-import { holdersOf, ProbeClient } from './client'
+import { replicasOf, TestClient } from './client'
 import { findingOf } from './finding'
 import { bank, findingOfModel, listAppend, type Model, type Send } from './models'
 import { Recording } from './record'
 
 const LIMITS = {
-  tellEveryMs: 200,
-  /** The clients share few keys, and move on: a key that is written for ever would hide a write that was lost. */
+  reportEveryMs: 200,
+  /** Clients contend on a few keys, which rotate: overwriting one key for ever would hide a lost write. */
   keysAtOnce: 3,
   keyEveryMs: 1_000,
   keysMax: 60,
   /**
-   * How long the members have to come to the same values, and to remove the keys: after healing, and while somebody
-   * else's faults are in force.
+   * How long convergence and cleanup may take, by how the test ended. `whole`: all faults are healed. `disturbed`:
+   * faults from outside the test remain. `given-up`: the test was aborted.
    */
   waitMs: { whole: 40_000, disturbed: 4_000, 'given-up': 4_000 },
   retryPauseMs: 100,
   /** A transaction waits this many times as long as a read. */
-  transactionPatience: 3,
+  transactionTimeoutFactor: 3,
   keysPerRemoval: 200,
 } as const
 
 const MODELS = { 'list-append': listAppend, bank } as const
 
-/** `judge` blocks for a while. */
-interface Tried {
+/** `check` blocks the event loop for a while. */
+interface WorkloadResult {
   readonly keysLeft: number
-  readonly judge: () => ReturnType<typeof findingOf>
+  readonly check: () => ReturnType<typeof findingOf>
 }
 
-type Ending = Extract<ToAgent, { kind: 'end-probe' }>['cluster']
+type EndState = Extract<ToAgent, { kind: 'end-probe' }>['cluster']
 
-export class Prober {
+export class ConsistencyTestRunner {
   private readonly cluster: OperationClient
   private readonly plan: ConsistencyTestPlan
   private readonly channel: ConsoleChannel
-  private readonly beganMs = performance.now()
+  private readonly startMs = performance.now()
   private readonly recording = new Recording(() => this.elapsedMs())
   private isLoading = true
-  private ending: Ending = 'whole'
+  private endState: EndState = 'whole'
   private readonly done: Promise<void>
 
   constructor(cluster: OperationClient, plan: ConsistencyTestPlan, channel: ConsoleChannel) {
@@ -60,58 +61,58 @@ export class Prober {
     this.done = this.run()
   }
 
-  end(ending: Ending): void {
-    this.ending = ending
+  end(endState: EndState): void {
+    this.endState = endState
     this.isLoading = false
   }
 
-  /** The console is gone: the keys are removed all the same. */
+  /** Aborts the test, but still deletes its keys. */
   stop(stopped: () => void): void {
     this.end('given-up')
     void this.done.then(stopped)
   }
 
-  private tell(news: ConsistencyTestEvent): void {
-    this.channel.send({ kind: 'probe-news', news })
+  private report(event: ConsistencyTestEvent): void {
+    this.channel.send({ kind: 'probe-news', news: event })
   }
 
   private elapsedMs(): number {
-    return performance.now() - this.beganMs
+    return performance.now() - this.startMs
   }
 
-  private isGivenUp(): boolean {
-    return this.ending === 'given-up'
+  private isAborted(): boolean {
+    return this.endState === 'given-up'
   }
 
   private async run(): Promise<void> {
-    const timer = setInterval(() => this.tellProgress(), LIMITS.tellEveryMs)
-    this.tellProgress()
+    const timer = setInterval(() => this.reportProgress(), LIMITS.reportEveryMs)
+    this.reportProgress()
     const { model } = this.plan.settings
-    const { keysLeft, judge } = await (model === 'kv' ? this.tryKeys() : this.tryTransactions(MODELS[model]))
+    const { keysLeft, check } = await (model === 'kv' ? this.runKeyValue() : this.runTransactions(MODELS[model]))
     clearInterval(timer)
     await this.cluster.shards?.settle()
     this.cluster.close()
-    this.tellProgress()
-    this.tell({ kind: 'cleared', keysLeft })
-    if (this.isGivenUp()) return
-    // Judging blocks this process.
+    this.reportProgress()
+    this.report({ kind: 'cleared', keysLeft })
+    if (this.isAborted()) return
+    // The check blocks this process, so flush first.
     await new Promise<void>((flushed) => this.channel.flush(flushed))
-    const { finding, smallest } = judge()
-    this.tellLines('smallest', this.recording.linesOf(smallest))
-    this.tell({ kind: 'judged', finding })
+    const { finding, smallest } = check()
+    this.reportLines('smallest', this.recording.linesOf(smallest))
+    this.report({ kind: 'judged', finding })
   }
 
-  private async tryKeys(): Promise<Tried> {
+  private async runKeyValue(): Promise<WorkloadResult> {
     const { cluster, plan, recording } = this
-    // In the end every member is read, by two clients at least.
+    // The final reads cover every member, with at least two clients.
     const clients = Array.from(
       { length: Math.max(plan.settings.clients, plan.holders.length, 2) },
-      (_, number) => new ProbeClient(number, cluster, plan, recording),
+      (_, number) => new TestClient(number, cluster, plan, recording),
     )
     await Promise.all(
       clients
         .slice(0, plan.settings.clients)
-        .map((client) => this.load(client.number, (nowMs, isFirst) => this.askKey(client, nowMs, isFirst))),
+        .map((client) => this.load(client.number, (nowMs, isFirst) => this.keyValueStep(client, nowMs, isFirst))),
     )
     const touched = recording
       .history()
@@ -119,22 +120,22 @@ export class Prober {
         f === 'put' && outcome !== 'fail' && typeof key === 'string' ? [key] : [],
       )
     const keys = [...new Set(touched)]
-    const silent = await this.settle(clients, keys)
+    const silent = await this.finalReads(clients, keys)
     return {
       keysLeft: await this.removeKeys(keys),
-      judge: () => findingOf(recording, plan, this.ending === 'whole' ? silent : []),
+      check: () => findingOf(recording, plan, this.endState === 'whole' ? silent : []),
     }
   }
 
-  private async tryTransactions(
+  private async runTransactions(
     modelOf: (plan: ConsistencyTestPlan, send: Send, recording: Recording) => Model,
-  ): Promise<Tried> {
+  ): Promise<WorkloadResult> {
     const { cluster, plan, recording } = this
     const send: Send = (parts) =>
       transact(
         cluster,
         { expect: [], read: [], write: [], ...parts },
-        cluster.nowMs() + LIMITS.transactionPatience * plan.patienceMs,
+        cluster.nowMs() + LIMITS.transactionTimeoutFactor * plan.patienceMs,
       )
     const model = modelOf(plan, send, recording)
     let isPrepared = false
@@ -144,9 +145,9 @@ export class Prober {
         this.load(client, () => model.step(client).then(() => 1)),
       ),
     )
-    const isRead = isPrepared && !this.isGivenUp() && (await this.persist(() => model.readAll()))
+    const isRead = isPrepared && !this.isAborted() && (await this.retry(() => model.readAll()))
     const left = [...model.keys()]
-    await this.persist(async () => {
+    await this.retry(async () => {
       while (
         left.length > 0 &&
         (await send({ write: left.slice(-LIMITS.keysPerRemoval).map((key) => ({ kind: 'delete', key })) })).kind ===
@@ -157,15 +158,15 @@ export class Prober {
     })
     return {
       keysLeft: left.length,
-      judge: () => findingOfModel(model, recording.history(), isRead || this.ending !== 'whole'),
+      check: () => findingOfModel(model, recording.history(), isRead || this.endState !== 'whole'),
     }
   }
 
-  /** Tries again until it succeeds, or the members have had their time. */
-  private async persist(attempt: () => Promise<boolean>): Promise<boolean> {
+  /** Retries until it succeeds or `waitMs` has passed. */
+  private async retry(attempt: () => Promise<boolean>): Promise<boolean> {
     const sinceMs = this.elapsedMs()
     while (!(await attempt())) {
-      if (this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]) return false
+      if (this.elapsedMs() - sinceMs > LIMITS.waitMs[this.endState]) return false
       await sleep(LIMITS.retryPauseMs)
     }
     return true
@@ -186,7 +187,7 @@ export class Prober {
     }
   }
 
-  private async askKey(client: ProbeClient, nowMs: number, isFirst: boolean): Promise<number> {
+  private async keyValueStep(client: TestClient, nowMs: number, isFirst: boolean): Promise<number> {
     const {
       prefix,
       settings: { consistency, seconds },
@@ -197,23 +198,23 @@ export class Prober {
     const writes = isFirst || Math.random() < (client.number % 4 === 3 ? 0.05 : 0.45)
     const leader = consistency === 'strong' && client.number % 4 === 2 ? this.cluster.leader(key) : null
     if (leader === null) await (writes ? client.put(key) : client.get(key))
-    else await client.challenge(key, leader)
+    else await client.provokeStaleRead(key, leader)
     return leader === null ? 1 : 2
   }
 
   /**
-   * Every client reads every key at a member of its own, until all read the same or the time is up. Returns the members
-   * that gave no answer by then.
+   * Each client reads every key at its assigned member, until all agree or the time is up. Returns the members that had
+   * not responded by then.
    */
-  private async settle(clients: readonly ProbeClient[], keys: readonly string[]): Promise<readonly string[]> {
+  private async finalReads(clients: readonly TestClient[], keys: readonly string[]): Promise<readonly string[]> {
     const { holders, keepsSiblings } = this.plan
     const sinceMs = this.elapsedMs()
     const silent = new Set<string>()
-    const readsAlike = async (key: string): Promise<boolean> => {
-      while (!this.isGivenUp()) {
-        const members = holdersOf(this.cluster, this.plan, key).filter((each) => !silent.has(each))
+    const converges = async (key: string): Promise<boolean> => {
+      while (!this.isAborted()) {
+        const members = replicasOf(this.cluster, this.plan, key).filter((each) => !silent.has(each))
         if (members.length === 0) break
-        const isLastRound = this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]
+        const isLastRound = this.elapsedMs() - sinceMs > LIMITS.waitMs[this.endState]
         const read = await Promise.all(
           clients.map((client) => client.get(key, members[client.number % members.length])),
         )
@@ -227,27 +228,27 @@ export class Prober {
       return false
     }
     for (const key of keys) {
-      const isAlike = await readsAlike(key)
-      // Members that are kept apart owe no convergence, and a silent one may hold a sibling.
-      const isFinal = silent.size === 0 ? isAlike || this.ending === 'whole' : isAlike && !keepsSiblings
-      if (!isFinal) this.recording.leaveOpen(clients.length, key, keepsSiblings)
+      const isConverged = await converges(key)
+      // Partitioned members need not converge, and an unresponsive one may hold a sibling.
+      const isFinal = silent.size === 0 ? isConverged || this.endState === 'whole' : isConverged && !keepsSiblings
+      if (!isFinal) this.recording.markNotFinal(clients.length, key, keepsSiblings)
     }
     return holders.filter((each) => silent.has(each))
   }
 
   /**
-   * Returns how many keys may be left. Without a leader each member is asked, since it removes only the versions that
-   * it holds.
+   * Returns how many keys may remain. In a leaderless group every member gets the delete, since each removes only the
+   * versions that it holds.
    */
   private async removeKeys(keys: readonly string[]): Promise<number> {
     const { cluster, plan, recording } = this
     const sinceMs = this.elapsedMs()
     const left = new Set<string>()
     const remove = async (key: string, member: string): Promise<unknown> => {
-      // A session that has been elsewhere would wait for a member that is cut off.
-      const client = new ProbeClient(0, cluster, plan, recording)
+      // A new session: one with a position from elsewhere would block at a partitioned member.
+      const client = new TestClient(0, cluster, plan, recording)
       while (!(await client.remove(key, member))) {
-        if (this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]) return left.add(key)
+        if (this.elapsedMs() - sinceMs > LIMITS.waitMs[this.endState]) return left.add(key)
         await sleep(LIMITS.retryPauseMs)
       }
       return null
@@ -257,13 +258,13 @@ export class Prober {
     return left.size
   }
 
-  private tellProgress(): void {
-    this.tellLines('history', this.recording.takeLines())
-    this.tell({ kind: 'counted', atMs: Math.floor(this.elapsedMs()), counts: { ...this.recording.counts } })
+  private reportProgress(): void {
+    this.reportLines('history', this.recording.takeLines())
+    this.report({ kind: 'counted', atMs: Math.floor(this.elapsedMs()), counts: { ...this.recording.counts } })
   }
 
-  private tellLines(file: 'history' | 'smallest', text: string): void {
+  private reportLines(file: 'history' | 'smallest', text: string): void {
     for (let at = 0; at < text.length; at += CONSISTENCY_TEST_LIMITS.linesCharactersMax)
-      this.tell({ kind: 'lines', file, text: text.slice(at, at + CONSISTENCY_TEST_LIMITS.linesCharactersMax) })
+      this.report({ kind: 'lines', file, text: text.slice(at, at + CONSISTENCY_TEST_LIMITS.linesCharactersMax) })
   }
 }

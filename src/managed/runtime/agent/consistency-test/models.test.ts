@@ -12,7 +12,7 @@ const PLAN: ConsistencyTestPlan = {
   patienceMs: 1,
 }
 
-/** `isTorn`: of a transaction with two writes, the store acknowledges both and keeps the first. */
+/** `isTorn`: the store acknowledges a transaction with two writes, but applies only the first. */
 async function verdictOn(modelOf: typeof bank, isTorn: boolean): Promise<string> {
   const [machine, recording] = [new ReplicatedMachine(), new Recording(() => 0)]
   const send: Send = ({ expect: expected = [], read = [], write = [] }) => {
@@ -37,6 +37,6 @@ async function verdictOn(modelOf: typeof bank, isTorn: boolean): Promise<string>
 it.each([
   ['list-append', listAppend],
   ['bank', bank],
-] as const)('%s passes a sound store, and finds one that keeps half of a transaction', async (_, model) => {
+] as const)('%s passes a correct store, and fails one that applies half of a transaction', async (_, model) => {
   expect([await verdictOn(model, false), await verdictOn(model, true)]).toEqual(['kept', 'broken'])
 })
