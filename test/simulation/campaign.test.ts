@@ -1,6 +1,6 @@
 /**
- * Seeds of special conditions over our own code, and proof that the simulator would notice if something were wrong.
- * scripts/test.mjs runs a campaign of ordinary seeds beside this.
+ * Runs special profiles and regression seeds against the production code, and checks that the simulator catches planted
+ * bugs. scripts/test.mjs runs a campaign of ordinary seeds in addition.
  */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '#managed/core/machine'
@@ -20,7 +20,7 @@ import { PLANTED_CLIENT_BUGS } from './planted/client'
 import { REGRESSIONS } from './regressions'
 import { plant } from './planted/switch'
 
-/** Seeds that the handful of planted bugs below may take. */
+/** The most seeds that catching one of the sampled bugs may take. */
 const PLANTED_SEEDS_MAX = 100
 
 afterEach(() => {
@@ -39,14 +39,14 @@ describe('a simulation', () => {
     expect(new Set(runs.map(({ replayHash }) => replayHash)).size).toBe(3)
   })
 
-  it('survives a round through JSON, and being watched, without a difference', () => {
+  it('is unchanged by a JSON round trip of its plan and by an event listener', () => {
     const plan = drawPlan('raft', 5)
     const expected = new Simulation(plan).run().replayHash
     expect(new Simulation(JSON.parse(JSON.stringify(plan)) as typeof plan).run().replayHash).toBe(expected)
     expect(new Simulation(plan, { onEvent: () => undefined }).run().replayHash).toBe(expected)
   })
 
-  it('forks: it is the same up to the fault that was put in, and another one after it', () => {
+  it('forks: identical up to the injected fault, and different after it', () => {
     const plan = drawPlan('raft', 4, { profile: 'calm', faults: [] })
     const original = new Simulation(plan)
     original.runUntil(5_000)
@@ -63,7 +63,7 @@ describe('a simulation', () => {
 })
 
 describe('our own code', () => {
-  // Conditions that no seed draws by itself.
+  // Profiles that run only on request.
   it.each<readonly [ProtocolName, Profile, number]>([
     ['raft', 'leases', 10],
     ['paxos', 'leases', 5],
@@ -82,12 +82,12 @@ describe('our own code', () => {
     ).toEqual([])
   })
 
-  it.each(REGRESSIONS)('$protocol seed $seed: $story', ({ protocol, seed, profile }) => {
+  it.each(REGRESSIONS)('$protocol seed $seed: $description', ({ protocol, seed, profile }) => {
     expect(runSeed(protocol, seed, aimingAt(profile), false).violation).toBeNull()
   })
 })
 
-const HANDFUL = [
+const SAMPLED_BUGS = [
   'quorum/no-write-back',
   'quorum/hint-counted',
   'quorum/deletion-forgotten-early',
@@ -110,12 +110,12 @@ const HANDFUL = [
 ]
 
 describe('planted bugs', () => {
-  it('have names of their own', () => {
+  it('have unique ids', () => {
     expect(new Set(PLANTED_BUGS.map((bug) => bug.id)).size).toBe(PLANTED_BUGS.length)
     expect(PLANTED_BUGS.length).toBeGreaterThanOrEqual(40)
   })
 
-  it.each(HANDFUL)('%s is caught', (id) => {
+  it.each(SAMPLED_BUGS)('%s is caught', (id) => {
     const bug = PLANTED_BUGS.find((each) => each.id === id)
     if (bug === undefined) throw new Error(`${id} is no planted bug`)
     plant(id)
@@ -126,7 +126,7 @@ describe('planted bugs', () => {
     expect(isCaught).toBe(true)
   })
 
-  it('a failing plan is made short, still fails, and is told in words', () => {
+  it('a failing plan is shrunk, still fails, and is explained', () => {
     plant('raft/votes-twice')
     const seed =
       Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => i + 1).find(

@@ -1,4 +1,4 @@
-/** The figures of the page Side by side show what the theory says of each kind. */
+/** The metrics on the page "Side by side" match what theory predicts for each protocol. */
 import { expect, test } from 'vitest'
 import { BANDS, comparisonPlan, PROTOCOLS, Simulation } from '#managed/sim'
 

@@ -1,6 +1,6 @@
 /**
- * The alarm for lost data is never false: the simulator hurts clusters in every way that their protocols survive, and a
- * console hears of them late and out of step.
+ * The data loss alarm has no false positives, under any fault that the protocols tolerate, even if the console receives
+ * the members' observations late and out of step.
  */
 import { expect, it } from 'vitest'
 import { present, seededRandom } from '#core/base'
@@ -10,28 +10,31 @@ import { drawPlan, Simulation } from '#managed/sim'
 import { ALL_VARIANTS } from '../variants'
 
 const SEEDS = Number(process.env['LOST_DATA_SEEDS'] ?? (ALL_VARIANTS ? 8 : 3))
-const LOOK_EVERY_MS = 25
-/** So rarely does a member's newer word reach the console, and then any of those since the last. */
-const HEARD_SHARE = 0.1
+const POLL_INTERVAL_MS = 25
+/** Probability per poll that the console receives a newer observation of a member: any one since the last. */
+const DELIVERY_SHARE = 0.1
 
-it.each(['raft', 'paxos'] as const)('of %s', (protocol) => {
+it.each(['no false data loss alarm for %s', 'paxos'] as const)('of %s', (protocol) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = seededRandom(seed)
     const simulation = new Simulation(drawPlan(protocol, seed))
-    const unheard = new Map<string, NodeObservation[]>()
-    const heard = new Map<string, NodeObservation>()
+    const undelivered = new Map<string, NodeObservation[]>()
+    const delivered = new Map<string, NodeObservation>()
     let known: DataLossState = INITIAL_DERIVATION_STATE
-    for (let atMs = 0; atMs <= simulation.endMs && !simulation.isDone; atMs += LOOK_EVERY_MS) {
+    for (let atMs = 0; atMs <= simulation.endMs && !simulation.isDone; atMs += POLL_INTERVAL_MS) {
       simulation.runUntil(atMs)
       const moment = simulation.moment()
       for (const observation of moment.observations) {
-        const words = [...(unheard.get(observation.nodeId) ?? []), observation]
-        // In order: the console asks a member again only once it has answered.
-        if (random.next() < HEARD_SHARE)
-          heard.set(observation.nodeId, present(words.splice(0, random.integer(1, words.length + 1)).at(-1), 'a word'))
-        unheard.set(observation.nodeId, words)
+        const pending = [...(undelivered.get(observation.nodeId) ?? []), observation]
+        // Observations stay in order, since the console polls a member again only after its response.
+        if (random.next() < DELIVERY_SHARE)
+          delivered.set(
+            observation.nodeId,
+            present(pending.splice(0, random.integer(1, pending.length + 1)).at(-1), 'a word'),
+          )
+        undelivered.set(observation.nodeId, pending)
       }
-      known = advanceDataLossState({ ...moment, observations: [...heard.values()] }, known)
+      known = advanceDataLossState({ ...moment, observations: [...delivered.values()] }, known)
       expect([...known.lost.values()], `${protocol}, seed ${seed}, ${atMs} ms`).toEqual([])
     }
   }

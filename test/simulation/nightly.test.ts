@@ -1,18 +1,16 @@
-/**
- * What is run every night holds what it promises: no cell of the ledger is left to chance, and what is aimed at is hit.
- */
+/** The nightly campaigns target every cell of the coverage matrix, and targeted faults hit their phases. */
 import { describe, expect, it } from 'vitest'
 import type { ProtocolName } from '#managed/core/machine'
 import { formatNightlyReport, formatNightlyRun } from '#main/cli/managed/sim/format'
 import { isClean, type NightlyReport } from '#main/cli/managed/sim/nightly'
 import {
   CampaignSummary,
-  DEEDS,
+  COVERAGE_EVENTS,
   drawPlan,
-  isAimed,
+  isTargeted,
   NIGHTLY,
   possibleCells,
-  possibleDeeds,
+  possibleCoverageEvents,
   PROTOCOLS,
   runSeed,
   Simulation,
@@ -21,45 +19,45 @@ import {
 } from '#managed/sim'
 import { variants } from '../variants'
 
-/** Plans are drawn, not run. */
+/** These plans are only generated, not run. */
 const PLANS = 600
 
 describe('the nightly list', () => {
-  it.each(PROTOCOLS)('of %s holds the swarm', (protocol) => {
+  it.each(PROTOCOLS)('of %s includes the swarm campaign', (protocol) => {
     expect(NIGHTLY[protocol].filter(({ profile, seeds }) => profile === null && seeds >= 20_000)).toHaveLength(1)
     expect(new Set(NIGHTLY[protocol].map(({ name }) => name)).size).toBe(NIGHTLY[protocol].length)
   })
 
-  it.each(PROTOCOLS)('of %s aims at every cell that there is', (protocol) => {
-    const aimed = new Set<string>()
+  it.each(PROTOCOLS)('of %s targets every reachable cell', (protocol) => {
+    const targeted = new Set<string>()
     for (const { profile, seeds } of NIGHTLY[protocol]) {
-      if (profile === null || !isAimed(profile)) continue
+      if (profile === null || !isTargeted(profile)) continue
       for (let seed = 1; seed <= Math.min(seeds, PLANS); seed++) {
         for (const { kind, when } of drawPlan(protocol, seed, { profile }).faults)
-          if (when?.startsWith('in-') === true) aimed.add(`${kind} in ${when.slice(3)}`)
+          if (when?.startsWith('in-') === true) targeted.add(`${kind} in ${when.slice(3)}`)
       }
     }
     expect(
       possibleCells(protocol)
         .map(([kind, phase]) => `${kind} in ${phase}`)
-        .filter((cell) => !aimed.has(cell)),
+        .filter((cell) => !targeted.has(cell)),
     ).toEqual([])
   })
 
-  it('calls nothing impossible but what the protocol is without', () => {
+  it('excludes only the cells and events that a protocol lacks', () => {
     expect(possibleCells('raft')).toHaveLength(21 * 5)
     expect(possibleCells('paxos')).toEqual(possibleCells('raft'))
-    // Members that are fixed: neither that fault nor that phase.
+    // Fixed membership: neither the fault nor the phase of reconfiguration.
     expect(possibleCells('pbft')).toHaveLength(20 * 4)
-    const deeds = DEEDS.filter((deed) => deed !== 'refill' && deed !== 'siblings-read')
-    expect(deeds.filter((deed) => !possibleDeeds('raft').includes(deed))).toEqual([
+    const deeds = COVERAGE_EVENTS.filter((event) => event !== 'refill' && event !== 'siblings-read')
+    expect(deeds.filter((event) => !possibleCoverageEvents('raft').includes(event))).toEqual([
       'view-change',
       'misbehaviour-proved',
       'equivocation',
       'tentative-reply',
       'tentative-undone',
     ])
-    expect(deeds.filter((deed) => !possibleDeeds('paxos').includes(deed))).toEqual([
+    expect(deeds.filter((event) => !possibleCoverageEvents('paxos').includes(event))).toEqual([
       'truncation',
       'view-change',
       'misbehaviour-proved',
@@ -67,7 +65,7 @@ describe('the nightly list', () => {
       'tentative-reply',
       'tentative-undone',
     ])
-    expect(deeds.filter((deed) => !possibleDeeds('pbft').includes(deed))).toEqual([
+    expect(deeds.filter((event) => !possibleCoverageEvents('pbft').includes(event))).toEqual([
       'member-added',
       'member-removed',
       'config-change',
@@ -82,33 +80,32 @@ describe('the nightly list', () => {
   })
 })
 
-interface Struck {
-  /** Of faults that plans aimed at the phase, the share that came in it. */
+interface PhaseHits {
+  /** The share of the faults targeted at the phase that were injected in it. */
   readonly share: number
   readonly kinds: ReadonlySet<string>
 }
 
-function struckIn(protocol: ProtocolName, profile: Profile, phase: Phase, seeds: number): Struck {
+function hitsIn(protocol: ProtocolName, profile: Profile, phase: Phase, seeds: number): PhaseHits {
   const kinds = new Set<string>()
-  let aimed = 0
-  let met = 0
+  let targeted = 0
+  let hits = 0
   for (let seed = 1; seed <= seeds; seed++) {
     const plan = drawPlan(protocol, seed, { profile })
-    aimed += plan.faults.filter(({ when }) => when === `in-${phase}`).length
+    targeted += plan.faults.filter(({ when }) => when === `in-${phase}`).length
     const { coverage, violation } = new Simulation(plan, {
       onEvent: (event) => {
-        if (event.kind === 'fault-began' && event.what.when === `in-${phase}` && event.phase === phase) met++
+        if (event.kind === 'fault-began' && event.what.when === `in-${phase}` && event.phase === phase) hits++
       },
     }).run()
     expect(violation).toBeNull()
     for (const [kind, row] of Object.entries(coverage.cells)) if ((row[phase] ?? 0) > 0) kinds.add(kind)
   }
-  return { share: met / aimed, kinds }
+  return { share: hits / targeted, kinds }
 }
 
-describe('what is aimed at is hit', () => {
-  // So many seeds, and what came of them at least: of faults that wait for the phase the share that met it, and how
-  // many kinds did.
+describe('targeted faults hit their phase', () => {
+  // The numbers: seeds, minimum share of targeted faults that hit the phase, and minimum number of kinds that did.
   it.each<readonly [ProtocolName, Profile, Phase, number, number, number]>([
     ...variants(
       ['raft', 'changes', 'reconfiguration', 15, 0.6, 14],
@@ -116,12 +113,12 @@ describe('what is aimed at is hit', () => {
     ),
     ['raft', 'transfers', 'state-transfer', 15, 0.5, 12],
   ])('%s, %s: faults in %s', (protocol, profile, phase, seeds, shareMin, kindsMin) => {
-    const { share, kinds } = struckIn(protocol, profile, phase, seeds)
+    const { share, kinds } = hitsIn(protocol, profile, phase, seeds)
     expect(share).toBeGreaterThan(shareMin)
     expect(kinds.size).toBeGreaterThanOrEqual(kindsMin)
   })
 
-  it('raft, moments: nearly the whole ledger within few seeds', () => {
+  it('raft, moments: a few seeds cover nearly the whole matrix', () => {
     const summary = new CampaignSummary('raft')
     for (let seed = 1; seed <= 60; seed++) summary.add(runSeed('raft', seed, { profile: 'moments' }, false))
     expect(summary.violations).toEqual([])
@@ -130,7 +127,7 @@ describe('what is aimed at is hit', () => {
   })
 })
 
-describe('the report of a night', () => {
+describe('the nightly report', () => {
   const reportOf = (summary: CampaignSummary): NightlyReport => ({
     protocol: 'raft',
     runs: [],
@@ -139,7 +136,7 @@ describe('the report of a night', () => {
     fullAfterSeeds: null,
   })
 
-  it('names what is empty, and is not clean with it', () => {
+  it('lists coverage gaps, and is not clean with any', () => {
     const summary = new CampaignSummary('raft')
     summary.add(runSeed('raft', 1, { profile: 'calm', faults: [] }, false))
     const report = reportOf(summary)
@@ -168,12 +165,12 @@ describe('the report of a night', () => {
     ])
   })
 
-  it('is clean with a full ledger, and not where anything was violated', () => {
+  it('is clean with full coverage, unless there is a violation', () => {
     const outcome = runSeed('raft', 1, { profile: 'calm', faults: [] }, false)
     const row = { idle: 1, election: 2, snapshot: 3, reconfiguration: 4, 'state-transfer': 5 }
     const coverage = {
       cells: Object.fromEntries(possibleCells('raft').map(([kind]) => [kind, row])),
-      deeds: Object.fromEntries(possibleDeeds('raft').map((deed) => [deed, 1])),
+      deeds: Object.fromEntries(possibleCoverageEvents('raft').map((event) => [event, 1])),
     }
     const full = new CampaignSummary('raft')
     full.add({ ...outcome, coverage })

@@ -1,3 +1,4 @@
+/** Fuzzes each protocol from one faulty member, and checks that no member crashes or adopts an absurd epoch. */
 import { expect, it } from 'vitest'
 import { seededRandom } from '#core/base'
 import type { ProtocolName } from '#managed/core/machine'
@@ -5,9 +6,9 @@ import { drawPlan, PROTOCOLS, Simulation, type SimulationPlan } from '#managed/s
 import { adapterOf, type Adapter } from '#managed/sim/protocols'
 import { SimulatedKeys } from '#managed/sim/signer'
 import { ALL_VARIANTS } from '../variants'
-import { talkingNonsense } from './nonsense'
+import { withFuzzedMessages } from './message-fuzzer'
 
-const LIAR = 'n2'
+const FUZZED_NODE = 'n2'
 const SEEDS: Readonly<Record<ProtocolName, number>> = {
   raft: 100,
   paxos: 40,
@@ -17,25 +18,24 @@ const SEEDS: Readonly<Record<ProtocolName, number>> = {
   quorum: 10,
   'multi-primary': 10,
 }
-/** No group that was not told so gets anywhere near. */
+/** Only a fuzzed message can push an epoch this high. */
 const EPOCH_MAX = 2 ** 50
 /** None of these ends a process. */
 const FAULTS: readonly string[] = ['partition', 'loss', 'pause', 'change-members', 'transfer-leadership']
-/** Ends that the simulator itself brings about. */
+/** Reasons of the crashes that the simulator itself causes. */
 const PLANNED = ['it stays down', 'its machine is restarted', 'it was removed']
 
 /**
- * Only the liar's own words are wrong. What a group of Raft or Paxos decides with one may be too: its invariants are
- * not looked at.
+ * Fuzzes one member's messages. Invariants are off, since Raft and Paxos may decide wrongly with a Byzantine member.
  */
-function withLiar(protocol: ProtocolName, { nodes, seed }: SimulationPlan): Adapter {
+function withFuzzedNode(protocol: ProtocolName, { nodes, seed }: SimulationPlan): Adapter {
   const adapter = adapterOf(protocol)
   const members = Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
-  const nonsense = {
+  const fuzzing = {
     protocol,
-    liar: LIAR,
+    liar: FUZZED_NODE,
     members,
-    signer: new SimulatedKeys(seed).signerOf(LIAR),
+    signer: new SimulatedKeys(seed).signerOf(FUZZED_NODE),
     random: seededRandom(seed),
   }
   return {
@@ -45,7 +45,7 @@ function withLiar(protocol: ProtocolName, { nodes, seed }: SimulationPlan): Adap
       const adapted = adapter.begin(plan)
       const open = (nodeId: string, copy: number): ReturnType<typeof adapted.open> => {
         const inner = adapted.open(nodeId, copy)
-        return nodeId === LIAR ? talkingNonsense(inner, nonsense) : inner
+        return nodeId === FUZZED_NODE ? withFuzzedMessages(inner, fuzzing) : inner
       }
       return {
         open,
@@ -59,13 +59,13 @@ function withLiar(protocol: ProtocolName, { nodes, seed }: SimulationPlan): Adap
   }
 }
 
-/** Members that ended, and why; and those that believe in a term at the end of all numbers. */
-function harmDone(protocol: ProtocolName, seed: number): string[] {
-  const drawn = drawPlan(protocol, seed, { durationMs: 5_000, livenessMs: 1_000, byzantine: [] })
-  const plan = { ...drawn, faults: drawn.faults.filter(({ kind }) => FAULTS.includes(kind)) }
+/** Describes the members that crashed unexpectedly, or adopted an epoch near the integer limit. */
+function failuresOf(protocol: ProtocolName, seed: number): string[] {
+  const generated = drawPlan(protocol, seed, { durationMs: 5_000, livenessMs: 1_000, byzantine: [] })
+  const plan = { ...generated, faults: generated.faults.filter(({ kind }) => FAULTS.includes(kind)) }
   const harm: string[] = []
   const simulation = new Simulation(plan, {
-    adapter: withLiar(protocol, plan),
+    adapter: withFuzzedNode(protocol, plan),
     isGoingOn: true,
     onEvent: (event) => {
       if (event.kind === 'crash' && !PLANNED.includes(event.why)) harm.push(`${event.node} ended: ${event.why}`)
@@ -73,11 +73,11 @@ function harmDone(protocol: ProtocolName, seed: number): string[] {
   })
   simulation.run()
   for (const { id, term } of simulation.nodes())
-    if (id !== LIAR && (term ?? 0) > EPOCH_MAX) harm.push(`${id} believes in ${term}`)
+    if (id !== FUZZED_NODE && (term ?? 0) > EPOCH_MAX) harm.push(`${id} believes in ${term}`)
   return harm
 }
 
-it.each(PROTOCOLS)('a member of %s that says nonsense ends and poisons no other', (protocol) => {
+it.each(PROTOCOLS)('fuzzed messages from a member of %s neither crash nor poison the others', (protocol) => {
   for (let seed = 1; seed <= SEEDS[protocol] / (ALL_VARIANTS ? 1 : 3); seed++)
-    expect({ seed, harm: harmDone(protocol, seed) }).toEqual({ seed, harm: [] })
+    expect({ seed, harm: failuresOf(protocol, seed) }).toEqual({ seed, harm: [] })
 })

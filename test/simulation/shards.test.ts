@@ -1,6 +1,6 @@
 /**
- * The simulation of sharded clusters: that it repeats itself, that it notices bugs, and a sample of kills. `npm test`
- * runs its campaigns beside this.
+ * The sharded simulation is deterministic, catches planted bugs, and survives a sample of kills. `npm test` runs its
+ * campaigns in addition.
  */
 import { afterEach, expect, it } from 'vitest'
 import { derive } from '#core/observe'
@@ -32,7 +32,7 @@ function firstSeedFrom(from: number, isFound: (seed: number) => boolean): number
 }
 
 it.each(['shards', 'transactions'] as const)(
-  'a plan of %s gives the same run after a round through JSON, also in steps and while it is watched',
+  'a run of %s is unchanged by a JSON round trip of its plan, by stepping and by observing it',
   (profile) => {
     const plan = drawShardPlan(profile, 2)
     const watched = new ShardSimulation(JSON.parse(JSON.stringify(plan)) as ShardPlan, { onEvent: () => undefined })
@@ -43,11 +43,11 @@ it.each(['shards', 'transactions'] as const)(
 )
 
 it.each(Array.from({ length: 6 }, (_, i) => (i * 32) % KILL_CASES))(
-  'kill %i meets its step, and everything ends',
+  'kill %i fires at its step, and all work finishes',
   (seed) => {
-    const story = storyOf(drawShardPlan('kills', seed))
-    expect(story.some((line) => line.includes('This is over'))).toBe(true)
-    expect(story.at(-1)).toContain('Everything has ended')
+    const transcript = storyOf(drawShardPlan('kills', seed))
+    expect(transcript.some((line) => line.includes('This is over'))).toBe(true)
+    expect(transcript.at(-1)).toContain('Everything has ended')
   },
 )
 
@@ -61,7 +61,7 @@ it.each(PLANTED_SHARD_BUGS)('$id is caught by its invariant', ({ id, profile, vi
   ).toBeDefined()
 })
 
-it('three-phase commit has a mixed outcome in a drawn plan that is not synchronous, and that is no violation', () => {
+it('three-phase commit has a mixed outcome in an asynchronous plan, which is no violation', () => {
   const reportOf = (seed: number) => new ShardSimulation(drawShardPlan('three-phase', seed)).run()
   expect(reportOf(firstSeedFrom(2, (seed) => reportOf(seed).mixedOutcome !== null) ?? 0)).toMatchObject({
     violation: null,
@@ -69,7 +69,7 @@ it('three-phase commit has a mixed outcome in a drawn plan that is not synchrono
   })
 })
 
-it('a failing plan is made short, and its story ends with what broke', () => {
+it('a failing plan is shrunk, and its transcript ends with the violation', () => {
   plant('commit/unlocks-at-yes')
   const shrunk = shrinkShards(drawShardPlan('transactions', 1), 10)
   expect(shrunk?.plan.faults).toEqual([])

@@ -1,26 +1,26 @@
 /**
- * The real state machine, with a count of the commands it has applied: the count goes along in its snapshots. What is
- * applied tentatively counts, and is told, when it is decided.
+ * The real state machine, wrapped to count applied commands and report each one to the simulator. The count is part of
+ * its snapshots. A tentatively executed command (PBFT) is counted and reported only once it is confirmed.
  */
 import { fail, type Result } from '#core/base'
 import { ReplicatedMachine, Revocable, type StateMachine, type TentativeExecution } from '../core/statemachine'
 
 const COUNT_BYTES = 6
-/** So few that late commands of forgotten sessions come in every run. */
+/** How many ended sessions are remembered. Very low, so that every run sees late commands of forgotten sessions. */
 const ENDED_MAX = 2
 
-/** `hash` is of the state behind this command. */
+/** `order` counts commands from 1. `hash` returns the state hash after this command. */
 type OnApplied = (order: number, command: Uint8Array, reply: Uint8Array, hash: () => string) => void
 
 interface CountedOptions {
   readonly sessionsMax: number
   /** How many ended sessions and single operations are remembered; absent: very few. */
   readonly endedMax?: number
-  /** Null: it cannot take commands back. */
+  /** Called when tentative commands are rolled back. Null disables tentative execution. */
   readonly onUndone: (() => void) | null
 }
 
-interface Ahead {
+interface TentativeCommand {
   readonly command: Uint8Array
   readonly reply: Uint8Array
   readonly hash: string
@@ -29,11 +29,12 @@ interface Ahead {
 export class CountedMachine implements StateMachine {
   readonly tentative: TentativeExecution | null
   readonly #machine: ReplicatedMachine
-  /** The same, or around it. */
+  /** `#machine` itself, or the wrapper that can roll it back. */
   readonly #inner: StateMachine
   readonly #onApplied: OnApplied
   readonly #onRestored: (order: number) => void
   readonly #onSnapshot: () => void
+  /** The number of commands applied so far. */
   order = 0
   /** The lowest bit of the next command flips before it is applied. */
   isFlippingNext = false
@@ -55,21 +56,21 @@ export class CountedMachine implements StateMachine {
   }
 
   #counted(execution: TentativeExecution, onUndone: () => void): TentativeExecution {
-    let ahead: Ahead[] = []
+    let unconfirmed: TentativeCommand[] = []
     return {
       apply: (command) => {
         const reply = execution.apply(command)
-        ahead.push({ command, reply, hash: this.#machine.hash() })
+        unconfirmed.push({ command, reply, hash: this.#machine.hash() })
         return reply
       },
       confirm: () => {
-        const decided = ahead
-        ahead = []
+        const confirmed = unconfirmed
+        unconfirmed = []
         execution.confirm()
-        for (const { command, reply, hash } of decided) this.#onApplied(++this.order, command, reply, () => hash)
+        for (const { command, reply, hash } of confirmed) this.#onApplied(++this.order, command, reply, () => hash)
       },
       undo: () => {
-        ahead = []
+        unconfirmed = []
         execution.undo()
         onUndone()
       },

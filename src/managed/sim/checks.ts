@@ -1,26 +1,26 @@
-/** The protocol's invariants over one simulation. */
+/** Runs the protocol's invariant checks during one simulation, and reports their failures to the cluster. */
 import type { MachineEvent, Position } from '../core/machine'
 import type { StoreOperation } from '../core/replication/keys'
 import type { InvariantCheck, World } from './invariant'
-import type { Broken } from './ledger'
+import type { InvariantFailure } from './applied-log'
 import type { SimulatedNode } from './node'
 import type { Adapter } from './protocols'
 import type { Trace } from './trace'
 
-/** The simulated cluster as those see it who judge it. */
-export interface Judged {
+/** The part of the simulated cluster that checkers need. */
+export interface CheckedCluster {
   readonly adapter: Adapter
   readonly trace: Trace
   readonly nowMs: number
   node(id: string): SimulatedNode
-  fail(broken: Broken, nodeId: string | null): void
+  fail(broken: InvariantFailure, nodeId: string | null): void
 }
 
 export class Checks {
-  readonly #cluster: Judged
+  readonly #cluster: CheckedCluster
   readonly #checks: { readonly name: string; readonly source: string; readonly check: InvariantCheck }[] = []
 
-  constructor(cluster: Judged) {
+  constructor(cluster: CheckedCluster) {
     this.#cluster = cluster
   }
 
@@ -32,7 +32,7 @@ export class Checks {
     }
   }
 
-  /** False where one is broken; the first is reported. */
+  /** Returns false if an invariant is violated. Only the first violation is reported. */
   afterStep(node: SimulatedNode): boolean {
     this.#cluster.trace.counts.invariantEvaluations += this.#checks.length
     for (const { name, source, check } of this.#checks) {
@@ -44,8 +44,8 @@ export class Checks {
     return true
   }
 
-  /** What a machine says of itself or of others has to be true. */
-  told(node: SimulatedNode, event: MachineEvent): void {
+  /** A node may report lost entries only if its disk was damaged, and may accuse only Byzantine members. */
+  afterEvent(node: SimulatedNode, event: MachineEvent): void {
     const source = 'docs/internals/simulator.md, what is always checked'
     if (event.kind === 'forgot' && !node.isDamaged) {
       this.#cluster.fail(
@@ -70,16 +70,16 @@ export class Checks {
   }
 
   afterRestart(node: SimulatedNode): void {
-    if (!node.isByzantine) this.#each(node, (check) => check.afterRestart?.(node))
+    if (!node.isByzantine) this.#runAll(node, (check) => check.afterRestart?.(node))
   }
 
-  acknowledged(node: SimulatedNode, operation: StoreOperation, position: Position): void {
-    if ('vector' in position) this.#each(node, (check) => check.afterAcknowledged?.(node, operation, position.vector))
+  afterAcknowledged(node: SimulatedNode, operation: StoreOperation, position: Position): void {
+    if ('vector' in position) this.#runAll(node, (check) => check.afterAcknowledged?.(node, operation, position.vector))
   }
 
-  #each(node: SimulatedNode, look: (check: InvariantCheck) => string | null | undefined): void {
+  #runAll(node: SimulatedNode, evaluate: (check: InvariantCheck) => string | null | undefined): void {
     for (const { name, source, check } of this.#checks) {
-      const message = look(check) ?? null
+      const message = evaluate(check) ?? null
       if (message !== null) this.#cluster.fail({ invariant: name, source, message }, node.id)
     }
   }

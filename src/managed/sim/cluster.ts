@@ -1,6 +1,7 @@
 /**
- * The simulated nodes and what passes between them. Carries out what the queue holds; knows nothing of faults, clients
- * or phases.
+ * The simulated cluster: starts, crashes and pauses nodes, and executes queued events (ticks, messages, disk
+ * completions, client requests) against their real drivers. It does not decide on faults, client load or the stages of
+ * a run. A "turn" is one iteration of a node's event loop: a batch of inputs, then one flush of the driver.
  */
 import { AssertionError, present } from '#core/base'
 import type { MachineEvent } from '../core/machine'
@@ -8,17 +9,17 @@ import type { ReportedMember } from '#core/observation'
 import type { Driver } from '../runtime/driver'
 import { DamagedRead } from '../runtime/wal'
 import { Checks } from './checks'
-import { configurationGroupOf, type Decisions } from './configuration'
+import { configurationGroupOf, type ConfigurationService } from './configuration'
 import { SimulatedDisk } from './disk'
-import { EVENTS, tellEvent } from './events'
-import { Ledger, type Broken } from './ledger'
+import { EVENTS, traceMachineEvent } from './events'
+import { AppliedLog, type InvariantFailure } from './applied-log'
 import { Network } from './network'
 import { SimulatedNode } from './node'
 import { openDriver } from './open-driver'
-import { Phases } from './phases'
-import { Post } from './post'
-import { Rests } from './rests'
-import { States } from './states'
+import { PhaseTracker } from './phase-tracker'
+import { Transport } from './transport'
+import { QuiescenceHost } from './quiescence'
+import { StateMachineMonitor } from './state-machine-monitor'
 import { isWatched, type FaultKind, type SimulationPlan } from './plan'
 import type { AdaptedProtocol, Adapter } from './protocols'
 import type { EventQueue, Scheduled } from './queue'
@@ -27,9 +28,9 @@ import type { Trace } from './trace'
 import { Twins } from './twins'
 import type { Violation } from './types'
 
-/** As the ticker of a real process: after a pause so many ticks are made up for, the rest never happened. */
+/** As in the real ticker: after a pause at most this many ticks are replayed, and the others are dropped. */
 const TICKS_AT_ONCE_MAX = 3
-/** A paused process takes in no more than its sockets hold. */
+/** Models the socket buffers of a paused process. */
 const INBOX_MAX = 4096
 const FLUSHES_AT_ONCE_MAX = 1000
 
@@ -45,33 +46,34 @@ export class Cluster {
   readonly queue: EventQueue<SimulatedNode>
   readonly trace: Trace
   readonly network: Network
-  readonly phases: Phases
-  readonly ledger = new Ledger()
+  readonly phases: PhaseTracker
+  readonly appliedLog = new AppliedLog()
   readonly ids: readonly string[]
-  /** All of them, the second copies of twins last. */
+  /** All nodes. The second copies of twins come last. */
   readonly nodes: SimulatedNode[] = []
+  /** The initial membership. */
   readonly founders: readonly ReportedMember[]
   readonly twins: Twins
-  readonly configuration: Decisions | null
-  readonly rests: Rests | null
+  readonly configuration: ConfigurationService | null
+  readonly quiescence: QuiescenceHost | null
   readonly listeners: Listener[] = []
   readonly #byId = new Map<string, SimulatedNode>()
   readonly checks = new Checks(this)
-  /** Those that have ever run. */
+  /** Nodes that have run at least once. */
   readonly #started: SimulatedNode[] = []
-  #isFounded = false
-  readonly #states = new States(this)
-  /** A command in words; the workload knows its own. */
+  #isBootstrapped = false
+  readonly #stateMachines = new StateMachineMonitor(this)
+  /** Describes a command for the trace. The workload replaces it, since it knows its own commands. */
   describeCommand: (command: Uint8Array) => string = () => 'a command'
   violation: Violation | null = null
   nowMs = 0
-  /** A fault does what it is there for: the ledger counts it by what the cluster is busy with. */
-  readonly struck = (kind: FaultKind): void => {
-    this.trace.faultBegan(kind, this.phases.occupation.now(this.nowMs))
+  /** Counts a fault that has just taken effect in the coverage matrix, under the current phase. */
+  readonly countFault = (kind: FaultKind): void => {
+    this.trace.faultBegan(kind, this.phases.sampler.now(this.nowMs))
   }
-  readonly #post: Post
-  /** Whose code runs in the present event. */
-  #busy: SimulatedNode
+  readonly #transport: Transport
+  /** The node whose code runs in the current event; an exception is attributed to it. */
+  #currentNode: SimulatedNode
 
   constructor(plan: SimulationPlan, adapter: Adapter, queue: EventQueue<SimulatedNode>, trace: Trace) {
     this.plan = plan
@@ -79,27 +81,27 @@ export class Cluster {
     this.adapted = adapter.begin(plan)
     this.queue = queue
     this.trace = trace
-    this.phases = new Phases(this.nodes, adapter, plan.timing.tickMs)
+    this.phases = new PhaseTracker(this.nodes, adapter, plan.timing.tickMs)
     this.ids = Array.from({ length: plan.nodes + plan.spares }, (_, i) => `n${i + 1}`)
     this.network = new Network(plan.network, plan.synchrony, this.ids, plan.seed)
     this.founders = this.ids.slice(0, plan.nodes).map((id) => ({ id, name: id, address: id, voter: true }))
     for (const [index, id] of this.ids.entries()) this.#byId.set(id, this.#makeNode(id, index, 0))
     this.twins = new Twins(plan, (id) => this.#makeNode(id, this.ids.indexOf(id), 1))
     this.configuration = configurationGroupOf(this)
-    this.rests = plan.rest ? new Rests(this, plan.rest) : null
-    this.#post = new Post(this, queue, trace)
-    this.#busy = this.node('n1')
+    this.quiescence = plan.rest ? new QuiescenceHost(this, plan.rest) : null
+    this.#transport = new Transport(this, queue, trace)
+    this.#currentNode = this.node('n1')
   }
 
-  /** Starts the founders. Invariants begin when all of them are there and none has done anything yet. */
-  found(): void {
+  /** Starts the initial members. Invariant checks begin once all are up, before any has taken a turn. */
+  bootstrap(): void {
     for (const node of this.nodes)
       if (node.index < this.plan.nodes || this.configuration?.witnesses.includes(node.id)) this.start(node)
     this.checks.begin({ nodes: this.#started, configuration: this.configuration }, (name) => isWatched(this.plan, name))
-    this.#isFounded = true
+    this.#isBootstrapped = true
     for (const node of this.#started)
       this.#guarded(node, () => {
-        this.settle(node)
+        this.finishTurn(node)
       })
   }
 
@@ -122,7 +124,7 @@ export class Cluster {
           (atMs, run) => {
             this.queue.push(atMs, EVENTS.disk, self, self.incarnation, 0, '', run)
           },
-          this.struck,
+          this.countFault,
           plan.disk.segmentBytes ?? this.adapter.segmentBytes?.(plan),
         ),
     )
@@ -137,17 +139,19 @@ export class Cluster {
     return present(this.#byId.get(id), 'a node that is named is in the plan')
   }
 
-  fail(broken: Broken, nodeId: string | null): void {
+  fail(broken: InvariantFailure, nodeId: string | null): void {
     if (this.violation !== null || !isWatched(this.plan, broken.invariant)) return
     this.violation = { ...broken, atMs: this.nowMs, nodeId }
     this.trace.hash.text(broken.invariant)
-    this.trace.tell({ kind: 'violated', atMs: this.nowMs, violation: this.violation })
+    this.trace.emit({ kind: 'violated', atMs: this.nowMs, violation: this.violation })
   }
 
+  /** Schedules a callback outside any node. A time in the past means now. */
   call(atMs: number, run: () => void): void {
     this.queue.push(quantise(Math.max(atMs, this.nowMs)), EVENTS.call, null, 0, 0, '', run)
   }
 
+  /** Schedules a callback in a node's process: delayed by a pause, dropped by a crash. */
   callIn(node: SimulatedNode, atMs: number, run: () => void): void {
     const { incarnation } = node
     this.queue.push(quantise(atMs), EVENTS.request, node, 0, 0, '', () => {
@@ -155,15 +159,15 @@ export class Cluster {
     })
   }
 
-  /** Carries out one event of the queue. */
-  happen(event: Scheduled<SimulatedNode>): void {
+  /** Executes one event of the queue. */
+  execute(event: Scheduled<SimulatedNode>): void {
     const node = event.target
     if (node === null) return (event.data as () => void)()
-    this.#busy = node
+    this.#currentNode = node
     try {
       this.#dispatch(node, event)
     } catch (error) {
-      this.#broke(this.#busy, error)
+      this.#onException(this.#currentNode, error)
     }
   }
 
@@ -174,7 +178,7 @@ export class Cluster {
       case EVENTS.tick:
         return this.#tick(node, event.a)
       case EVENTS.turn:
-        return this.#planned(node, event.a)
+        return this.#scheduledTurn(node, event.a)
       case EVENTS.disk:
         return this.#diskDone(node, event.a, event.data as () => void)
       case EVENTS.request:
@@ -188,12 +192,12 @@ export class Cluster {
     try {
       run()
     } catch (error) {
-      this.#broke(node, error)
+      this.#onException(node, error)
     }
   }
 
-  /** What the code of a node throws is a finding, or the end of its process. */
-  #broke(node: SimulatedNode, error: unknown): void {
+  /** An exception crashes the node. It is also a violation, unless a read hit damage or the node is Byzantine. */
+  #onException(node: SimulatedNode, error: unknown): void {
     if (error instanceof DamagedRead) return this.crash(node, error.message)
     if (!(error instanceof Error)) throw error
     if (!node.isByzantine) {
@@ -222,35 +226,35 @@ export class Cluster {
     const isFirst = node.incarnation === 0
     node.beginProcess()
     const recovered = node.disk.start()
-    if (!recovered.ok) return this.#rotten(node, recovered.error.message)
+    if (!recovered.ok) return this.#markCorrupt(node, recovered.error.message)
     const { incarnation } = node
-    const application = this.#states.newApplication(node)
+    const application = this.#stateMachines.newApplication(node)
     const opened = openDriver(this, node, application, recovered.value, (event) => {
-      if (node.incarnation === incarnation) this.#event(node, event)
+      if (node.incarnation === incarnation) this.#onMachineEvent(node, event)
     })
-    if (!opened.ok) return this.#rotten(node, opened.error.message)
+    if (!opened.ok) return this.#markCorrupt(node, opened.error.message)
     node.isUp = true
     node.driver = opened.value
     node.machine = opened.value.machine
     node.application = application
-    this.rests?.started(node)
+    this.quiescence?.started(node)
     this.configuration?.started(node)
     this.trace.hash.number(node.index + 1_000)
     if (isFirst) this.#started.push(node)
     else {
       this.trace.counts.restarts++
-      this.trace.tell({ kind: 'restart', atMs: this.nowMs, node: node.id, records: recovered.value.length })
+      this.trace.emit({ kind: 'restart', atMs: this.nowMs, node: node.id, records: recovered.value.length })
       this.checks.afterRestart(node)
     }
     const period = this.plan.timing.tickMs / node.rate
     this.queue.push(quantise(this.nowMs + node.random.next() * period), EVENTS.tick, node, incarnation)
-    if (this.#isFounded) this.settle(node)
+    if (this.#isBootstrapped) this.finishTurn(node)
   }
 
-  #rotten(node: SimulatedNode, why: string): void {
+  #markCorrupt(node: SimulatedNode, why: string): void {
     node.isRotten = true
-    this.trace.did('corruption-found')
-    this.trace.tell({ kind: 'rotten', atMs: this.nowMs, node: node.id, why })
+    this.trace.cover('corruption-found')
+    this.trace.emit({ kind: 'rotten', atMs: this.nowMs, node: node.id, why })
     if (!node.isDamaged && !node.isByzantine) {
       this.fail(
         {
@@ -268,13 +272,13 @@ export class Cluster {
     node.endProcess()
     const { tornWrites, lostWrites } = node.disk.counts
     node.disk.crash()
-    this.trace.did('torn-write', node.disk.counts.tornWrites - tornWrites)
-    this.trace.did('lost-write', node.disk.counts.lostWrites - lostWrites)
+    this.trace.cover('torn-write', node.disk.counts.tornWrites - tornWrites)
+    this.trace.cover('lost-write', node.disk.counts.lostWrites - lostWrites)
     this.trace.counts.crashes++
     this.trace.hash.number(node.index + 2_000)
-    this.phases.gone(node.id)
-    this.rests?.hint(node.id)
-    this.trace.tell({ kind: 'crash', atMs: this.nowMs, node: node.id, why })
+    this.phases.crashed(node.id)
+    this.quiescence?.hint(node.id)
+    this.trace.emit({ kind: 'crash', atMs: this.nowMs, node: node.id, why })
   }
 
   pause(node: SimulatedNode): void {
@@ -285,11 +289,11 @@ export class Cluster {
     if (!node.isPaused) return
     node.isPaused = false
     if (this.nodes.some((other) => other.isUp && other.machine.status().term > node.machine.status().term))
-      this.trace.did('pause-over-election')
+      this.trace.cover('pause-over-election')
     this.#guarded(node, () => {
       const ticks = Math.min(TICKS_AT_ONCE_MAX, node.missedTicks)
       node.missedTicks = 0
-      // Which of the two a process sees first after it was stopped depends on where in its loop it was.
+      // A resumed process may see its timers or its sockets first, depending on where its event loop stopped.
       const isTimeFirst = node.random.next() < 0.5
       if (isTimeFirst) for (let i = 0; i < ticks; i++) node.driver?.tick()
       for (const waiting of node.inbox.splice(0)) {
@@ -297,12 +301,12 @@ export class Cluster {
         else this.request(node, waiting.run)
       }
       if (!isTimeFirst) for (let i = 0; i < ticks; i++) node.driver?.tick()
-      this.settle(node)
+      this.finishTurn(node)
     })
   }
 
-  /** So many ticks at once: its clock jumped. */
-  jump(node: SimulatedNode, byMs: number): void {
+  /** A forward jump fires several ticks at once. A backward jump suspends ticks for that long. */
+  jumpClock(node: SimulatedNode, byMs: number): void {
     if (byMs < 0) {
       node.silentUntilMs = this.nowMs - byMs
       return
@@ -310,7 +314,7 @@ export class Cluster {
     this.#guarded(node, () => {
       const ticks = Math.min(TICKS_AT_ONCE_MAX, Math.floor(byMs / this.plan.timing.tickMs))
       if (node.isRunning) for (let i = 0; i < ticks; i++) node.driver?.tick()
-      this.settle(node)
+      this.finishTurn(node)
     })
   }
 
@@ -322,22 +326,22 @@ export class Cluster {
       node.missedTicks++
       return
     }
-    if (this.rests?.tick(node) === false) return
+    if (this.quiescence?.tick(node) === false) return
     this.trace.hash.number(node.index)
     node.driver?.tick()
-    // A tick that brings nothing about changes nothing that an invariant speaks of.
-    if (node.isFlushDue && node.driver?.machine.hasEffects === false) this.#quietTurn(node, node.driver)
-    else this.settle(node)
+    // A tick without effects cannot change anything that an invariant checks.
+    if (node.isFlushDue && node.driver?.machine.hasEffects === false) this.#uncheckedTurn(node, node.driver)
+    else this.finishTurn(node)
   }
 
-  #quietTurn(node: SimulatedNode, driver: Driver): void {
-    if (this.plan.turnMs > 0) return this.settle(node)
+  #uncheckedTurn(node: SimulatedNode, driver: Driver): void {
+    if (this.plan.turnMs > 0) return this.finishTurn(node)
     node.isFlushDue = false
     driver.flush()
-    if (node.isFlushDue) this.settle(node)
+    if (node.isFlushDue) this.finishTurn(node)
   }
 
-  /** What a client asks reaches the process. */
+  /** Delivers a client request to the process, or buffers it while the process is paused. */
   request(node: SimulatedNode, run: (node: SimulatedNode) => void): void {
     if (!node.isUp) return
     if (node.isPaused) {
@@ -345,7 +349,7 @@ export class Cluster {
       return
     }
     run(node)
-    this.settle(node)
+    this.finishTurn(node)
   }
 
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void {
@@ -361,11 +365,11 @@ export class Cluster {
     }
     if (!this.network.has(node.id, to)) return
     this.phases.message(kind, this.nowMs)
-    this.#post.send(node, this.node(to), bytes, kind)
+    this.#transport.send(node, this.node(to), bytes, kind)
   }
 
   #deliver(addressee: SimulatedNode, event: Scheduled<SimulatedNode>): void {
-    const node = this.#post.arrive(addressee, event)
+    const node = this.#transport.arrive(addressee, event)
     if (node === null) return
     const { from } = event
     const bytes = event.data as Uint8Array
@@ -373,25 +377,25 @@ export class Cluster {
       if (node.inbox.length < INBOX_MAX) node.inbox.push({ kind: 'message', from, bytes })
       return
     }
-    this.#busy = node
+    this.#currentNode = node
     this.#receive(node, from, bytes)
   }
 
   #receive(node: SimulatedNode, from: string, bytes: Uint8Array): void {
     node.driver?.receive(from, bytes)
-    this.settle(node)
+    this.finishTurn(node)
   }
 
-  #planned(node: SimulatedNode, incarnation: number): void {
+  #scheduledTurn(node: SimulatedNode, incarnation: number): void {
     if (node.incarnation !== incarnation) return
     node.isTurnPlanned = false
     if (node.isPaused) return
     this.#turn(node)
-    this.settle(node)
+    this.finishTurn(node)
   }
 
-  /** The inputs so far make a turn: at once, or at its planned end. */
-  settle(node: SimulatedNode): void {
+  /** Ends the turn for the inputs so far: immediately, or after a random delay if the plan sets `turnMs`. */
+  finishTurn(node: SimulatedNode): void {
     for (let flushes = 0; node.isFlushDue && node.isRunning && flushes < FLUSHES_AT_ONCE_MAX; flushes++) {
       if (this.plan.turnMs > 0) {
         if (node.isTurnPlanned) return
@@ -415,14 +419,14 @@ export class Cluster {
     node.isFlushDue = false
     driver.flush()
     if (node.hasStopped) return
-    // The frames are on their way; now the disk works.
+    // The frames have been sent; now the disk starts writing.
     node.disk.endTurn()
     this.#check(node)
   }
 
   #diskDone(node: SimulatedNode, incarnation: number, run: () => void): void {
     if (!node.isUp || node.incarnation !== incarnation) return
-    // A paused process hears of it when it goes on.
+    // A paused process sees the completion when it resumes.
     if (node.isPaused)
       return void node.inbox.push({
         kind: 'request',
@@ -442,20 +446,20 @@ export class Cluster {
         node.id,
       )
     }
-    // What waited for the disk has left already: the turn ends with it.
+    // Messages that waited for the disk have already been sent, so the turn ends here.
     if (node.isFlushDue && !node.hasStopped) this.#turn(node)
-    this.settle(node)
+    this.finishTurn(node)
   }
 
   #check(node: SimulatedNode): void {
     if (node.isByzantine || this.violation !== null) return
     if (!this.checks.afterStep(node)) return
     const { committedIndex, firstIndex } = node.machine.status()
-    this.#states.logChanged(node, firstIndex)
+    this.#stateMachines.logChanged(node, firstIndex)
     if (committedIndex <= node.committed) return
     this.trace.hash.number(committedIndex)
-    if (this.trace.isTold)
-      this.trace.tell({
+    if (this.trace.hasListener)
+      this.trace.emit({
         kind: 'committed',
         atMs: this.nowMs,
         node: node.id,
@@ -466,15 +470,15 @@ export class Cluster {
     for (const listener of this.listeners) listener.onCommitted(node)
   }
 
-  /** The driver has replaced the state: at its start, or by a snapshot of another member. */
+  /** The driver has restored a snapshot: its own at startup, or one from another member. */
   restored(node: SimulatedNode, index: number): void {
-    if (node.isUp) this.#states.installed(node, index)
+    if (node.isUp) this.#stateMachines.installed(node, index)
   }
 
-  #event(node: SimulatedNode, event: MachineEvent): void {
+  #onMachineEvent(node: SimulatedNode, event: MachineEvent): void {
     this.phases.event(node.id, event, this.nowMs)
-    tellEvent(this.trace, this.nowMs, node, event, this.adapter)
-    this.checks.told(node, event)
+    traceMachineEvent(this.trace, this.nowMs, node, event, this.adapter)
+    this.checks.afterEvent(node, event)
     for (const listener of this.listeners) listener.onEvent(node, event)
   }
 }

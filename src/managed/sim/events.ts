@@ -1,4 +1,4 @@
-/** Kinds of what the queue holds, and what of a machine's events goes into the trace. */
+/** The kinds of queued events, and the translation of a protocol machine's events into trace events. */
 import type { MachineEvent } from '../core/machine'
 import type { SimulatedNode } from './node'
 import type { Adapter } from './protocols'
@@ -6,19 +6,19 @@ import type { Trace } from './trace'
 
 export const EVENTS = {
   tick: 1,
-  /** A message arrives. a: its number, from, data: its bytes, note: its kind. */
+  /** A message arrives. a: its id, b: the sender's twin copy, from: the sender, data: its bytes, note: its kind. */
   deliver: 2,
   /** The end of a turn of a node's event loop. a: incarnation. */
   turn: 3,
-  /** A node's disk is done with something. a: incarnation, data: () => void. */
+  /** A disk operation completes. a: incarnation, data: () => void. */
   disk: 4,
-  /** data: () => void. */
+  /** A callback outside any node. data: () => void. */
   call: 5,
-  /** What a client asks arrives at a node. data: (node) => void. */
+  /** A client request arrives at a node. data: (node) => void. */
   request: 6,
 } as const
 
-export function tellEvent(
+export function traceMachineEvent(
   trace: Trace,
   atMs: number,
   { id: node, isByzantine, machine }: SimulatedNode,
@@ -30,22 +30,22 @@ export function tellEvent(
   switch (event.kind) {
     case 'role-changed':
       if (event.role === 'candidate' || event.role === 'preparing' || event.role === 'view-change')
-        trace.did('election')
+        trace.cover('election')
       if (event.role === 'view-change' || (event.role === 'candidate' && adapter.name === 'pbft'))
-        trace.did('view-change')
-      if (event.role === 'leader') trace.did('leader-change')
+        trace.cover('view-change')
+      if (event.role === 'leader') trace.cover('leader-change')
       trace.hash.text(event.role)
       trace.hash.number(event.term)
-      return trace.tell({ kind: 'role', atMs, node, role: event.role, epoch: epochOf(event.term), why: event.why })
+      return trace.emit({ kind: 'role', atMs, node, role: event.role, epoch: epochOf(event.term), why: event.why })
     case 'term-changed':
       trace.hash.number(event.term)
-      return trace.tell({ kind: 'term', atMs, node, epoch: epochOf(event.term) })
+      return trace.emit({ kind: 'term', atMs, node, epoch: epochOf(event.term) })
     case 'leader-changed':
-      return trace.tell({ kind: 'leader', atMs, node, leader: event.leaderId, epoch: epochOf(event.term) })
+      return trace.emit({ kind: 'leader', atMs, node, leader: event.leaderId, epoch: epochOf(event.term) })
     case 'members-changed':
-      trace.did('config-change')
+      trace.cover('config-change')
       trace.hash.number(event.index)
-      return trace.tell({
+      return trace.emit({
         kind: 'members',
         atMs,
         node,
@@ -53,13 +53,13 @@ export function tellEvent(
         index: event.index,
       })
     case 'removed':
-      trace.did('member-removed')
-      return trace.tell({ kind: 'members', atMs, node, members: [], index: event.index })
+      trace.cover('member-removed')
+      return trace.emit({ kind: 'members', atMs, node, members: [], index: event.index })
     case 'forgot':
-      return trace.tell({ kind: 'rotten', atMs, node, why: `its leader knows that it held entry ${event.index}` })
+      return trace.emit({ kind: 'rotten', atMs, node, why: `its leader knows that it held entry ${event.index}` })
     case 'misbehaviour':
       if (isByzantine) return
-      trace.did('misbehaviour-proved')
-      return trace.tell({ kind: 'misbehaviour', atMs, node, of: event.nodeId, what: event.what })
+      trace.cover('misbehaviour-proved')
+      return trace.emit({ kind: 'misbehaviour', atMs, node, of: event.nodeId, what: event.what })
   }
 }

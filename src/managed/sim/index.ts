@@ -1,5 +1,5 @@
 export * from './plan'
-export { isAimed, possibleProfiles } from './profiles'
+export { isTargeted, possibleProfiles } from './profiles'
 export * from './types'
 export {
   aimingAt,
@@ -8,7 +8,7 @@ export {
   nightlyOf,
   possibleAims,
   possibleCells,
-  possibleDeeds,
+  possibleCoverageEvents,
   runSeed,
   type Aim,
   type CampaignReport,
@@ -17,7 +17,7 @@ export {
 } from './campaign'
 export { BUCKET_MS, METERED_FROM_MS, type Figures } from './compare/meter'
 export { BANDS, COMPARED_MS, comparisonPlan, type Comparison } from './compare/plan'
-export { drawPlan } from './draw'
+export { drawPlan } from './generate'
 export { faultInWords } from './nemesis'
 export { cutsOf } from './network'
 export { PROTOCOLS } from './protocols'

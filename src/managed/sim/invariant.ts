@@ -1,43 +1,40 @@
-/** What must hold after every step: see invariants/<protocol>/, named as in the literature. */
+/** The interface of safety invariants, which are checked after every step. See invariants/<protocol>/. */
 import type { LogRecord, PositionVector, ProtocolMachine } from '../core/machine'
 import type { StoreOperation } from '../core/replication/keys'
 
 /** A node as an invariant sees it. */
 export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly id: string
-  /** Rises with every restart: what is only in memory may go back then. */
+  /** Incremented at every restart, when volatile state may regress. */
   readonly incarnation: number
   readonly isUp: boolean
-  /** A liar by plan: nothing is asked of it, and nothing it says counts as said by a correct node. */
+  /** The plan makes it Byzantine: no invariant applies to it, and its messages are not those of a correct node. */
   readonly isByzantine: boolean
-  /** Of the running incarnation; of the last one where the node is down. */
+  /** The machine of the running incarnation, or of the last one while the node is down. */
   readonly machine: Machine
-  /**
-   * What its disk has made durable since it last started, behind what was found then; where the run keeps account of
-   * it.
-   */
+  /** The records recovered at its last start, then those made durable since. Absent if the run does not track them. */
   readonly durable?: readonly LogRecord[]
-  /** How many of the first durable records it has told the log to give back. */
+  /** How many leading records of `durable` the node has released for deletion. */
   readonly released?: number
-  /** How often it was given an empty disk. */
-  readonly refills?: number
+  /** How often it was rebuilt from an empty disk. */
+  readonly rebuilds?: number
 }
 
 export interface World<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly nodes: readonly NodeView<Machine>[]
-  /** Where a configuration group decides: its members, and all that a request under way could make members. */
+  /** With a configuration group: the current members, plus all that an in-flight request could add. */
   readonly configuration?: { readonly possibleMembers: readonly string[] } | null
-  /** True if a client of this run proposed exactly these bytes, at any node; where the run keeps account of it. */
+  /** True if a client proposed exactly these bytes, at any node. Absent if the run does not track proposals. */
   wasProposed?(command: Uint8Array): boolean
 }
 
-/** The running check of one simulation. It keeps what it needs, so that one step costs what the step changed. */
+/** One invariant's checker in one simulation. It is incremental: a step costs only as much as it changed. */
 export interface InvariantCheck<Machine extends ProtocolMachine = ProtocolMachine> {
-  /** `node` has taken inputs and drained its effects. A sentence that says what is broken and for whom, or null. */
+  /** `node` has handled inputs and drained its effects. Returns a description of the violation, or null. */
   afterStep(node: NodeView<Machine>): string | null
-  /** `node` came back from its disk. */
+  /** `node` has recovered from its disk. */
   afterRestart?(node: NodeView<Machine>): string | null
-  /** `node`, a member of a store, is answering a write with this position. */
+  /** `node`, a member of a leaderless group, is acknowledging a write with this position. */
   afterAcknowledged?(node: NodeView<Machine>, operation: StoreOperation, position: PositionVector): string | null
 }
 
@@ -49,18 +46,18 @@ export interface Invariant<Machine extends ProtocolMachine = ProtocolMachine> {
   begin(world: World<Machine>): InvariantCheck<Machine>
 }
 
-/** An invariant that looks at nodes after their steps only. */
+/** Defines an invariant that needs only `afterStep`. */
 export const eachStep = <Machine extends ProtocolMachine>(
   name: string,
   source: string,
   begin: (world: World<Machine>) => InvariantCheck<Machine>['afterStep'],
 ): Invariant<Machine> => ({ name, source, begin: (world) => ({ afterStep: begin(world) }) })
 
-/** What a check saw last of each node. */
+/** The value that a check last observed at each node, reset by a restart. */
 export class LastSeen<Seen> {
   readonly #seen = new Map<string, { readonly incarnation: number; seen: Seen }>()
 
-  /** Notes what is seen now. Returns what was seen before; undefined where the node has started since. */
+  /** Stores the current value. Returns the previous one, or undefined if the node has restarted since. */
   replace({ id, incarnation }: Pick<NodeView, 'id' | 'incarnation'>, seen: Seen): Seen | undefined {
     const before = this.#seen.get(id)
     if (before?.incarnation !== incarnation) {

@@ -1,4 +1,4 @@
-/** Judges the history of a simulation at its end, object by object, each kind by its own model. */
+/** Checks the client history of a finished run for linearizability, each object against the model of its type. */
 import {
   checkLinearizable,
   shown,
@@ -7,12 +7,12 @@ import {
   type ModelName,
   type Operation,
 } from '../core/checker'
-import type { Broken } from './ledger'
+import type { InvariantFailure } from './applied-log'
 import type { LinearizabilityVerdict } from './types'
 
-export interface Judgement {
+export interface HistoryCheck {
   readonly verdict: LinearizabilityVerdict
-  readonly broken: Broken | null
+  readonly broken: InvariantFailure | null
 }
 
 /** The first letter of a key names the kind of its object. */
@@ -20,20 +20,20 @@ const MODELS: Readonly<Record<string, ModelName>> = { r: 'register', k: 'kv', q:
 /** Keys of a simulation are strings. */
 export const keyOf = ({ key }: Operation): string => (typeof key === 'string' ? key : '')
 const kindOf = (operation: Operation): string => keyOf(operation).charAt(0)
-/** Steps of search for one simulation; beyond them it is inconclusive. */
+/** The search budget. A check that exceeds it is inconclusive. */
 const BUDGET_STEPS = 2_000_000
 const EXPLAIN_STEPS = 300_000
 const SOURCE = 'Herlihy and Wing 1990'
 
-export function judge(history: History): Judgement {
+export function judge(history: History): HistoryCheck {
   const byModel = new Map<ModelName, Operation[]>()
   for (const operation of history.operations) {
     const model = MODELS[kindOf(operation)]
     if (model === undefined) continue
-    const named = operation.f === 'count' ? { ...operation, f: 'read' } : operation
+    const normalised = operation.f === 'count' ? { ...operation, f: 'read' } : operation
     const list = byModel.get(model)
-    if (list === undefined) byModel.set(model, [named])
-    else list.push(named)
+    if (list === undefined) byModel.set(model, [normalised])
+    else list.push(normalised)
   }
   let verdict: LinearizabilityVerdict = 'linearizable'
   for (const [model, operations] of byModel) {
@@ -41,24 +41,24 @@ export function judge(history: History): Judgement {
     if (report.verdict === 'not-linearizable')
       return {
         verdict: 'violated',
-        broken: { invariant: 'Linearizability', source: SOURCE, message: sentence(report) },
+        broken: { invariant: 'Linearizability', source: SOURCE, message: describeFailure(report) },
       }
     if (report.verdict === 'inconclusive') verdict = 'inconclusive'
-    const counted = model === 'counter' ? sumsOutOfOrder(operations) : null
-    if (counted !== null)
-      return { verdict: 'violated', broken: { invariant: 'Linearizability', source: SOURCE, message: counted } }
+    const incrementError = model === 'counter' ? checkIncrementResults(operations) : null
+    if (incrementError !== null)
+      return { verdict: 'violated', broken: { invariant: 'Linearizability', source: SOURCE, message: incrementError } }
   }
   return { verdict, broken: null }
 }
 
-const sentence = ({ failure, model }: LinearizabilityReport): string =>
+const describeFailure = ({ failure, model }: LinearizabilityReport): string =>
   failure?.sentence ?? `The history of a ${model} is not linearizable.`
 
 /**
- * The sums that additions of 1 were answered with: each belongs to one addition only, and one that had ended before
- * another began is smaller. The model of counters knows their reads alone.
+ * Checks the results of increments, which the counter model ignores: each result is unique, and an increment that
+ * completed before another was invoked has the smaller one.
  */
-function sumsOutOfOrder(operations: readonly Operation[]): string | null {
+function checkIncrementResults(operations: readonly Operation[]): string | null {
   const byKey = new Map<string, Operation[]>()
   for (const operation of operations) {
     if (operation.f !== 'add' || operation.outcome !== 'ok') continue
@@ -67,14 +67,14 @@ function sumsOutOfOrder(operations: readonly Operation[]): string | null {
   }
   for (const [key, adds] of byKey) {
     const sorted = adds.sort((one, other) => Number(one.output) - Number(other.output))
-    let latestBegin = -1
+    let latestInvocation = -1
     for (const [i, add] of sorted.entries()) {
       if (i > 0 && sorted[i - 1]?.output === add.output)
         return `Two additions to counter ${key} were both answered ${shown(add.output)}.`
-      // Those before it in this order were answered with less.
-      if (add.completed < latestBegin)
+      // All earlier items of this list returned smaller values.
+      if (add.completed < latestInvocation)
         return `Counter ${key}: an addition was answered ${shown(add.output)} and had ended before one began that was answered with less.`
-      latestBegin = Math.max(latestBegin, add.invoked)
+      latestInvocation = Math.max(latestInvocation, add.invoked)
     }
   }
   return null

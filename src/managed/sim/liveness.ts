@@ -1,41 +1,39 @@
 /**
- * The liveness phase. Faults end; a random quorum, the core, is healed; the others stay down, cut off or as they are.
- * Within bounds a write that is asked for now must commit (Progress), leaders must not change again and again (Bounded
- * Elections), and once clients ask for nothing more all of the core must come to the same state (Convergence).
+ * The liveness phase. Faults end and a random quorum, the "core", is healed; the other nodes stay down, partitioned or
+ * unchanged. Within time bounds a new request must complete (Progress), leadership must stabilise (Bounded Elections),
+ * and after clients stop, the whole core must reach the same state (Convergence).
  */
 import type { Cluster } from './cluster'
 import type { Nemesis } from './nemesis'
 import type { SimulatedNode } from './node'
-import { whyApart } from './stores/converged'
-import { refill } from './stores/refill'
+import { whyNotConverged } from './leaderless/converged'
+import { rebuild } from './leaderless/rebuild'
 import { shuffled, streamOf } from './streams'
 import type { Workload } from './workload'
 
 export const LIVENESS_LIMITS = {
-  /** From the healing to the first commit of something asked for after it, in longest election timeouts. */
+  /** From the healing to the first commit of a later request, in longest election timeouts. */
   progressElections: 40,
   /** From the moment when clients stop to equal states, in longest election timeouts. */
   convergenceElections: 60,
   /** Elections that succeed in the whole phase. */
   electionsMax: 12,
-  /**
-   * Clients go on for so long after the first progress, in longest election timeouts; longer where a node comes and
-   * goes.
-   */
+  /** How long clients continue after the first progress, in longest election timeouts; longer if a node flaps. */
   steadyElections: 3,
-  unsettledElections: 10,
+  flappingElections: 10,
   /**
-   * Elections that succeed after the first progress: nobody has a reason for one, whoever comes and goes (Ongaro 2014,
-   * thesis, section 9.6).
+   * Successful elections after the first progress. Even a flapping node should cause none (Ongaro 2014, thesis, section
+   * 9.6).
    */
   steadyElectionsMax: 3,
-  /** A node that comes and goes is away for so long, and there for so long. */
-  awayElections: 2,
-  thereElections: 1,
+  /** How long a flapping node is isolated and connected in turn, in longest election timeouts. */
+  isolatedElections: 2,
+  connectedElections: 1,
 } as const
 
 const SOURCE = 'docs/internals/simulator.md, the liveness phase'
 
+/** `progress`: waiting for a completed request. `steady`: clients continue. `quiet`: waiting for convergence. */
 type Stage = 'before' | 'progress' | 'steady' | 'quiet' | 'done'
 
 export class Liveness {
@@ -50,11 +48,11 @@ export class Liveness {
   stateHash: string | null = null
   elections = 0
   #electionsBefore = 0
-  #isUnsettled = false
+  #hasFlappingNode = false
   #beganAtMs = 0
   #stageAtMs = 0
-  #owedLeast = Infinity
-  #answeredAtMs = 0
+  #fewestPending = Infinity
+  #pendingShrankAtMs = 0
 
   constructor(cluster: Cluster, nemesis: Nemesis, workload: Workload) {
     this.#cluster = cluster
@@ -80,14 +78,14 @@ export class Liveness {
     this.#nemesis.stop()
     this.core = this.#chooseCore()
     if (this.core.length === 0) {
-      // Too few are left by what some of them take for the members: nothing can be demanded.
+      // In some node's configuration no healthy quorum is left, so liveness cannot be required.
       this.#enter('done')
       return
     }
     const random = streamOf(cluster.plan.seed, 'liveness')
     for (const node of cluster.nodes) {
       if (this.core.includes(node)) this.#heal(node)
-      else this.#leave(node, random.integer(0, 5))
+      else this.#degrade(node, random.integer(0, 5))
     }
     const { conditions } = cluster.network
     Object.assign(conditions, {
@@ -101,58 +99,57 @@ export class Liveness {
     cluster.network.isBounded = true
     this.#beganAtMs = cluster.nowMs
     this.#enter('progress')
-    cluster.trace.tell({
+    cluster.trace.emit({
       kind: 'phase',
       atMs: cluster.nowMs,
       phase: 'liveness',
       core: this.core.map((node) => node.id),
     })
-    this.#look()
+    this.#poll()
   }
 
   /**
-   * Correct, undamaged members that are a quorum by everyone's word on who the members are, and as few of them as
-   * possible by a draw.
+   * Picks correct, undamaged members that form a quorum in every node's configuration, randomly dropping surplus ones.
    */
   #chooseCore(): readonly SimulatedNode[] {
     const cluster = this.#cluster
     const random = streamOf(cluster.plan.seed, 'core')
     const { store, nodes } = cluster.plan
     if (store) {
-      for (const node of cluster.nodes) if (node.isDamaged || node.isRotten) refill(cluster, node)
-      // A member that is being filled needs all others, and a new one needs a majority.
-      const needed = cluster.nodes.some(({ refills }) => refills > 0)
+      for (const node of cluster.nodes) if (node.isDamaged || node.isRotten) rebuild(cluster, node)
+      // A rebuilding member needs all others, and a new one needs a majority.
+      const needed = cluster.nodes.some(({ rebuilds }) => rebuilds > 0)
         ? nodes
         : Math.max(store.read, store.write, (nodes >> 1) + 1)
       return shuffled(random, cluster.nodes).slice(0, needed)
     }
-    const views = cluster.nodes
+    const voterSets = cluster.nodes
       .filter((node) => node.hasStarted && !node.isByzantine && !node.isGone)
       .map((node) => node.machine.members.filter((member) => member.voter).map(({ id }) => id))
-    const isEnough = (ids: ReadonlySet<string>): boolean =>
-      cluster.configuration?.suffice(ids) ??
-      views.every(
+    const isQuorum = (ids: ReadonlySet<string>): boolean =>
+      cluster.configuration?.canProgress(ids) ??
+      voterSets.every(
         (voters) =>
           voters.length === 0 ||
           voters.filter((id) => ids.has(id)).length >= voters.length - cluster.adapter.faultsMax(voters.length),
       )
     const healthy = cluster.nodes.filter(
-      (node) => !node.isByzantine && !node.isRotten && !node.isGone && node.hasStarted && !this.#isDoomed(node),
+      (node) => !node.isByzantine && !node.isRotten && !node.isGone && node.hasStarted && !this.#hasLatentDamage(node),
     )
     const core = new Set(healthy.map(({ id }) => id))
-    if (!isEnough(core)) return []
-    // A change of members that is still under way may make any of them needed.
+    if (!isQuorum(core)) return []
+    // An in-flight membership change may make any of them necessary.
     const isChanging = cluster.plan.faults.some((fault) => fault.kind === 'change-members')
     for (const node of isChanging ? [] : shuffled(random, healthy)) {
       if (random.next() < 0.5) continue
       core.delete(node.id)
-      if (!isEnough(core)) core.add(node.id)
+      if (!isQuorum(core)) core.add(node.id)
     }
     return healthy.filter((node) => core.has(node.id))
   }
 
-  /** Damage that it has not noticed yet will keep it down when it does. */
-  #isDoomed(node: SimulatedNode): boolean {
+  /** A node stays down once it detects the damage on its disk. */
+  #hasLatentDamage(node: SimulatedNode): boolean {
     return node.isDamaged
   }
 
@@ -167,7 +164,7 @@ export class Liveness {
     node.pausedBy = 0
     node.downBy = 0
     cluster.resume(node)
-    // The last fault may have struck when the pause ended, an instant ago.
+    // A pending disk fault may have fired just now, when the node resumed.
     if (disk.hasFailed) cluster.crash(node, 'its storage has failed')
     cluster.start(node)
     for (const other of this.core) {
@@ -176,18 +173,21 @@ export class Liveness {
     }
   }
 
-  #leave(node: SimulatedNode, how: number): void {
+  /**
+   * Treats a node outside the core. `mode` 0: crashed, 1: inbound links cut, 2: isolated, 3: unchanged, 4: flapping.
+   */
+  #degrade(node: SimulatedNode, mode: number): void {
     const cluster = this.#cluster
     if (!node.hasStarted || node.isByzantine) return
     const others = cluster.ids.filter((id) => id !== node.id)
-    if (how === 0) cluster.crash(node, 'it stays down')
-    // It hears nothing and is heard: it must not disturb the others.
-    if (how === 1) for (const id of others) cluster.network.cut(id, node.id)
-    if (how === 4) {
-      this.#isUnsettled = true
-      this.#comeAndGo(node, true)
+    if (mode === 0) cluster.crash(node, 'it stays down')
+    // It can send but not receive, and must not disrupt the others.
+    if (mode === 1) for (const id of others) cluster.network.cut(id, node.id)
+    if (mode === 4) {
+      this.#hasFlappingNode = true
+      this.#flap(node, true)
     }
-    if (how === 2) {
+    if (mode === 2) {
       for (const id of others) {
         cluster.network.cut(id, node.id)
         cluster.network.cut(node.id, id)
@@ -195,13 +195,13 @@ export class Liveness {
     }
   }
 
-  /** Away from all, and back again, as long as clients go on. */
-  #comeAndGo(node: SimulatedNode, isAway: boolean): void {
+  /** Isolates and reconnects the node in turn until the clients stop. */
+  #flap(node: SimulatedNode, isIsolated: boolean): void {
     const cluster = this.#cluster
     if (this.stage === 'quiet' || this.stage === 'done') return
     for (const id of cluster.ids) {
       if (id === node.id) continue
-      if (isAway) {
+      if (isIsolated) {
         cluster.network.cut(id, node.id)
         cluster.network.cut(node.id, id)
       } else {
@@ -209,15 +209,18 @@ export class Liveness {
         cluster.network.heal(node.id, id)
       }
     }
-    const { awayElections, thereElections } = LIVENESS_LIMITS
-    cluster.call(cluster.nowMs + (isAway ? awayElections : thereElections) * this.#longestElectionMs, () => {
-      this.#comeAndGo(node, !isAway)
-    })
+    const { isolatedElections, connectedElections } = LIVENESS_LIMITS
+    cluster.call(
+      cluster.nowMs + (isIsolated ? isolatedElections : connectedElections) * this.#longestElectionMs,
+      () => {
+        this.#flap(node, !isIsolated)
+      },
+    )
   }
 
   #enter(stage: Stage): void {
     if (stage === 'steady') this.#electionsBefore = this.elections
-    // Members of a store forget only what all of them hold, so all come back.
+    // A leaderless group garbage-collects only what all members hold, so all are healed.
     if (stage === 'quiet' && this.#cluster.plan.store) {
       this.core = this.#cluster.nodes
       for (const node of this.core) this.#heal(node)
@@ -227,25 +230,25 @@ export class Liveness {
   }
 
   /**
-   * A liar starves the first client, which was not served since the healing: the others go on asking, or it would be
-   * noticed by their silence.
+   * True while a Byzantine member starves the first client, which has not been served since the healing. The other
+   * clients must continue meanwhile: an idle group would expose the starvation by itself.
    */
   #isStarving(): boolean {
-    const isTried = this.#cluster.plan.byzantine.some((each) => each.kind === 'liar' && each.behaviour === 'starve')
-    return isTried && this.#workload.firstServedMs < this.#beganAtMs
+    const isPlanned = this.#cluster.plan.byzantine.some((each) => each.kind === 'liar' && each.behaviour === 'starve')
+    return isPlanned && this.#workload.firstServedMs < this.#beganAtMs
   }
 
-  #look(): void {
+  #poll(): void {
     const cluster = this.#cluster
     if (this.stage === 'done' || cluster.violation !== null) return
-    // A late request may leave the data with members outside of the core: then nothing can be demanded.
-    if (cluster.configuration?.suffice(new Set(this.core.map(({ id }) => id))) === false) return this.#enter('done')
+    // A late reconfiguration may leave all data outside the core; then liveness cannot be required.
+    if (cluster.configuration?.canProgress(new Set(this.core.map(({ id }) => id))) === false) return this.#enter('done')
     const sinceMs = cluster.nowMs - this.#stageAtMs
     const {
       progressElections,
       convergenceElections,
       steadyElections,
-      unsettledElections,
+      flappingElections,
       steadyElectionsMax,
       electionsMax,
     } = LIVENESS_LIMITS
@@ -276,10 +279,10 @@ export class Liveness {
             'Progress',
             `Others are served, and nothing that the first client asked for after the healing was done within ${Math.round(sinceMs)} ms.`,
           )
-      } else if (sinceMs > (this.#isUnsettled ? unsettledElections : steadyElections) * this.#longestElectionMs) {
+      } else if (sinceMs > (this.#hasFlappingNode ? flappingElections : steadyElections) * this.#longestElectionMs) {
         this.#workload.isStopped = true
         this.#enter('quiet')
-        cluster.trace.tell({
+        cluster.trace.emit({
           kind: 'phase',
           atMs: cluster.nowMs,
           phase: 'quiet',
@@ -287,22 +290,22 @@ export class Liveness {
         })
       }
     } else if (this.stage === 'quiet') {
-      const apart = this.#apart() ?? this.#owing()
-      // What a client was told before it was decided may be on its way still.
-      const { owed } = cluster.ledger
-      if (apart === null && owed === 0) return this.#finish()
-      if (Math.min(sinceMs, cluster.nowMs - this.#answeredAtMs) > convergenceElections * this.#longestElectionMs) {
-        if (apart === null)
-          this.#failDurability(`Clients were told that ${owed} commands are done which the core does not have.`)
+      const divergence = this.#whyNotConverged() ?? this.#describePending()
+      // A command that was acknowledged tentatively may not be committed yet.
+      const { unapplied } = cluster.appliedLog
+      if (divergence === null && unapplied === 0) return this.#finish()
+      if (Math.min(sinceMs, cluster.nowMs - this.#pendingShrankAtMs) > convergenceElections * this.#longestElectionMs) {
+        if (divergence === null)
+          this.#failDurability(`Clients were told that ${unapplied} commands are done which the core does not have.`)
         else
           this.#fail(
             'Convergence',
-            `After ${Math.round(sinceMs)} ms without new commands the core is not in one state: ${apart}`,
+            `After ${Math.round(sinceMs)} ms without new commands the core is not in one state: ${divergence}`,
           )
       }
     }
     cluster.call(cluster.nowMs + cluster.plan.timing.tickMs, () => {
-      this.#look()
+      this.#poll()
     })
   }
 
@@ -317,7 +320,7 @@ export class Liveness {
     )
   }
 
-  /** Those of the core that hold data, by the word of whoever of them has committed most. */
+  /** The core's data-bearing members, according to the core node with the highest commit index. */
   #members(): readonly SimulatedNode[] {
     let best: SimulatedNode | undefined
     for (const node of this.core)
@@ -330,11 +333,11 @@ export class Liveness {
   }
 
   /**
-   * Whom it owes an answer; null when nobody. Also those whose clients ask for nothing more: whoever asks is told the
-   * outcome, or that nobody knows it. Where all is slow, what was asked again and again is a long queue: as long as it
-   * gets shorter it is waited for.
+   * Describes the requests that the core has not replied to; null if there are none. Every request must get an outcome,
+   * even "unknown", also after its client has stopped. In a slow cluster retries form a long queue, so the deadline is
+   * extended while the queue shrinks.
    */
-  #owing(): string | null {
+  #describePending(): string | null {
     let proposals = 0
     let reads = 0
     for (const { driver } of this.core) {
@@ -342,37 +345,37 @@ export class Liveness {
       proposals += statistics?.proposals.waiting ?? 0
       reads += statistics?.reads.waiting ?? 0
     }
-    if (proposals + reads < this.#owedLeast) {
-      this.#owedLeast = proposals + reads
-      this.#answeredAtMs = this.#cluster.nowMs
+    if (proposals + reads < this.#fewestPending) {
+      this.#fewestPending = proposals + reads
+      this.#pendingShrankAtMs = this.#cluster.nowMs
     }
     return proposals + reads === 0 ? null : `it still owes an answer to ${proposals} proposals and ${reads} reads.`
   }
 
-  /** Why the core is not yet in one state; null when it is. */
-  #apart(): string | null {
+  /** Returns why the core has not converged; null if it has. */
+  #whyNotConverged(): string | null {
     if (this.#workload.waiting > 0) return `${this.#workload.waiting} clients still wait.`
     if (this.#cluster.plan.store) {
-      const why = whyApart(this.core)
+      const why = whyNotConverged(this.core)
       this.stateHash = why === null ? (this.core[0]?.driver?.state.hash() ?? null) : null
       return why
     }
     const nodes = this.#members()
     let states = ''
     let applied = ''
-    let reign = ''
+    let leaderAndTerm = ''
     for (const node of nodes) {
       if (!node.isUp || node.application === null) return `${node.id} is down.`
       const { order } = node.application
-      if (order < this.#cluster.ledger.length)
-        return `${node.id} has applied ${order} of ${this.#cluster.ledger.length} commands.`
+      if (order < this.#cluster.appliedLog.length)
+        return `${node.id} has applied ${order} of ${this.#cluster.appliedLog.length} commands.`
       const { appliedIndex, committedIndex, leaderId, term } = node.machine.status()
-      // Who holds the state and takes no part is no margin.
+      // A node that has the state but is excluded from the configuration adds no fault tolerance.
       if (this.#cluster.configuration?.members.includes(node.id) === false) return `${node.id} is left out.`
       if (leaderId === null) return `${node.id} follows nobody.`
-      if (reign !== '' && reign !== `${leaderId} ${term}`)
-        return `${node.id} follows ${leaderId} in ${term}, another one ${reign}.`
-      reign = `${leaderId} ${term}`
+      if (leaderAndTerm !== '' && leaderAndTerm !== `${leaderId} ${term}`)
+        return `${node.id} follows ${leaderId} in ${term}, another one ${leaderAndTerm}.`
+      leaderAndTerm = `${leaderId} ${term}`
       if (appliedIndex < committedIndex)
         return `${node.id} has committed ${committedIndex} and applied ${appliedIndex}.`
       const hash = node.application.hash()
@@ -391,10 +394,10 @@ export class Liveness {
     this.convergedAfterMs = cluster.nowMs - this.#stageAtMs
     this.#enter('done')
     const order = Math.max(0, ...this.core.map((node) => node.application?.order ?? 0))
-    if (cluster.ledger.acknowledged > order)
+    if (cluster.appliedLog.acknowledged > order)
       this.#failDurability(
-        `A client was told that command ${cluster.ledger.acknowledged} is done; the core has ${order} commands.`,
+        `A client was told that command ${cluster.appliedLog.acknowledged} is done; the core has ${order} commands.`,
       )
-    cluster.trace.tell({ kind: 'phase', atMs: cluster.nowMs, phase: 'ended', core: this.core.map((node) => node.id) })
+    cluster.trace.emit({ kind: 'phase', atMs: cluster.nowMs, phase: 'ended', core: this.core.map((node) => node.id) })
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The metrics that real members report, for simulated ones. The log and the driver are the real ones and count for
- * themselves. The transport is not, so its probes are modelled beside the run: measuring changes no fingerprint.
+ * Produces for simulated members the metrics that real ones report. The log and the driver are real and have their own
+ * counters. The transport is not, so its probes are modelled outside the run and do not affect the trace hash.
  */
 import type { Random } from '#core/base'
 import { quantile } from '#core/foresight'
@@ -19,14 +19,14 @@ export const REPORT_EVERY_MS = 1_000
 /** What a member knows of one peer. */
 interface Peer {
   rttMs: number | null
-  heardAtMs: number
-  answeredAtMs: number
+  receivedAtMs: number
+  pongAtMs: number
   received: number
   missing: number
 }
 
 /** The counters of one process at its last report. */
-interface Counted {
+interface Counters {
   readonly flushes: number
   readonly requests: number
   readonly failed: number
@@ -36,14 +36,14 @@ export class MemberMeters {
   readonly #cluster: Cluster
   readonly #random: Random
   readonly #peers = new Map<string, Map<string, Peer>>()
-  readonly #counted = new WeakMap<object, Counted>()
+  readonly #counters = new WeakMap<object, Counters>()
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
     this.#random = streamOf(cluster.plan.seed, 'probes')
     for (const node of cluster.nodes) {
       node.commitsMs = []
-      const peer = (): Peer => ({ rttMs: null, heardAtMs: 0, answeredAtMs: 0, received: 0, missing: 0 })
+      const peer = (): Peer => ({ rttMs: null, receivedAtMs: 0, pongAtMs: 0, received: 0, missing: 0 })
       this.#peers.set(node.id, new Map(cluster.ids.filter((id) => id !== node.id).map((id) => [id, peer()])))
     }
   }
@@ -58,12 +58,12 @@ export class MemberMeters {
         const pongMs = pingMs === null ? null : this.#send(to, from)
         if (pingMs === null || pongMs === null) continue
         peer.rttMs = (1 - RTT_GAIN) * (peer.rttMs ?? pingMs + pongMs) + RTT_GAIN * (pingMs + pongMs)
-        peer.answeredAtMs = cluster.nowMs
+        peer.pongAtMs = cluster.nowMs
       }
   }
 
   report(moment: ClusterMoment): ClusterMoment {
-    return { ...moment, observations: moment.observations.map((each) => this.#measured(each)) }
+    return { ...moment, observations: moment.observations.map((each) => this.#withMetrics(each)) }
   }
 
   #send(from: string, to: string): number | null {
@@ -71,11 +71,11 @@ export class MemberMeters {
     const [delayMs, sender] = [network.probe(from, to, nowMs, this.#random), this.#peers.get(to)?.get(from)]
     if (sender === undefined) return null
     if (delayMs === null) sender.missing++
-    else Object.assign(sender, { received: sender.received + 1, heardAtMs: nowMs })
+    else Object.assign(sender, { received: sender.received + 1, receivedAtMs: nowMs })
     return delayMs
   }
 
-  #measured(observation: NodeObservation): NodeObservation {
+  #withMetrics(observation: NodeObservation): NodeObservation {
     if (observation.reachability !== 'ok') return observation
     const { nodeId, atMs } = observation
     const extras: Record<string, NodeObservation['extras'][string]> = { ...observation.extras, resting: false }
@@ -84,20 +84,20 @@ export class MemberMeters {
       if (peer === undefined) return link
       extras[`framesReceived.${link.peerId}`] = peer.received
       extras[`framesMissing.${link.peerId}`] = peer.missing
-      const connected = atMs - peer.answeredAtMs <= PROBE_TIMEOUT_MS
+      const connected = atMs - peer.pongAtMs <= PROBE_TIMEOUT_MS
       const rttMs = connected ? rounded(peer.rttMs) : unknown('not-measured')
-      return { ...link, connected, rttMs, silentForMs: atMs - peer.heardAtMs }
+      return { ...link, connected, rttMs, silentForMs: atMs - peer.receivedAtMs }
     })
-    return { ...observation, links, extras, vitals: this.#vitals(this.#cluster.node(nodeId)) }
+    return { ...observation, links, extras, vitals: this.#metrics(this.#cluster.node(nodeId)) }
   }
 
-  #vitals({ driver, disk, commitsMs }: SimulatedNode): MemberMetrics {
+  #metrics({ driver, disk, commitsMs }: SimulatedNode): MemberMetrics {
     if (driver === null) return {}
     const { proposals, reads } = driver.statistics()
-    const before = this.#counted.get(driver) ?? { flushes: 0, requests: 0, failed: 0 }
+    const before = this.#counters.get(driver) ?? { flushes: 0, requests: 0, failed: 0 }
     const flushes = disk.log.flushesAfter(before.flushes)
     const requests = proposals.applied + proposals.refused + proposals.unknown + reads.answered + reads.refused
-    this.#counted.set(driver, { flushes: before.flushes + flushes.count, requests, failed: proposals.unknown })
+    this.#counters.set(driver, { flushes: before.flushes + flushes.count, requests, failed: proposals.unknown })
     const commits = commitsMs?.splice(0) ?? []
     const commitMs = (share: number) => rounded(commits.length === 0 ? null : quantile(commits, share))
     return {

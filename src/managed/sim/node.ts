@@ -1,4 +1,4 @@
-/** One simulated node: its process, which comes and goes, and its disk, which stays. */
+/** The state of one simulated node: a process that can crash and restart, and a disk that outlives it. */
 import type { Random } from '#core/base'
 import type { LogRecord, ProtocolMachine } from '../core/machine'
 import type { Driver } from '../runtime/driver'
@@ -6,8 +6,8 @@ import type { CountedMachine } from './application'
 import type { SimulatedDisk } from './disk'
 import type { NodeView } from './invariant'
 
-/** What waits for a paused process. */
-export type Waiting =
+/** An input buffered for a paused process. */
+export type BufferedInput =
   | { readonly kind: 'message'; readonly from: string; readonly bytes: Uint8Array }
   | { readonly kind: 'request'; readonly run: (node: SimulatedNode) => void }
 
@@ -25,19 +25,19 @@ export class SimulatedNode implements NodeView {
   incarnation = 0
   isUp = false
   isPaused = false
-  /** Its disk is damaged and it does not start any more. */
+  /** Recovery found its disk corrupt, so it no longer starts. */
   isRotten = false
   /** It was removed from the group, and its process and its disk are gone for good. */
   isGone = false
-  /** Damage was done to its disk by plan. */
+  /** A fault has damaged its disk, whether or not the node has noticed. */
   isDamaged = false
-  /** How often it was given an empty disk. */
-  refills = 0
+  /** How often it was rebuilt from an empty disk. */
+  rebuilds = 0
   /** How far its wall clock has jumped. */
   jumpedMs = 0
-  /** Its storage has failed and it must say nothing more. */
+  /** It has fail-stopped after a storage error and must send nothing more. */
   hasStopped = false
-  /** How many faults hold it down now. */
+  /** The number of active faults that keep it down; `pausedBy` is the same for pauses. */
   downBy = 0
   pausedBy = 0
   driver: Driver | null = null
@@ -47,14 +47,14 @@ export class SimulatedNode implements NodeView {
   replacements = 0
   /** How fast its clock runs. */
   rate = 1
-  /** Its ticks wait until then, after a jump back. */
+  /** After a backward clock jump, its ticks are suspended until this time. */
   silentUntilMs = 0
   isFlushDue = false
   isTurnPlanned = false
   missedTicks = 0
   /** The latencies of scripted writes since its last report; null unless its metrics are read. */
   commitsMs: number[] | null = null
-  readonly inbox: Waiting[] = []
+  readonly inbox: BufferedInput[] = []
   #machine: ProtocolMachine | null = null
 
   constructor(
@@ -73,7 +73,7 @@ export class SimulatedNode implements NodeView {
     this.disk = makeDisk(this)
   }
 
-  /** Of the running incarnation; of the last one where it is down. */
+  /** The machine of the running incarnation, or of the last one while the node is down. */
   get machine(): ProtocolMachine {
     if (this.#machine === null) throw new Error(`${this.id} has never started`)
     return this.#machine
@@ -83,7 +83,7 @@ export class SimulatedNode implements NodeView {
     this.#machine = machine
   }
 
-  /** Forgets what belonged to the last process. */
+  /** Starts a new incarnation and resets the volatile state. */
   beginProcess(): void {
     this.incarnation++
     this.hasStopped = false

@@ -5,31 +5,31 @@ import type { ReportedMember } from '#core/observation'
 import { Driver } from '../runtime/driver'
 import type { RecoveredRecord, Storage } from '../runtime/ports'
 import type { CountedMachine } from './application'
-import type { Decisions } from './configuration'
+import type { ConfigurationService } from './configuration'
 import type { SimulatedNode } from './node'
 import type { SimulationPlan } from './plan'
 import type { AdaptedProtocol } from './protocols'
-import type { Rests } from './rests'
+import type { QuiescenceHost } from './quiescence'
 import { streamOf } from './streams'
 import type { Trace } from './trace'
 
 /** The wall time at which a simulation begins: far enough from 0 for clocks to jump back. */
 const WALL_START_MS = 86_400_000
 
-interface Around {
+interface DriverEnvironment {
   readonly plan: SimulationPlan
   readonly adapted: AdaptedProtocol
   readonly founders: readonly ReportedMember[]
-  readonly configuration: Decisions | null
+  readonly configuration: ConfigurationService | null
   readonly trace: Trace
-  readonly rests: Rests | null
+  readonly quiescence: QuiescenceHost | null
   readonly nowMs: number
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void
   restored(node: SimulatedNode, index: number): void
 }
 
 export function openDriver(
-  cluster: Around,
+  cluster: DriverEnvironment,
   node: SimulatedNode,
   application: CountedMachine,
   recovered: readonly RecoveredRecord[],
@@ -39,7 +39,7 @@ export function openDriver(
   const { options } = plan
   const { incarnation, id, copy } = node
   return Driver.open({
-    protocol: adapted.open(id, copy, node.refills > 0),
+    protocol: adapted.open(id, copy, node.rebuilds > 0),
     groupId: 'simulated',
     nodeId: id,
     members: cluster.founders.some((member) => member.id === id)
@@ -47,7 +47,7 @@ export function openDriver(
       : [...cluster.founders, { id, name: id, address: id, voter: false }],
     timing: plan.timing,
     random: streamOf(plan.seed, `machine ${id} ${copy} ${incarnation}`),
-    storage: accountedFor(node, recovered),
+    storage: trackedStorage(node, recovered),
     transport: {
       send: (to, bytes, kind) => {
         if (node.incarnation === incarnation) cluster.send(node, to, bytes, kind ?? '')
@@ -68,7 +68,7 @@ export function openDriver(
     onBusy:
       plan.rest &&
       (() => {
-        cluster.rests?.busy(node)
+        cluster.quiescence?.busy(node)
       }),
     onReconfigure: (request) => {
       cluster.configuration?.propose(node, request)
@@ -79,7 +79,7 @@ export function openDriver(
     onStopped: () => {
       if (node.incarnation !== incarnation) return
       node.hasStopped = true
-      cluster.trace.did('fail-stop')
+      cluster.trace.cover('fail-stop')
     },
     limits: {
       appendBytesMax: options.appendBytesMax,
@@ -94,8 +94,10 @@ export function openDriver(
   })
 }
 
-/** The node's disk; what it makes durable is noted before the node hears of it. */
-function accountedFor(node: SimulatedNode, recovered: readonly RecoveredRecord[]): Storage {
+/**
+ * Wraps the node's log to track its durable records for the invariants, before the node learns that they are durable.
+ */
+function trackedStorage(node: SimulatedNode, recovered: readonly RecoveredRecord[]): Storage {
   const { log } = node.disk
   const durable: LogRecord[] = [...recovered]
   const locations = recovered.map(({ location }) => location)
@@ -103,14 +105,14 @@ function accountedFor(node: SimulatedNode, recovered: readonly RecoveredRecord[]
   node.released = 0
   return {
     append: (records, done) => {
-      const placed = log.append(records, (result) => {
+      const appendedAt = log.append(records, (result) => {
         if (result.ok) {
           durable.push(...records)
-          locations.push(...placed)
+          locations.push(...appendedAt)
         }
         done(result)
       })
-      return placed
+      return appendedAt
     },
     release: (location) => {
       while ((locations[node.released] ?? location) < location) node.released += 1

@@ -1,7 +1,7 @@
 /**
- * The plan of one simulation: plain JSON that holds everything it depends on. A simulation is a pure function of its
- * plan. Times are virtual milliseconds since its start. Nodes are called n1, n2, ...; the first `nodes` of them found
- * the cluster, `spares` more stand by to be added.
+ * The plan of one simulation: plain JSON, of which the run is a pure function. Times are virtual milliseconds since the
+ * start, and a "share" is a fraction from 0 to 1. Nodes are named n1, n2, ...; the first `nodes` are the initial
+ * members, and `spares` more can be added later.
  */
 import type { Level, MemberChange, ProtocolName, Timing } from '../core/machine'
 import type { DriverLimits } from '../runtime/driver'
@@ -17,7 +17,7 @@ export type Synchrony =
 
 export type DelayShape = 'constant' | 'uniform' | 'exponential' | 'heavy-tail'
 
-/** One-way delay of messages: at least `minMs`, `meanMs` on average, spread after `shape`. */
+/** One-way message delay: at least `minMs`, `meanMs` on average, with the distribution `shape`. */
 export interface DelayPlan {
   readonly shape: DelayShape
   readonly minMs: number
@@ -29,9 +29,9 @@ export interface NetworkPlan {
   readonly delay: DelayPlan
   readonly lossShare: number
   readonly duplicationShare: number
-  /** Of messages that may overtake those sent before them on their link. */
+  /** Messages that may overtake earlier ones on their link. */
   readonly reorderingShare: number
-  /** Of messages that clog their link: everything behind waits for up to `clogMs`. */
+  /** Messages that block their link: all later ones wait for up to `clogMs`. */
   readonly clogShare: number
   readonly clogMs: number
 }
@@ -40,9 +40,9 @@ export interface DiskPlan {
   /** Time of one flush: at least `flushMinMs`, `flushMeanMs` on average, exponential. */
   readonly flushMinMs: number
   readonly flushMeanMs: number
-  /** What reaches the medium at once or not at all. */
+  /** The unit of atomic writes. */
   readonly sectorBytes: 512 | 4096
-  /** At a crash: the share of sectors of an unfinished flush that are on the medium all the same. */
+  /** The share of the sectors of an unfinished flush that survive a crash. */
   readonly tornShare: number
   /** Space in bytes; appends beyond it fail with no-space. */
   readonly capacityBytes: number
@@ -54,7 +54,7 @@ export interface ClockPlan {
   readonly node: string
   /** How fast its clock runs against true time: 1.01 gains one per cent. */
   readonly rate: number
-  /** Its ticks begin so much later than those of n1. */
+  /** Delay of its first tick relative to n1. */
   readonly skewMs: number
 }
 
@@ -63,7 +63,7 @@ export type ReadKind = 'leader' | 'any'
 
 export interface WorkloadPlan {
   readonly clients: number
-  /** Of all clients together, while nothing holds them up. */
+  /** The total rate of all clients while none is blocked. */
   readonly operationsPerSecond: number
   /** Relative weights; a model of weight 0 does not occur. */
   readonly mix: Readonly<Record<ModelKind, number>>
@@ -72,33 +72,33 @@ export interface WorkloadPlan {
   readonly reads: ReadKind
   readonly keys: number
   readonly valueBytes: number
-  /** Of writes to registers and keys that take the key away instead. */
+  /** Share of the writes to registers and keys that are deletions. */
   readonly deleteShare: number
-  /** Of questions for a lock that wait for their turn. */
+  /** Share of the lock acquisitions that queue for a held lock. */
   readonly waitShare: number
-  /** Of operations after which a client ends its session and begins another. */
+  /** Share of the operations after which a client closes its session and opens a new one. */
   readonly closeShare: number
   /**
-   * Clients that share a session, each with an operation of its own under way; absent: none does. They are one holder
-   * of locks, so that plans have none then.
+   * How many clients share one session, each with its own operation in flight; default 1. They would count as one lock
+   * holder, so such plans use no locks.
    */
   readonly askers?: number
-  /** Of operations before which a member ends the session that, as far as it knows, was not used for longest. */
+  /** Share of the operations before which a member expires the least recently used session that it knows. */
   readonly expireShare?: number
   /** Share of the operations, other than those on locks, that are sent without a session. */
   readonly singleShare?: number
-  /** How many sessions ask for each consistency level, beside the clients; absent: none. */
+  /** Extra sessions for each consistency level; absent: none. */
   readonly sessionsPerLevel?: number
-  /** Sessions of the real client, beside the clients; absent: none. */
+  /** Extra sessions that use the production client; absent: none. */
   readonly realSessions?: number
-  /** Sessions that the state machine has room for; beyond them the oldest used is evicted. */
+  /** The state machine's session capacity. Beyond it the least recently used session is evicted. */
   readonly sessionsMax: number
-  /** A client gives up waiting and asks again, with the same sequence, after so long. */
+  /** After this time a client retries, with the same sequence number. */
   readonly timeoutMs: number
 }
 
-/** Limits that a plan may set beside those that every plan draws. */
-export type SeldomLimits = Partial<
+/** Driver limits that only some plans override. */
+export type TightLimits = Partial<
   Pick<
     DriverLimits,
     | 'uncommittedBytesMax'
@@ -116,47 +116,47 @@ export type SeldomLimits = Partial<
 
 /** Options of the protocols; one that a protocol does not have is ignored by it. */
 export interface ProtocolPlan {
-  /** A snapshot is taken after so many applied entries; 0 for never. */
+  /** Applied entries between snapshots; 0 disables snapshots. */
   readonly snapshotAfterEntries: number
   readonly trailingEntriesMax: number
   readonly snapshotChunkBytes: number
   readonly preVote: boolean
   readonly checkQuorum: boolean
-  /** How linearizable reads are made safe: by asking a quorum each time, or by a lease. */
+  /** How reads are made linearizable: by a quorum round (ReadIndex), or by a leader lease. */
   readonly readMode: 'index' | 'lease'
-  /** Clocks of two members differ in rate by at most this share; what a lease allows for. */
+  /** The bound on the relative drift of two members' clocks that leases assume. */
   readonly clockDriftMax: number
   readonly forwardProposals: boolean
   /** Multi-Paxos: a reconfiguration at slot i holds from slot i + alpha. */
   readonly alpha: number
-  /** PBFT: a checkpoint every so many sequence numbers. */
+  /** PBFT: sequence numbers between checkpoints. */
   readonly checkpointInterval: number
-  /** PBFT: what is prepared is executed before it is committed, and clients follow the rule for such replies. */
+  /** PBFT: prepared requests are executed tentatively, and clients apply the quorum rule for tentative replies. */
   readonly tentative?: true
   readonly appendBytesMax: number
   readonly inflightMessagesMax: number
   readonly logWindowBytesMax: number
-  /** Limits of the driver that are far below what it runs with elsewhere. */
-  readonly limits?: SeldomLimits
-  /** Raft: members of lower priority stand later; absent ones have priority 0. */
+  /** Driver limits far below their usual values. */
+  readonly limits?: TightLimits
+  /** Raft: members of lower priority campaign later. The default is 0. */
   readonly priorities?: Readonly<Record<NodeName, number>>
-  /** An operator hands leadership over in this run; absent: where the adapter says so. */
+  /** Whether leadership transfers are carried out; absent: the adapter decides. */
   readonly leadershipTransfer?: boolean
 }
 
-/** Settings of a kind without a leader. */
-export interface StorePlan {
+/** Settings of a leaderless group (quorum or multi-primary replication). */
+export interface LeaderlessPlan {
   readonly conflicts: 'last-write' | 'siblings'
   /** How many members a read and a write have to reach. */
   readonly read: number
   readonly write: number
-  /** What all clients ask for. If the members refuse it, they ask for the next weaker level. */
+  /** The level that all clients request. If members refuse it, clients fall back to the next weaker one. */
   readonly level: Level
   /** How far the wall clock of each node is ahead of true time. */
   readonly wallSkewsMs: readonly number[]
 }
 
-/** The configuration group of a kind that has one. */
+/** The external group that decides the membership for primary-backup and chain replication. */
 export interface ConfigurationPlan {
   /** A model of the group, or real Raft nodes. */
   readonly by: 'register' | 'raft'
@@ -168,7 +168,7 @@ export interface ConfigurationPlan {
   readonly lateShare: number
 }
 
-/** Clients that measure, beside those of the workload. */
+/** Extra clients that measure throughput, latency and staleness. */
 export interface MeterPlan {
   readonly writers: number
   readonly readers: number
@@ -180,11 +180,11 @@ export interface ScriptStep {
   readonly f: 'write' | 'read' | 'add'
   /** A `#` stands for the number of the round. */
   readonly key: string
-  /** The member that is asked; absent: the client looks for the leader. */
+  /** The member to contact; absent: the client looks for the leader. */
   readonly at?: string
   /** The step begins no earlier. */
   readonly atMs?: number
-  /** In place of the client's level. */
+  /** Overrides the client's level. */
   readonly level?: Level
   /** The read is repeated until the key holds something. */
   readonly untilFound?: true
@@ -196,9 +196,9 @@ export interface ScriptedClient {
   readonly steps: readonly ScriptStep[]
   /** How often the steps are taken; absent: once. */
   readonly rounds?: number
-  /** Before each step, on average. */
+  /** Mean pause before each step. */
   readonly pauseMs?: number
-  /** Absent: `strong`. If the members refuse the level, the client asks for `eventual`. */
+  /** Absent: `strong`. If members refuse the level, the client falls back to `eventual`. */
   readonly level?: Level
   /** False: each request is a session of its own, as a command without `--session` is. */
   readonly hasSession?: boolean
@@ -207,16 +207,16 @@ export interface ScriptedClient {
 /** Clients that follow a script. The run ends at `durationMs`, without a liveness phase. */
 export interface ScriptPlan {
   readonly clients: readonly ScriptedClient[]
-  /** A client gives a request up after so long. */
+  /** The timeout after which a client abandons a request. */
   readonly patienceMs: number
   /**
-   * Only these invariants end the run, named up to their colon: a broken assumption breaks many others first. Absent:
-   * all.
+   * Only these invariants, named up to their colon, end the run; absent: all. A scenario that breaks an assumption
+   * would otherwise trip many other invariants first.
    */
   readonly invariants?: readonly string[]
 }
 
-export type LiarBehaviour =
+export type ByzantineBehaviour =
   | 'equivocate'
   | 'forge'
   | 'replay'
@@ -227,47 +227,46 @@ export type LiarBehaviour =
   | 'starve'
   | 'foresee'
 
-/** At most f of the nodes, and only where the protocol is Byzantine fault tolerant. */
+/** A Byzantine member: at most f of them, and only under a BFT protocol. Kind `liar` follows a fixed behaviour. */
 export type ByzantinePlan =
   | {
       readonly node: string
       readonly kind: 'liar'
-      readonly behaviour: LiarBehaviour
+      readonly behaviour: ByzantineBehaviour
       readonly fromMs: number
       readonly untilMs: number
     }
   /**
-   * Two copies of a correct node under one identity; a router gives each of the others to one of them, anew every
-   * `reshuffleMs`.
+   * Two copies of a correct node under one identity. Each peer is routed to one copy, chosen again every `reshuffleMs`.
    */
   | {
       readonly node: string
       readonly kind: 'twins'
       readonly reshuffleMs: number
       /**
-       * In the place of a router: each copy speaks with one of these halves only, and with the copies of other twins in
-       * it.
+       * Replaces random routing: each copy communicates only with its half, and with the other twins' copies in that
+       * half.
        */
       readonly halves?: readonly [readonly string[], readonly string[]]
     }
 
-/** What the cluster is busy with: faults are counted by it, and may wait for it. */
+/** What the cluster is doing. Coverage counts faults by phase, and a fault can wait for one. */
 export type Phase = 'idle' | 'election' | 'snapshot' | 'reconfiguration' | 'state-transfer'
 export const PHASES: readonly Phase[] = ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer']
 
 /**
- * A moment worth waiting for: a phase, as nodes have told of it so far; what the ledger would count as that phase and
- * as no other (`in-`, by occupation.ts); or something that one node is just doing.
+ * A condition that a fault waits for: a phase according to `PhaseTracker`; with `in-`, exactly the phase that
+ * `PhaseSampler` reports; or an action of one node.
  */
 export type Trigger = Phase | InPhase | 'write-in-flight' | 'elected' | 'committed'
 export type InPhase = `in-${Phase}`
 
-/** `leader`: whoever leads in the highest term at that moment; `follower`: the first other node that is up. */
+/** A node id; or `leader`, the current leader with the highest term; or `follower`, the first other node that is up. */
 export type NodeName = string
 
 interface Timed {
   readonly atMs: number
-  /** Waits, from `atMs` on, until this is so; then it begins. Its length stays `untilMs - atMs`. */
+  /** From `atMs` on, the fault waits for this condition. Its duration stays `untilMs - atMs`. */
   readonly when?: Trigger
 }
 interface Lasting extends Timed {
@@ -275,31 +274,31 @@ interface Lasting extends Timed {
 }
 
 export type PartitionShape =
-  /** Members of different groups do not hear each other. */
+  /** Members of different groups cannot reach each other. */
   | { readonly shape: 'groups'; readonly groups: readonly (readonly NodeName[])[] }
-  /** What `from` sends does not reach `to`; the other way it does. */
+  /** Links from `from` to `to` are cut; the reverse direction works. */
   | { readonly shape: 'one-way'; readonly from: readonly NodeName[]; readonly to: readonly NodeName[] }
-  /** Each hears its neighbours in the ring only. */
+  /** Each node reaches only its neighbours in a ring. */
   | { readonly shape: 'ring' }
-  /** Two halves that share one node, which hears both. */
+  /** Two halves that are both connected to one bridge node. */
   | { readonly shape: 'bridge'; readonly bridge: NodeName }
   | { readonly shape: 'isolate'; readonly node: NodeName }
 
 export type ProcessFault =
   /** The process dies and starts again at `untilMs`. */
   | (Lasting & { readonly kind: 'crash'; readonly node: NodeName })
-  /** All of them at once. */
+  /** All nodes crash at once and lose their page caches. */
   | (Lasting & { readonly kind: 'power-loss' })
-  /** Nothing runs in it; what arrives piles up, and ticks are made up for as the ticker does. */
+  /** The process stops. Inputs are buffered, and missed ticks are replayed as by the real ticker. */
   | (Lasting & { readonly kind: 'pause'; readonly node: NodeName })
 
 export type NetworkFault =
   | (Lasting & { readonly kind: 'partition' } & PartitionShape)
   | (Lasting & { readonly kind: 'loss' | 'duplication' | 'reordering'; readonly share: number })
-  /** Messages of the link wait until it ends. */
+  /** Messages on the link are held until the fault ends. */
   | (Lasting & { readonly kind: 'clog'; readonly from: NodeName; readonly to: NodeName })
   | (Lasting & { readonly kind: 'delay'; readonly factor: number; readonly shape: DelayShape })
-  /** The n-th message sent on the link from `atMs` on is lost. What shrinking makes of rates. */
+  /** The n-th message sent on the link from `atMs` on is lost. Shrinking turns loss rates into such faults. */
   | (Timed & { readonly kind: 'drop'; readonly from: NodeName; readonly to: NodeName; readonly nth: number })
 
 export type ClockFault =
@@ -307,18 +306,18 @@ export type ClockFault =
   | (Lasting & { readonly kind: 'clock-drift'; readonly node: NodeName; readonly rate: number })
 
 export type DiskFault =
-  /** The process dies while a flush is under way, with a share of its sectors on the medium. */
+  /** The process dies during a flush, of which only some sectors reach the medium. */
   | (Lasting & { readonly kind: 'torn-write'; readonly node: NodeName })
-  /** One bit of durable data turns, and the node starts again and must notice. */
+  /** One bit of durable data flips. The node restarts and must detect it. */
   | (Lasting & { readonly kind: 'bit-rot'; readonly node: NodeName })
-  /** A sector is written to the place of another one; the node starts again and must notice. */
+  /** A sector overwrites another one. The node restarts and must detect it. */
   | (Lasting & { readonly kind: 'misdirected-write'; readonly node: NodeName })
-  /** The next read gives another sector. */
+  /** The next read returns the wrong data. */
   | (Lasting & { readonly kind: 'misdirected-read'; readonly node: NodeName })
-  /** The next flush fails, and what it held is gone; the process starts again at `untilMs`. */
+  /** The next flush fails and its data is lost. The process restarts at `untilMs`. */
   | (Lasting & { readonly kind: 'fsync-error'; readonly node: NodeName })
   | (Lasting & { readonly kind: 'disk-full'; readonly node: NodeName })
-  /** Flushes take until it ends. */
+  /** No flush completes until the fault ends. */
   | (Lasting & { readonly kind: 'disk-stall'; readonly node: NodeName })
 
 export type OperatorEvent =
@@ -329,11 +328,9 @@ export type OperatorEvent =
       readonly mode: 'auto' | 'joint' | 'single'
     })
 
-/** Faults that no seed draws: a plan has to name them. The first three are beyond what the protocols tolerate. */
-export type NamedFault =
-  /**
-   * The disk says "flushed" and keeps the data in its cache. A crash of the node loses all that was written meanwhile.
-   */
+/** Faults that are never generated, only listed explicitly. The first three exceed what the protocols tolerate. */
+export type ExplicitFault =
+  /** The disk acknowledges flushes but only caches the data. A crash loses everything written since the fault began. */
   | (Lasting & { readonly kind: 'lying-disk'; readonly node: NodeName })
   /** The node and its disk are gone for good. */
   | (Timed & { readonly kind: 'disk-loss'; readonly node: NodeName })
@@ -355,9 +352,9 @@ export type NamedFault =
       readonly messages?: readonly string[]
     })
 
-export type FaultEvent = ProcessFault | NetworkFault | ClockFault | DiskFault | OperatorEvent | NamedFault
-/** The kinds that seeds draw, and that the ledger counts. */
-export type FaultKind = Exclude<FaultEvent, NamedFault>['kind']
+export type FaultEvent = ProcessFault | NetworkFault | ClockFault | DiskFault | OperatorEvent | ExplicitFault
+/** The fault kinds that are generated from seeds and counted in the coverage matrix. */
+export type FaultKind = Exclude<FaultEvent, ExplicitFault>['kind']
 
 export const FAULT_KINDS: readonly FaultKind[] = [
   'crash',
@@ -383,7 +380,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   'change-members',
 ]
 
-/** What plans can aim at; profiles.ts says how. */
+/** A profile biases plan generation towards one area; see profiles.ts. */
 export const PROFILES = [
   'mixed',
   'elections',
@@ -410,30 +407,30 @@ export const PROFILES = [
 ] as const
 export type Profile = (typeof PROFILES)[number]
 
-/** Members rest, and get hints that a peer is gone. */
-export interface RestPlan {
-  /** Clients ask for `askMs`, keep still for `stillMs`, and so on until the faults end. */
+/** Enables quiescence of idle members, and failure hints ("this peer is down"). */
+export interface QuiescencePlan {
+  /** Clients alternate between sending for `askMs` and idling for `stillMs`, until the faults end. */
   readonly askMs: number
   readonly stillMs: number
-  /** On average. */
+  /** Mean interval between false failure hints. */
   readonly falseHintEveryMs: number
 }
 
 export interface SimulationPlan {
   readonly version: typeof PLAN_VERSION
   readonly protocol: ProtocolName
-  /** What it aims at: the campaign draws one for each seed; planted bugs may be looked for with one. */
+  /** Chosen by the seed, unless a campaign or a search for a planted bug fixes it. */
   readonly profile: Profile
   readonly seed: number
   readonly nodes: number
   readonly spares: number
-  /** The safety phase: faults. */
+  /** Length of the safety phase, in which faults are injected. */
   readonly durationMs: number
-  /** The liveness phase: at most so long until everything must have come together. */
+  /** Maximum length of the liveness phase, by the end of which the cluster must have converged. */
   readonly livenessMs: number
   readonly timing: Timing
   readonly synchrony: Synchrony
-  /** A turn of a node's event loop: inputs of one turn share a write and a message. 0: each is a turn of its own. */
+  /** Maximum length of an event-loop turn, whose inputs share a write and messages. 0: one turn per input. */
   readonly turnMs: number
   readonly network: NetworkPlan
   readonly disk: DiskPlan
@@ -442,8 +439,10 @@ export interface SimulationPlan {
   readonly meter?: MeterPlan
   readonly script?: ScriptPlan
   readonly options: ProtocolPlan
-  readonly store?: StorePlan
-  readonly rest?: RestPlan
+  /** Present for a leaderless group. */
+  readonly store?: LeaderlessPlan
+  /** Present if members may quiesce. */
+  readonly rest?: QuiescencePlan
   readonly configuration?: ConfigurationPlan
   readonly byzantine: readonly ByzantinePlan[]
   /** Ordered by `atMs`. */
@@ -453,11 +452,11 @@ export interface SimulationPlan {
 export const isWatched = ({ script }: SimulationPlan, invariant: string): boolean =>
   script?.invariants?.includes(invariant.split(':')[0] as string) ?? true
 
-/** What a caller may fix beforehand; everything else is drawn from the seed. `faults` replaces the whole schedule. */
+/** Fields that a caller fixes; the others are generated from the seed. `faults` replaces the whole schedule. */
 export type PlanOverrides = Partial<Omit<SimulationPlan, 'version' | 'protocol' | 'seed'>>
 
-/** Settings as every seed draws them. */
-export type DrawnSettings = Pick<
+/** The generated settings before a profile adjusts them. */
+export type BaseSettings = Pick<
   SimulationPlan,
   'timing' | 'synchrony' | 'network' | 'turnMs' | 'disk' | 'options' | 'workload'
 >

@@ -1,24 +1,24 @@
 /**
- * What plans can aim at, all in one table: those who draw plans or run them every night read it here. A new profile is
- * its name in plan.ts, an entry here, and its name and hint in each language of the window.
+ * The table of profiles. A profile biases plan generation towards one area, by fault weights, triggers and settings. To
+ * add one, add its name to plan.ts, an entry here, and a label and hint to each language of the UI.
  */
 import type { Random } from '#core/base'
 import type { ProtocolName } from '../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
-import { CONFIGURED } from './configuration/settings'
+import { CONFIGURATION_GROUP_PROTOCOLS } from './configuration/settings'
 import {
   conflictSettings,
-  cunningSettings,
+  subtleByzantineSettings,
   leaseSettings,
   levelSettings,
-  restSettings,
+  quiescenceSettings,
   splitSettings,
   timeoutSettings,
-} from './draw/conditions'
-import type { SceneName } from './draw/scenes'
+} from './generate/conditions'
+import type { SequenceName } from './generate/sequences'
 import {
   PROFILES,
-  type DrawnSettings,
+  type BaseSettings,
   type FaultKind,
   type Phase,
   type PlanOverrides,
@@ -29,43 +29,37 @@ import {
 export type Weights = Readonly<Partial<Record<FaultKind, number>>>
 
 interface Traits {
-  /** Whose plans can aim at it; absent: those of all protocols. */
+  /** The protocols that it applies to; absent: all. */
   readonly protocols?: readonly ProtocolName[]
-  /** How often seeds draw it by themselves, against the others; absent: never. */
+  /** Relative probability that a seed picks it when no profile is fixed; absent: never. */
   readonly weight?: number
-  /** It has a campaign of its own every night: what seeds draw by themselves meets it too seldom, or never. */
+  /** It gets its own nightly campaign, because unconstrained seeds reach its cases rarely or never. */
   readonly isNightly?: true
-  /**
-   * How many founders, and how many spares, one of each list; absent: any size, and no spares. PBFT has sizes of its
-   * own.
-   */
+  /** Choices for the numbers of initial members and spares; absent: any size, no spares. PBFT has its own sizes. */
   readonly nodes?: readonly number[]
   readonly spares?: readonly number[]
-  /** Voters come and go all the time: damage beside that could cost the quorum, which is not what is looked for. */
+  /** No disk corruption: together with frequent voter changes it could destroy the quorum, which is not under test. */
   readonly isUndamaged?: true
-  /** Many reads, of few keys, also of members that may have been deposed. */
-  readonly isReading?: true
-  /** What it fixes before the rest is drawn. */
-  readonly settings?: (drawn: DrawnSettings, ids: readonly string[], random: Random) => PlanOverrides
+  /** Many reads of few keys, also at leaders that may have been deposed. */
+  readonly isReadHeavy?: true
+  /** Overrides that are applied before the rest of the plan is generated. */
+  readonly settings?: (base: BaseSettings, ids: readonly string[], random: Random) => PlanOverrides
 }
 
-/** Faults at random times, and scenes of several. */
+/** A swarm-testing profile: single faults and fault sequences at random times. */
 export interface SwarmTraits extends Traits {
-  /**
-   * How often each kind strikes, against the others; kinds that are not named strike now and then all the same, but
-   * where none is named.
-   */
+  /** Relative weights of fault kinds. Unlisted kinds get a small weight; an empty table means no faults. */
   readonly faults: Weights
-  readonly scenes?: readonly SceneName[]
-  /** Of what happens, so much is one of the scenes; absent: a fifth. */
-  readonly sceneShare?: number
-  /** Of faults that wait for a moment, most wait for one of these. */
-  readonly moments?: readonly Trigger[]
+  readonly sequences?: readonly SequenceName[]
+  /** Share of the scheduled items that are fault sequences; default 0.2. */
+  readonly sequenceShare?: number
+  /** The triggers that most triggered faults wait for. */
+  readonly triggers?: readonly Trigger[]
 }
 
-/** Every kind of fault alike, in the phases that it aims at. */
-export interface AimedTraits extends Traits {
-  readonly aims: readonly Phase[]
+/** A profile that injects all fault kinds evenly into its target phases. */
+export interface TargetedTraits extends Traits {
+  readonly targetPhases: readonly Phase[]
 }
 
 export const MIXED: Weights = {
@@ -91,22 +85,24 @@ export const MIXED: Weights = {
   'change-members': 1,
   drop: 0.5,
 }
-/** Protocols whose members answer the weaker levels from their part of one log. */
-const ONE_HONEST_LOG = PROTOCOL_NAMES.filter((name) => !PROTOCOLS[name].mayLie && PROTOCOLS[name].leaderless !== true)
-const FEW = [3, 3, 5] as const
+/** Crash-fault protocols with a single log, whose members serve the weaker levels from their prefix of it. */
+const CRASH_FAULT_LOG_PROTOCOLS = PROTOCOL_NAMES.filter(
+  (name) => !PROTOCOLS[name].mayLie && PROTOCOLS[name].leaderless !== true,
+)
+const SMALL_SIZES = [3, 3, 5] as const
 
-const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
+const TABLE: Readonly<Record<Profile, SwarmTraits | TargetedTraits>> = {
   mixed: {
     weight: 5,
     spares: [0, 0, 1],
     faults: MIXED,
-    scenes: ['deposedWithSlowDisk', 'leftBehind', 'forgottenLeader', 'darkAfterCommit'],
+    sequences: ['deposedWithSlowDisk', 'leftBehind', 'forgottenLeader', 'darkAfterCommit'],
   },
   elections: {
     protocols: PROTOCOL_NAMES.filter((name) => PROTOCOLS[name].leaderless !== true),
     weight: 4,
     nodes: [3, 3, 5, 5, 5],
-    moments: ['election', 'elected', 'committed', 'write-in-flight'],
+    triggers: ['election', 'elected', 'committed', 'write-in-flight'],
     faults: {
       crash: 6,
       pause: 3,
@@ -120,11 +116,11 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       'torn-write': 2,
       drop: 1,
     },
-    scenes: ['deposedWithSlowDisk', 'handedOverAndCut', 'forgottenLeader', 'darkAfterCommit'],
+    sequences: ['deposedWithSlowDisk', 'handedOverAndCut', 'forgottenLeader', 'darkAfterCommit'],
   },
   snapshots: {
     weight: 3,
-    moments: ['snapshot', 'state-transfer'],
+    triggers: ['snapshot', 'state-transfer'],
     faults: {
       crash: 5,
       pause: 2,
@@ -138,14 +134,14 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       clog: 1,
       'misdirected-read': 0.5,
     },
-    scenes: ['leftBehind'],
+    sequences: ['leftBehind'],
   },
   membership: {
-    protocols: ['raft', 'paxos', ...CONFIGURED],
+    protocols: ['raft', 'paxos', ...CONFIGURATION_GROUP_PROTOCOLS],
     weight: 3,
     spares: [1, 2, 3],
     isUndamaged: true,
-    moments: ['reconfiguration'],
+    triggers: ['reconfiguration'],
     faults: {
       'change-members': 8,
       crash: 3,
@@ -156,11 +152,11 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       loss: 1,
       delay: 1,
     },
-    scenes: ['abandonedChange', 'mostLeave', 'handedOverAndCut', 'leftBehind'],
+    sequences: ['abandonedChange', 'mostLeave', 'handedOverAndCut', 'leftBehind'],
   },
   disk: {
     weight: 3,
-    moments: ['write-in-flight'],
+    triggers: ['write-in-flight'],
     faults: {
       'torn-write': 5,
       'fsync-error': 4,
@@ -173,12 +169,12 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       'power-loss': 4,
       partition: 1,
     },
-    scenes: ['deposedWithSlowDisk', 'darkAfterCommit'],
+    sequences: ['deposedWithSlowDisk', 'darkAfterCommit'],
   },
   reads: {
     weight: 3,
-    isReading: true,
-    moments: ['elected', 'committed'],
+    isReadHeavy: true,
+    triggers: ['elected', 'committed'],
     faults: {
       partition: 10,
       pause: 4,
@@ -190,67 +186,68 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       'transfer-leadership': 3,
       reordering: 1,
     },
-    scenes: ['forgottenLeader', 'handedOverAndCut'],
+    sequences: ['forgottenLeader', 'handedOverAndCut'],
   },
   leases: {
     protocols: ['raft', 'paxos'],
     isNightly: true,
-    isReading: true,
-    nodes: FEW,
+    isReadHeavy: true,
+    nodes: SMALL_SIZES,
     settings: leaseSettings,
-    moments: ['elected', 'committed'],
+    triggers: ['elected', 'committed'],
     faults: { partition: 10, crash: 4, 'transfer-leadership': 3, clog: 2, reordering: 1, 'disk-stall': 1 },
-    scenes: ['cutAfterRound', 'restartAfterAnswer', 'answersComeLate', 'forgottenLeader'],
-    sceneShare: 0.7,
+    sequences: ['cutAfterRound', 'restartAfterAnswer', 'answersComeLate', 'forgottenLeader'],
+    sequenceShare: 0.7,
   },
   levels: {
-    protocols: ONE_HONEST_LOG,
+    protocols: CRASH_FAULT_LOG_PROTOCOLS,
     isNightly: true,
-    nodes: FEW,
+    nodes: SMALL_SIZES,
     settings: levelSettings,
-    moments: ['elected', 'committed'],
+    triggers: ['elected', 'committed'],
     faults: { partition: 10, crash: 5, pause: 3, clog: 3, delay: 3, 'disk-stall': 2, 'power-loss': 1, loss: 1 },
-    scenes: ['forgottenLeader', 'leftBehind'],
+    sequences: ['forgottenLeader', 'leftBehind'],
   },
   timeouts: {
     isNightly: true,
-    nodes: FEW,
+    nodes: SMALL_SIZES,
     settings: timeoutSettings,
-    moments: ['elected', 'committed'],
+    triggers: ['elected', 'committed'],
     faults: { partition: 4, crash: 6, 'power-loss': 1, pause: 1 },
-    scenes: ['oneAfterTheOther'],
+    sequences: ['oneAfterTheOther'],
   },
+  /** Byzantine behaviour that is hard to detect. */
   cunning: {
     protocols: ['pbft'],
     isNightly: true,
-    settings: cunningSettings,
-    moments: ['committed', 'write-in-flight'],
+    settings: subtleByzantineSettings,
+    triggers: ['committed', 'write-in-flight'],
     faults: { partition: 8, crash: 4, delay: 1, loss: 1, reordering: 1 },
-    scenes: ['oneAfterTheOther', 'leftBehind'],
-    sceneShare: 0.4,
+    sequences: ['oneAfterTheOther', 'leftBehind'],
+    sequenceShare: 0.4,
   },
   byzantine: {
     protocols: ['pbft'],
     weight: 6,
     isNightly: true,
     faults: { partition: 3, crash: 2, pause: 1, delay: 2, reordering: 1, duplication: 1, loss: 1 },
-    scenes: ['leftBehind'],
+    sequences: ['leftBehind'],
   },
   conflicts: {
     protocols: PROTOCOL_NAMES.filter((name) => PROTOCOLS[name].leaderless),
     weight: 4,
     isNightly: true,
-    nodes: FEW,
+    nodes: SMALL_SIZES,
     settings: conflictSettings,
     faults: { partition: 10, clog: 3, crash: 3, 'clock-jump': 2, reordering: 2, delay: 2, 'bit-rot': 1 },
-    scenes: ['leftBehind'],
+    sequences: ['leftBehind'],
   },
   calm: { weight: 1, faults: {} },
   options: {
     isNightly: true,
     spares: [0, 0, 1],
     isUndamaged: true,
-    moments: ['write-in-flight', 'elected', 'reconfiguration'],
+    triggers: ['write-in-flight', 'elected', 'reconfiguration'],
     faults: {
       partition: 6,
       crash: 5,
@@ -263,12 +260,12 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       'power-loss': 1,
       clog: 1,
     },
-    scenes: ['deposedWithSlowDisk', 'handedOverAndCut', 'abandonedChange', 'leftBehind', 'darkAfterCommit'],
+    sequences: ['deposedWithSlowDisk', 'handedOverAndCut', 'abandonedChange', 'leftBehind', 'darkAfterCommit'],
   },
   tentative: {
     protocols: ['pbft'],
     isNightly: true,
-    moments: ['write-in-flight', 'election', 'committed'],
+    triggers: ['write-in-flight', 'election', 'committed'],
     faults: {
       partition: 6,
       crash: 4,
@@ -282,69 +279,72 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
       drop: 1,
       'disk-stall': 1,
     },
-    scenes: ['leftBehind', 'forgottenLeader', 'darkAfterCommit'],
+    sequences: ['leftBehind', 'forgottenLeader', 'darkAfterCommit'],
   },
   splits: {
-    protocols: CONFIGURED,
+    protocols: CONFIGURATION_GROUP_PROTOCOLS,
     weight: 3,
     isNightly: true,
-    isReading: true,
-    nodes: FEW,
+    isReadHeavy: true,
+    nodes: SMALL_SIZES,
     spares: [0, 2],
     settings: splitSettings,
-    moments: ['committed'],
+    triggers: ['committed'],
     faults: { partition: 8, crash: 4, 'power-loss': 3, pause: 3, clog: 2, 'transfer-leadership': 2 },
-    scenes: ['longSplit', 'oneAfterTheOther', 'handedOverAndCut'],
-    sceneShare: 0.5,
+    sequences: ['longSplit', 'oneAfterTheOther', 'handedOverAndCut'],
+    sequenceShare: 0.5,
   },
   joins: {
-    protocols: CONFIGURED,
+    protocols: CONFIGURATION_GROUP_PROTOCOLS,
     weight: 3,
     isNightly: true,
-    nodes: FEW,
-    moments: ['in-reconfiguration'],
+    nodes: SMALL_SIZES,
+    triggers: ['in-reconfiguration'],
     faults: { crash: 5, partition: 4, clog: 2, 'disk-stall': 2, reordering: 1 },
-    scenes: ['upsetJoin'],
-    sceneShare: 0.6,
+    sequences: ['upsetJoin'],
+    sequenceShare: 0.6,
   },
+  /** The configuration group runs as real Raft nodes. */
   groups: {
-    protocols: CONFIGURED,
+    protocols: CONFIGURATION_GROUP_PROTOCOLS,
     weight: 2,
     isNightly: true,
-    nodes: FEW,
+    nodes: SMALL_SIZES,
     spares: [0, 2],
     faults: MIXED,
-    scenes: ['longSplit', 'upsetJoin', 'darkAfterCommit'],
+    sequences: ['longSplit', 'upsetJoin', 'darkAfterCommit'],
   },
+  /** Quiescence and failure hints. */
   rests: {
-    protocols: ONE_HONEST_LOG,
+    protocols: CRASH_FAULT_LOG_PROTOCOLS,
     isNightly: true,
-    isReading: true,
-    nodes: FEW,
-    settings: restSettings,
+    isReadHeavy: true,
+    nodes: SMALL_SIZES,
+    settings: quiescenceSettings,
     faults: { crash: 6, pause: 5, partition: 6, 'transfer-leadership': 1, loss: 1, delay: 1 },
   },
-  transfers: { isNightly: true, nodes: FEW, spares: [0, 1, 1], aims: ['state-transfer'] },
+  transfers: { isNightly: true, nodes: SMALL_SIZES, spares: [0, 1, 1], targetPhases: ['state-transfer'] },
   changes: {
-    protocols: ['raft', 'paxos', ...CONFIGURED],
+    protocols: ['raft', 'paxos', ...CONFIGURATION_GROUP_PROTOCOLS],
     isNightly: true,
-    nodes: FEW,
+    nodes: SMALL_SIZES,
     spares: [1, 2, 3],
-    aims: ['reconfiguration'],
+    targetPhases: ['reconfiguration'],
   },
+  /** Every fault kind in every phase. */
   moments: {
     isNightly: true,
-    nodes: FEW,
+    nodes: SMALL_SIZES,
     spares: [0, 1, 1],
-    aims: ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer'],
+    targetPhases: ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer'],
   },
 }
 
-export const traitsOf = (profile: Profile): SwarmTraits | AimedTraits => TABLE[profile]
+export const traitsOf = (profile: Profile): SwarmTraits | TargetedTraits => TABLE[profile]
 
-/** It aims at cells of the ledger. */
-export const isAimed = (profile: Profile): boolean => 'aims' in traitsOf(profile)
+/** Whether the profile targets cells of the coverage matrix. */
+export const isTargeted = (profile: Profile): boolean => 'targetPhases' in traitsOf(profile)
 
-/** What plans of a protocol can aim at. */
+/** The profiles that apply to a protocol. */
 export const possibleProfiles = (protocol: ProtocolName): readonly Profile[] =>
   PROFILES.filter((profile) => traitsOf(profile).protocols?.includes(protocol) ?? true)

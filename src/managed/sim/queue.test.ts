@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { EventQueue } from './queue'
 
-it('gives events by time, and those of one time in the order in which they were put in', () => {
+it('pops events by time, and simultaneous ones in insertion order', () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.nat(20), fc.constant(null)), { maxLength: 200 }), (steps) => {
       const queue = new EventQueue<string>()

@@ -1,9 +1,8 @@
-/** What is to happen, by time: a binary heap. Events of one time happen in the order in which they were put in. */
+/** The simulator's event queue: a binary heap ordered by virtual time, then by insertion. */
 import { present } from '#core/base'
 
 /**
- * One kind of event has one handler; what `target`, `a`, `b` and `bytes` are is the handler's own affair. Reused after
- * it has happened.
+ * A queued event. The meaning of `target`, `a`, `b` and `data` depends on `kind` (events.ts). The objects are pooled.
  */
 export interface Scheduled<Target> {
   atMs: number
@@ -13,7 +12,7 @@ export interface Scheduled<Target> {
   /** The incarnation of the target that it is meant for, or another number. */
   a: number
   b: number
-  /** For whoever watches. */
+  /** A label for the trace. */
   note: string
   from: string
   data: unknown
@@ -52,25 +51,25 @@ export class EventQueue<Target> {
     event.from = from
     event.data = data
     event.note = note
-    this.#rise(event)
+    this.#siftUp(event)
   }
 
   pop(): Scheduled<Target> {
     const heap = this.#heap
     const top = present(heap[0], 'the queue is not empty')
     const last = heap.pop() as Scheduled<Target>
-    if (heap.length > 0) this.#sink(last)
+    if (heap.length > 0) this.#siftDown(last)
     return top
   }
 
-  /** Its memory may be used again. */
+  /** Returns an executed event to the pool. */
   release(event: Scheduled<Target>): void {
     event.target = null
     event.data = null
     this.#free.push(event)
   }
 
-  #rise(event: Scheduled<Target>): void {
+  #siftUp(event: Scheduled<Target>): void {
     const heap = this.#heap
     let at = heap.length
     heap.push(event)
@@ -84,7 +83,7 @@ export class EventQueue<Target> {
     heap[at] = event
   }
 
-  #sink(event: Scheduled<Target>): void {
+  #siftDown(event: Scheduled<Target>): void {
     const heap = this.#heap
     const { length } = heap
     let at = 0

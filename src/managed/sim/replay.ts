@@ -1,4 +1,4 @@
-/** Tries a timing on the measured delays of a real cluster. */
+/** Predicts spurious elections and failover time for a timing, by simulating the measured delays of a real cluster. */
 import { median } from '#core/foresight'
 import type { ProtocolName, Timing } from '../core/machine'
 import type { FaultEvent, SimulationPlan } from './plan'
@@ -15,7 +15,7 @@ export interface MeasuredCluster {
 }
 
 export interface Replayed {
-  /** In `REPLAYED_MS` without a failure, after the first. */
+  /** Elections during `REPLAYED_MS` without any failure, not counting the initial one. */
   readonly elections: number
   /** The median time from the loss of the leader to the next. Null if most runs had no leader to lose, or no next. */
   readonly failoverMs: number | null

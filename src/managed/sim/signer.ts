@@ -1,7 +1,6 @@
 /**
- * Signatures for the simulator: a keyed hash whose keys stay in here, so that only the holder of a node's signer can
- * sign as that node. Fast and equal on every platform. It keeps honest machines and our own liars apart; it is no
- * cryptography.
+ * Simulated signatures: a keyed hash with private keys, so that only a node's own signer can sign for it. Fast and
+ * identical on every platform. It withstands our simulated Byzantine members, but is not cryptographically secure.
  */
 import type { Random } from '#core/base'
 import type { Signer } from '../core/machine'
@@ -19,7 +18,7 @@ export class SimulatedKeys {
     this.#seed = seed
   }
 
-  /** What node `nodeId` signs with, and verifies the others with. */
+  /** The signer with which `nodeId` signs its own messages and verifies others. */
   signerOf(nodeId: string): Signer {
     return {
       sign: (bytes) => mix(this.#key(nodeId), bytes, new Uint8Array(SIGNATURE_BYTES)),
@@ -33,10 +32,7 @@ export class SimulatedKeys {
     }
   }
 
-  /**
-   * Drawn from `random`, but what comes next cannot be worked out from what came before: in place of the system's
-   * secure source.
-   */
+  /** Stands in for the system's secure random source: derived from `random`, but unpredictable from earlier outputs. */
   secretRandom(nodeId: string, random: Random): Random {
     const next = (): number => {
       const word = random.integer(0, WORD)

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { drawPlan } from './draw'
+import { drawPlan } from './generate'
 import type { SimulationPlan } from './plan'
 import { Simulation } from './simulation'
 
-const LOOK_EVERY_MS = 200
+const POLL_INTERVAL_MS = 200
 
-function watched(plan: SimulationPlan): string {
+function hashWhileInspected(plan: SimulationPlan): string {
   const simulation = new Simulation(plan, { onEvent: () => undefined })
-  for (let atMs = 0; !simulation.isDone; atMs += LOOK_EVERY_MS) {
+  for (let atMs = 0; !simulation.isDone; atMs += POLL_INTERVAL_MS) {
     simulation.runUntil(atMs)
     simulation.moment()
     for (const { id } of simulation.nodes()) simulation.log(id, 1, 100)
@@ -16,7 +16,7 @@ function watched(plan: SimulationPlan): string {
 }
 
 it.each(['raft', 'paxos', 'pbft'] as const)(
-  'a run of %s is the same whether its logs are looked at or not, while disks misread',
+  'inspecting the logs does not change a run of %s, even with misdirected reads',
   (protocol) => {
     const nodes = protocol === 'pbft' ? 4 : 3
     const plan = drawPlan(protocol, 1, { nodes, spares: 0, profile: 'disk', durationMs: 5_000 })
@@ -27,6 +27,6 @@ it.each(['raft', 'paxos', 'pbft'] as const)(
       untilMs: 4_000,
     }))
     const faulty = { ...plan, faults: [...plan.faults, ...misread] }
-    expect(watched(faulty)).toBe(new Simulation(faulty).run().replayHash)
+    expect(hashWhileInspected(faulty)).toBe(new Simulation(faulty).run().replayHash)
   },
 )

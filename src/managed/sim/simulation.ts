@@ -1,21 +1,21 @@
-/** One simulation: a pure function of its plan. */
+/** One deterministic run of a plan: wires up the cluster, clients, nemesis and checks, and steps the event queue. */
 import type { ClusterMoment } from '#core/observation'
 import { Cluster } from './cluster'
 import { Meter } from './compare/meter'
 import { judge } from './judge'
 import { Liveness } from './liveness'
 import { MemberMeters, PROBE_EVERY_MS, REPORT_EVERY_MS } from './member-meters'
-import { momentOf } from './moment'
+import { momentOf } from './observation'
 import { Nemesis } from './nemesis'
 import type { SimulatedNode } from './node'
 import type { FaultEvent, SimulationPlan } from './plan'
 import { adapterOf } from './protocols'
 import { EventQueue } from './queue'
 import { Script } from './script/script'
-import { groupStage, realSessions } from './sessions'
-import { StoreClient } from './stores/client'
-import { StoreHistory } from './stores/history'
-import { refillRotten } from './stores/refill'
+import { groupEnvironment, realSessions } from './sessions'
+import { LeaderlessClient } from './leaderless/client'
+import { LeaderlessHistory } from './leaderless/history'
+import { rebuildCorruptNodes } from './leaderless/rebuild'
 import { Trace } from './trace'
 import type {
   LinearizabilityVerdict,
@@ -35,16 +35,16 @@ export class Simulation {
   readonly #trace: Trace
   readonly #cluster: Cluster
   readonly #workload: Workload
-  /** Null unless the plan is of a store. */
-  readonly #store: StoreHistory | null
+  /** Null unless the group is leaderless. */
+  readonly #leaderlessHistory: LeaderlessHistory | null
   readonly #liveness: Liveness
-  readonly #isGoingOn: boolean
+  readonly #continuesAfterViolation: boolean
   #verdict: LinearizabilityVerdict = 'not-checked'
   #isOver = false
 
   constructor(plan: SimulationPlan, options: SimulationOptions = {}) {
     this.plan = plan
-    this.#isGoingOn = options.isGoingOn === true
+    this.#continuesAfterViolation = options.isGoingOn === true
     this.#trace = new Trace(options.onEvent ?? null)
     const cluster = new Cluster(plan, options.adapter ?? adapterOf(plan.protocol), this.#queue, this.#trace)
     this.#cluster = cluster
@@ -53,7 +53,7 @@ export class Simulation {
     this.#liveness = new Liveness(cluster, nemesis, this.#workload)
     cluster.listeners.push({
       onEvent: (_node, event) => {
-        // Clients go on asking a member that is left out: it may not know that it is.
+        // Clients keep contacting an excluded member, which may not know that it is excluded.
         if (event.kind === 'members-changed')
           this.#workload.membersChanged(
             cluster.configuration?.roster ?? event.members.filter((member) => member.voter).map(({ id }) => id),
@@ -62,32 +62,32 @@ export class Simulation {
       },
       onCommitted: () => undefined,
     })
-    cluster.found()
+    cluster.bootstrap()
     if (cluster.twins.exist) this.#reshuffle()
-    for (const liar of plan.byzantine) {
-      if (liar.kind !== 'liar') continue
-      cluster.call(liar.fromMs, () => {
-        cluster.adapted.behave(liar.node, liar.behaviour)
-        if (liar.behaviour === 'equivocate') this.#trace.did('equivocation')
+    for (const member of plan.byzantine) {
+      if (member.kind !== 'liar') continue
+      cluster.call(member.fromMs, () => {
+        cluster.adapted.behave(member.node, member.behaviour)
+        if (member.behaviour === 'equivocate') this.#trace.cover('equivocation')
       })
-      cluster.call(liar.untilMs, () => {
-        cluster.adapted.behave(liar.node, null)
+      cluster.call(member.untilMs, () => {
+        cluster.adapted.behave(member.node, null)
       })
     }
-    const store = plan.store ? new StoreHistory(cluster, this.#workload, plan.store) : null
-    this.#store = store
+    const history = plan.store ? new LeaderlessHistory(cluster, this.#workload, plan.store) : null
+    this.#leaderlessHistory = history
     this.#workload.begin(
-      store
-        ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store))
+      history
+        ? Array.from({ length: plan.workload.clients }, (_, i) => new LeaderlessClient(i, cluster, history))
         : [
             ...clientsOf(cluster, this.#workload),
             ...realSessions(
-              groupStage(cluster, () => this.#workload.isStopped),
+              groupEnvironment(cluster, () => this.#workload.isStopped),
               plan.workload.realSessions,
             ),
           ],
     )
-    if (store) refillRotten(cluster)
+    if (history) rebuildCorruptNodes(cluster)
     this.meter = plan.meter ? new Meter(cluster, plan.meter) : null
     this.script = plan.script ? new Script(cluster, plan.script) : null
     nemesis.begin()
@@ -115,7 +115,7 @@ export class Simulation {
     return this.#trace.hash.toString()
   }
 
-  /** One event of the queue. False where nothing is left to do. */
+  /** Executes one event. Returns false once the run is over. */
   step(): boolean {
     if (this.#isOver) return false
     const queue = this.#queue
@@ -123,7 +123,7 @@ export class Simulation {
       queue.length === 0 ||
       queue.nextAtMs > this.endMs ||
       this.#liveness.stage === 'done' ||
-      (this.violation !== null && !this.#isGoingOn)
+      (this.violation !== null && !this.#continuesAfterViolation)
     ) {
       this.#end()
       return false
@@ -132,7 +132,7 @@ export class Simulation {
     const cluster = this.#cluster
     cluster.nowMs = event.atMs
     this.#trace.counts.steps++
-    cluster.happen(event)
+    cluster.execute(event)
     queue.release(event)
     return true
   }
@@ -174,10 +174,10 @@ export class Simulation {
         null,
       )
     }
-    if (this.violation !== null && !this.#isGoingOn) return
-    const judged = this.#store?.judge() ?? judge(this.#workload.history())
-    this.#verdict = judged.verdict
-    const broken = judged.broken ?? this.#workload.levels.judge()
+    if (this.violation !== null && !this.#continuesAfterViolation) return
+    const checked = this.#leaderlessHistory?.check() ?? judge(this.#workload.history())
+    this.#verdict = checked.verdict
+    const broken = checked.broken ?? this.#workload.levels.check()
     if (broken !== null) cluster.fail(broken, null)
   }
 
@@ -197,12 +197,12 @@ export class Simulation {
     }
   }
 
-  /** What every node says of itself right now, for the production widgets. */
+  /** The current status of every node, in the form that the console's widgets display. */
   moment(): ClusterMoment {
     return momentOf(this.#cluster)
   }
 
-  /** Runs to `durationMs`, and yields a moment each second, with the metrics that real members report. */
+  /** Runs to `durationMs`, and yields an observation each second, with the metrics that real members report. */
   *metered(): Generator<ClusterMoment> {
     const meters = new MemberMeters(this.#cluster)
     for (let atMs = PROBE_EVERY_MS; atMs <= this.plan.durationMs && !this.#isOver; atMs += PROBE_EVERY_MS) {
@@ -239,7 +239,7 @@ export class Simulation {
       if (index <= committedIndex) return 'committed'
       return index <= persistedIndex ? 'persisted' : 'volatile'
     }
-    const entries = node.disk.watched(() => node.machine.entries(from, to)) ?? []
+    const entries = node.disk.inspect(() => node.machine.entries(from, to)) ?? []
     return entries.map(({ index, term, kind, command }) => ({
       index,
       epoch: this.#cluster.adapter.epochText(node.machine, term),
@@ -249,7 +249,7 @@ export class Simulation {
     }))
   }
 
-  /** The plan with `fault` added at this time: a fork is a new simulation of it, run to the same time. */
+  /** Returns the plan with `fault` added at the current time. To fork, run a new simulation of it up to this time. */
   inject(fault: FaultEvent): SimulationPlan {
     const lengthMs = 'untilMs' in fault ? fault.untilMs - fault.atMs : 0
     const now = {

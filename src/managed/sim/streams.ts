@@ -1,6 +1,6 @@
 /**
- * Independent streams of randomness by name: what one link, node, client or disk draws does not depend on what any
- * other draws, so that a plan with one fault less gives the same run everywhere else.
+ * Independent, named random streams. Each link, node, client and disk has its own, so removing one fault from a plan
+ * leaves all other random choices unchanged.
  */
 import { seededRandom, type Random } from '#core/base'
 
@@ -20,8 +20,8 @@ export function pick<Item>(random: Random, items: readonly Item[]): Item | undef
   return items[random.integer(0, items.length)]
 }
 
-/** The same of items that are named one by one. */
-export const one = <Item>(random: Random, ...items: readonly Item[]): Item =>
+/** Picks one of the arguments at random. */
+export const oneOf = <Item>(random: Random, ...items: readonly Item[]): Item =>
   items[random.integer(0, items.length)] as Item
 
 /** Exponential with the given mean; at most twenty times the mean. */

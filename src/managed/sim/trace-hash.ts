@@ -1,6 +1,5 @@
 /**
- * A running 64-bit fingerprint over all that happens, in two 32-bit lanes. Two runs are the same run where it is equal
- * at every step.
+ * A running 64-bit hash of all events, in two 32-bit lanes. Two runs count as identical if it is equal at every step.
  */
 export class TraceHash {
   #a = 0x9747b28c

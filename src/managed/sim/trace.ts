@@ -1,7 +1,7 @@
-/** What happened: hashed always, counted always, told where somebody listens. */
+/** Records a run: always its hash, counters and coverage, and its individual events if there is a listener. */
 import type { FaultKind, Phase } from './plan'
 import { TraceHash } from './trace-hash'
-import type { Coverage, Deed, SimulationCounts, TraceEvent } from './types'
+import type { Coverage, CoverageEvent, SimulationCounts, TraceEvent } from './types'
 
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] }
 
@@ -23,24 +23,25 @@ export class Trace {
     invariantEvaluations: 0,
   }
   readonly #cells = new Map<FaultKind, Map<Phase, number>>()
-  readonly #deeds = new Map<Deed, number>()
+  readonly #coverageEvents = new Map<CoverageEvent, number>()
   readonly #onEvent: ((event: TraceEvent) => void) | null
 
   constructor(onEvent: ((event: TraceEvent) => void) | null) {
     this.#onEvent = onEvent
   }
 
-  /** Whether anybody listens: an event that is frequent is made only then. */
-  get isTold(): boolean {
+  /** Callers skip building frequent events when this is false. */
+  get hasListener(): boolean {
     return this.#onEvent !== null
   }
 
-  tell(event: TraceEvent): void {
+  emit(event: TraceEvent): void {
     this.#onEvent?.(event)
   }
 
-  did(deed: Deed, times = 1): void {
-    if (times > 0) this.#deeds.set(deed, (this.#deeds.get(deed) ?? 0) + times)
+  /** Counts a coverage event. */
+  cover(event: CoverageEvent, times = 1): void {
+    if (times > 0) this.#coverageEvents.set(event, (this.#coverageEvents.get(event) ?? 0) + times)
   }
 
   faultBegan(kind: FaultKind, phase: Phase): void {
@@ -52,6 +53,6 @@ export class Trace {
   coverage(): Coverage {
     const cells: Partial<Record<FaultKind, Partial<Record<Phase, number>>>> = {}
     for (const [kind, row] of this.#cells) cells[kind] = Object.fromEntries(row)
-    return { cells, deeds: Object.fromEntries(this.#deeds) }
+    return { cells, deeds: Object.fromEntries(this.#coverageEvents) }
   }
 }

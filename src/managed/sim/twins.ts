@@ -1,7 +1,7 @@
 /**
- * Twins (Bano et al. 2021): two copies of one correct node run under one identity. A router lets each of the others be
- * heard by one of the two, anew from time to time; both speak to all. That brings about equivocation, double votes and
- * amnesia with no attack code.
+ * Twins (Bano et al. 2021): two copies of a correct node run under one identity. Both send to everyone, but each peer's
+ * messages reach only one copy, and the routing is reshuffled periodically. This produces equivocation, double votes
+ * and amnesia without any attack code.
  */
 import { seededRandom } from '#core/base'
 import type { SimulatedNode } from './node'
@@ -10,8 +10,8 @@ import { seedOf } from './streams'
 
 export class Twins {
   readonly #second = new Map<string, SimulatedNode>()
-  /** By twin and other node: which copy hears it. */
-  readonly #hearers = new Map<string, 0 | 1>()
+  /** By twin and sender: the copy that receives. */
+  readonly #receivers = new Map<string, 0 | 1>()
   readonly #halves = new Map<string, readonly [readonly string[], readonly string[]]>()
   readonly #seed: number
   readonly reshuffleMs: number
@@ -35,7 +35,7 @@ export class Twins {
 
   reshuffle(): void {
     this.#round++
-    this.#hearers.clear()
+    this.#receivers.clear()
   }
 
   /** Both copies of a twin, or the node alone. */
@@ -44,23 +44,23 @@ export class Twins {
     return second === undefined || second === node ? [node] : [node, second]
   }
 
-  /** False where the copy that speaks keeps to the other half. */
-  isHeard(from: SimulatedNode, to: string): boolean {
+  /** False if the sending copy is confined to the half that does not contain `to`. */
+  canReach(from: SimulatedNode, to: string): boolean {
     const halves = this.#halves.get(from.id)
     return halves === undefined || this.#halves.has(to) || halves[from.copy === 0 ? 0 : 1].includes(to)
   }
 
-  /** The copy of `addressee` that hears copy `sender` of `from`. */
-  hearer(addressee: SimulatedNode, from: string, sender: number): SimulatedNode {
+  /** The copy of `addressee` that receives from copy `sender` of `from`. */
+  receiver(addressee: SimulatedNode, from: string, sender: number): SimulatedNode {
     const second = this.#second.get(addressee.id)
     if (second === undefined) return addressee
     const halves = this.#halves.get(addressee.id)
     if (halves) return (this.#halves.has(from) ? sender === 0 : halves[0].includes(from)) ? addressee : second
     const name = `${addressee.id} ${from}`
-    let copy = this.#hearers.get(name)
+    let copy = this.#receivers.get(name)
     if (copy === undefined) {
       copy = seededRandom(seedOf(this.#seed, `twins ${name} ${this.#round}`)).next() < 0.5 ? 0 : 1
-      this.#hearers.set(name, copy)
+      this.#receivers.set(name, copy)
     }
     return copy === 0 ? addressee : second
   }

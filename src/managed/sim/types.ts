@@ -1,4 +1,4 @@
-/** What a simulation tells: its trace, its verdict, its counts. */
+/** The results of a simulation: trace events, violations, counters and coverage. */
 import type { Adapter } from './protocols'
 import type { FaultEvent, FaultKind, Phase, SimulationPlan } from './plan'
 
@@ -10,7 +10,7 @@ export interface Violation {
   readonly atMs: number
   /** Null where it is about the whole cluster. */
   readonly nodeId: string | null
-  /** A sentence for a person. */
+  /** A human-readable description. */
   readonly message: string
 }
 
@@ -18,7 +18,7 @@ export type DropReason = 'loss' | 'partition' | 'node-down' | 'dropped'
 
 /** The trace, in order. Plain JSON. */
 export type TraceEvent =
-  /** `id` is of this copy; a duplicate has an id of its own. */
+  /** `id` identifies this copy; a duplicate has its own. */
   | {
       readonly kind: 'sent'
       readonly atMs: number
@@ -80,9 +80,9 @@ export type TraceEvent =
     }
   | { readonly kind: 'crash'; readonly atMs: number; readonly node: string; readonly why: string }
   | { readonly kind: 'restart'; readonly atMs: number; readonly node: string; readonly records: number }
-  /** It does not start: what its disk holds is damaged. */
+  /** The node cannot start because its disk is corrupt. */
   | { readonly kind: 'rotten'; readonly atMs: number; readonly node: string; readonly why: string }
-  /** `fault` is its place in the plan's schedule; `what` names the members that it struck. */
+  /** `fault` is the index in the plan's schedule. In `what`, roles such as `leader` are resolved to node ids. */
   | {
       readonly kind: 'fault-began'
       readonly atMs: number
@@ -125,7 +125,7 @@ export type TraceEvent =
       readonly from: number
       readonly to: number
     }
-  /** `order` is the place in the order of all commands. */
+  /** `order` is the position in the sequence of all applied commands. */
   | {
       readonly kind: 'applied'
       readonly atMs: number
@@ -148,13 +148,13 @@ export type TraceEvent =
     }
   | { readonly kind: 'violated'; readonly atMs: number; readonly violation: Violation }
 
-/** One place of one node's log, for logs drawn side by side. */
+/** One entry of one node's log, for display. */
 export interface LogRow {
   readonly index: number
   /** A term, ballot or view as its protocol writes it. */
   readonly epoch: string
   readonly kind: string
-  /** The command in words; null where there is none or the node does not have it. */
+  /** A description of the command; null if the entry has none or the node lacks it. */
   readonly command: string | null
   readonly state: 'volatile' | 'persisted' | 'committed' | 'applied'
 }
@@ -177,8 +177,11 @@ export interface SimulationCounts {
   readonly invariantEvaluations: number
 }
 
-/** Things that a simulation is meant to bring about; a campaign in which one never happened has not tried it. */
-export const DEEDS = [
+/**
+ * Events that simulations should provoke. A campaign in which one never occurs has a coverage gap. `refill` is a
+ * rebuild from an empty disk, `rest` is quiescence, and the hints are failure hints.
+ */
+export const COVERAGE_EVENTS = [
   'election',
   'leader-change',
   'snapshot-taken',
@@ -214,32 +217,37 @@ export const DEEDS = [
   'true-hint',
   'false-hint',
 ] as const
-/** The same of sharded clusters: of all, of moves, and of transactions and sagas. */
-export const SHARD_DEEDS = {
+/**
+ * Coverage events of sharded clusters. `taken-back` means rolled back; `told-x` means that a client got the reply x.
+ */
+export const SHARD_COVERAGE_EVENTS = {
   common: ['group-snapshot-installed', 'late-copy', 'move-done'],
   moves: ['move-taken-back', 'taken-back-after-freeze', 'group-added', 'group-removed', 'replica-moved', 'told-moved'],
   commits: ['committed', 'aborted', 'in-doubt', 'told-locked', 'saga-done', 'saga-undone'],
 } as const
-export type Deed = (typeof DEEDS)[number] | (typeof SHARD_DEEDS)[keyof typeof SHARD_DEEDS][number]
+export type CoverageEvent =
+  | (typeof COVERAGE_EVENTS)[number]
+  | (typeof SHARD_COVERAGE_EVENTS)[keyof typeof SHARD_COVERAGE_EVENTS][number]
 
 export interface Coverage {
-  /** How often a fault of a kind began while the cluster was busy with a phase. */
+  /** The coverage matrix: how often each fault kind took effect in each phase. */
   readonly cells: Readonly<Partial<Record<FaultKind, Readonly<Partial<Record<Phase, number>>>>>>
-  readonly deeds: Readonly<Partial<Record<Deed, number>>>
+  /** How often each coverage event occurred. */
+  readonly deeds: Readonly<Partial<Record<CoverageEvent, number>>>
 }
 
 export interface SimulationReport {
   readonly plan: SimulationPlan
   readonly violation: Violation | null
   readonly virtualMs: number
-  /** Equal for equal plans, byte for byte of the trace. 16 hexadecimal digits. */
+  /** The trace hash, as 16 hexadecimal digits. Equal plans give equal hashes. */
   readonly replayHash: string
-  /** Of the state machine, where the core has come together; null where it has not. */
+  /** The state machine's hash after convergence; null if the cluster did not converge. */
   readonly stateHash: string | null
   readonly counts: SimulationCounts
   readonly coverage: Coverage
   readonly linearizability: LinearizabilityVerdict
-  /** Committed after the healing, elections in the liveness phase. */
+  /** The liveness phase: the healed quorum, the times to first progress and to convergence, and the elections. */
   readonly liveness: {
     readonly core: readonly string[]
     readonly progressAfterMs: number | null
@@ -252,6 +260,7 @@ export interface NodeSummary {
   readonly id: string
   readonly isUp: boolean
   readonly isPaused: boolean
+  /** It cannot start because its disk is corrupt. */
   readonly isRotten: boolean
   readonly isByzantine: boolean
   readonly role: string | null
@@ -261,7 +270,7 @@ export interface NodeSummary {
 export interface SimulationOptions {
   /** Called with every event of the trace, in order. Without one, events are not made, which is much faster. */
   readonly onEvent?: (event: TraceEvent) => void
-  /** In place of the protocol's own adapter: for recorders. */
+  /** Replaces the protocol's own adapter, for example to record a run. */
   readonly adapter?: Adapter
   /** Stop only at the end, not at the first violation. */
   readonly isGoingOn?: boolean
@@ -276,15 +285,15 @@ export interface ShrinkResult {
   readonly plan: SimulationPlan
   readonly violation: Violation
   readonly runs: number
-  /** What was taken away, in words. */
+  /** Descriptions of the simplifications that were applied. */
   readonly steps: readonly string[]
 }
 
-/** One line of the shortest story that leads to the violation. */
+/** One line of the summary of a run that leads to a violation. */
 export interface ExplainedEvent {
   readonly atMs: number
   readonly text: string
-  /** What the line tells of, for those who tell it in other words. */
+  /** The underlying event, for callers that format it themselves. */
   readonly event: TraceEvent
 }
 

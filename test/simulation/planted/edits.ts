@@ -1,26 +1,23 @@
 /**
- * How a planted bug gets into the code: the product's sources know nothing of it. When they are bundled for tests, each
- * `text` is found, which must stand exactly once in its file, and a switch is put in its place.
+ * Injects planted bugs (mutation testing) when the sources are bundled for tests; the sources themselves contain none.
+ * Each edit's `text` must occur exactly once in its file, and is replaced with a run-time switch.
  */
 import type { PlantedBug } from '#main/cli/managed/sim'
 
-interface Place {
+interface EditLocation {
   /** From the root of the repository. */
   readonly file: string
-  /**
-   * Exactly as it stands in the file, over several lines where needed. Texts of different bugs are the same or do not
-   * touch.
-   */
+  /** The exact source text, possibly several lines. The texts of different bugs must be identical or not overlap. */
   readonly text: string
 }
 
 export type Edit =
-  /** An expression that stands for the expression `text`, while the bug is planted. */
-  | (Place & { readonly instead: string })
+  /** An expression that replaces the expression `text` while the bug is planted. */
+  | (EditLocation & { readonly instead: string })
   /** Statements that are run in place of the statements `text`, while the bug is planted. They may return. */
-  | (Place & { readonly run: string })
-  /** Declarations that a bug needs, always there after `text`. */
-  | (Place & { readonly add: string })
+  | (EditLocation & { readonly run: string })
+  /** Declarations that a bug needs, always inserted after `text`. */
+  | (EditLocation & { readonly add: string })
 
 export interface BugWithEdits extends PlantedBug {
   readonly edits?: readonly Edit[]
@@ -28,15 +25,14 @@ export interface BugWithEdits extends PlantedBug {
 
 const SWITCH = 'isPlantedBug'
 
-interface Found {
+interface Replacement {
   readonly from: number
   readonly to: number
   readonly code: string
 }
 
 /**
- * `code` with every bug of this file behind its switch; null where the file has none. `importFrom` is where the switch
- * is.
+ * Returns `code` with a switch for each bug in this file, or null if it has none. `importFrom` is the switch module.
  */
 export function withBugs(file: string, code: string, bugs: readonly BugWithEdits[], importFrom: string): string | null {
   const byText = new Map<string, { readonly id: string; readonly edit: Edit }[]>()
@@ -46,7 +42,7 @@ export function withBugs(file: string, code: string, bugs: readonly BugWithEdits
   }
   if (byText.size === 0) return null
   const found = [...byText]
-    .map(([text, all]) => place(file, code, text, all))
+    .map(([text, all]) => replacementFor(file, code, text, all))
     .sort((one, other) => one.from - other.from)
   let [result, at] = ['', 0]
   for (const { from, to, code: switched } of found) {
@@ -58,12 +54,12 @@ export function withBugs(file: string, code: string, bugs: readonly BugWithEdits
   return `import { isPlanted as ${SWITCH} } from ${JSON.stringify(importFrom)}; ${result}${code.slice(at)}`
 }
 
-function place(
+function replacementFor(
   file: string,
   code: string,
   text: string,
   all: readonly { readonly id: string; readonly edit: Edit }[],
-): Found {
+): Replacement {
   const count = code.split(text).length - 1
   const ids = all.map(({ id }) => id).join(', ')
   if (count !== 1) throw new Error(`${file}: the text of ${ids} stands there ${count} times, not once: ${text}`)

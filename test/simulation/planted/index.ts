@@ -1,4 +1,4 @@
-/** All planted bugs, protocol by protocol, those of the state machine and of the driver among them. */
+/** All planted bugs, each with the profile and the first seed with which to search for it. */
 import type { PlantedBug } from '#main/cli/managed/sim'
 import type { Profile } from '#managed/sim'
 import { PLANTED_CLIENT_BUGS } from './client'
@@ -15,10 +15,10 @@ import { PLANTED_SHARD_BUGS } from './shards'
 import { PLANTED_STATE_BUGS } from './state'
 
 /**
- * What plans aim at while a bug is looked for, where the ordinary swarm would take long. Each of these is part of the
- * ordinary campaign too, but for `tentative`, which alone turns on the option that its bugs are in.
+ * Profiles for bugs that swarm testing would be slow to find. Ordinary campaigns use them too, except `tentative`,
+ * which is the only one that enables the option with those bugs.
  */
-const AIMS: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
+const PROFILE_BY_BUG: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
   [/\/(read-|lease-|follower-read|markers-)/, 'reads'],
   [/^paxos\/(pending-members|new-voters|counted-by-newest)/, 'membership'],
   [/^pbft\/.*tentative/, 'tentative'],
@@ -75,6 +75,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_SHARD_BUGS,
   ...PLANTED_CLIENT_BUGS,
 ].map((bug: PlantedBug) => {
-  const aim = bug.profile === undefined ? AIMS.find(([pattern]) => pattern.test(bug.id)) : undefined
-  return { ...bug, ...(aim && { profile: aim[1] }), firstSeed: CAUGHT_BY[bug.id] ?? 1 }
+  const match = bug.profile === undefined ? PROFILE_BY_BUG.find(([pattern]) => pattern.test(bug.id)) : undefined
+  return { ...bug, ...(match && { profile: match[1] }), firstSeed: CAUGHT_BY[bug.id] ?? 1 }
 })

@@ -9,11 +9,11 @@ const root = path.resolve(import.meta.dirname, '../../..')
 const SWITCH = path.join(import.meta.dirname, 'switch.ts')
 const DIGEST = createHash('sha1').update(JSON.stringify(PLANTED_BUGS)).digest('hex')
 
-/** For bundles that are tested, and for no others. */
+/** The bundler plugin that injects the planted bugs. For test bundles only. */
 export const plantedBugs = (): Plugin => ({
   name: 'planted-bugs',
   enforce: 'pre',
-  // Vitest keeps transformed files from run to run, and must make them again when a bug is added or changed.
+  // Vitest caches transformed files across runs, and must redo them when a bug is added or changed.
   configureVitest: ({ defineCacheKeyGenerator }) => {
     defineCacheKeyGenerator(() => DIGEST)
   },

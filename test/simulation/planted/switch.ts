@@ -1,7 +1,7 @@
-/** Which planted bug is on. The code that edits.ts puts into the sources asks here. */
+/** Selects the active planted bug. The code that edits.ts injects calls `isPlanted`. */
 let planted: string | null = null
 
-/** Plants one bug for everything that runs from now on; null takes it away. */
+/** Activates one bug for everything that runs from now on; null deactivates it. */
 export function plant(id: string | null): void {
   planted = id
 }

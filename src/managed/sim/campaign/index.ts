@@ -1,4 +1,4 @@
 export { NIGHTLY, nightlyOf } from './nightly'
-export { possibleCells, possibleDeeds } from './possible'
+export { possibleCells, possibleCoverageEvents } from './possible'
 export { aimingAt, possibleAims, runSeed, type Aim, type SeedOutcome } from './seed'
 export { CampaignSummary, type CampaignReport, type CampaignViolation } from './summary'

@@ -1,7 +1,7 @@
 /**
- * What is run every night: for each protocol a list of campaigns whose ledgers together leave no cell and no deed
- * empty. The swarm finds what nobody thought of; the others aim at what it hits seldom or never. A run of it says
- * whether the list keeps what it promises.
+ * The nightly campaigns (batches of seeds) of each protocol. Together they must hit every cell of the coverage matrix
+ * and every coverage event, which each nightly run verifies. The swarm campaign finds the unexpected; the others target
+ * what it rarely or never reaches.
  */
 import type { ProtocolName } from '../../core/machine'
 import type { Profile } from '../plan'
@@ -10,17 +10,17 @@ import { PROTOCOLS } from '../protocols'
 import { KILL_CASES } from '../shards'
 import type { Aim } from './seed'
 
-export interface NightlyCampaign<Aimed extends Aim = Profile> {
+export interface NightlyCampaign<Name extends Aim = Profile> {
   readonly name: string
-  /** Null: each seed draws its own. */
-  readonly profile: Aimed | null
+  /** Null: each seed picks its own profile. */
+  readonly profile: Name | null
   readonly seeds: number
 }
 
 const SWARM: NightlyCampaign = { name: 'swarm', profile: null, seeds: 20_000 }
 const PROFILE_SEEDS = 5_000
 
-/** What hits most cells comes first, the swarm last. */
+/** Campaigns that hit the most cells come first, and the swarm last. */
 const campaignsOf = (protocol: ProtocolName): readonly NightlyCampaign[] => [
   ...possibleProfiles(protocol)
     .filter((profile) => traitsOf(profile).isNightly)

@@ -1,43 +1,42 @@
-/** Which cells of the ledger and which deeds a protocol can reach at all. */
+/** The coverage events and the cells of the coverage matrix (fault kind by phase) that each protocol can reach. */
 import type { ProtocolName } from '../../core/machine'
-import { CONFIGURED } from '../configuration/settings'
+import { CONFIGURATION_GROUP_PROTOCOLS } from '../configuration/settings'
 import { FAULT_KINDS, PHASES, type FaultKind, type Phase } from '../plan'
-import { isStore, STORE_PHASES } from '../stores/settings'
-import { DEEDS, type Deed } from '../types'
+import { isLeaderless, LEADERLESS_PHASES } from '../leaderless/settings'
+import { COVERAGE_EVENTS, type CoverageEvent } from '../types'
 
-const LED: readonly ProtocolName[] = ['raft', 'paxos', ...CONFIGURED]
+const CRASH_FAULT_LEADER_BASED: readonly ProtocolName[] = ['raft', 'paxos', ...CONFIGURATION_GROUP_PROTOCOLS]
 
-const ONLY: Readonly<Partial<Record<Deed, readonly ProtocolName[]>>> = {
-  // A client of PBFT takes what f + 1 replicas answer alike, by no lease and no index, and no single member has
-  // answered it.
+const PROTOCOLS_BY_EVENT: Readonly<Partial<Record<CoverageEvent, readonly ProtocolName[]>>> = {
+  // A PBFT client accepts f + 1 matching replies: there is no lease, no read index and no single serving member.
   'lease-read': ['raft', 'paxos'],
-  'index-read': LED,
-  'follower-read': LED,
+  'index-read': CRASH_FAULT_LEADER_BASED,
+  'follower-read': CRASH_FAULT_LEADER_BASED,
   // The replicas of PBFT are fixed: it refuses to change them.
-  'member-added': LED,
-  'member-removed': LED,
-  'config-change': LED,
-  // Only these have logs whose ends another leader's replace; in the others a place may get another value, and nothing
-  // behind it goes.
-  truncation: ['raft', ...CONFIGURED],
-  // Views are PBFT's, and only of it do plans have liars: Raft and Paxos are for nodes that crash.
+  'member-added': CRASH_FAULT_LEADER_BASED,
+  'member-removed': CRASH_FAULT_LEADER_BASED,
+  'config-change': CRASH_FAULT_LEADER_BASED,
+  // Only here does a new leader replace a log suffix. Elsewhere a slot can get another value without affecting later
+  // ones.
+  truncation: ['raft', ...CONFIGURATION_GROUP_PROTOCOLS],
+  // Only PBFT has views and Byzantine members. Raft and Paxos tolerate only crashes.
   'view-change': ['pbft'],
   'misbehaviour-proved': ['pbft'],
   equivocation: ['pbft'],
-  // Only PBFT executes what is not decided, in a profile of its own.
+  // Only PBFT executes tentatively, in a dedicated profile.
   'tentative-reply': ['pbft'],
   'tentative-undone': ['pbft'],
-  // Only these rest, and heed a hint that a member is gone.
-  rest: LED,
-  'true-hint': LED,
-  'false-hint': LED,
-  // Only stores do these.
+  // Only these quiesce and act on failure hints.
+  rest: CRASH_FAULT_LEADER_BASED,
+  'true-hint': CRASH_FAULT_LEADER_BASED,
+  'false-hint': CRASH_FAULT_LEADER_BASED,
+  // Only in leaderless groups.
   refill: [],
   'siblings-read': [],
 }
 
-/** A store has no leader, no sessions and no log in common, and its clients send nothing twice. */
-const STORE_DEEDS: readonly Deed[] = [
+/** A leaderless group has no elections, sessions or shared log, and its clients never retry. */
+const LEADERLESS_EVENTS: readonly CoverageEvent[] = [
   'snapshot-taken',
   'torn-write',
   'lost-write',
@@ -49,15 +48,18 @@ const STORE_DEEDS: readonly Deed[] = [
   'refill',
   'siblings-read',
 ]
-const STORE_FAULTS = FAULT_KINDS.filter((kind) => kind !== 'change-members' && kind !== 'transfer-leadership')
+const LEADERLESS_FAULTS = FAULT_KINDS.filter((kind) => kind !== 'change-members' && kind !== 'transfer-leadership')
 
-export const possibleDeeds = (protocol: ProtocolName): readonly Deed[] =>
-  isStore(protocol) ? STORE_DEEDS : DEEDS.filter((deed) => ONLY[deed]?.includes(protocol) ?? true)
+export const possibleCoverageEvents = (protocol: ProtocolName): readonly CoverageEvent[] =>
+  isLeaderless(protocol)
+    ? LEADERLESS_EVENTS
+    : COVERAGE_EVENTS.filter((event) => PROTOCOLS_BY_EVENT[event]?.includes(protocol) ?? true)
 
 export function possibleCells(protocol: ProtocolName): readonly (readonly [FaultKind, Phase])[] {
-  if (isStore(protocol)) return STORE_FAULTS.flatMap((kind) => STORE_PHASES.map((phase) => [kind, phase] as const))
-  // The replicas of PBFT are fixed: no change of them is ever under way, and none is asked for. Every other fault can
-  // come in every phase; an operator finds a leader in an election too, where another member stands against it.
+  if (isLeaderless(protocol))
+    return LEADERLESS_FAULTS.flatMap((kind) => LEADERLESS_PHASES.map((phase) => [kind, phase] as const))
+  // PBFT has fixed membership, so it has neither the fault nor the phase of reconfiguration. Every other pair is
+  // possible: an operator can reach a leader even during an election, while another member campaigns against it.
   const kinds = FAULT_KINDS.filter((kind) => protocol !== 'pbft' || kind !== 'change-members')
   const phases = PHASES.filter((phase) => protocol !== 'pbft' || phase !== 'reconfiguration')
   return kinds.flatMap((kind) => phases.map((phase) => [kind, phase] as const))

@@ -1,13 +1,13 @@
-/** One seed of a campaign. */
+/** Runs one seed of a campaign (a batch of simulations) and condenses its report. */
 import type { ProtocolName } from '../../core/machine'
-import { drawPlan } from '../draw'
+import { drawPlan } from '../generate'
 import type { PlanOverrides, Profile } from '../plan'
 import { possibleProfiles } from '../profiles'
 import { drawShardPlan, isShardProfile, SHARD_PROFILES, ShardSimulation, type ShardProfile } from '../shards'
 import { Simulation } from '../simulation'
 import type { SimulationReport, Violation } from '../types'
 
-/** What all plans of a campaign aim at. The profiles of sharded clusters are of Raft. */
+/** The profile that a campaign fixes for all its plans. Sharded profiles run on Raft only. */
 export type Aim = Profile | ShardProfile
 
 export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [
@@ -15,7 +15,7 @@ export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [
   ...(protocol === 'raft' ? SHARD_PROFILES : []),
 ]
 
-/** What a campaign counts of a run. It goes from thread to thread, so the plan itself stays behind. */
+/** The part of a report that a campaign aggregates. It is passed between threads, so it omits the plan. */
 export interface SeedOutcome extends Omit<SimulationReport, 'plan' | 'liveness'> {
   readonly seed: number
   readonly profile: Aim
@@ -52,10 +52,10 @@ function runOnce(protocol: ProtocolName, seed: number, overrides: Overrides): Om
 type Overrides = PlanOverrides | { readonly profile: ShardProfile }
 const isSharded = (overrides: Overrides): overrides is { readonly profile: ShardProfile } =>
   isShardProfile(overrides.profile)
-export const aimingAt = (aim: Aim | null | undefined): Overrides =>
-  isShardProfile(aim) ? { profile: aim } : aim ? { profile: aim } : {}
+export const aimingAt = (profile: Aim | null | undefined): Overrides =>
+  isShardProfile(profile) ? { profile: profile } : profile ? { profile: profile } : {}
 
-/** With `isVerifying` twice: a second run that differs in a single byte of its trace is a violation of its own. */
+/** With `isVerifying` the seed runs twice, and any difference between the traces violates Determinism. */
 export function runSeed(protocol: ProtocolName, seed: number, overrides: Overrides, isVerifying: boolean): SeedOutcome {
   const first = { ...runOnce(protocol, seed, overrides), isVerified: isVerifying }
   if (!isVerifying) return first

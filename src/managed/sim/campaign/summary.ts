@@ -1,16 +1,16 @@
-/** What many seeds add up to, in whatever order they end. */
+/** Aggregates the outcomes of a campaign's seeds. The result does not depend on the order in which they finish. */
 import type { ProtocolName } from '../../core/machine'
 import { PHASES, type FaultKind, type Phase } from '../plan'
 import { isShardProfile } from '../shards'
 import {
-  DEEDS,
-  SHARD_DEEDS,
+  COVERAGE_EVENTS,
+  SHARD_COVERAGE_EVENTS,
   type Coverage,
-  type Deed,
+  type CoverageEvent,
   type LinearizabilityVerdict,
   type SimulationCounts,
 } from '../types'
-import { possibleCells, possibleDeeds } from './possible'
+import { possibleCells, possibleCoverageEvents } from './possible'
 import type { Aim, SeedOutcome } from './seed'
 
 export interface CampaignViolation {
@@ -27,10 +27,7 @@ export interface CampaignReport {
   readonly protocol: ProtocolName
   readonly seeds: number
   readonly violations: readonly CampaignViolation[]
-  /**
-   * Of sharded clusters: the seeds in which three-phase commit, with no bound on delays, ended as the theory says it
-   * may.
-   */
+  /** Sharded clusters: seeds in which three-phase commit lost atomicity under unbounded delays, as theory predicts. */
   readonly mixedOutcomes?: readonly CampaignViolation[]
   readonly virtualSeconds: number
   readonly wallSeconds: number
@@ -50,12 +47,12 @@ type Numbers = Record<string, number>
 
 export class CampaignSummary {
   readonly #protocol: ProtocolName
-  readonly #aim: Aim | null
+  readonly #profile: Aim | null
   readonly violations: CampaignViolation[] = []
   readonly #mixedOutcomes: CampaignViolation[] = []
   readonly #counts: Numbers = {}
   readonly #cells = new Map<FaultKind, Map<Phase, number>>()
-  readonly #deeds = new Map<Deed, number>()
+  readonly #coverageEvents = new Map<CoverageEvent, number>()
   readonly #verdicts: Record<LinearizabilityVerdict, number> = {
     linearizable: 0,
     violated: 0,
@@ -68,8 +65,8 @@ export class CampaignSummary {
   #hashHigh = 0
   #hashLow = 0
 
-  constructor(protocol: ProtocolName, aim: Aim | null = null) {
-    this.#aim = aim
+  constructor(protocol: ProtocolName, profile: Aim | null = null) {
+    this.#profile = profile
     this.#protocol = protocol
   }
 
@@ -85,8 +82,8 @@ export class CampaignSummary {
       this.#counts[name] = (this.#counts[name] ?? 0) + count
     for (const [kind, row] of Object.entries(coverage.cells) as [FaultKind, Partial<Record<Phase, number>>][])
       this.#addRow(kind, row)
-    for (const [deed, count] of Object.entries(coverage.deeds) as [Deed, number][])
-      this.#deeds.set(deed, (this.#deeds.get(deed) ?? 0) + count)
+    for (const [event, count] of Object.entries(coverage.deeds) as [CoverageEvent, number][])
+      this.#coverageEvents.set(event, (this.#coverageEvents.get(event) ?? 0) + count)
     // Sums do not depend on the order in which seeds end.
     this.#hashHigh =
       (this.#hashHigh + Math.imul(Number.parseInt(outcome.replayHash.slice(0, 8), 16) ^ seed, 0x9e3779b1)) | 0
@@ -99,20 +96,22 @@ export class CampaignSummary {
     for (const phase of PHASES) if (row[phase] !== undefined) sums.set(phase, (sums.get(phase) ?? 0) + row[phase])
   }
 
-  /** Cells of the ledger, and deeds, that this protocol can reach and no seed did. */
+  /** The reachable cells of the coverage matrix, and coverage events, that no seed hit. */
   missing(): readonly string[] {
-    const { common, moves, commits } = SHARD_DEEDS
-    if (isShardProfile(this.#aim))
-      return this.#aim === 'kills'
+    const { common, moves, commits } = SHARD_COVERAGE_EVENTS
+    if (isShardProfile(this.#profile))
+      return this.#profile === 'kills'
         ? []
-        : [...common, ...(this.#aim === 'shards' ? moves : commits)].filter((deed) => !this.#deeds.has(deed))
+        : [...common, ...(this.#profile === 'shards' ? moves : commits)].filter(
+            (event) => !this.#coverageEvents.has(event),
+          )
     const cells = possibleCells(this.#protocol)
       .filter(([kind, phase]) => (this.#cells.get(kind)?.get(phase) ?? 0) === 0)
       .map(([kind, phase]) => `${kind} in ${phase}`)
-    return [...cells, ...possibleDeeds(this.#protocol).filter((deed) => !this.#deeds.has(deed))]
+    return [...cells, ...possibleCoverageEvents(this.#protocol).filter((event) => !this.#coverageEvents.has(event))]
   }
 
-  /** The cell that was hit least often, the first of them. */
+  /** The first of the cells with the fewest hits. */
   fewest(): { readonly cell: string; readonly times: number } {
     const times = possibleCells(this.#protocol).map(([kind, phase]) => ({
       cell: `${kind} in ${phase}`,
@@ -125,15 +124,15 @@ export class CampaignSummary {
     const virtualSeconds = this.virtualMs / 1000
     const cells = Object.fromEntries([...this.#cells].map(([kind, row]) => [kind, Object.fromEntries(row)]))
     const deeds = Object.fromEntries(
-      [...DEEDS, ...Object.values(SHARD_DEEDS).flat()].flatMap((deed) =>
-        this.#deeds.has(deed) ? [[deed, this.#deeds.get(deed)]] : [],
+      [...COVERAGE_EVENTS, ...Object.values(SHARD_COVERAGE_EVENTS).flat()].flatMap((event) =>
+        this.#coverageEvents.has(event) ? [[event, this.#coverageEvents.get(event)]] : [],
       ),
     )
     return {
       protocol: this.#protocol,
       seeds: this.seeds,
       violations: bySeed(this.violations),
-      ...(isShardProfile(this.#aim) && { mixedOutcomes: bySeed(this.#mixedOutcomes) }),
+      ...(isShardProfile(this.#profile) && { mixedOutcomes: bySeed(this.#mixedOutcomes) }),
       virtualSeconds: rounded(virtualSeconds),
       wallSeconds: rounded(wallMs / 1000),
       ratio: Math.round(virtualSeconds / Math.max(0.001, coreMs / 1000)),

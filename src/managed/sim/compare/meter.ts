@@ -1,7 +1,7 @@
 /**
- * Clients that measure. Each writer writes new keys, one after the other. Each reader asks for the key that was
- * acknowledged last: an answer without it is stale. All ask at the strongest level that the kind offers, reach every
- * member, and stay with one until it fails them.
+ * Clients that measure a protocol for the side-by-side comparison. Each writer writes new keys sequentially. Each
+ * reader reads the most recently acknowledged key, and a miss counts as a stale read. All use the protocol's strongest
+ * level, can reach every member, and stay with one until a request fails.
  */
 import { decodeReply, encodeQuery, encodeReply, type Reply } from '../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'
@@ -11,49 +11,49 @@ import type { SimulatedNode } from '../node'
 import type { MeterPlan } from '../plan'
 import { ClientSession } from '../workload/session'
 
-/** The cluster has so long to elect its first leader. */
+/** Measuring starts here, which leaves time for the first election. */
 export const METERED_FROM_MS = 1_000
 export const BUCKET_MS = 200
 /** A longer time between two acknowledgements counts as time without writes. */
 const PAUSE_MS = 150
-const PATIENCE_MS = 300
+const TIMEOUT_MS = 300
 const RETRY_MS = 10
-const AWAY_MS = 1_000
+const RETURN_HOME_MS = 1_000
 const READ_EVERY_MS = 50
-/** Client numbers from here on are of these writers. */
+/** The writers' client numbers start here. */
 const FIRST_CLIENT = 2_000
 
 export interface Figures {
   readonly writesPerSecond: number
   /** Acknowledged writes in each `BUCKET_MS` from `METERED_FROM_MS` on. */
   readonly buckets: readonly number[]
-  /** From the first attempt to the acknowledgement; null without any. */
+  /** Latency from the first attempt to the acknowledgement; null if no write was acknowledged. */
   readonly medianMs: number | null
   readonly p99Ms: number | null
   readonly pauses: readonly { readonly atMs: number; readonly untilMs: number }[]
   readonly withoutWritesMs: number
-  /** Acknowledged, and held by no member that runs in the end. */
+  /** Acknowledged writes that no running member holds at the end. */
   readonly lost: number
   readonly reads: number
   readonly staleReads: number
-  /** Where to look: the first lost write, the first stale read. */
+  /** The times of the first lost write and the first stale read. */
   readonly lostAtMs: number | null
   readonly staleAtMs: number | null
-  /** For each acknowledged write, until the first fault: afterwards the work passes from member to member. */
+  /** Bytes sent by the busiest member per acknowledged write, up to the first fault, after which roles change. */
   readonly busiestBytes: number | null
 }
 
 type Request = (driver: Driver, done: (outcome: ProposalOutcome | ReadOutcome) => void) => void
-/** The member that a client asks next. */
-interface Seat {
+/** The member that a client contacts next: `at` is its index. */
+interface Target {
   at: number
-  /** In a store it goes back to its own member in time: else all would gather at the one that never failed. */
+  /** A leaderless group's client returns to this member after a while, or all would end up at one that never failed. */
   readonly home: number
   leftAtMs: number
 }
 
 export class Meter {
-  /** Null until the time of the faults is over. */
+  /** Null until the safety phase ends. */
   figures: Figures | null = null
   readonly #cluster: Cluster
   readonly #value: Uint8Array
@@ -81,11 +81,11 @@ export class Meter {
       if (this.#written.length > 0) this.#busiestBytes = Math.max(...sent) / this.#written.length
     })
     cluster.call(durationMs - 1, () => {
-      this.figures = this.#sum()
+      this.figures = this.#summarise()
     })
   }
 
-  #write(seat: Seat, session: ClientSession, sinceMs: number): void {
+  #write(target: Target, session: ClientSession, sinceMs: number): void {
     const cluster = this.#cluster
     const key = `m${this.#keys++}`
     const put = { kind: 'put', key, value: this.#value } as const
@@ -94,46 +94,46 @@ export class Meter {
       ? session.operate(put)
       : { bytes: isOpening ? session.open() : session.operateOnce(put, 0), sequence: 0 }
     cluster.adapted.issued(command)
-    cluster.ledger.asked(command)
-    this.#ask(
-      seat,
+    cluster.appliedLog.proposed(command)
+    this.#send(
+      target,
       (driver, done) => {
         driver.propose(command, done, undefined, this.#demand)
       },
       (reply) => {
         session.settled(session.number, sequence)
-        if (isOpening && reply !== null) session.answered(encodeReply(reply))
+        if (isOpening && reply !== null) session.handleOpenReply(encodeReply(reply))
         const isDone = !isOpening && reply?.kind === 'done'
         if (isDone) this.#written.push({ key, atMs: cluster.nowMs, tookMs: cluster.nowMs - sinceMs })
-        this.#write(seat, session, isDone ? cluster.nowMs : sinceMs)
+        this.#write(target, session, isDone ? cluster.nowMs : sinceMs)
       },
     )
   }
 
-  #read(seat: Seat): void {
+  #read(target: Target): void {
     const cluster = this.#cluster
     cluster.call(cluster.nowMs + READ_EVERY_MS, () => {
       const key = this.#written.at(-1)?.key
-      if (key === undefined) return this.#read(seat)
-      this.#ask(
-        seat,
+      if (key === undefined) return this.#read(target)
+      this.#send(
+        target,
         (driver, done) => {
           driver.read(encodeQuery({ kind: 'get', key }), done, undefined, this.#demand)
         },
         (reply) => {
           if (reply !== null) this.#reads++
           if (reply?.kind === 'not-found') this.#staleAtMs.push(cluster.nowMs)
-          this.#read(seat)
+          this.#read(target)
         },
       )
     })
   }
 
   /**
-   * Asks one member, or all where no single one is believed. `then` gets null if there was no answer, and is not called
-   * after the end.
+   * Sends the request to one member, or to all under BFT. `then` gets null if there is no reply, and is not called once
+   * measuring has ended.
    */
-  #ask(seat: Seat, request: Request, then: (reply: Reply | null) => void): void {
+  #send(target: Target, request: Request, then: (reply: Reply | null) => void): void {
     const cluster = this.#cluster
     const {
       ids,
@@ -141,23 +141,23 @@ export class Meter {
         network: { delay },
       },
     } = cluster
-    if (cluster.plan.store && (seat.at === seat.home || cluster.nowMs > seat.leftAtMs + AWAY_MS))
-      Object.assign(seat, { at: seat.home, leftAtMs: cluster.nowMs })
+    if (cluster.plan.store && (target.at === target.home || cluster.nowMs > target.leftAtMs + RETURN_HOME_MS))
+      Object.assign(target, { at: target.home, leftAtMs: cluster.nowMs })
     let needed = cluster.adapter.repliesNeeded(ids.length)
-    const asked = needed > 1 ? ids : [ids[seat.at % ids.length] as string]
+    const recipients = needed > 1 ? ids : [ids[target.at % ids.length] as string]
     let isEnded = false
     const end = (afterMs: number, reply: Reply | null, leaderId: string | null = null): void =>
       cluster.call(cluster.nowMs + afterMs, () => {
         if (isEnded || this.figures !== null) return
         isEnded = true
-        if (reply === null) seat.at = leaderId === null ? seat.at + 1 : ids.indexOf(leaderId)
+        if (reply === null) target.at = leaderId === null ? target.at + 1 : ids.indexOf(leaderId)
         then(reply)
       })
     const done: Parameters<Request>[1] = (outcome) => {
       if ('reply' in outcome && --needed === 0) end(delay.minMs, decodeReply(outcome.reply))
-      else if (asked.length === 1) end(RETRY_MS, null, outcome.kind === 'not-leader' ? outcome.leaderId : null)
+      else if (recipients.length === 1) end(RETRY_MS, null, outcome.kind === 'not-leader' ? outcome.leaderId : null)
     }
-    for (const node of asked.map((id) => cluster.node(id))) {
+    for (const node of recipients.map((id) => cluster.node(id))) {
       if (node.isUp)
         cluster.queue.push(
           cluster.nowMs + delay.minMs,
@@ -172,10 +172,10 @@ export class Meter {
         )
       else done({ kind: 'busy' })
     }
-    end(PATIENCE_MS, null)
+    end(TIMEOUT_MS, null)
   }
 
-  #sum(): Figures {
+  #summarise(): Figures {
     const {
       nodes,
       plan: { durationMs },
@@ -188,7 +188,7 @@ export class Meter {
     const pauses = times
       .map((atMs, i) => ({ atMs, untilMs: times[i + 1] ?? durationMs }))
       .filter(({ atMs, untilMs }) => untilMs - atMs > PAUSE_MS)
-    const took = written.map(({ tookMs }) => tookMs).sort((a, b) => a - b)
+    const latencies = written.map(({ tookMs }) => tookMs).sort((a, b) => a - b)
     const lost = written.filter(
       ({ key }) =>
         !nodes.some(
@@ -199,8 +199,8 @@ export class Meter {
     return {
       writesPerSecond: (written.length * 1_000) / (durationMs - METERED_FROM_MS),
       buckets,
-      medianMs: took[took.length >> 1] ?? null,
-      p99Ms: took[Math.floor(took.length * 0.99)] ?? null,
+      medianMs: latencies[latencies.length >> 1] ?? null,
+      p99Ms: latencies[Math.floor(latencies.length * 0.99)] ?? null,
       pauses,
       withoutWritesMs: pauses.reduce((sum, { atMs, untilMs }) => sum + untilMs - atMs, 0),
       lost: lost.length,

@@ -1,10 +1,10 @@
 /**
- * One plan for every kind: nothing in it depends on the protocol, but for the number of members that tolerates as many
- * failures.
+ * The plan of the side-by-side comparison. Load and faults are the same for all protocols; the cluster is sized to
+ * tolerate the same number of failures.
  */
 import type { ProtocolName } from '../../core/machine'
 import { levelsOf, PROTOCOLS } from '../../core/protocols'
-import { drawPlan } from '../draw'
+import { drawPlan } from '../generate'
 import type { FaultEvent, MeterPlan, SimulationPlan } from '../plan'
 
 export interface Comparison extends MeterPlan {
@@ -14,15 +14,15 @@ export interface Comparison extends MeterPlan {
 }
 
 export const COMPARED_MS = 20_000
-/** The faults, one after the other. */
+/** The consecutive fault windows. */
 export const BANDS = [
   { name: 'killed', atMs: 3_000, untilMs: 5_500 },
   { name: 'cut', atMs: 8_000, untilMs: 10_500 },
   { name: 'stalled', atMs: 13_000, untilMs: 14_500 },
   { name: 'lost', atMs: 17_000, untilMs: COMPARED_MS },
 ] as const
-/** The member that is lost was cut off for so long before. */
-const ALONE_MS = 500
+/** The lost member is isolated for this long before it crashes. */
+const ISOLATED_MS = 500
 
 function faultsOf(protocol: ProtocolName): FaultEvent[] {
   const [first, other] = PROTOCOLS[protocol].leaderless === true ? ['n1', 'n2'] : ['leader', 'follower']
@@ -37,7 +37,7 @@ function faultsOf(protocol: ProtocolName): FaultEvent[] {
       case 'lost':
         return [
           { kind: 'partition', shape: 'isolate', node: 'n3', atMs, untilMs },
-          { kind: 'crash', node: 'n3', atMs: atMs + ALONE_MS, untilMs },
+          { kind: 'crash', node: 'n3', atMs: atMs + ISOLATED_MS, untilMs },
         ]
     }
   })

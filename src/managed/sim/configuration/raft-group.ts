@@ -1,6 +1,6 @@
 /**
- * The configuration group as a real process runs it: Raft in every node, with a disk of its own, on the network of the
- * data.
+ * The configuration group as in production: a Raft replica in every node, with its own disk, on the data group's
+ * network.
  */
 import { assert } from '#core/base'
 import type { Reconfiguration } from '../../core/machine'
@@ -9,23 +9,23 @@ import { ConfigurationGroup } from '../../runtime/driver'
 import { SimulatedDisk } from '../disk'
 import type { SimulatedNode } from '../node'
 import { streamOf } from '../streams'
-import { Decisions } from './decisions'
+import { ConfigurationService } from './service'
 
 const KEY = 'simulated'
 
-export class RaftGroup extends Decisions {
-  readonly #parts = new Map<SimulatedNode, { readonly disk: SimulatedDisk; readonly group: ConfigurationGroup }>()
+export class RaftGroup extends ConfigurationService {
+  readonly #replicas = new Map<SimulatedNode, { readonly disk: SimulatedDisk; readonly group: ConfigurationGroup }>()
 
   started(node: SimulatedNode): void {
     const { cluster } = this
     const { seed, timing } = cluster.plan
-    const before = this.#parts.get(node)?.disk
+    const before = this.#replicas.get(node)?.disk
     before?.crash()
     const disk = before ?? this.#newDisk(node)
     const recovered = disk.start()
     assert(recovered.ok, 'the disk of the configuration group is not damaged')
     const flush = (): void => {
-      this.#parts.get(node)?.group.flush()
+      this.#replicas.get(node)?.group.flush()
       disk.endTurn()
     }
     const opened = ConfigurationGroup.open({
@@ -46,7 +46,7 @@ export class RaftGroup extends Decisions {
         cluster.callIn(node, cluster.nowMs, flush)
       },
       onBusy: () => {
-        cluster.rests?.busy(node)
+        cluster.quiescence?.busy(node)
       },
       told: (_key, configuration) => {
         this.decided(configuration)
@@ -54,26 +54,26 @@ export class RaftGroup extends Decisions {
       },
     })
     assert(opened.ok, 'the configuration group opens its own log')
-    this.#parts.set(node, { disk, group: opened.value })
+    this.#replicas.set(node, { disk, group: opened.value })
     const tick = (): void => {
       opened.value.tick()
       cluster.callIn(node, cluster.nowMs + timing.tickMs / node.rate, tick)
     }
-    // A rest gives the ticks to both groups.
-    if (cluster.rests === null) tick()
+    // With quiescence, `QuiescenceHost` ticks both groups.
+    if (cluster.quiescence === null) tick()
   }
 
   override groupOf(node: SimulatedNode): ConfigurationGroup | undefined {
-    return this.#parts.get(node)?.group
+    return this.#replicas.get(node)?.group
   }
 
   describe(node: SimulatedNode): readonly GroupObservation[] {
-    const part = this.#parts.get(node)
-    return part ? [part.group.describe()] : []
+    const replica = this.#replicas.get(node)
+    return replica ? [replica.group.describe()] : []
   }
 
   protected submit(node: SimulatedNode, { expected, next }: Reconfiguration): void {
-    this.#parts.get(node)?.group.propose(KEY, expected, next)
+    this.#replicas.get(node)?.group.propose(KEY, expected, next)
   }
 
   #newDisk(node: SimulatedNode): SimulatedDisk {
@@ -95,7 +95,7 @@ export class RaftGroup extends Decisions {
     const { cluster } = this
     const sent = cluster.network.send(from, to.id, cluster.nowMs)
     const arrive = (): void => {
-      if (!cluster.network.isCut(from, to.id)) this.#parts.get(to)?.group.driver.receive(from, bytes)
+      if (!cluster.network.isCut(from, to.id)) this.#replicas.get(to)?.group.driver.receive(from, bytes)
     }
     if (sent.kind === 'sent')
       for (const each of [sent.delivery, sent.duplicate]) if (each !== null) cluster.callIn(to, each.atMs, arrive)

@@ -1,26 +1,30 @@
-/** What a plan says of the configuration group. */
+/** Generates a plan's settings for the configuration group of primary-backup and chain replication. */
 import type { ProtocolName } from '../../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import type { ConfigurationPlan, SimulationPlan } from '../plan'
-import { one, streamOf } from '../streams'
+import { oneOf, streamOf } from '../streams'
 
 /** The protocols that have a configuration group. */
-export const CONFIGURED: readonly ProtocolName[] = PROTOCOL_NAMES.filter((name) => PROTOCOLS[name].configurationGroup)
+export const CONFIGURATION_GROUP_PROTOCOLS: readonly ProtocolName[] = PROTOCOL_NAMES.filter(
+  (name) => PROTOCOLS[name].configurationGroup,
+)
 
-function drawConfiguration({ profile, seed }: SimulationPlan): ConfigurationPlan {
+function generateConfiguration({ profile, seed }: SimulationPlan): ConfigurationPlan {
   const random = streamOf(seed, 'draw configuration')
-  const share = (): number => (profile === 'calm' ? 0 : one(random, 0, 0, 0.1, 0.3))
+  const share = (): number => (profile === 'calm' ? 0 : oneOf(random, 0, 0, 0.1, 0.3))
   return {
     by: profile === 'groups' || profile === 'rests' ? 'raft' : 'register',
     hasWitnesses: profile === 'groups' || profile === 'splits',
     lossShare: share(),
     duplicationShare: share(),
-    lateShare: profile === 'joins' ? one(random, 0.3, 0.9, 1) : share(),
+    lateShare: profile === 'joins' ? oneOf(random, 0.3, 0.9, 1) : share(),
   }
 }
 
-/** The voters of a configuration group with witnesses, or of a real one, stay the same. */
-export function withConfiguration(plan: SimulationPlan, configuration = drawConfiguration(plan)): SimulationPlan {
+/**
+ * Adds the settings. A group with witnesses, or one on real Raft, has fixed voters, so membership changes are removed.
+ */
+export function withConfiguration(plan: SimulationPlan, configuration = generateConfiguration(plan)): SimulationPlan {
   return {
     ...plan,
     configuration,

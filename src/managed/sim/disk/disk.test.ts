@@ -13,7 +13,7 @@ const record = (value: number, bytes = 40): LogRecord => ({
   payload: new Uint8Array(bytes).fill(value),
 })
 
-/** A disk on which time passes when the test says so. */
+/** A disk with a manually advanced clock. */
 class Bench {
   readonly outcomes: string[] = []
   readonly disk: SimulatedDisk
@@ -39,7 +39,7 @@ class Bench {
     })
   }
 
-  /** Long enough for every flush, but not for that of the mark, unless it is told so. */
+  /** Advances time. The default completes all log flushes, but not the delayed flush of the durability mark. */
   settle(ms = 100): void {
     const untilMs = this.nowMs + ms
     for (;;) {
@@ -63,7 +63,7 @@ class Bench {
 }
 
 describe('a simulated disk', () => {
-  it('keeps what was flushed, and of the rest whole records from the front at most', () => {
+  it('retains all flushed records, and at most a prefix of whole unflushed ones', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -88,7 +88,7 @@ describe('a simulated disk', () => {
     )
   })
 
-  it('goes on behind what it found, as often as it is started', () => {
+  it('appends after the recovered records across any number of restarts', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -126,7 +126,7 @@ describe('a simulated disk', () => {
     expect(lengths.some((length) => length === 0)).toBe(true)
   })
 
-  it('finds every bit that turned, in the last flush too, or it was one that says nothing', () => {
+  it('detects every bit flip that affects a record, including in the last flush', () => {
     const found = Array.from({ length: 300 }, (_, seed) => {
       const bench = new Bench({}, seed)
       for (let i = 0; i < 4; i++) {
@@ -134,7 +134,7 @@ describe('a simulated disk', () => {
         bench.settle()
       }
       bench.settle(2000)
-      bench.disk.rot()
+      bench.disk.flipBit()
       const read = bench.restart()
       if (typeof read !== 'string') expect(read).toEqual([0, 1, 2, 3])
       return read
@@ -142,20 +142,20 @@ describe('a simulated disk', () => {
     expect(found.filter((read) => typeof read === 'string').length).toBeGreaterThan(250)
   })
 
-  it('finds a sector that was written to a wrong place, and gives no wrong record', () => {
+  it('detects a misdirected write and never returns a wrong record', () => {
     const bench = new Bench()
-    const places = Array.from({ length: 40 }, (_, i) => {
-      const [place] = bench.append(record(i, 100))
+    const locations = Array.from({ length: 40 }, (_, i) => {
+      const [location] = bench.append(record(i, 100))
       bench.settle()
-      return place ?? 0
+      return location ?? 0
     })
     bench.disk.isMisdirectingNext = true
     bench.append(record(40, 100))
     bench.settle()
     let damaged = 0
-    for (const [i, place] of places.entries()) {
+    for (const [i, location] of locations.entries()) {
       try {
-        expect(bench.disk.log.read(place).payload[0]).toBe(i)
+        expect(bench.disk.log.read(location).payload[0]).toBe(i)
       } catch (error) {
         if (!(error instanceof DamagedRead)) throw error
         damaged++
@@ -166,7 +166,7 @@ describe('a simulated disk', () => {
   })
 
   /** One record is durable, and the flush of the next one fails. */
-  const refused = (seed: number): Bench => {
+  const withFailedFlush = (seed: number): Bench => {
     const bench = new Bench({ tornShare: 0 }, seed)
     bench.append(record(0))
     bench.settle()
@@ -176,9 +176,9 @@ describe('a simulated disk', () => {
     return bench
   }
 
-  it('fails a flush once, forgets what it held in a power loss and takes nothing more until it is started again', () => {
+  it('rejects appends after a failed flush until a restart, and loses that flush in a power loss', () => {
     for (let seed = 0; seed < 20; seed++) {
-      const bench = refused(seed)
+      const bench = withFailedFlush(seed)
       expect(bench.outcomes).toEqual(['ok', 'disk-failed'])
       bench.append(record(2))
       bench.settle()
@@ -189,7 +189,7 @@ describe('a simulated disk', () => {
 
   it('may still read a failed flush after a restart; the log writes it again, so that it stays', () => {
     const found = Array.from({ length: 20 }, (_, seed) => {
-      const bench = refused(seed)
+      const bench = withFailedFlush(seed)
       const read = bench.restart()
       expect(bench.restart('power-loss')).toEqual(read)
       return read.length
@@ -197,18 +197,18 @@ describe('a simulated disk', () => {
     expect(new Set(found)).toEqual(new Set([1, 2]))
   })
 
-  it('loses it in a power loss where a log believes what it reads', () => {
+  it('loses a failed flush in a power loss if the log does not rewrite it', () => {
     plant('disk/last-flush-not-written-again')
     onTestFinished(() => {
       plant(null)
     })
-    const lost = Array.from({ length: 20 }, (_, seed) => refused(seed)).filter(
+    const lost = Array.from({ length: 20 }, (_, seed) => withFailedFlush(seed)).filter(
       (bench) => bench.restart().length === 2 && bench.restart('power-loss').length !== 2,
     )
     expect(lost.length).toBeGreaterThan(0)
   })
 
-  it('is full when it is full', () => {
+  it('reports no-space at its capacity', () => {
     const bench = new Bench({ capacityBytes: 100_000 })
     for (let i = 0; i < 50 && bench.outcomes.at(-1) !== 'no-space'; i++) {
       bench.append(record(i, 6000))
@@ -217,18 +217,18 @@ describe('a simulated disk', () => {
     expect(bench.outcomes).toContain('no-space')
   })
 
-  it('gives space back and still finds the rest', () => {
+  it('frees released segments and still recovers the remaining records', () => {
     const bench = new Bench()
-    const places = Array.from({ length: 50 }, (_, i) => {
-      const [place] = bench.append(record(i, 4000))
+    const locations = Array.from({ length: 50 }, (_, i) => {
+      const [location] = bench.append(record(i, 4000))
       bench.settle()
-      return place ?? 0
+      return location ?? 0
     })
     const before = bench.disk.log.bytesUsed()
-    bench.disk.log.release(places[30] ?? 0)
+    bench.disk.log.release(locations[30] ?? 0)
     bench.settle()
     expect(bench.disk.log.bytesUsed()).toBeLessThan(before)
-    expect(bench.disk.log.read(places[40] ?? 0).payload[0]).toBe(40)
+    expect(bench.disk.log.read(locations[40] ?? 0).payload[0]).toBe(40)
     const found = bench.restart()
     expect(found.length).toBeLessThan(30)
     expect(found).toEqual(Array.from({ length: found.length }, (_, i) => 50 - found.length + i))

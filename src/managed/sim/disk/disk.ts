@@ -1,8 +1,8 @@
 /**
- * The files of one simulated node, under the port that a real folder has, and the real log in them. What is written
- * lies in the memory of the system and can be read at once; a flush brings it to the medium after a time. When the
- * process ends, a write that was under way is torn, sector by sector; when the power fails, what was in memory only is
- * gone. Damage is done to the files, and the log has to find it.
+ * A simulated node's file system, behind the same port as a real directory, with the real write-ahead log on top.
+ * Writes go to the page cache and are readable at once; a flush moves them to the medium after a delay. A crash tears
+ * the in-flight write by sectors, and a power loss also drops the page cache. Faults corrupt the files, and the log has
+ * to detect it.
  */
 import { crc32, ok, present, type Random, type Result } from '#core/base'
 import type { Disk, DiskFile, RecoveredRecord } from '../../runtime/ports'
@@ -11,28 +11,28 @@ import type { DiskFault, DiskPlan } from '../plan'
 import { exponential, pick, quantise } from '../streams'
 
 /** Faults that wait for the next flush or read. */
-export type MomentaryFault = Extract<DiskFault['kind'], 'fsync-error' | 'misdirected-write' | 'misdirected-read'>
+export type OneShotFault = Extract<DiskFault['kind'], 'fsync-error' | 'misdirected-write' | 'misdirected-read'>
 
 /**
- * Of failed flushes, the share that is still read after a restart: some file systems keep the pages, others read the
- * medium again.
+ * Share of failed flushes whose data is still readable after a restart: some file systems retain the pages, others
+ * reread the medium.
  */
 const FAILED_BUT_READ_SHARE = 0.5
-/** A damaged mark is no damage to the log: it has two slots. */
+/** The file that records how far the log is durable. It has two slots, so corrupting it does not damage the log. */
 const MARK = 'mark'
 
-/** What the medium has where the memory of the system has something else. */
+/** The medium's contents in a range where the page cache differs. */
 interface Patch {
   readonly at: number
   readonly bytes: Uint8Array
 }
 
 interface File {
-  /** As it is read. */
+  /** The contents as reads see them. */
   readonly data: Uint8Array
   /** Written and not flushed, the oldest first. */
   unflushed: Patch[]
-  /** Of flushes that failed. These pages count as clean, so that no later flush brings them to the medium. */
+  /** Ranges of failed flushes. Their pages count as clean, so no later flush writes them. */
   lost: Patch[]
 }
 
@@ -47,20 +47,20 @@ export class SimulatedDisk implements Disk {
   readonly #random: Random
   readonly #nowMs: () => number
   readonly #schedule: (atMs: number, run: () => void) => void
-  readonly #onStruck: (kind: MomentaryFault) => void
+  readonly #onFault: (kind: OneShotFault) => void
   readonly #segmentBytes: number
   readonly #files = new Map<string, File>()
   #log: Wal | null = null
   #soon: (() => void)[] = []
-  /** What happens to the files by itself after a time; if the process ends before, it may have happened or not. */
-  #deeds = new Set<() => void>()
-  /** The write to the log that is under way. */
+  /** Pending file creations and removals. At a crash each may or may not have taken effect. */
+  #pendingOperations = new Set<() => void>()
+  /** The in-flight write to the log. */
   #writing: { readonly file: File; readonly patch: Patch } | null = null
   /** Where the last flush of the log begins, until the mark on the medium covers it. */
   #uncovered: { readonly file: File; readonly from: number } | null = null
-  /** What the medium holds while the disk lies about its flushes; null while it is honest. */
+  /** The medium's contents while the disk only pretends to flush; otherwise null. */
   #medium: Map<string, Uint8Array> | null = null
-  /** A flush of the log has failed since the process started: it must say nothing more. */
+  /** A log flush has failed since the process started, so the process must fail-stop. */
   hasFailed = false
   /** How many writes to the log have ended. */
   flushes = 0
@@ -78,7 +78,7 @@ export class SimulatedDisk implements Disk {
     random: Random,
     nowMs: () => number,
     schedule: (atMs: number, run: () => void) => void,
-    onStruck: (kind: MomentaryFault) => void = () => undefined,
+    onFault: (kind: OneShotFault) => void = () => undefined,
     segmentBytes = SEGMENT_BYTES,
   ) {
     this.place = place
@@ -86,7 +86,7 @@ export class SimulatedDisk implements Disk {
     this.#random = random
     this.#nowMs = nowMs
     this.#schedule = schedule
-    this.#onStruck = onStruck
+    this.#onFault = onFault
     this.#segmentBytes = segmentBytes
   }
 
@@ -112,18 +112,15 @@ export class SimulatedDisk implements Disk {
     return present(this.#log, 'the process has started')
   }
 
-  /**
-   * The process dies, and with it what was not durable, but for the sectors of an unfinished write that happen to be
-   * there.
-   */
+  /** The process dies. A random subset of the in-flight write's sectors and of the pending operations survives. */
   crash(): void {
     if (this.#writing !== null) {
       const { file, patch } = this.#writing
       this.#tear(file, patch)
       file.unflushed = file.unflushed.filter((each) => each !== patch)
     }
-    for (const deed of this.#deeds) if (this.#random.next() < 0.5) deed()
-    this.#deeds.clear()
+    for (const operation of this.#pendingOperations) if (this.#random.next() < 0.5) operation()
+    this.#pendingOperations.clear()
     this.#writing = null
     this.#soon = []
     if (this.#medium === null) return
@@ -133,17 +130,17 @@ export class SimulatedDisk implements Disk {
   }
 
   /**
-   * From now on flushes only reach the cache of the disk, which a crash empties. Returns what ends that and writes the
-   * cache out.
+   * From now on flushes reach only the disk's cache, which a crash drops. The returned function ends this and writes
+   * the cache out.
    */
-  lie(): () => void {
+  fakeFlushes(): () => void {
     this.#medium ??= new Map([...this.#files].map(([name, { data }]) => [name, data.slice()]))
     return () => {
       this.#medium = null
     }
   }
 
-  /** The machine lost power: what was in memory only is gone. To be called once the process is down. */
+  /** Drops the page cache. Call it once the process is down. */
   losePower(): void {
     for (const file of this.#files.values()) {
       for (const { at, bytes } of [...file.unflushed.reverse(), ...file.lost]) file.data.set(bytes, at)
@@ -152,7 +149,7 @@ export class SimulatedDisk implements Disk {
     }
   }
 
-  /** An empty disk takes its place. To be called once the process is down. */
+  /** Replaces the disk with an empty one. Call it once the process is down. */
   wipe(): void {
     this.#files.clear()
     this.#log = null
@@ -161,30 +158,29 @@ export class SimulatedDisk implements Disk {
   }
 
   /**
-   * Turns one bit of what was durable. The last flush is spared as long as nobody could tell such damage from a torn
-   * write after a power loss (docs/internals/simulator.md).
+   * Flips one durable bit. The last flush is spared while damage to it would be indistinguishable from a torn write
+   * after a power loss (docs/internals/simulator.md).
    */
-  rot(): void {
-    const places = this.#places(1)
+  flipBit(): void {
+    const ranges = this.#corruptibleRanges(1)
     let at = this.#random.integer(
       0,
-      places.reduce((sum, { end }) => sum + end, 0),
+      ranges.reduce((sum, { end }) => sum + end, 0),
     )
-    for (const { data, end } of places) {
+    for (const { data, end } of ranges) {
       if (at >= 0 && at < end) data[at] = (data[at] as number) ^ (1 << this.#random.integer(0, 8))
       at -= end
     }
   }
 
   /**
-   * Reads for an observer: it meets no fault that waits for a read of the node, and uses none up. Null if what it reads
-   * is damaged.
+   * Reads for an observer, without triggering or consuming a pending read fault. Returns null if the data is damaged.
    */
-  watched<Result>(look: () => Result): Result | null {
+  inspect<Result>(read: () => Result): Result | null {
     const isMisreading = this.isMisreadingNext
     this.isMisreadingNext = false
     try {
-      return look()
+      return read()
     } catch (error) {
       if (error instanceof DamagedRead) return null
       throw error
@@ -218,7 +214,7 @@ export class SimulatedDisk implements Disk {
       read: (position, length) => {
         if (!this.isMisreadingNext) return data.slice(position, position + length)
         this.isMisreadingNext = false
-        this.#onStruck('misdirected-read')
+        this.#onFault('misdirected-read')
         return new Uint8Array(length)
       },
       write: (bytes, position) => {
@@ -245,7 +241,7 @@ export class SimulatedDisk implements Disk {
     created: (error: unknown, file: DiskFile | null) => void,
   ): void {
     let isMade = false
-    this.#do(
+    this.#scheduleOperation(
       () => {
         const used = [...this.#files.values()].reduce((sum, file) => sum + file.data.length, 0)
         if (this.isFull || used + bytes > this.#plan.capacityBytes) return
@@ -266,7 +262,7 @@ export class SimulatedDisk implements Disk {
   }
 
   removeAside(name: string, ended: () => void): void {
-    this.#do(() => {
+    this.#scheduleOperation(() => {
       this.remove(name)
     }, ended)
   }
@@ -283,11 +279,11 @@ export class SimulatedDisk implements Disk {
     closed()
   }
 
-  #do(deed: () => void, done: () => void): void {
-    this.#deeds.add(deed)
+  #scheduleOperation(operation: () => void, done: () => void): void {
+    this.#pendingOperations.add(operation)
     this.#schedule(this.#flushedAtMs(), () => {
-      this.#deeds.delete(deed)
-      deed()
+      this.#pendingOperations.delete(operation)
+      operation()
       done()
     })
   }
@@ -310,7 +306,7 @@ export class SimulatedDisk implements Disk {
       this.#writing = null
       this.flushes++
       file.unflushed = []
-      if (this.isFailingNext) return this.#refuse(file, patch, durable)
+      if (this.isFailingNext) return this.#failFlush(file, patch, durable)
       this.#uncovered = { file, from: position }
       if (this.isMisdirectingNext) this.#misdirect(data)
       durable(null)
@@ -329,10 +325,10 @@ export class SimulatedDisk implements Disk {
   }
 
   /** A flush has failed. Its pages count as clean now: what is in them may still be read, until the power fails. */
-  #refuse(file: File, patch: Patch, durable: (error: unknown) => void): void {
+  #failFlush(file: File, patch: Patch, durable: (error: unknown) => void): void {
     this.isFailingNext = false
     this.hasFailed = true
-    this.#onStruck('fsync-error')
+    this.#onFault('fsync-error')
     const end = patch.at + patch.bytes.length
     const read = file.data.slice(patch.at, end)
     this.#tear(file, patch)
@@ -343,8 +339,8 @@ export class SimulatedDisk implements Disk {
     durable(new Error('EIO'))
   }
 
-  /** Files of which at least `bytesMin` bytes are in use and durable, and damage to them can be told. */
-  #places(bytesMin: number): readonly { readonly data: Uint8Array; readonly end: number }[] {
+  /** File prefixes of at least `bytesMin` bytes that are in use and durable, and in which damage is detectable. */
+  #corruptibleRanges(bytesMin: number): readonly { readonly data: Uint8Array; readonly end: number }[] {
     return [...this.#files].flatMap(([name, file]) => {
       let end = file.data.length
       while (end > 0 && file.data[end - 1] === 0) end--
@@ -354,39 +350,39 @@ export class SimulatedDisk implements Disk {
     })
   }
 
-  /** The first sector of a flush that has just ended is written over another one's place too. */
+  /** Also writes the first sector of the completed flush over a random other sector. */
   #misdirect(data: Uint8Array): void {
     const { sectorBytes } = this.#plan
-    const place = pick(this.#random, this.#places(sectorBytes))
+    const place = pick(this.#random, this.#corruptibleRanges(sectorBytes))
     if (place === undefined) return
     this.isMisdirectingNext = false
-    this.#onStruck('misdirected-write')
+    this.#onFault('misdirected-write')
     place.data.set(
       data.subarray(0, sectorBytes),
       this.#random.integer(0, Math.floor(place.end / sectorBytes)) * sectorBytes,
     )
   }
 
-  /** Of the sectors of a write only some are on the medium; the others are as they were. */
+  /** Reverts a random subset of a write's sectors to their old contents. */
   #tear(file: File, { at: from, bytes }: Patch): void {
     const { sectorBytes, tornShare } = this.#plan
     const to = from + bytes.length
-    let [kept, gone] = [0, 0]
+    let [persisted, reverted] = [0, 0]
     for (let at = from; at < to;) {
       const next = Math.min(to, at + sectorBytes - (at % sectorBytes))
-      if (this.#random.next() < tornShare) kept++
+      if (this.#random.next() < tornShare) persisted++
       else {
         file.data.set(bytes.subarray(at - from, next - from), at)
-        gone++
+        reverted++
       }
       at = next
     }
-    if (kept > 0 && gone > 0) this.counts.tornWrites++
-    else if (gone > 0) this.counts.lostWrites++
+    if (persisted > 0 && reverted > 0) this.counts.tornWrites++
+    else if (reverted > 0) this.counts.lostWrites++
   }
 }
 
-/** Writes into the memory of the system; gives what the medium has in that place. */
+/** Writes to the page cache, and returns the medium's contents of that range. */
 function write(file: File, data: Uint8Array, at: number): Patch {
   const known = file.unflushed.find((patch) => patch.at === at && patch.bytes.length === data.length)
   const patch = known ?? { at, bytes: file.data.slice(at, at + data.length) }

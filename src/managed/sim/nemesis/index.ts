@@ -1,2 +1,2 @@
 export { Nemesis } from './nemesis'
-export { faultInWords } from './words'
+export { faultInWords } from './describe'

@@ -1,52 +1,50 @@
-/**
- * Brings the plan's faults about, each at its time or when what it waits for has come, and takes them back at theirs.
- */
+/** The nemesis, as in Jepsen: injects each fault of the plan at its time or trigger, and undoes it when it ends. */
 import { unreachable } from '#core/base'
 import type { Cluster } from '../cluster'
-import { Disturbances } from '../network'
+import { NetworkFaultInjector } from '../network'
 import type { SimulatedNode } from '../node'
 import type { ClockFault, DiskFault, FaultEvent, NodeName, ProcessFault, Trigger } from '../plan'
-import { bringAbout, isNamed } from './named'
+import { injectExplicit, isExplicit } from './explicit'
 import { changeMembers, leaderOf, transferLeadership } from './operator'
-import { deedInWords, faultInWords } from './words'
+import { describeEffect, faultInWords } from './describe'
 
-/** A fault that waits for a moment looks for it at least so often. */
-const LOOK_EVERY_TICKS = 0.25
-/** ... and gives up after so long: it then begins anyway. */
+/** Triggers are polled at least this often. */
+const POLL_INTERVAL_TICKS = 0.25
+/** A fault whose trigger has not fired after this time is injected anyway. */
 const WAIT_MAX_MS = 20_000
 
 type Undo = () => void
-/** What befalls one node. */
-type Harm = Exclude<ProcessFault, { kind: 'power-loss' }> | ClockFault | DiskFault
+/** A fault that affects a single node. */
+type NodeFault = Exclude<ProcessFault, { kind: 'power-loss' }> | ClockFault | DiskFault
 
 export class Nemesis {
   readonly #cluster: Cluster
   readonly #active = new Map<number, { readonly undo: Undo; readonly fault: FaultEvent }>()
-  #waiting: { readonly fault: FaultEvent; readonly at: number; readonly sinceMs: number }[] = []
-  readonly #disturbances: Disturbances
+  #waiting: { readonly fault: FaultEvent; readonly index: number; readonly sinceMs: number }[] = []
+  readonly #networkFaults: NetworkFaultInjector
   isStopped = false
   #elections = 0
   #commits = 0
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
-    this.#disturbances = new Disturbances(cluster.network, cluster.ids)
+    this.#networkFaults = new NetworkFaultInjector(cluster.network, cluster.ids)
     cluster.listeners.push({
       onEvent: (_node, event) => {
         if (event.kind === 'role-changed' && event.role === 'leader') this.#elections++
-        this.#look()
+        this.#checkTriggers()
       },
       onCommitted: () => {
         this.#commits++
-        this.#look()
+        this.#checkTriggers()
       },
     })
   }
 
   begin(): void {
-    for (const [at, fault] of this.#cluster.plan.faults.entries())
+    for (const [index, fault] of this.#cluster.plan.faults.entries())
       this.#cluster.call(fault.atMs, () => {
-        this.#arrive(fault, at)
+        this.#onDue(fault, index)
       })
     this.#poll()
   }
@@ -54,38 +52,38 @@ export class Nemesis {
   #poll(): void {
     const cluster = this.#cluster
     if (this.isStopped || !cluster.plan.faults.some((fault) => fault.when !== undefined)) return
-    this.#look()
-    cluster.call(cluster.nowMs + cluster.plan.timing.tickMs * LOOK_EVERY_TICKS, () => {
+    this.#checkTriggers()
+    cluster.call(cluster.nowMs + cluster.plan.timing.tickMs * POLL_INTERVAL_TICKS, () => {
       this.#poll()
     })
   }
 
-  #arrive(fault: FaultEvent, at: number): void {
+  #onDue(fault: FaultEvent, index: number): void {
     if (this.isStopped) return
-    if (fault.when === undefined) this.#strike(fault, at)
+    if (fault.when === undefined) this.#inject(fault, index)
     else {
-      this.#waiting.push({ fault, at, sinceMs: this.#cluster.nowMs })
+      this.#waiting.push({ fault, index, sinceMs: this.#cluster.nowMs })
       this.#elections = 0
       this.#commits = 0
     }
   }
 
-  #look(): void {
+  #checkTriggers(): void {
     if (this.#waiting.length === 0) return
     const { nowMs } = this.#cluster
     const ready = this.#waiting.filter(
-      ({ fault, sinceMs }) => nowMs - sinceMs > WAIT_MAX_MS || this.#hasCome(fault.when as Trigger, fault),
+      ({ fault, sinceMs }) => nowMs - sinceMs > WAIT_MAX_MS || this.#isTriggered(fault.when as Trigger, fault),
     )
     if (ready.length === 0) return
     this.#waiting = this.#waiting.filter((each) => !ready.includes(each))
-    // Not within the step that brought the moment about: the node is in the middle of its turn.
-    for (const { fault, at } of ready)
+    // Deferred: the node that fired the trigger is in the middle of its turn.
+    for (const { fault, index } of ready)
       this.#cluster.call(nowMs, () => {
-        if (!this.isStopped) this.#strike(fault, at)
+        if (!this.isStopped) this.#inject(fault, index)
       })
   }
 
-  #hasCome(trigger: Trigger, fault: FaultEvent): boolean {
+  #isTriggered(trigger: Trigger, fault: FaultEvent): boolean {
     const cluster = this.#cluster
     switch (trigger) {
       case 'elected':
@@ -101,58 +99,58 @@ export class Nemesis {
       case 'in-snapshot':
       case 'in-reconfiguration':
       case 'in-state-transfer':
-        return this.#canStrike(fault) && trigger === `in-${cluster.phases.occupation.now(cluster.nowMs)}`
+        return this.#canTakeEffect(fault) && trigger === `in-${cluster.phases.sampler.now(cluster.nowMs)}`
       default:
-        return cluster.phases.holds(trigger, cluster.nowMs)
+        return cluster.phases.isActive(trigger, cluster.nowMs)
     }
   }
 
-  #strike(drawn: FaultEvent, at: number): void {
+  #inject(planned: FaultEvent, index: number): void {
     const cluster = this.#cluster
     const { trace, nowMs } = cluster
-    const fault = this.#resolved(drawn)
-    const phase = cluster.phases.occupation.now(nowMs)
-    const isStruck = this.#strikesNow(fault)
-    const undo = this.#apply(fault, at)
+    const fault = this.#resolved(planned)
+    const phase = cluster.phases.sampler.now(nowMs)
+    const takesEffect = this.#takesEffectNow(fault)
+    const undo = this.#apply(fault, index)
     if (undo === null) return
-    if (isStruck && !isNamed(fault)) trace.faultBegan(fault.kind, phase)
+    if (takesEffect && !isExplicit(fault)) trace.faultBegan(fault.kind, phase)
     trace.hash.text(fault.kind)
-    trace.tell({ kind: 'fault-began', atMs: nowMs, fault: at, what: fault, phase, text: faultInWords(fault) })
-    // A change under way is a moment that others wait for.
-    if (fault.kind === 'change-members') this.#look()
+    trace.emit({ kind: 'fault-began', atMs: nowMs, fault: index, what: fault, phase, text: faultInWords(fault) })
+    // Other faults may be waiting for a reconfiguration.
+    if (fault.kind === 'change-members') this.#checkTriggers()
     if (!('untilMs' in fault)) return
-    this.#active.set(at, { undo, fault })
+    this.#active.set(index, { undo, fault })
     cluster.call(nowMs + Math.max(0, fault.untilMs - fault.atMs), () => {
-      this.#end(at)
+      this.#end(index)
     })
   }
 
-  #end(at: number): void {
-    const active = this.#active.get(at)
+  #end(index: number): void {
+    const active = this.#active.get(index)
     if (active === undefined) return
-    this.#active.delete(at)
+    this.#active.delete(index)
     active.undo()
-    this.#cluster.trace.tell({
+    this.#cluster.trace.emit({
       kind: 'fault-ended',
       atMs: this.#cluster.nowMs,
-      fault: at,
+      fault: index,
       what: active.fault,
-      text: deedInWords(active.fault),
+      text: describeEffect(active.fault),
     })
   }
 
-  /** No more faults; what is in force ends. */
+  /** Ends all active faults and injects no more. */
   stop(): void {
     this.isStopped = true
     this.#waiting = []
-    for (const at of [...this.#active.keys()]) this.#end(at)
+    for (const index of [...this.#active.keys()]) this.#end(index)
   }
 
   #node(name: NodeName): SimulatedNode | null {
     const cluster = this.#cluster
     const up = cluster.nodes.filter((node) => node.isUp && node.copy === 0)
     if (name === 'leader' || name === 'follower') {
-      // In a store any two members stand for them.
+      // In a leaderless group, the first two nodes that are up take these roles.
       if (cluster.plan.store) return up[name === 'leader' ? 0 : 1] ?? null
       const leaders = up
         .filter((node) => !node.isByzantine && node.machine.status().isLeader)
@@ -163,35 +161,35 @@ export class Nemesis {
     return cluster.nodes.find((node) => node.id === name) ?? null
   }
 
-  #named(name: NodeName): string {
+  #idOf(name: NodeName): string {
     return this.#node(name)?.id ?? name
   }
 
-  /** Of whom it strikes now: who leads by then may be another one when it is told. */
+  /** Replaces roles with node ids now, since the leader may have changed by the time the fault is reported. */
   #resolved(fault: FaultEvent): FaultEvent {
     switch (fault.kind) {
       case 'partition':
         return fault.shape === 'isolate'
-          ? { ...fault, node: this.#named(fault.node) }
+          ? { ...fault, node: this.#idOf(fault.node) }
           : fault.shape === 'bridge'
-            ? { ...fault, bridge: this.#named(fault.bridge) }
+            ? { ...fault, bridge: this.#idOf(fault.bridge) }
             : fault.shape === 'one-way'
-              ? { ...fault, from: fault.from.map((id) => this.#named(id)), to: fault.to.map((id) => this.#named(id)) }
+              ? { ...fault, from: fault.from.map((id) => this.#idOf(id)), to: fault.to.map((id) => this.#idOf(id)) }
               : fault.shape === 'groups'
-                ? { ...fault, groups: fault.groups.map((group) => group.map((id) => this.#named(id))) }
+                ? { ...fault, groups: fault.groups.map((group) => group.map((id) => this.#idOf(id))) }
                 : fault
       case 'clog':
-        return { ...fault, from: this.#named(fault.from), to: this.#named(fault.to) }
+        return { ...fault, from: this.#idOf(fault.from), to: this.#idOf(fault.to) }
       case 'transfer-leadership':
-        return fault.to === null ? fault : { ...fault, to: this.#named(fault.to) }
+        return fault.to === null ? fault : { ...fault, to: this.#idOf(fault.to) }
       default:
-        return 'node' in fault ? { ...fault, node: this.#named(fault.node) } : fault
+        return 'node' in fault ? { ...fault, node: this.#idOf(fault.node) } : fault
     }
   }
 
-  /** What takes it back; null where it could not happen. */
-  #apply(fault: FaultEvent, at: number): Undo | null {
-    if (isNamed(fault)) return bringAbout(this.#cluster, fault)
+  /** Returns a function that undoes the fault, or null if it could not be injected. */
+  #apply(fault: FaultEvent, index: number): Undo | null {
+    if (isExplicit(fault)) return injectExplicit(this.#cluster, fault)
     switch (fault.kind) {
       case 'crash':
       case 'pause':
@@ -205,7 +203,7 @@ export class Nemesis {
       case 'disk-full':
       case 'disk-stall': {
         const node = this.#node(fault.node)
-        return node === null || !node.hasStarted ? null : this.#harm(fault, node)
+        return node === null || !node.hasStarted ? null : this.#applyToNode(fault, node)
       }
       case 'power-loss': {
         const down = this.#cluster.nodes
@@ -230,14 +228,14 @@ export class Nemesis {
       case 'clog':
       case 'delay':
       case 'drop':
-        return this.#disturbances.begin(fault, at, this.#cluster.nowMs)
+        return this.#networkFaults.begin(fault, index, this.#cluster.nowMs)
       default:
         return unreachable(fault)
     }
   }
 
-  /** What waits for a moment that the ledger counts by waits until it can do something in it. */
-  #canStrike(fault: FaultEvent): boolean {
+  /** A fault with an `in-` trigger also waits until it can have an effect, so that coverage counts it in that phase. */
+  #canTakeEffect(fault: FaultEvent): boolean {
     switch (fault.kind) {
       case 'torn-write':
         return this.#node(fault.node)?.disk.isFlushing === true
@@ -250,15 +248,12 @@ export class Nemesis {
       case 'misdirected-read':
         return true
       default:
-        return this.#strikesNow(fault)
+        return this.#takesEffectNow(fault)
     }
   }
 
-  /**
-   * Whether it does anything by beginning: not to a process that is down anyway, and not yet where it lies in wait for
-   * a message, a flush or a read.
-   */
-  #strikesNow(fault: FaultEvent): boolean {
+  /** False if the target is already down, or if the fault only arms itself for a later message, flush or read. */
+  #takesEffectNow(fault: FaultEvent): boolean {
     switch (fault.kind) {
       case 'crash':
       case 'clock-jump':
@@ -290,7 +285,7 @@ export class Nemesis {
     }
   }
 
-  #harm(fault: Harm, node: SimulatedNode): Undo | null {
+  #applyToNode(fault: NodeFault, node: SimulatedNode): Undo | null {
     const cluster = this.#cluster
     const { disk } = node
     switch (fault.kind) {
@@ -307,7 +302,7 @@ export class Nemesis {
         }
       case 'clock-jump':
         node.jumpedMs += fault.byMs
-        cluster.jump(node, fault.byMs)
+        cluster.jumpClock(node, fault.byMs)
         return () => undefined
       case 'clock-drift': {
         const { rate } = node
@@ -317,7 +312,7 @@ export class Nemesis {
         }
       }
       case 'bit-rot':
-        disk.rot()
+        disk.flipBit()
         node.isDamaged = true
         return this.#takeDown(node, 'its machine is restarted')
       case 'misdirected-write':

@@ -1,13 +1,13 @@
-/** What an operator asks of the group: leadership moved, members changed. Asked of the leader, as the console does. */
+/** The simulated operator: sends leadership transfers and membership changes to the leader, as the console does. */
 import type { MemberChange } from '../../core/machine'
 import type { Cluster } from '../cluster'
 import type { SimulatedNode } from '../node'
 import { streamOf } from '../streams'
 
-/** A change that is not heard of again is taken for over. */
+/** A membership change without an outcome counts as over after this time. */
 const CHANGE_MAX_MS = 10_000
 
-/** Who leads in the highest term, as far as it knows. */
+/** The running, correct node that considers itself leader in the highest term. */
 export function leaderOf(cluster: Cluster): SimulatedNode | null {
   let best: SimulatedNode | null = null
   for (const node of cluster.nodes) {
@@ -22,28 +22,25 @@ export function transferLeadership(cluster: Cluster, to: string | null): (() => 
   if (leader === null || !(cluster.plan.options.leadershipTransfer ?? cluster.adapter.supports.transfer)) return null
   cluster.request(leader, (node) => {
     node.driver?.control({ kind: 'transfer-leadership', to }, (outcome) => {
-      if (outcome.kind === 'done') cluster.trace.did('leadership-transfer')
+      if (outcome.kind === 'done') cluster.trace.cover('leadership-transfer')
     })
   })
   return () => undefined
 }
 
-/** As the console does it once a member is removed. */
+/** Stops a removed member permanently, as the console does. */
 function retire(cluster: Cluster, node: SimulatedNode): void {
   node.isGone = true
   cluster.crash(node, 'it was removed')
 }
 
-/**
- * Some of those that were removed run on, as where nobody has ended them yet. One that the plan takes back needs its
- * disk.
- */
-function isDone({ plan }: Cluster, id: string): boolean {
-  const isTakenBack = plan.faults.some(
+/** Some removed members keep running, as if nobody had stopped them yet. One that the plan re-adds needs its disk. */
+function shouldRetire({ plan }: Cluster, id: string): boolean {
+  const isReadded = plan.faults.some(
     (fault) =>
       fault.kind === 'change-members' && fault.changes.some((change) => change.kind === 'set' && change.id === id),
   )
-  return !isTakenBack && streamOf(plan.seed, `after ${id}`).next() < 0.7
+  return !isReadded && streamOf(plan.seed, `after ${id}`).next() < 0.7
 }
 
 export function changeMembers(
@@ -53,7 +50,7 @@ export function changeMembers(
 ): (() => void) | null {
   const leader = leaderOf(cluster)
   if (leader === null || !cluster.adapter.supports.membership) return null
-  // The console never gives a name twice. A witness has no state, so it cannot come back as a member with data.
+  // The console never reuses a name. A witness has no state, so it cannot return as a member with data.
   const wasWitness = (node: SimulatedNode): boolean =>
     node.hasStarted && node.machine.isStateless === true && !leader.machine.members.some(({ id }) => id === node.id)
   if (
@@ -62,7 +59,7 @@ export function changeMembers(
     )
   )
     return null
-  // Whoever is to be added runs by then, with nothing on its disk.
+  // Start the nodes to be added first, on empty disks.
   for (const change of changes) if (change.kind === 'set') cluster.start(cluster.node(change.id))
   cluster.phases.reconfiguring(cluster.nowMs + CHANGE_MAX_MS)
   cluster.request(leader, (node) => {
@@ -71,8 +68,8 @@ export function changeMembers(
       cluster.trace.hash.text(outcome.kind)
       if (outcome.kind !== 'done') return
       for (const { kind, id } of changes) {
-        cluster.trace.did(kind === 'set' ? 'member-added' : 'member-removed')
-        if (kind === 'remove' && isDone(cluster, id)) retire(cluster, cluster.node(id))
+        cluster.trace.cover(kind === 'set' ? 'member-added' : 'member-removed')
+        if (kind === 'remove' && shouldRetire(cluster, id)) retire(cluster, cluster.node(id))
       }
     })
   })

@@ -2,12 +2,12 @@
 import type { Random } from '#core/base'
 import type { DelayPlan, DelayShape } from '../plan'
 
-/** Pareto with this index: a mean that exists, and a tail that is felt. */
+/** The Pareto shape parameter: a finite mean, but a heavy tail. */
 const TAIL_INDEX = 1.5
-/** No message takes longer than so many means. */
+/** Caps the tail at this multiple of the mean. */
 const TAIL_MEANS_MAX = 60
 
-export function drawDelayMs(random: Random, plan: DelayPlan, shape: DelayShape, factor: number): number {
+export function sampleDelayMs(random: Random, plan: DelayPlan, shape: DelayShape, factor: number): number {
   const spread = Math.max(0, plan.meanMs - plan.minMs) * factor
   const draw = random.next()
   switch (shape) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { seededRandom } from '#core/base'
 import type { NetworkPlan } from '../plan'
-import { cutsOf, drawDelayMs, Network } from './index'
+import { cutsOf, sampleDelayMs, Network } from './index'
 
 const PLAN: NetworkPlan = {
   delay: { shape: 'exponential', minMs: 2, meanMs: 10 },
@@ -26,27 +26,27 @@ function deliveries(
 }
 
 describe('the simulated network', () => {
-  it('keeps the order of a link, but for messages that are drawn to overtake', () => {
+  it('delivers in FIFO order unless reordering is enabled', () => {
     const isOrdered = (times: readonly (number | null)[]): boolean =>
       times.every((time, i) => i === 0 || (time ?? 0) >= (times[i - 1] ?? 0))
     expect(isOrdered(deliveries({}))).toBe(true)
     expect(isOrdered(deliveries({ reorderingShare: 0.2 }))).toBe(false)
   })
 
-  it('loses the share that it is told to', () => {
+  it('loses the configured share of messages', () => {
     const lost = deliveries({ lossShare: 0.2 }).filter((time) => time === null).length
     expect(lost / 2000).toBeGreaterThan(0.15)
     expect(lost / 2000).toBeLessThan(0.25)
   })
 
-  it('draws the same delays whatever is lost or doubled', () => {
+  it('samples the same delays regardless of loss and duplication', () => {
     const plain = deliveries({ reorderingShare: 1 })
     const lossy = deliveries({ reorderingShare: 1, lossShare: 0.3, duplicationShare: 0.3 })
     expect(lossy.some((time) => time === null)).toBe(true)
     for (const [i, time] of lossy.entries()) if (time !== null) expect(time).toBe(plain[i])
   })
 
-  it('has a bound where the model has one', () => {
+  it('bounds delays in the synchronous model only', () => {
     const late = (times: readonly (number | null)[]): number => Math.max(...times.map((time, i) => (time ?? 0) - i))
     const heavy = { delay: { shape: 'heavy-tail' as const, minMs: 2, meanMs: 10 }, reorderingShare: 1 }
     expect(late(deliveries(heavy, 2000, { kind: 'synchronous', deltaMs: 20 }))).toBeLessThanOrEqual(20.001)
@@ -54,10 +54,12 @@ describe('the simulated network', () => {
   })
 
   it.each(['constant', 'uniform', 'exponential', 'heavy-tail'] as const)(
-    '%s delays have the mean that they are told to have',
+    '%s delays have the configured mean',
     (shape) => {
       const random = seededRandom(3)
-      const draws = Array.from({ length: 40_000 }, () => drawDelayMs(random, { shape, minMs: 4, meanMs: 10 }, shape, 1))
+      const draws = Array.from({ length: 40_000 }, () =>
+        sampleDelayMs(random, { shape, minMs: 4, meanMs: 10 }, shape, 1),
+      )
       expect(Math.min(...draws)).toBeGreaterThanOrEqual(4)
       const mean = draws.reduce((sum, draw) => sum + draw, 0) / draws.length
       expect(mean).toBeGreaterThan(8)
@@ -70,7 +72,7 @@ describe('partitions', () => {
   const cut = (shape: Parameters<typeof cutsOf>[0]): Set<string> =>
     new Set(cutsOf(shape, NODES).map(([from, to]) => `${from}>${to}`))
 
-  it('cut what their shape says, both ways or one', () => {
+  it('cut the links of their shape, in one direction or both', () => {
     expect(cut({ shape: 'isolate', node: 'n3' }).size).toBe(8)
     const oneWay = cut({ shape: 'one-way', from: ['n1'], to: ['n2', 'n3'] })
     expect([...oneWay]).toEqual(['n1>n2', 'n1>n3'])

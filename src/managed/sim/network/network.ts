@@ -1,12 +1,11 @@
 /**
- * The simulated network: every ordered pair of nodes is a link with a stream of randomness of its own. A link keeps the
- * order of what is sent on it, as a connection does, but for the messages drawn to be reordered. What is under way when
- * a link is cut is lost with it.
+ * The simulated network. Every ordered pair of nodes is a link with its own random stream. A link is FIFO, like a
+ * connection, except for messages picked for reordering. Cutting a link also loses its in-flight messages.
  */
 import { present, type Random } from '#core/base'
-import type { DelayShape, NamedFault, NetworkPlan, Synchrony } from '../plan'
+import type { DelayShape, ExplicitFault, NetworkPlan, Synchrony } from '../plan'
 import { quantise, streamOf } from '../streams'
-import { drawDelayMs } from './delay'
+import { sampleDelayMs } from './delay'
 
 class Link {
   readonly random: Random
@@ -46,11 +45,11 @@ export class Network {
   readonly #synchrony: Synchrony
   readonly #links = new Map<string, Map<string, Link>>()
   readonly conditions: Conditions
-  /** From here on delays are bounded whatever the model: the liveness phase. */
+  /** Set in the liveness phase, where delays are bounded under any system model. */
   isBounded = false
   /** The faults in force that make messages late. */
-  readonly late = new Set<Extract<NamedFault, { kind: 'late' }>>()
-  readonly lossy = new Set<Extract<NamedFault, { kind: 'lossy-link' }>>()
+  readonly late = new Set<Extract<ExplicitFault, { kind: 'late' }>>()
+  readonly lossy = new Set<Extract<ExplicitFault, { kind: 'lossy-link' }>>()
 
   constructor(plan: NetworkPlan, synchrony: Synchrony, nodeIds: readonly string[], seed: number) {
     this.#plan = plan
@@ -82,7 +81,7 @@ export class Network {
     this.#link(from, to).cuts++
   }
 
-  join(from: string, to: string): void {
+  uncut(from: string, to: string): void {
     const link = this.#link(from, to)
     link.cuts = Math.max(0, link.cuts - 1)
   }
@@ -109,7 +108,7 @@ export class Network {
     link.drops = []
   }
 
-  /** The fate of a message that is sent now. Draws the same number of times whatever the rates are. */
+  /** Decides whether and when a message arrives. It consumes the same number of random values at any rates. */
   send(from: string, to: string, nowMs: number, kind = ''): Sent {
     const link = this.#link(from, to)
     const { random } = link
@@ -137,7 +136,7 @@ export class Network {
     }
     const delivery = { atMs: quantise(atMs), isReordered: isReordered && atMs < link.lastDeliveryMs }
     if (duplicateDraw >= conditions.duplicationShare) return { kind: 'sent', delivery, duplicate: null }
-    // The copy takes its own time, and from the same draw, so that no other draw shifts.
+    // The duplicate's delay reuses `duplicateDraw`, so that later random values do not shift.
     const late = atMs + delay * (0.1 + (duplicateDraw / conditions.duplicationShare) * 4)
     return { kind: 'sent', delivery, duplicate: { atMs: quantise(late), isReordered: false } }
   }
@@ -160,7 +159,7 @@ export class Network {
 
   #delayMs(random: Random, nowMs: number): number {
     const { conditions } = this
-    const ms = drawDelayMs(random, this.#plan.delay, conditions.delayShape, conditions.delayFactor)
+    const ms = sampleDelayMs(random, this.#plan.delay, conditions.delayShape, conditions.delayFactor)
     const synchrony = this.#synchrony
     const isBounded =
       synchrony.kind === 'synchronous' ||

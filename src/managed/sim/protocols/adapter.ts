@@ -1,55 +1,54 @@
-/** What the simulator must know of a protocol beside the contract of machines. */
+/** What the simulator needs to know about a protocol beyond the `ProtocolMachine` interface. */
 import type { Protocol, ProtocolMachine, ProtocolName } from '../../core/machine'
 import type { Invariant } from '../invariant'
-import type { LiarBehaviour, SimulationPlan } from '../plan'
+import type { ByzantineBehaviour, SimulationPlan } from '../plan'
 
 /** The protocol within one simulation. */
 export interface AdaptedProtocol {
   /**
-   * The protocol with the plan's options, as `nodeId` runs it; a liar's is a liar's. `isRefill`: the node has lost a
-   * disk.
+   * The protocol that `nodeId` runs, with the plan's options and any Byzantine behaviour. `isRebuild`: the node has
+   * lost a disk.
    */
-  open(nodeId: string, copy: number, isRefill?: boolean): Protocol
-  /** A client made this command. */
+  open(nodeId: string, copy: number, isRebuild?: boolean): Protocol
+  /** Registers a command as coming from a real client. */
   issued(command: Uint8Array): void
-  /** What a liar does from now on; null: nothing that a correct node would not do. */
-  behave(nodeId: string, behaviour: LiarBehaviour | null): void
-  /**
-   * They know what others say, and say the same of every read: whoever takes an answer takes that of the first correct
-   * member.
-   */
-  readonly liars?: readonly string[]
-  /** Where members answer before a decision: what a client makes of the replies to one command. */
+  /** Sets a Byzantine member's behaviour from now on; null makes it behave correctly. */
+  behave(nodeId: string, behaviour: ByzantineBehaviour | null): void
+  /** The Byzantine members. They echo every reply to a read, so a client accepts that of the first correct member. */
+  readonly byzantineIds?: readonly string[]
+  /** With tentative execution: creates a client's tally of the replies to one command. */
   readonly countReplies?: (() => ReplyCount) | null
 }
 
-/** Gives the reply that is now decided, or null. */
+/** A tally of replies. Both methods return the reply once enough members agree on it, and otherwise null. */
 export interface ReplyCount {
   add(nodeId: string, reply: Uint8Array): Uint8Array | null
   addTentative(nodeId: string, reply: Uint8Array, view: number): Uint8Array | null
-  /** Nothing can be decided any more: ask again. */
+  /** No reply can reach a quorum any more, so the client must retry. */
   readonly isSplit: boolean
-  /** False where what was decided rests on too few. */
-  readonly isFounded: boolean
+  /** False if the accepted reply is backed by too few members. */
+  readonly hasQuorum: boolean
 }
 
 export interface Adapter {
   readonly name: ProtocolName
   readonly isLeaderless?: boolean
   begin(plan: SimulationPlan): AdaptedProtocol
-  /** What its terms are called, and how one is written by a machine that knows the members. */
+  /** The protocol's name for an epoch. `epochText` formats one, using a machine that knows the members. */
   readonly epochWord: 'term' | 'ballot' | 'view' | 'epoch'
   epochText(machine: ProtocolMachine, term: number): string
   readonly invariants: readonly Invariant<ProtocolMachine>[]
   /** Rises whenever a machine has replaced entries of its log; 0 for protocols that never do. */
   replacements(machine: ProtocolMachine): number
-  /** Of all that run, one knows of a change of members that is not committed or not yet in force. Reads no disk. */
+  /**
+   * Whether any of these machines knows of a membership change that is uncommitted or not yet in force. Reads no disk.
+   */
   isChangingMembers(machines: readonly ProtocolMachine[]): boolean
-  /** How many of so many members may be damaged, down or lying for good while the others go on. */
+  /** f: how many members may be permanently damaged, down or Byzantine without stopping the group. */
   faultsMax(members: number): number
   /** How many equal replies of different members a client needs. */
   repliesNeeded(members: number): number
-  /** Of the log's files, where its records may be larger than those of other protocols. */
+  /** The log segment size, for protocols whose records may be unusually large. */
   segmentBytes?(plan: SimulationPlan): number
   readonly supports: {
     readonly membership: boolean

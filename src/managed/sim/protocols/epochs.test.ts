@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { drawPlan } from '../draw'
+import { drawPlan } from '../generate'
 import { Simulation } from '../simulation'
 
-it('a ballot is told with its round and its owner, in the trace and in the log', () => {
+it('a ballot is shown with its round and owner, in the trace and in the log', () => {
   const led: string[] = []
   const simulation = new Simulation(drawPlan('paxos', 1, { nodes: 3, spares: 0, profile: 'calm' }), {
     onEvent: (event) => {

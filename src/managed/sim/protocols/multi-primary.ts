@@ -1,18 +1,20 @@
+/** The simulator's adapter for multi-primary replication. */
 import { present } from '#core/base'
 import { multiPrimaryProtocol } from '../../core/replication/multi-primary'
 import { MULTI_PRIMARY_INVARIANTS } from '../invariants/multi-primary'
 import type { Adapter } from './adapter'
-import { STORE_ADAPTER } from './store'
+import { LEADERLESS_ADAPTER } from './leaderless'
 
 export const multiPrimaryAdapter: Adapter = {
-  ...STORE_ADAPTER,
+  ...LEADERLESS_ADAPTER,
   name: 'multi-primary',
   begin: ({ store }) => ({
-    open: (_id, _copy, isRefill) => multiPrimaryProtocol({ ...present(store, 'the plan is of a store'), isRefill }),
+    open: (_id, _copy, isRebuild) =>
+      multiPrimaryProtocol({ ...present(store, 'the plan is of a store'), isRefill: isRebuild }),
     issued: () => undefined,
     behave: () => undefined,
   }),
   invariants: MULTI_PRIMARY_INVARIANTS,
-  // A part of a state holds whole keys, with all their siblings.
+  // A state transfer chunk holds whole keys, with all their siblings.
   segmentBytes: () => 64 * 1024,
 }

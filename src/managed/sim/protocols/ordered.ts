@@ -1,3 +1,4 @@
+/** The simulator's adapter for primary-backup and chain replication. */
 import { orderedProtocol, type OrderedMachine, type OrderedName } from '../../core/replication/ordered'
 import { ORDERED_INVARIANTS } from '../invariants/ordered'
 import type { Adapter } from './adapter'

@@ -1,3 +1,4 @@
+/** The simulator's adapter for Multi-Paxos. */
 import type { Protocol, ProtocolMachine } from '../../core/machine'
 import { ordinalOf, paxosProtocol, roundOf, type PaxosMachine } from '../../core/paxos'
 import { paxosInvariants } from '../invariants/paxos'
@@ -16,14 +17,14 @@ function protocolOf({ options, timing }: SimulationPlan): Protocol<PaxosMachine>
   })
 }
 
-/** Chosen and not yet in force, or accepted somewhere and not chosen. */
+/** True if a configuration is chosen but not yet in force, or accepted somewhere but not chosen. */
 function isChangingMembers(machines: readonly ProtocolMachine[]): boolean {
   const chosen = Math.max(0, ...machines.map((machine) => machine.status().committedIndex))
   return machines.some((machine) => {
     const { inspect } = machine as PaxosMachine
     if (inspect.history.newest.from > chosen + 1) return true
     const { lastIndex } = machine.status()
-    // What is not chosen is in memory.
+    // Unchosen slots are always in memory.
     for (let slot = chosen + 1; slot <= lastIndex; slot++) if (inspect.accepted(slot)?.kind === 'members') return true
     return false
   })

@@ -1,9 +1,10 @@
+/** The simulator's adapter for PBFT: simulated signatures, Byzantine replicas, and the clients' tally of replies. */
 import { toHex } from '#core/base'
 import type { Protocol } from '../../core/machine'
 import { liarProtocol, pbftProtocol, ReplyQuorum, REQUEST_WINDOW, type LiarMachine } from '../../core/pbft'
 import { ByzantineQuorum } from '#core/quorum'
 import { PBFT_INVARIANTS } from '../invariants/pbft'
-import type { LiarBehaviour, SimulationPlan } from '../plan'
+import type { ByzantineBehaviour, SimulationPlan } from '../plan'
 import { SimulatedKeys } from '../signer'
 import { streamOf } from '../streams'
 import { fingerprint } from '../trace-hash'
@@ -16,15 +17,16 @@ class SimulatedPbft implements AdaptedProtocol {
   readonly #keys: SimulatedKeys
   readonly #commands = new Set<number>()
   readonly #machines = new Map<string, LiarMachine>()
-  readonly liars: readonly string[]
-  readonly #behaviours = new Map<string, LiarBehaviour>()
+  readonly byzantineIds: readonly string[]
+  readonly #behaviours = new Map<string, ByzantineBehaviour>()
 
   constructor(plan: SimulationPlan) {
     this.#plan = plan
     this.#keys = new SimulatedKeys(plan.seed)
     const ids = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
-    this.liars = plan.byzantine.filter((each) => each.kind === 'liar').map((each) => each.node)
-    this.countReplies = plan.options.tentative === true ? () => new LiedTo(ids, this.liars) : null
+    this.byzantineIds = plan.byzantine.filter((each) => each.kind === 'liar').map((each) => each.node)
+    this.countReplies =
+      plan.options.tentative === true ? () => new AdversarialReplyQuorum(ids, this.byzantineIds) : null
   }
 
   open(nodeId: string): ReturnType<AdaptedProtocol['open']> {
@@ -35,17 +37,17 @@ class SimulatedPbft implements AdaptedProtocol {
       windowSize: 2 * checkpointInterval,
       tentative: tentative === true,
       isWatched: true,
-      // In place of clients' signatures: who they are is known here.
+      // Stands in for client signatures: the simulator knows every command that a client issued.
       authenticate: (command: Uint8Array) => this.#commands.has(fingerprint(command)),
     }
-    if (!this.liars.includes(nodeId)) return this.#withSecrets(nodeId, pbftProtocol(options))
+    if (!this.byzantineIds.includes(nodeId)) return this.#withSecrets(nodeId, pbftProtocol(options))
     return liarProtocol(options, {
       random: streamOf(this.#plan.seed, `liar ${nodeId}`),
       inventsCommands: true,
       isStarved: isOfFirstClient,
-      begin: (liar) => {
-        this.#machines.set(nodeId, liar)
-        liar.behave(this.#behaviours.get(nodeId) ?? 'honest')
+      begin: (byzantine) => {
+        this.#machines.set(nodeId, byzantine)
+        byzantine.behave(this.#behaviours.get(nodeId) ?? 'honest')
       },
     })
   }
@@ -61,7 +63,7 @@ class SimulatedPbft implements AdaptedProtocol {
     this.#commands.add(fingerprint(command))
   }
 
-  behave(nodeId: string, behaviour: LiarBehaviour | null): void {
+  behave(nodeId: string, behaviour: ByzantineBehaviour | null): void {
     if (behaviour === null) this.#behaviours.delete(nodeId)
     else this.#behaviours.set(nodeId, behaviour)
     this.#machines.get(nodeId)?.behave(behaviour ?? 'honest')
@@ -69,45 +71,45 @@ class SimulatedPbft implements AdaptedProtocol {
 }
 
 /**
- * What a client is told where all liars know what others say: of every tentative reply they say that it is theirs too.
- * Keeps its own account of who gave what, so that what the client makes of it can be judged.
+ * A client's reply tally in the worst case, where all Byzantine replicas echo every tentative reply. It also records
+ * the senders independently, to verify the decision of `ReplyQuorum`.
  */
-class LiedTo extends ReplyQuorum implements ReplyCount {
-  readonly #liars: readonly string[]
+class AdversarialReplyQuorum extends ReplyQuorum implements ReplyCount {
+  readonly #byzantineIds: readonly string[]
   readonly #quorum: ByzantineQuorum
-  /** By reply: who gave it for good, and in which view tentatively. */
+  /** By reply: the replicas that sent it as final, and those that sent it as tentative in each view. */
   readonly #final = new Map<string, Set<string>>()
   readonly #tentative = new Map<string, Map<number, Set<string>>>()
 
-  constructor(replicas: readonly string[], liars: readonly string[]) {
+  constructor(replicas: readonly string[], byzantineIds: readonly string[]) {
     super(replicas)
-    this.#liars = liars
+    this.#byzantineIds = byzantineIds
     this.#quorum = new ByzantineQuorum(replicas)
   }
 
   override add(replicaId: string, reply: Uint8Array): Uint8Array | null {
-    const word = toHex(reply)
-    this.#final.set(word, (this.#final.get(word) ?? new Set()).add(replicaId))
+    const replyKey = toHex(reply)
+    this.#final.set(replyKey, (this.#final.get(replyKey) ?? new Set()).add(replicaId))
     return super.add(replicaId, reply)
   }
 
   override addTentative(replicaId: string, reply: Uint8Array, view: number): Uint8Array | null {
-    const word = toHex(reply)
-    const views = this.#tentative.get(word) ?? new Map<number, Set<string>>()
-    this.#tentative.set(word, views)
-    const givers = views.get(view) ?? new Set()
-    views.set(view, givers.add(replicaId))
-    for (const liar of this.#liars) super.addTentative(liar, reply, view)
-    return this.#liars.includes(replicaId) ? this.decided : super.addTentative(replicaId, reply, view)
+    const replyKey = toHex(reply)
+    const views = this.#tentative.get(replyKey) ?? new Map<number, Set<string>>()
+    this.#tentative.set(replyKey, views)
+    const senders = views.get(view) ?? new Set()
+    views.set(view, senders.add(replicaId))
+    for (const byzantine of this.#byzantineIds) super.addTentative(byzantine, reply, view)
+    return this.#byzantineIds.includes(replicaId) ? this.decided : super.addTentative(replicaId, reply, view)
   }
 
-  get isFounded(): boolean {
+  get hasQuorum(): boolean {
     if (this.decided === null) return true
-    const word = toHex(this.decided)
-    const final = this.#final.get(word) ?? new Set<string>()
+    const replyKey = toHex(this.decided)
+    const final = this.#final.get(replyKey) ?? new Set<string>()
     if (final.size >= this.#quorum.weakSize) return true
-    return [...(this.#tentative.get(word)?.values() ?? [])].some(
-      (givers) => new Set([...givers, ...final, ...this.#liars]).size >= this.#quorum.size,
+    return [...(this.#tentative.get(replyKey)?.values() ?? [])].some(
+      (senders) => new Set([...senders, ...final, ...this.#byzantineIds]).size >= this.#quorum.size,
     )
   }
 }
@@ -121,12 +123,12 @@ export const pbftAdapter: Adapter = {
   replacements: () => 0,
   isChangingMembers: () => false,
   faultsMax: (members) => Math.floor((members - 1) / 3),
-  // One record of a snapshot holds the ids of the last requests, 64 KiB if the window is full. Plans that cannot fill
-  // it keep segments that fill sooner.
+  // One snapshot record holds the ids of recent requests, 64 KiB if the window is full. Plans that cannot fill the
+  // window use smaller segments, which roll over sooner.
   segmentBytes: ({ workload, durationMs }) =>
     ((workload.operationsPerSecond * durationMs) / 1_000 < REQUEST_WINDOW ? 64 : 128) * 1024,
-  // f + 1 equal replies hold one of a correct replica, and what it says of a read was so between its question and its
-  // answer.
+  // f + 1 equal replies include one from a correct replica, whose read result was current at some time during the
+  // request.
   repliesNeeded: (members) => Math.floor((members - 1) / 3) + 1,
   supports: { membership: false, transfer: false, byzantine: true, readsAnywhere: true },
 }

@@ -1,14 +1,16 @@
+/** The simulator's adapter for Dynamo-style quorum replication. */
 import { present } from '#core/base'
 import { quorumProtocol } from '../../core/replication/quorum'
 import { QUORUM_INVARIANTS } from '../invariants/quorum'
 import type { Adapter } from './adapter'
-import { STORE_ADAPTER } from './store'
+import { LEADERLESS_ADAPTER } from './leaderless'
 
 export const quorumAdapter: Adapter = {
-  ...STORE_ADAPTER,
+  ...LEADERLESS_ADAPTER,
   name: 'quorum',
   begin: ({ store }) => ({
-    open: (_id, _copy, isRefill) => quorumProtocol({ ...present(store, 'the plan is of a store'), isRefill }),
+    open: (_id, _copy, isRebuild) =>
+      quorumProtocol({ ...present(store, 'the plan is of a store'), isRefill: isRebuild }),
     issued: () => undefined,
     behave: () => undefined,
   }),

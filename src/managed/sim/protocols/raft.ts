@@ -1,17 +1,18 @@
+/** The simulator's adapter for Raft. */
 import { RAFT_OPTIONS, raftProtocol, type RaftMachine } from '../../core/raft'
 import type { Protocol, ProtocolMachine } from '../../core/machine'
 import { RAFT_INVARIANTS } from '../invariants/raft'
 import type { SimulationPlan } from '../plan'
 import type { Adapter } from './adapter'
 
-/** A learner is promoted when it is so many entries behind at most. */
+/** A learner is promoted once it lags by at most this many entries. */
 const PROMOTE_WITHIN_ENTRIES = 20
 
 const protocolOf = ({ options, workload, timing }: SimulationPlan): Protocol<RaftMachine> =>
   raftProtocol({
     ...RAFT_OPTIONS,
     reads: options.readMode,
-    // Over one election timeout, and the two ticks by which counting in ticks is off.
+    // The drift over one election timeout, plus two ticks of rounding error.
     leaseDriftTicks: Math.ceil(timing.electionTicks * options.clockDriftMax) + 2,
     followerReads: workload.reads === 'any',
     forwardProposals: options.forwardProposals,
@@ -19,7 +20,7 @@ const protocolOf = ({ options, workload, timing }: SimulationPlan): Protocol<Raf
     priorities: new Map(Object.entries(options.priorities ?? {})),
   })
 
-/** By the newest configuration: appended and not committed, or joint. */
+/** True if the newest configuration is uncommitted or joint. */
 function isChangingMembers(machines: readonly ProtocolMachine[]): boolean {
   let committed = 0
   let newest: RaftMachine['inspect']['placed'] | null = null

@@ -1,11 +1,11 @@
 /**
- * Turns what a Raft machine is given and what it does into the events of etcd-io/raft's trace. That specification has
- * no pre-vote: one who asks for pre-votes is a follower in it. It has no writes under way either: what a turn gives is
- * durable and sent at its `Ready`.
+ * Translates a Raft machine's inputs and effects into trace events for the TLA+ specification of etcd-io/raft. The
+ * specification has no pre-vote, so a pre-candidate is a follower. It has no in-flight writes either: a turn's output
+ * is durable and sent at its `Ready`.
  *
- * A cluster of etcd begins with its members as entries of term 1, committed; a heartbeat cannot raise a commit index of
- * 0 in the specification. Ours begins empty. So the trace tells of one entry of term 1 before everything, and terms and
- * indexes are one higher.
+ * An etcd cluster starts with its members as committed entries of term 1, and in the specification a heartbeat cannot
+ * raise a commit index of 0. Our log starts empty, so the trace prepends one entry of term 1 and adds 1 to all terms
+ * and indexes.
  */
 import { present } from '#core/base'
 import { decodeMessage, type AppendRequest, type Message, type RaftMachine } from '../../core/raft'
@@ -23,12 +23,12 @@ export interface RaftTraceEvent {
 
 type Role = RaftTraceEvent['role']
 
-/** The entry of term 1 with which every log begins there. */
+/** The offset for the prepended entry of term 1. */
 const BOOTSTRAP = 1
 
-const NOTHING = { entries: 0, logTerm: 0, index: 0, commit: 0, reject: false, rejectHint: 0 }
+const EMPTY_FIELDS = { entries: 0, logTerm: 0, index: 0, commit: 0, reject: false, rejectHint: 0 }
 
-interface Seen {
+interface NodeState {
   readonly term: number
   readonly vote: string
   readonly commit: number
@@ -36,7 +36,7 @@ interface Seen {
   readonly log: number
 }
 
-/** Nodes are numbers there: n3 is "3". */
+/** The specification numbers its nodes: n3 is "3". */
 export const numberOf = (id: string | null): string => (id === null ? '0' : id.replace(/^\D+/, ''))
 
 const KINDS: Readonly<Partial<Record<Message['kind'], readonly [type: string, event: string]>>> = {
@@ -48,59 +48,58 @@ const KINDS: Readonly<Partial<Record<Message['kind'], readonly [type: string, ev
   'heartbeat-response': ['MsgHeartbeatResp', 'AppendEntriesResponse'],
 }
 
-/** What was told of each frame, by the frame and who it was for: it is told in the same words when it arrives. */
-export type ToldMessages = WeakMap<Uint8Array, Map<string, NonNullable<RaftTraceEvent['msg']>>>
+/** The trace form of each sent frame, by frame and recipient, so that its receipt is traced identically. */
+export type TracedMessages = WeakMap<Uint8Array, Map<string, NonNullable<RaftTraceEvent['msg']>>>
 
 export class RaftRecorder {
   readonly #id: string
   readonly #machine: RaftMachine
   readonly #voters: readonly string[]
-  readonly #tell: (event: RaftTraceEvent) => void
-  readonly #told: ToldMessages
-  #seen: Seen
+  readonly #emit: (event: RaftTraceEvent) => void
+  readonly #traced: TracedMessages
+  #state: NodeState
   #isOwnVoteDue = false
   /** Appended here as leader and not yet acknowledged by its own disk. */
   #isOwnAppendDue = false
   /**
-   * The commit index as far as it was told: messages of this turn that speak of an earlier one were made before it
-   * rose.
+   * The commit index as traced so far. Messages of this turn that carry an older index were created before it advanced.
    */
-  #toldCommit: number
+  #tracedCommit: number
 
   constructor(
     id: string,
     machine: RaftMachine,
     voters: readonly string[],
-    told: ToldMessages,
-    tell: (event: RaftTraceEvent) => void,
+    traced: TracedMessages,
+    emit: (event: RaftTraceEvent) => void,
   ) {
     this.#id = id
     this.#machine = machine
     this.#voters = voters.map(numberOf)
-    this.#told = told
-    this.#tell = tell
-    this.#seen = this.#look()
-    this.#toldCommit = this.#seen.commit
-    this.#event('InitState', this.#seen)
+    this.#traced = traced
+    this.#emit = emit
+    this.#state = this.#readState()
+    this.#tracedCommit = this.#state.commit
+    this.#event('InitState', this.#state)
   }
 
-  #look(): Seen {
+  #readState(): NodeState {
     const { inspect } = this.#machine
     const role =
       inspect.role === 'leader' ? 'StateLeader' : inspect.role === 'candidate' ? 'StateCandidate' : 'StateFollower'
     return { term: inspect.term, vote: numberOf(inspect.vote), commit: inspect.committed, role, log: inspect.lastIndex }
   }
 
-  /** Whether this message would bring a term to which the specification, without pre-votes and such, has no way. */
-  isBeyondIt(bytes: Uint8Array): boolean {
+  /** Whether a message that the specification lacks, such as a pre-vote rejection, would raise the term. */
+  isOutsideSpecification(bytes: Uint8Array): boolean {
     const message = decodeMessage(bytes)
-    if (message === null || KINDS[message.kind] !== undefined || message.term <= this.#seen.term) return false
+    if (message === null || KINDS[message.kind] !== undefined || message.term <= this.#state.term) return false
     return message.kind !== 'pre-vote-request' && !(message.kind === 'pre-vote-response' && message.granted)
   }
 
-  #event(name: string, { term, vote, role, log }: Seen, msg?: RaftTraceEvent['msg']): void {
-    const state = { term: term + BOOTSTRAP, vote, commit: this.#toldCommit + BOOTSTRAP }
-    this.#tell({
+  #event(name: string, { term, vote, role, log }: NodeState, msg?: RaftTraceEvent['msg']): void {
+    const state = { term: term + BOOTSTRAP, vote, commit: this.#tracedCommit + BOOTSTRAP }
+    this.#emit({
       name,
       nid: numberOf(this.#id),
       state,
@@ -111,33 +110,34 @@ export class RaftRecorder {
     })
   }
 
+  /** Call before the machine receives a message. */
   before(from: string, bytes: Uint8Array): void {
     const message = decodeMessage(bytes)
     const kind = message === null ? undefined : KINDS[message.kind]
-    const told = this.#told.get(bytes)?.get(this.#id)
+    const traced = this.#traced.get(bytes)?.get(this.#id)
     if (kind !== undefined)
-      this.#event(`Receive${kind[1]}`, this.#seen, present(told, `a message of ${from} was told when it was sent`))
+      this.#event(`Receive${kind[1]}`, this.#state, present(traced, `a message of ${from} was told when it was sent`))
   }
 
-  /** After any input: what has become of the machine by it. */
+  /** Call after any input, to trace the resulting state changes. */
   after(): void {
-    const before = this.#seen
-    const now = this.#look()
-    this.#seen = now
+    const before = this.#state
+    const now = this.#readState()
+    this.#state = now
     if (now.role === 'StateFollower' && (before.role !== 'StateFollower' || now.term !== before.term))
       this.#event('BecomeFollower', { ...now, log: before.log })
     if (now.role === 'StateCandidate' && (before.role !== 'StateCandidate' || now.term !== before.term)) {
       this.#event('BecomeCandidate', now)
       this.#isOwnVoteDue = true
     }
-    // What a node says to itself it says in the role in which it began to.
+    // A pending message to itself is dropped when the node leaves the role that created it.
     if (now.role === 'StateFollower' || now.term !== before.term) this.#isOwnAppendDue = false
     if (now.role === 'StateFollower') this.#isOwnVoteDue = false
-    if (now.role === 'StateLeader') this.#leads(before, now)
-    else this.#toldCommit = now.commit
+    if (now.role === 'StateLeader') this.#traceLeader(before, now)
+    else this.#tracedCommit = now.commit
   }
 
-  #leads(before: Seen, now: Seen): void {
+  #traceLeader(before: NodeState, now: NodeState): void {
     let { log } = before
     if (before.role !== 'StateLeader') this.#event('BecomeLeader', { ...now, log })
     for (; log < now.log; log++) {
@@ -146,55 +146,56 @@ export class RaftRecorder {
     }
   }
 
-  #commits(now: Seen): void {
-    if (now.role !== 'StateLeader' || this.#toldCommit >= now.commit) return
-    this.#toldCommit = now.commit
+  #traceCommit(now: NodeState): void {
+    if (now.role !== 'StateLeader' || this.#tracedCommit >= now.commit) return
+    this.#tracedCommit = now.commit
     this.#event('Commit', now)
   }
 
-  /** The effects of a turn, in order. */
+  /** Traces the effects of a turn, in order. */
   drained(frames: readonly { readonly to: string; readonly bytes: Uint8Array }[], hasWritten: boolean): void {
     this.after()
-    const now = this.#seen
+    const now = this.#state
     for (const { to, bytes } of frames) {
       const message = decodeMessage(bytes)
       if (message === null) continue
-      if ('commit' in message && message.commit > this.#toldCommit) this.#commits(now)
-      this.#sends(to, bytes, message)
+      if ('commit' in message && message.commit > this.#tracedCommit) this.#traceCommit(now)
+      this.#traceSend(to, bytes, message)
     }
-    this.#commits(now)
-    if (this.#isOwnVoteDue && hasWritten) this.#self('Send', 'MsgVoteResp', 'RequestVoteResponse', 0)
-    if (this.#isOwnAppendDue && hasWritten) this.#self('Send', 'MsgAppResp', 'AppendEntriesResponse', now.log)
+    this.#traceCommit(now)
+    if (this.#isOwnVoteDue && hasWritten) this.#traceSelfMessage('Send', 'MsgVoteResp', 'RequestVoteResponse', 0)
+    if (this.#isOwnAppendDue && hasWritten)
+      this.#traceSelfMessage('Send', 'MsgAppResp', 'AppendEntriesResponse', now.log)
     if (hasWritten || frames.length > 0) this.#event('Ready', now)
   }
 
-  /** Before a write is reported to the machine as durable: its own vote and its own acknowledgement count. */
+  /** Call before a write is reported as durable: the node receives its own vote or acknowledgement. */
   durable(index: number): void {
     if (this.#isOwnVoteDue) {
       this.#isOwnVoteDue = false
-      this.#self('Receive', 'MsgVoteResp', 'RequestVoteResponse', 0)
+      this.#traceSelfMessage('Receive', 'MsgVoteResp', 'RequestVoteResponse', 0)
     }
-    if (this.#isOwnAppendDue && this.#seen.role === 'StateLeader') {
-      this.#isOwnAppendDue = index < this.#seen.log
-      this.#self('Receive', 'MsgAppResp', 'AppendEntriesResponse', index)
+    if (this.#isOwnAppendDue && this.#state.role === 'StateLeader') {
+      this.#isOwnAppendDue = index < this.#state.log
+      this.#traceSelfMessage('Receive', 'MsgAppResp', 'AppendEntriesResponse', index)
     }
   }
 
-  #self(direction: 'Send' | 'Receive', type: string, event: string, index: number): void {
-    const { term } = this.#seen
+  #traceSelfMessage(direction: 'Send' | 'Receive', type: string, event: string, index: number): void {
+    const { term } = this.#state
     const me = numberOf(this.#id)
-    this.#event(`${direction}${event}`, this.#seen, {
+    this.#event(`${direction}${event}`, this.#state, {
       type,
       term: term + BOOTSTRAP,
       from: me,
       to: me,
-      ...NOTHING,
+      ...EMPTY_FIELDS,
       index: index + BOOTSTRAP,
       vote: '0',
     })
   }
 
-  #sends(to: string, bytes: Uint8Array, message: Message): void {
+  #traceSend(to: string, bytes: Uint8Array, message: Message): void {
     const kind = KINDS[message.kind]
     if (kind === undefined) return
     const [type, event] = kind
@@ -206,9 +207,9 @@ export class RaftRecorder {
       ...fieldsOf(message, this.#hasAcknowledged(to)),
       vote: '0',
     }
-    const told = this.#told.get(bytes) ?? new Map<string, typeof msg>()
-    this.#told.set(bytes, told.set(to, msg))
-    this.#event(`Send${event}`, this.#seen, msg)
+    const traced = this.#traced.get(bytes) ?? new Map<string, typeof msg>()
+    this.#traced.set(bytes, traced.set(to, msg))
+    this.#event(`Send${event}`, this.#state, msg)
   }
 
   #hasAcknowledged(peerId: string): boolean {
@@ -217,35 +218,35 @@ export class RaftRecorder {
   }
 }
 
-/** What an append says of the commit index beyond its entries says nothing to its receiver. */
+/** The receiver of an append ignores a commit index beyond its entries. */
 const commitOf = ({ commit, prevIndex, entries }: AppendRequest): number => Math.min(commit, prevIndex + entries.length)
 
 function fieldsOf(message: Message, hasAcknowledged: boolean): Readonly<Record<string, number | boolean>> {
   switch (message.kind) {
     case 'vote-request':
-      return { ...NOTHING, index: message.lastIndex + BOOTSTRAP, logTerm: message.lastTerm + BOOTSTRAP }
+      return { ...EMPTY_FIELDS, index: message.lastIndex + BOOTSTRAP, logTerm: message.lastTerm + BOOTSTRAP }
     case 'vote-response':
-      return { ...NOTHING, reject: !message.granted }
+      return { ...EMPTY_FIELDS, reject: !message.granted }
     case 'append-request':
       return {
-        ...NOTHING,
+        ...EMPTY_FIELDS,
         index: message.prevIndex + BOOTSTRAP,
         logTerm: message.prevTerm + BOOTSTRAP,
         entries: message.entries.length,
         commit: commitOf(message) + BOOTSTRAP,
       }
-    // The answer to a leader of an earlier term names no place: it is a refusal.
+    // A response to a leader of an earlier term has index 0, and is a rejection.
     case 'append-response':
       return {
-        ...NOTHING,
+        ...EMPTY_FIELDS,
         index: message.index + BOOTSTRAP,
         reject: message.rejected || message.index === 0,
         rejectHint: message.hintIndex + BOOTSTRAP,
       }
-    // Nothing is known of a follower that has acknowledged nothing, of the bootstrap entry neither.
+    // A follower that has acknowledged nothing is not known to hold even the bootstrap entry.
     case 'heartbeat-request':
-      return { ...NOTHING, commit: hasAcknowledged ? message.commit + BOOTSTRAP : 0 }
+      return { ...EMPTY_FIELDS, commit: hasAcknowledged ? message.commit + BOOTSTRAP : 0 }
     default:
-      return NOTHING
+      return EMPTY_FIELDS
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawPlan } from '../draw'
+import { drawPlan } from '../generate'
 import type { RaftTraceEvent } from './recorder'
 import { raftTraceOf } from './trace'
 
@@ -38,7 +38,7 @@ function eventsOf(seed: number): readonly RaftTraceEvent[] {
 }
 
 describe('the trace for the specification of etcd-io/raft', () => {
-  it('tells a run in its words, from the beginning of every node', () => {
+  it('uses only events of the specification, and starts each node with InitState', () => {
     const events = eventsOf(1)
     const nodes = new Set(events.map((event) => event.nid))
     for (const nid of nodes)
@@ -73,7 +73,7 @@ describe('the trace for the specification of etcd-io/raft', () => {
     }
   })
 
-  it('says of every append what its leader knew then, and leads when it answers itself', () => {
+  it('gives every append the commit index of its leader, and lets only leaders acknowledge themselves', () => {
     for (const seed of SEEDS) {
       for (const { name, role, state, msg } of eventsOf(seed)) {
         if (name === 'SendAppendEntriesRequest' && msg?.['type'] === 'MsgApp') {

@@ -1,19 +1,16 @@
-/** Runs a plan of Raft with every machine under a recorder. */
+/** Runs a Raft plan and exports it as NDJSON, for validation against the TLA+ specification of etcd-io/raft. */
 import { ok } from '#core/base'
 import type { MachineRecovery, Protocol, ProtocolMachine } from '../../core/machine'
 import type { RaftMachine } from '../../core/raft'
 import type { FaultEvent, SimulationPlan } from '../plan'
 import { raftAdapter, type Adapter } from '../protocols'
 import { Simulation } from '../simulation'
-import { RaftRecorder, type RaftTraceEvent, type ToldMessages } from './recorder'
+import { RaftRecorder, type RaftTraceEvent, type TracedMessages } from './recorder'
 
-/** Of one second of trace time after another; the specification does not look at it. */
+/** Trace timestamps are in seconds. The specification ignores them. */
 const MS_PER_SECOND = 1000
-/**
- * The specification takes what a turn writes for durable at once, and knows members by single changes only, and that
- * each message arrives once at most.
- */
-const LEFT_OUT: readonly FaultEvent['kind'][] = [
+/** The specification assumes immediately durable writes, single-member changes and at-most-once delivery. */
+const UNSUPPORTED_FAULTS: readonly FaultEvent['kind'][] = [
   'crash',
   'power-loss',
   'torn-write',
@@ -28,8 +25,8 @@ const LEFT_OUT: readonly FaultEvent['kind'][] = [
 ]
 
 /**
- * One line of JSON for each event; null if the plan is not of Raft. Faults that the specification does not speak of are
- * left out of the plan.
+ * Returns one JSON line per event, or null if the protocol is not Raft. Faults that the specification cannot express
+ * are removed.
  */
 export function raftTraceOf(plan: SimulationPlan): readonly string[] | null {
   if (plan.protocol !== raftAdapter.name) return null
@@ -38,15 +35,15 @@ export function raftTraceOf(plan: SimulationPlan): readonly string[] | null {
     ...plan,
     spares: 0,
     clocks: plan.clocks.slice(0, plan.nodes),
-    faults: plan.faults.filter(({ kind }) => !LEFT_OUT.includes(kind)),
-    // One input, then what it makes a node say: the order of events within a turn is lost otherwise.
+    faults: plan.faults.filter(({ kind }) => !UNSUPPORTED_FAULTS.includes(kind)),
+    // One input per turn; otherwise the order of events within a turn is lost.
     turnMs: 0,
     network: { ...plan.network, duplicationShare: 0 },
     options: { ...plan.options, snapshotAfterEntries: 0, forwardProposals: false },
   }
-  const told: ToldMessages = new WeakMap()
+  const traced: TracedMessages = new WeakMap()
   const voters = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
-  const tell = (event: RaftTraceEvent): void => {
+  const emit = (event: RaftTraceEvent): void => {
     lines.push(
       JSON.stringify({
         level: 'debug',
@@ -67,7 +64,7 @@ export function raftTraceOf(plan: SimulationPlan): readonly string[] | null {
         open: (nodeId, copy) =>
           recorded(
             adapted.open(nodeId, copy) as Protocol<RaftMachine>,
-            (machine) => new RaftRecorder(nodeId, machine, voters, told, tell),
+            (machine) => new RaftRecorder(nodeId, machine, voters, traced, emit),
           ),
       }
     },
@@ -95,16 +92,16 @@ function recorded(protocol: Protocol<RaftMachine>, recorderOf: (machine: RaftMac
   }
 }
 
-/** The machine itself, but for the inputs and effects that the recorder hears of. */
+/** Wraps a machine so that the recorder sees its inputs and effects. */
 function recording(machine: RaftMachine, recorder: RaftRecorder): ProtocolMachine {
-  const own: Partial<ProtocolMachine> = {
+  const intercepted: Partial<ProtocolMachine> = {
     tick: () => {
       machine.tick()
       recorder.after()
     },
     receive: (from, bytes) => {
-      // The network may lose what it wants to.
-      if (recorder.isBeyondIt(bytes)) return null
+      // Dropping it is legitimate, since the network may lose any message.
+      if (recorder.isOutsideSpecification(bytes)) return null
       recorder.before(from, bytes)
       const kind = machine.receive(from, bytes)
       recorder.after()
@@ -127,7 +124,7 @@ function recording(machine: RaftMachine, recorder: RaftRecorder): ProtocolMachin
   }
   return new Proxy(machine, {
     get: (target, name) => {
-      if (name in own) return Reflect.get(own, name) as unknown
+      if (name in intercepted) return Reflect.get(intercepted, name) as unknown
       const value = Reflect.get(target, name, target) as unknown
       return typeof value === 'function' ? (value as (...args: unknown[]) => unknown).bind(target) : value
     },

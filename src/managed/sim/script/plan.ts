@@ -1,4 +1,7 @@
-/** The plan of a scripted run: a calm network, fast disks and even clocks, except for what the story names. */
+/**
+ * Builds the plan of a scripted run: a reliable network, fast disks and exact clocks, unless the scenario overrides
+ * them.
+ */
 import { PROTOCOLS } from '../../core/protocols'
 import {
   PLAN_VERSION,
@@ -6,7 +9,7 @@ import {
   type ProtocolPlan,
   type ScriptPlan,
   type SimulationPlan,
-  type StorePlan,
+  type LeaderlessPlan,
 } from '../plan'
 
 export interface Story
@@ -14,26 +17,27 @@ export interface Story
     Pick<SimulationPlan, 'protocol' | 'nodes' | 'durationMs'>,
     Partial<Pick<SimulationPlan, 'faults' | 'byzantine' | 'synchrony' | 'timing'>> {
   readonly clients: ScriptPlan['clients']
+  /** The clients' request timeout. */
   readonly patienceMs?: number
   readonly delay?: DelayPlan
   readonly readMode?: ProtocolPlan['readMode']
-  readonly store?: Partial<Pick<StorePlan, 'conflicts' | 'read' | 'write'>>
+  readonly store?: Partial<Pick<LeaderlessPlan, 'conflicts' | 'read' | 'write'>>
 }
 
-const PATIENCE_MS = 2_000
+const TIMEOUT_MS = 2_000
 
 /** `invariants`: see `ScriptPlan`. */
-export function scriptedPlan(story: Story, seed: number, invariants?: readonly string[]): SimulationPlan {
+export function scriptedPlan(scenario: Story, seed: number, invariants?: readonly string[]): SimulationPlan {
   const {
     protocol,
     nodes,
     durationMs,
     clients,
-    patienceMs = PATIENCE_MS,
+    patienceMs = TIMEOUT_MS,
     faults = [],
     byzantine = [],
     readMode = 'index',
-  } = story
+  } = scenario
   const { leaderless, configurationGroup } = PROTOCOLS[protocol]
   return {
     version: PLAN_VERSION,
@@ -47,10 +51,10 @@ export function scriptedPlan(story: Story, seed: number, invariants?: readonly s
     turnMs: 0,
     clocks: [],
     byzantine,
-    timing: story.timing ?? { tickMs: 25, electionTicks: 12, heartbeatTicks: 4 },
-    synchrony: story.synchrony ?? { kind: 'asynchronous' },
+    timing: scenario.timing ?? { tickMs: 25, electionTicks: 12, heartbeatTicks: 4 },
+    synchrony: scenario.synchrony ?? { kind: 'asynchronous' },
     network: {
-      delay: story.delay ?? { shape: 'uniform', minMs: 2, meanMs: 5 },
+      delay: scenario.delay ?? { shape: 'uniform', minMs: 2, meanMs: 5 },
       lossShare: 0,
       duplicationShare: 0,
       reorderingShare: 0,
@@ -90,7 +94,7 @@ export function scriptedPlan(story: Story, seed: number, invariants?: readonly s
     script: { clients, patienceMs, ...(invariants && { invariants }) },
     faults: [...faults].sort((one, other) => one.atMs - other.atMs),
     ...(leaderless && {
-      store: { conflicts: 'last-write', read: 1, write: 1, level: 'eventual', wallSkewsMs: [], ...story.store },
+      store: { conflicts: 'last-write', read: 1, write: 1, level: 'eventual', wallSkewsMs: [], ...scenario.store },
     }),
     ...(configurationGroup && {
       configuration: { by: 'register', hasWitnesses: false, lossShare: 0, duplicationShare: 0, lateShare: 0 },

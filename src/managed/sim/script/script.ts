@@ -1,4 +1,4 @@
-/** Plays the clients of a script, and keeps the history of what they asked and were told. */
+/** Runs scripted clients, which perform fixed reads and writes for the theory scenarios, and records their history. */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { HistoryRecorder, shown, type Operation, type Value } from '../../core/checker'
 import { SessionPositions, type Level } from '../../core/machine'
@@ -12,33 +12,33 @@ import { streamOf } from '../streams'
 import { fingerprint } from '../trace-hash'
 import { ClientSession } from '../workload/session'
 
-/** One way between a client and a member. No fault of the network touches it. */
-const WAY_MS = 0.5
-/** After a refusal. */
+/** One-way delay between a client and a member. Network faults do not affect it. */
+const ONE_WAY_MS = 0.5
+/** The delay before a retry after a rejection. */
 const RETRY_MS = 50
 /** How many election timeouts a request waits before it is sent again. */
 const RESEND_ELECTIONS = 2
-/** Client numbers from here on are of these clients. */
+/** The scripted clients' numbers start here. */
 const FIRST_CLIENT = 3_000
 
 type Outcome = ProposalOutcome | ReadOutcome
 
 export interface ScriptedOperation extends Operation {
-  /** The member that answered, or else the one that was asked last. */
+  /** The member that replied, or else the last one contacted. */
   readonly node: string
-  /** The latest reply of each member, also those that came after the end. */
+  /** The latest reply of each member, including replies after the operation completed. */
   readonly replies: Readonly<Record<string, Value>>
 }
 
 interface Request {
   readonly step: ScriptStep
   readonly bytes: Uint8Array
-  readonly note: { node: string; readonly replies: Record<string, Value> }
+  readonly responses: { node: string; readonly replies: Record<string, Value> }
   readonly end: (outcome: 'ok' | 'fail' | 'unknown', value?: Value) => void
   level: Level
   attempt: number
-  /** Attempts that were neither answered nor refused: a write may have taken effect. */
-  open: number
+  /** Attempts without a reply or rejection, through which a write may have taken effect. */
+  unresolved: number
   isEnded: boolean
 }
 
@@ -55,7 +55,7 @@ export class Script {
   readonly #cluster: Cluster
   readonly #plan: ScriptPlan
   readonly #recorder = new HistoryRecorder()
-  readonly #notes: Request['note'][] = []
+  readonly #responses: Request['responses'][] = []
   readonly #commands = new Map<number, string>()
   #written = 0
 
@@ -68,7 +68,7 @@ export class Script {
         this.#begin(actor, step, key, then)
       })
       cluster.call(client.fromMs, () => {
-        actor.play(0)
+        actor.runFrom(0)
       })
     }
   }
@@ -76,7 +76,7 @@ export class Script {
   operations(): readonly ScriptedOperation[] {
     return this.#recorder
       .history()
-      .operations.map((operation) => ({ ...operation, node: '', replies: {}, ...this.#notes[operation.index] }))
+      .operations.map((operation) => ({ ...operation, node: '', replies: {}, ...this.#responses[operation.index] }))
   }
 
   #begin(actor: Actor, step: ScriptStep, key: string, then: (value: Value) => void): void {
@@ -98,17 +98,17 @@ export class Script {
     }
     if (input !== null) {
       cluster.adapted.issued(bytes)
-      cluster.ledger.asked(bytes)
+      cluster.appliedLog.proposed(bytes)
       this.#commands.set(fingerprint(bytes), `${f} ${key} ${input}`)
     }
-    cluster.trace.tell({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input === null ? null : String(input) })
+    cluster.trace.emit({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input === null ? null : String(input) })
     const request: Request = {
       step,
       bytes,
-      note: { node: '', replies: {} },
+      responses: { node: '', replies: {} },
       level: step.level ?? actor.plan.level ?? 'strong',
       attempt: 0,
-      open: 0,
+      unresolved: 0,
       isEnded: false,
       end: (outcome, value = null) => {
         if (request.isEnded) return
@@ -118,20 +118,20 @@ export class Script {
           outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown'
         ]++
         cluster.trace.hash.text(`${outcome} ${shown(value)}`)
-        cluster.trace.tell({
+        cluster.trace.emit({
           kind: 'completed',
           atMs: cluster.nowMs,
           ...about,
           outcome,
           value: value === null ? null : shown(value),
-          node: request.note.node,
+          node: request.responses.node,
         })
         then(value)
       },
     }
-    this.#notes.push(request.note)
+    this.#responses.push(request.responses)
     cluster.call(cluster.nowMs + this.#plan.patienceMs, () => {
-      request.end(f !== 'read' && request.open > 0 ? 'unknown' : 'fail')
+      request.end(f !== 'read' && request.unresolved > 0 ? 'unknown' : 'fail')
     })
     actor.attempt(request)
   }
@@ -139,7 +139,7 @@ export class Script {
 
 type Begin = (step: ScriptStep, key: string, then: (value: Value) => void) => void
 
-/** One client. It takes its steps one after the other. */
+/** One scripted client, which runs its steps sequentially. */
 class Actor {
   readonly plan: ScriptedClient
   readonly session: ClientSession
@@ -147,7 +147,7 @@ class Actor {
   readonly #begin: Begin
   readonly #random: Random
   readonly #positions = new SessionPositions()
-  /** The index of the member that it takes for the leader. */
+  /** The member index of the presumed leader. */
   #leader = 0
 
   constructor(cluster: Cluster, plan: ScriptedClient, index: number, begin: Begin) {
@@ -158,19 +158,19 @@ class Actor {
     this.#random = streamOf(cluster.plan.seed, `actor ${index}`)
   }
 
-  /** Takes the step at `place`, counted over all rounds, and then the following ones. */
-  play(place: number): void {
+  /** Runs step `stepIndex`, counted across rounds, and then the following steps. */
+  runFrom(stepIndex: number): void {
     const cluster = this.#cluster
     const { steps, rounds = 1, pauseMs = 0 } = this.plan
-    const step = steps[place % steps.length]
-    if (step === undefined || place >= rounds * steps.length) return
+    const step = steps[stepIndex % steps.length]
+    if (step === undefined || stepIndex >= rounds * steps.length) return
     cluster.call(Math.max(step.atMs ?? 0, cluster.nowMs + pauseMs * (0.5 + this.#random.next())), () => {
-      this.#begin(step, step.key.replace('#', String(Math.floor(place / steps.length) + 1)), (value) => {
+      this.#begin(step, step.key.replace('#', String(Math.floor(stepIndex / steps.length) + 1)), (value) => {
         if (step.untilFound === true && value === null)
           cluster.call(cluster.nowMs + RETRY_MS, () => {
-            this.play(place)
+            this.runFrom(stepIndex)
           })
-        else this.play(place + 1)
+        else this.runFrom(stepIndex + 1)
       })
     })
   }
@@ -184,12 +184,12 @@ class Actor {
     } = cluster
     const attempt = ++request.attempt
     const at = request.step.at ?? ids[this.#leader % ids.length] ?? 'n1'
-    request.note.node = at
-    // Where no single member is believed, all are asked. Of twins, the client reaches the copy that its own member
-    // hears.
-    for (const id of this.#needed > 1 ? ids : [at])
-      this.#send(request, attempt, cluster.twins.hearer(cluster.node(id), at, 0))
-    // A store would carry out a write twice.
+    request.responses.node = at
+    // Under BFT the request goes to all members. Of twins, it reaches the copy that the client's own member is routed
+    // to.
+    for (const id of this.#repliesNeeded > 1 ? ids : [at])
+      this.#send(request, attempt, cluster.twins.receiver(cluster.node(id), at, 0))
+    // No resend: a leaderless group would apply a write twice.
     if (store) return
     cluster.call(cluster.nowMs + RESEND_ELECTIONS * timing.electionTicks * timing.tickMs, () => {
       if (request.attempt !== attempt || request.isEnded) return
@@ -198,50 +198,50 @@ class Actor {
     })
   }
 
-  get #needed(): number {
+  get #repliesNeeded(): number {
     return this.#cluster.adapter.repliesNeeded(this.#cluster.ids.length)
   }
 
   #send(request: Request, attempt: number, node: SimulatedNode): void {
     const cluster = this.#cluster
-    const arrivesAtMs = cluster.nowMs + WAY_MS
+    const arrivesAtMs = cluster.nowMs + ONE_WAY_MS
     const done = (outcome: Outcome): void => {
       if (outcome.kind === 'applied') node.commitsMs?.push(cluster.nowMs - arrivesAtMs)
-      cluster.call(cluster.nowMs + WAY_MS, () => {
-        this.#heard(request, attempt, node.id, outcome)
+      cluster.call(cluster.nowMs + ONE_WAY_MS, () => {
+        this.#onOutcome(request, attempt, node.id, outcome)
       })
     }
-    request.open++
+    request.unresolved++
     // A process that is down refuses the connection.
     if (!node.isUp) return done({ kind: 'busy' })
     const positions = this.plan.hasSession === false ? new SessionPositions() : this.#positions
-    const demand = this.#needed > 1 ? undefined : positions.demand(request.level)
+    const demand = this.#repliesNeeded > 1 ? undefined : positions.demand(request.level)
     cluster.queue.push(arrivesAtMs, EVENTS.request, node, 0, 0, this.plan.name, ({ driver }: SimulatedNode) => {
       if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
       else driver?.propose(request.bytes, done, undefined, demand)
     })
   }
 
-  #heard(request: Request, attempt: number, nodeId: string, outcome: Outcome): void {
+  #onOutcome(request: Request, attempt: number, nodeId: string, outcome: Outcome): void {
     const cluster = this.#cluster
     if ('reply' in outcome) {
       const value = valueOf(decodeReply(outcome.reply))
       if (value === undefined) return
-      const { replies } = request.note
+      const { replies } = request.responses
       replies[nodeId] = value
       if (
         request.isEnded ||
-        Object.values(replies).filter((each) => shown(each) === shown(value)).length < this.#needed
+        Object.values(replies).filter((each) => shown(each) === shown(value)).length < this.#repliesNeeded
       )
         return
       if (outcome.kind === 'applied') this.#positions.wrote(outcome.standing?.position ?? null)
       else this.#positions.read(outcome.standing?.position ?? null)
-      request.note.node = nodeId
+      request.responses.node = nodeId
       return request.end('ok', value)
     }
     if (outcome.kind === 'unknown') return
-    request.open--
-    if (request.isEnded || attempt !== request.attempt || this.#needed > 1) return
+    request.unresolved--
+    if (request.isEnded || attempt !== request.attempt || this.#repliesNeeded > 1) return
     if (outcome.kind === 'unmet' && outcome.why === 'level-refused') request.level = 'eventual'
     this.#leader =
       outcome.kind === 'not-leader' && outcome.leaderId !== null

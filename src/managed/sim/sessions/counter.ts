@@ -1,22 +1,22 @@
-/** A counter that only one session adds to, so that each answer can be judged the moment it comes. */
+/** The model of a counter that only one session increments, so that each reply can be checked on arrival. */
 import type { Level } from '../../core/machine'
-import { SOURCES, type Broken } from '../ledger'
-import { brokenLevel } from '../workload/levels'
+import { SOURCES, type InvariantFailure } from '../applied-log'
+import { levelFailure } from '../workload/levels'
 
-export const notExactlyOnce = (message: string): Broken => ({
+export const notExactlyOnce = (message: string): InvariantFailure => ({
   invariant: 'Exactly-Once',
   source: SOURCES.exactlyOnce,
   message,
 })
 
-/** Takes the value that a request was answered, and returns the promise that it breaks. */
-type Judge = (value: number) => Broken | null
+/** Checks the value in a reply, and returns the violated guarantee, if any. */
+type ReplyCheck = (value: number) => InvariantFailure | null
 
 export class Counter {
   readonly key: string
   /** Additions that may have taken effect. */
   #possible = 0
-  /** The highest value that an addition returned, and that any request did. */
+  /** The highest values returned by an increment and by any request. */
   #written = 0
   #seen = 0
   readonly #results = new Set<number>()
@@ -26,7 +26,7 @@ export class Counter {
   }
 
   /** An addition of 1 begins. */
-  adding(): Judge {
+  beginIncrement(): ReplyCheck {
     this.#possible++
     const before = this.#seen
     return (value) => {
@@ -34,24 +34,24 @@ export class Counter {
         return notExactlyOnce(`An addition to ${this.key} returned ${value}, which the counter had reached without it.`)
       this.#results.add(value)
       this.#written = Math.max(this.#written, value)
-      return this.#saw(value)
+      return this.#observe(value)
     }
   }
 
-  /** The client says that an addition certainly had no effect. */
+  /** The client reports that an increment definitely had no effect. */
   refused(): void {
     this.#possible--
   }
 
-  reading(level: Level): Judge {
-    const owed = level === 'read-your-writes' ? this.#written : this.#seen
+  beginRead(level: Level): ReplyCheck {
+    const minimum = level === 'read-your-writes' ? this.#written : this.#seen
     return (value) =>
-      value < owed
-        ? brokenLevel(level, `A read of ${this.key} returned ${value}, after its session had been told ${owed}.`)
-        : this.#saw(value)
+      value < minimum
+        ? levelFailure(level, `A read of ${this.key} returned ${value}, after its session had been told ${minimum}.`)
+        : this.#observe(value)
   }
 
-  #saw(value: number): Broken | null {
+  #observe(value: number): InvariantFailure | null {
     this.#seen = Math.max(this.#seen, value)
     return value > this.#possible
       ? notExactlyOnce(`${this.key} counts ${value}, but at most ${this.#possible} additions took effect.`)

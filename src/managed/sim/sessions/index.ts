@@ -1,9 +1,9 @@
-/** Sessions of the real client in a simulation. */
+/** Sessions that run the production client (core/client) inside a simulation. */
 import { RealSession } from './session'
-import type { Stage } from './stage'
+import type { SessionEnvironment } from './environment'
 
 export type { RealSession }
-export { groupStage, shardStage } from './stages'
+export { groupEnvironment, shardEnvironment } from './servers'
 
-export const realSessions = (stage: Stage, count = 0): readonly RealSession[] =>
-  Array.from({ length: count }, (_, i) => new RealSession(stage, i + 1))
+export const realSessions = (environment: SessionEnvironment, count = 0): readonly RealSession[] =>
+  Array.from({ length: count }, (_, i) => new RealSession(environment, i + 1))

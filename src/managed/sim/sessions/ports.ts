@@ -3,17 +3,17 @@ import type { Random } from '#core/base'
 import { CLIENT_LIMITS, type ClientPorts, type Connection, type Member, type OnReply } from '../../core/client'
 import type { Demand } from '../../core/machine'
 import { exponential } from '../streams'
-import type { Request, Stage } from './stage'
+import type { Request, SessionEnvironment } from './environment'
 
 /** Share of frames at which a connection hangs: the network's loss, kept within these bounds. */
 const HANG_SHARE = { min: 0.005, max: 0.03 }
-/** A connection that hangs ends at most so much later. */
+/** A hung connection times out within this time. */
 const HANG_MS_MAX = 4 * CLIENT_LIMITS.silenceMs
 /** A client that waits notices within this time that the member's process has ended. */
 const RESET_MS = 50
 
-export function simulatedPorts(stage: Stage, random: Random): ClientPorts {
-  const { cluster } = stage
+export function simulatedPorts(environment: SessionEnvironment, random: Random): ClientPorts {
+  const { cluster } = environment
   const timer = (ms: number, run: () => void, repeats: boolean): (() => void) => {
     let isCancelled = false
     const start = (): void => {
@@ -34,33 +34,33 @@ export function simulatedPorts(stage: Stage, random: Random): ClientPorts {
     after: (ms, run) => timer(ms, run, false),
     every: (ms, run) => timer(ms, run, true),
     soon: (run) => void timer(0, run, false),
-    dial: (member, _protocol, onEnd) => new SimulatedConnection(stage, random, member, onEnd),
+    dial: (member, _protocol, onEnd) => new SimulatedConnection(environment, random, member, onEnd),
   }
 }
 
 /** Partitions between members do not cut it, so a client also reaches a deposed leader or a replica that lags. */
 class SimulatedConnection implements Connection {
   readonly member: Member
-  readonly #stage: Stage
+  readonly #environment: SessionEnvironment
   readonly #random: Random
   readonly #onEnd: (reason: string) => void
-  readonly #process: number | null
+  readonly #incarnation: number | null
   readonly #pending = new Set<{ readonly onReply: OnReply }>()
   /** When the latest frame of each direction arrives. */
   readonly #arrivesMs = { there: 0, back: 0 }
   #state: 'dialling' | 'open' | 'ended' = 'dialling'
   #hangs = false
   #isWatching = false
-  #heardMs: number
+  #lastReceivedMs: number
 
-  constructor(stage: Stage, random: Random, member: Member, onEnd: (reason: string) => void) {
+  constructor(environment: SessionEnvironment, random: Random, member: Member, onEnd: (reason: string) => void) {
     this.member = member
-    this.#stage = stage
+    this.#environment = environment
     this.#random = random
     this.#onEnd = onEnd
-    this.#process = stage.processOf(member.nodeId)
-    this.#heardMs = stage.cluster.nowMs
-    this.#carry('there', () => {
+    this.#incarnation = environment.incarnationOf(member.nodeId)
+    this.#lastReceivedMs = environment.cluster.nowMs
+    this.#transmit('there', () => {
       if (!this.#isMemberUp) this.end('the connection was refused')
       else if (this.#state === 'dialling') this.#state = 'open'
     })
@@ -75,27 +75,27 @@ class SimulatedConnection implements Connection {
   }
 
   silentForMs(): number {
-    return this.#stage.cluster.nowMs - this.#heardMs
+    return this.#environment.cluster.nowMs - this.#lastReceivedMs
   }
 
   request(kind: Request['kind'], payload: Uint8Array, onReply: OnReply, demand?: Demand, group = 0): void {
-    const { cluster } = this.#stage
+    const { cluster } = this.#environment
     if (this.#state === 'ended')
       return cluster.call(cluster.nowMs, () => {
         onReply(null)
       })
-    if (this.#pending.size === 0) this.#heardMs = cluster.nowMs
+    if (this.#pending.size === 0) this.#lastReceivedMs = cluster.nowMs
     const pending = { onReply }
     this.#pending.add(pending)
     this.#watch()
-    // What has left arrives even if the client has ended the connection since.
-    this.#carry('there', () => {
+    // A sent frame arrives even if the client has closed the connection since.
+    this.#transmit('there', () => {
       if (!this.#isMemberUp) return
-      this.#stage.serve(this.member.nodeId, { kind, payload, group, ...(demand && { demand }) }, (reply) => {
-        this.#carry('back', () => {
+      this.#environment.serve(this.member.nodeId, { kind, payload, group, ...(demand && { demand }) }, (reply) => {
+        this.#transmit('back', () => {
           if (!this.#pending.has(pending)) return
           if (reply.code !== 'tentative') this.#pending.delete(pending)
-          this.#heardMs = cluster.nowMs
+          this.#lastReceivedMs = cluster.nowMs
           onReply(reply)
         })
       })
@@ -112,12 +112,12 @@ class SimulatedConnection implements Connection {
   }
 
   get #isMemberUp(): boolean {
-    return this.#process !== null && this.#stage.processOf(this.member.nodeId) === this.#process
+    return this.#incarnation !== null && this.#environment.incarnationOf(this.member.nodeId) === this.#incarnation
   }
 
   #watch(): void {
     if (this.#isWatching || this.#pending.size === 0) return
-    const { cluster } = this.#stage
+    const { cluster } = this.#environment
     this.#isWatching = true
     cluster.call(cluster.nowMs + RESET_MS, () => {
       this.#isWatching = false
@@ -126,9 +126,9 @@ class SimulatedConnection implements Connection {
     })
   }
 
-  /** Carries one frame, behind the earlier ones of its direction. */
-  #carry(direction: 'there' | 'back', arrive: () => void): void {
-    const { cluster } = this.#stage
+  /** Delivers one frame in FIFO order, to the member (`there`) or to the client (`back`). */
+  #transmit(direction: 'there' | 'back', arrive: () => void): void {
+    const { cluster } = this.#environment
     if (this.#hangs) return
     const hangShare = Math.min(HANG_SHARE.max, Math.max(HANG_SHARE.min, cluster.network.conditions.lossShare))
     if (this.#random.next() < hangShare) {

@@ -1,6 +1,7 @@
 /**
- * A user of the real client (core/client), beside the hostile clients of the workload. It adds to counters and reads
- * them at one level, with several requests open. Numbering, resending and the session's position are the client's own.
+ * Drives the production client (core/client), alongside the workload's adversarial clients. It increments counters and
+ * reads them at one consistency level, with several requests in flight. Sequence numbers, retries and the session's
+ * position are left to the client under test.
  */
 import { present, type Random } from '#core/base'
 import {
@@ -18,21 +19,21 @@ import {
 } from '../../core/client'
 import { SessionPositions, type Level } from '../../core/machine'
 import { decodeReply, encodeQuery } from '../../core/statemachine'
-import type { Broken } from '../ledger'
-import { exponential, one, streamOf } from '../streams'
+import type { InvariantFailure } from '../applied-log'
+import { exponential, oneOf, streamOf } from '../streams'
 import { Counter, notExactlyOnce } from './counter'
 import { simulatedPorts } from './ports'
-import { SESSION_TAG, type Stage } from './stage'
+import { SESSION_TAG, type SessionEnvironment } from './environment'
 
 const CLIENTS = { leader: ClusterClient, quorum: QuorumClient, shards: ShardedClient }
 const COUNTERS = 2
 const BURST_MAX = 4
-const OPEN_MAX = 6
+const IN_FLIGHT_MAX = 6
 const READ_SHARE = 0.5
 const DEADLINE_MS = 3_000
 
 export class RealSession {
-  readonly #stage: Stage
+  readonly #environment: SessionEnvironment
   readonly #number: number
   readonly #random: Random
   readonly #ports: ClientPorts
@@ -41,28 +42,28 @@ export class RealSession {
   readonly #counters: Counter[]
   #client: OperationClient | null = null
   #session: Session | null = null
-  #open = 0
+  #inFlight = 0
   /** Makes keys and client ids unique. */
   #serial = 0
 
   /** `number` counts from 1. */
-  constructor(stage: Stage, number: number) {
-    this.#stage = stage
+  constructor(environment: SessionEnvironment, number: number) {
+    this.#environment = environment
     this.#number = number
-    this.#random = streamOf(stage.cluster.plan.seed, `real session ${number}`)
-    this.#ports = simulatedPorts(stage, this.#random)
-    this.#level = number % 2 === 1 ? 'read-your-writes' : one<Level>(this.#random, 'strong', 'causal')
+    this.#random = streamOf(environment.cluster.plan.seed, `real session ${number}`)
+    this.#ports = simulatedPorts(environment, this.#random)
+    this.#level = number % 2 === 1 ? 'read-your-writes' : oneOf<Level>(this.#random, 'strong', 'causal')
     this.#counters = Array.from({ length: COUNTERS }, () => this.#newCounter())
   }
 
   get isWaiting(): boolean {
-    return this.#open > 0
+    return this.#inFlight > 0
   }
 
   begin(): void {
-    this.#ports.after(exponential(this.#random, this.#stage.thinkMs), () => {
-      const isStopped = this.#stage.isStopped()
-      if (!this.isWaiting && (isStopped || this.#random.next() < this.#stage.restartShare)) this.#exit()
+    this.#ports.after(exponential(this.#random, this.#environment.thinkMs), () => {
+      const isStopped = this.#environment.isStopped()
+      if (!this.isWaiting && (isStopped || this.#random.next() < this.#environment.restartShare)) this.#exit()
       if (!isStopped) this.#work()
       if (!isStopped || this.isWaiting) this.begin()
     })
@@ -80,7 +81,7 @@ export class RealSession {
   }
 
   #work(): void {
-    const { kind, memberIds } = this.#stage
+    const { kind, memberIds } = this.#environment
     const client: OperationClient = (this.#client ??= new CLIENTS[kind]({
       members: memberIds.map((nodeId) => ({ nodeId })),
       ports: this.#ports,
@@ -99,47 +100,47 @@ export class RealSession {
 
   #openSession(client: Sender): void {
     const clientId = `5e55${this.#number.toString(16).padStart(4, '0')}${(++this.#serial).toString(16).padStart(8, '0')}`
-    this.#open++
+    this.#inFlight++
     openSession({ client, clientId, after: this.#ports.after }, client.nowMs() + DEADLINE_MS, (opened) => {
-      this.#open--
+      this.#inFlight--
       if (!opened.ok) return
       this.#session = opened.value
-      if (!this.#stage.isStopped()) this.#burst(client, opened.value)
+      if (!this.#environment.isStopped()) this.#burst(client, opened.value)
     })
   }
 
   #burst(client: Sender, session: Session): void {
-    for (let left = this.#random.integer(1, BURST_MAX + 1); left > 0 && this.#open < OPEN_MAX; left--) {
+    for (let left = this.#random.integer(1, BURST_MAX + 1); left > 0 && this.#inFlight < IN_FLIGHT_MAX; left--) {
       const at = this.#random.integer(0, COUNTERS)
       const counter = present(this.#counters[at], 'a counter at each place')
-      this.#open++
+      this.#inFlight++
       if (this.#random.next() < READ_SHARE) this.#read(client, counter)
       else this.#add(session, counter, at)
     }
   }
 
   #read(client: Sender, counter: Counter): void {
-    const judge = counter.reading(this.#level)
+    const check = counter.beginRead(this.#level)
     client.run({
       kind: 'read',
       payload: encodeQuery({ kind: 'count', key: counter.key }),
       repeatable: true,
       deadlineMs: client.nowMs() + DEADLINE_MS,
       done: (outcome) => {
-        this.#ended(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome, judge)
+        this.#ended(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome, check)
       },
     })
   }
 
   #add(session: Session, counter: Counter, at: number): void {
-    const { cluster, kind } = this.#stage
-    const judge = counter.adding()
+    const { cluster, kind } = this.#environment
+    const check = counter.beginIncrement()
     const deadlineMs = cluster.nowMs + DEADLINE_MS
     session.operate({ kind: 'add', key: counter.key, delta: 1 }, deadlineMs, (outcome) => {
       if (outcome.kind === 'failed') counter.refused()
       // An addition in doubt would hide a later one that is applied twice.
       if (outcome.kind === 'unknown') this.#counters[at] = this.#newCounter()
-      // An open session keeps the answer for whoever resends. With shards, its group may have ended.
+      // An open session retains the reply for retries. With shards, its group may have been removed.
       const isGivenUp =
         outcome.kind === 'unknown' && cluster.nowMs < deadlineMs && session.state === 'open' && kind !== 'shards'
       if (isGivenUp || (outcome.kind === 'failed' && outcome.code === 'too-many-outstanding'))
@@ -147,14 +148,14 @@ export class RealSession {
           notExactlyOnce(`An addition to ${counter.key} ended before its deadline: ${outcome.message}`),
           null,
         )
-      this.#ended(outcome, judge)
+      this.#ended(outcome, check)
     })
   }
 
-  #ended(outcome: OperationOutcome, judge: (value: number) => Broken | null): void {
-    const { cluster } = this.#stage
+  #ended(outcome: OperationOutcome, check: (value: number) => InvariantFailure | null): void {
+    const { cluster } = this.#environment
     const { counts, hash } = cluster.trace
-    this.#open--
+    this.#inFlight--
     hash.text(outcome.kind)
     if (outcome.kind !== 'answered')
       return void counts[outcome.kind === 'failed' ? 'operationsFailed' : 'operationsUnknown']++
@@ -162,7 +163,7 @@ export class RealSession {
     const { reply } = outcome
     const broken =
       reply.kind === 'number'
-        ? judge(reply.value)
+        ? check(reply.value)
         : notExactlyOnce(`A request for a counter was answered ${reply.kind}.`)
     if (broken !== null) cluster.fail(broken, null)
   }

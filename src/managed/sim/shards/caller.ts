@@ -1,4 +1,7 @@
-/** One life of a client process: the real router, over the real search for leaders. */
+/**
+ * One incarnation of a client process of a sharded cluster: the real router and leader discovery, on the simulated
+ * network.
+ */
 import { assert } from '#core/base'
 import {
   CONFIGURATION_GROUP,
@@ -17,16 +20,16 @@ import { shuffled, streamOf } from '../streams'
 import type { ShardCluster } from './cluster'
 
 export class Caller {
-  /** Its address, and the number of its life. */
+  /** Its address and incarnation. */
   readonly name: string
   readonly router: Router
-  readonly #reach: Reach
+  readonly #io: Reach
   #isAlive = true
 
-  constructor(cluster: ShardCluster, address: string, life = 0) {
-    this.name = life === 0 ? address : `${address}.${life}`
+  constructor(cluster: ShardCluster, address: string, incarnation = 0) {
+    this.name = incarnation === 0 ? address : `${address}.${incarnation}`
     const random = streamOf(cluster.plan.seed, `caller ${this.name}`)
-    const everyone = cluster.nodes.map(({ id }) => id)
+    const nodeIds = cluster.nodes.map(({ id }) => id)
     const calls: Calls = new Calls({
       nodeId: address,
       random,
@@ -44,7 +47,7 @@ export class Caller {
       },
       candidatesOf: (group) => {
         const table = group === CONFIGURATION_GROUP ? null : this.router.knownTable
-        return shuffled(random, (table && groupOf(table, group)?.members) ?? everyone)
+        return shuffled(random, (table && groupOf(table, group)?.members) ?? nodeIds)
       },
     })
     cluster.clients.set(address, (from, frame) => {
@@ -61,7 +64,7 @@ export class Caller {
       if (coordinator !== group) cluster.steps.happened('voted', { coordinator, participant: group, stepping: group })
       calls.ask(request, withinMs, done)
     }
-    this.#reach = reachWhile(
+    this.#io = reachWhile(
       {
         ask,
         random,
@@ -72,14 +75,14 @@ export class Caller {
       },
       () => this.#isAlive,
     )
-    this.router = new Router(this.#reach)
+    this.router = new Router(this.#io)
   }
 
   begin(procedure: Procedure<unknown>, done: () => void): void {
-    run(procedure, this.#reach, done)
+    run(procedure, this.#io, done)
   }
 
-  die(): void {
+  crash(): void {
     this.#isAlive = false
   }
 }

@@ -1,10 +1,10 @@
-/** The plan in which nothing happens but what the caller adds: for stories, and as the base of drawn plans. */
+/** The fault-free, idle plan of a sharded cluster, on which scripted scenarios and generated plans build. */
 import type { ShardOverrides, ShardPlan, ShardProfile } from './plan'
 
 /** By this time the groups of a calm plan have leaders. */
 export const STARTED_MS = 1_200
 
-export const calmPlan = (profile: ShardProfile, seed: number, asked: ShardOverrides = {}): ShardPlan => ({
+export const calmPlan = (profile: ShardProfile, seed: number, overrides: ShardOverrides = {}): ShardPlan => ({
   profile,
   seed,
   nodes: 5,
@@ -29,7 +29,7 @@ export const calmPlan = (profile: ShardProfile, seed: number, asked: ShardOverri
   commitTimes: {},
   changes: [],
   faults: [],
-  ...asked,
+  ...overrides,
   workload: {
     clients: 0,
     thinkMs: 100,
@@ -39,6 +39,6 @@ export const calmPlan = (profile: ShardProfile, seed: number, asked: ShardOverri
     mix: {},
     filled: { keys: 0, prefix: 'f' },
     script: [],
-    ...asked.workload,
+    ...overrides.workload,
   },
 })

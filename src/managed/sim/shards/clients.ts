@@ -1,11 +1,11 @@
 /**
- * All who ask the cluster for something: the drawn clients, and the operator, who also fills the store and runs the
+ * The clients of a sharded simulation: the random workload, and the operator, which also preloads keys and runs the
  * script.
  */
 import { assert, utf8Encode } from '#core/base'
 import { all, ownerOf, parseSaga, parseTransaction, pause, type Procedure } from '../../core/shards'
 import { slotOf } from '#core/observation/slots'
-import { realSessions, shardStage, type RealSession } from '../sessions'
+import { realSessions, shardEnvironment, type RealSession } from '../sessions'
 import { exponential, streamOf } from '../streams'
 import { Caller } from './caller'
 import { OPERATOR, type ShardCluster } from './cluster'
@@ -14,11 +14,11 @@ import { operate } from './operator'
 import { textOf } from './oracle/contents'
 import type { Oracle } from './oracle/replay'
 import { REQUEST_KINDS, type Scripted } from './plan'
-import { filledValue, Requests, type Asker, type World } from './requests'
+import { preloadedValue, Requests, type WorkloadClient, type World } from './requests'
 import type { ScriptAnswer } from './types'
 
-const FILL_BATCH_KEYS = 500
-/** A client that pauses looks this often whether a move has begun. */
+const PRELOAD_BATCH_KEYS = 500
+/** A pausing client checks this often whether a slot move has begun. */
 const WAKE_EVERY_MS = 30
 
 export class Clients implements World {
@@ -29,11 +29,11 @@ export class Clients implements World {
   readonly answers: ScriptAnswer[] = []
   writeMsMax = 0
   #operator: Caller
-  readonly #askers: Asker[]
+  readonly #clients: WorkloadClient[]
   readonly #sessions: readonly RealSession[]
-  #life = 0
+  #incarnation = 0
   #crashes = 0
-  /** The callers whose procedures are under way, once for each. */
+  /** One entry for each in-flight procedure. */
   #busy: Caller[] = []
 
   constructor(cluster: ShardCluster, oracle: Oracle) {
@@ -42,18 +42,18 @@ export class Clients implements World {
     this.histories = new Histories(cluster)
     const { workload, changes } = cluster.plan
     this.#operator = new Caller(cluster, OPERATOR)
-    this.#askers = Array.from({ length: workload.clients }, (_, i) =>
-      this.#askerOf(i + 1, new Caller(cluster, `c${i + 1}`)),
+    this.#clients = Array.from({ length: workload.clients }, (_, i) =>
+      this.#newClient(i + 1, new Caller(cluster, `c${i + 1}`)),
     )
-    for (const asker of this.#askers) this.#begin(asker.caller, this.#work(asker))
-    this.#sessions = realSessions(shardStage(cluster), workload.realSessions)
+    for (const client of this.#clients) this.#begin(client.caller, this.#work(client))
+    this.#sessions = realSessions(shardEnvironment(cluster), workload.realSessions)
     for (const session of this.#sessions) session.begin()
-    this.#begin(this.#operator, this.#fill())
-    for (const wish of changes)
-      cluster.steps.schedule(wish, () => {
+    this.#begin(this.#operator, this.#preload())
+    for (const change of changes)
+      cluster.steps.schedule(change, () => {
         this.#begin(
           this.#operator,
-          operate(wish, cluster, () => oracle.table),
+          operate(change, cluster, () => oracle.table),
         )
       })
     for (const [at, request] of workload.script.entries())
@@ -66,28 +66,28 @@ export class Clients implements World {
     return this.#busy.length > 0 || this.#sessions.some(({ isWaiting }) => isWaiting)
   }
 
-  /** Ends the drawn clients, or in a plan without them the script's client. Returns what starts new ones. */
+  /** Crashes the workload clients, or the script's client if there are none. Returns a function that restarts them. */
   crash(): () => void {
-    const dead = this.#askers.length > 0 ? this.#askers.map(({ caller }) => caller) : [this.#operator]
-    for (const caller of dead) caller.die()
+    const dead = this.#clients.length > 0 ? this.#clients.map(({ caller }) => caller) : [this.#operator]
+    for (const caller of dead) caller.crash()
     this.#busy = this.#busy.filter((caller) => !dead.includes(caller))
-    const life = ++this.#life
-    if (this.#askers.length === 0) this.#operator = new Caller(this.cluster, OPERATOR, life)
+    const incarnation = ++this.#incarnation
+    if (this.#clients.length === 0) this.#operator = new Caller(this.cluster, OPERATOR, incarnation)
     this.#crashes++
     return () => {
       if (--this.#crashes > 0) return
-      for (const [at, old] of this.#askers.entries()) {
-        const asker = { ...old, caller: new Caller(this.cluster, `c${old.number}`, this.#life) }
-        this.#askers[at] = asker
-        this.#begin(asker.caller, this.#work(asker))
+      for (const [at, old] of this.#clients.entries()) {
+        const client = { ...old, caller: new Caller(this.cluster, `c${old.number}`, this.#incarnation) }
+        this.#clients[at] = client
+        this.#begin(client.caller, this.#work(client))
       }
     }
   }
 
-  /** A client that knows nothing yet reads all keys. */
-  readAll(done: (areAnswered: boolean) => void): void {
-    const caller = new Caller(this.cluster, OPERATOR, ++this.#life)
-    const requests = new Requests(this, this.#askerOf(0, caller))
+  /** Reads all keys through a new client with no cached routing table. */
+  readAll(done: (allSucceeded: boolean) => void): void {
+    const caller = new Caller(this.cluster, OPERATOR, ++this.#incarnation)
+    const requests = new Requests(this, this.#newClient(0, caller))
     this.#begin(
       caller,
       (function* () {
@@ -96,7 +96,7 @@ export class Clients implements World {
     )
   }
 
-  #askerOf(number: number, caller: Caller): Asker {
+  #newClient(number: number, caller: Caller): WorkloadClient {
     return {
       number,
       caller,
@@ -112,15 +112,15 @@ export class Clients implements World {
     })
   }
 
-  *#work(asker: Asker): Procedure<void> {
+  *#work(client: WorkloadClient): Procedure<void> {
     const {
       durationMs,
       workload: { mix, thinkMs, rushMs },
     } = this.cluster.plan
-    const requests = new Requests(this, asker)
+    const requests = new Requests(this, client)
     const total = REQUEST_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0)
     for (;;) {
-      const untilMs = this.cluster.nowMs + exponential(asker.random, thinkMs)
+      const untilMs = this.cluster.nowMs + exponential(client.random, thinkMs)
       do
         yield* pause(
           Math.min(
@@ -129,14 +129,14 @@ export class Clients implements World {
           ),
         )
       while (this.cluster.nowMs < untilMs && this.cluster.nowMs >= this.cluster.movedAtMs + rushMs)
-      let draw = asker.random.next() * total
+      let draw = client.random.next() * total
       const kind = REQUEST_KINDS.find((each) => (draw -= mix[each] ?? 0) < 0)
       if (kind === undefined || this.cluster.nowMs >= durationMs) return
       yield* requests.make(kind)
     }
   }
 
-  *#fill(): Procedure<void> {
+  *#preload(): Procedure<void> {
     const {
       firstTable,
       plan: {
@@ -145,15 +145,17 @@ export class Clients implements World {
     } = this.cluster
     const keys = Array.from({ length: filled.keys }, (_, at) => `${filled.prefix}${at}`)
     yield* all(
-      firstTable.groups.map(({ id }) => this.#fillWith(keys.filter((key) => ownerOf(firstTable, slotOf(key)) === id))),
+      firstTable.groups.map(({ id }) =>
+        this.#preloadKeys(keys.filter((key) => ownerOf(firstTable, slotOf(key)) === id)),
+      ),
     )
   }
 
-  *#fillWith(keys: readonly string[]): Procedure<void> {
+  *#preloadKeys(keys: readonly string[]): Procedure<void> {
     const { cluster } = this
     for (let from = 0; from < keys.length && cluster.nowMs < cluster.plan.durationMs;) {
-      const batch = keys.slice(from, from + FILL_BATCH_KEYS)
-      const write = batch.map((key) => ({ kind: 'put' as const, key, value: utf8Encode(filledValue(key)) }))
+      const batch = keys.slice(from, from + PRELOAD_BATCH_KEYS)
+      const write = batch.map((key) => ({ kind: 'put' as const, key, value: utf8Encode(preloadedValue(key)) }))
       const { kind } = yield* this.#operator.router.transact(
         { expect: [], read: [], write },
         cluster.nowMs + cluster.plan.workload.patienceMs,
@@ -168,16 +170,16 @@ export class Clients implements World {
     const { cluster } = this
     const askedAtMs = cluster.nowMs
     const what = 'key' in request ? `${request.kind} ${request.key}` : request.kind
-    cluster.tell('request', `A client asks: ${what}`)
-    const answer = yield* this.#carryOut(request)
-    this.answers.push({ at, askedAtMs, answeredAtMs: cluster.nowMs, ...answer })
-    cluster.tell(
+    cluster.emit('request', `A client asks: ${what}`)
+    const result = yield* this.#execute(request)
+    this.answers.push({ at, askedAtMs, answeredAtMs: cluster.nowMs, ...result })
+    cluster.emit(
       'answer',
-      `The client of ${what} is told: ${[answer.outcome, ...answer.values.map((value) => value ?? 'nothing')].join(', ')}`,
+      `The client of ${what} is told: ${[result.outcome, ...result.values.map((value) => value ?? 'nothing')].join(', ')}`,
     )
   }
 
-  *#carryOut(request: Scripted): Procedure<Pick<ScriptAnswer, 'outcome' | 'values'>> {
+  *#execute(request: Scripted): Procedure<Pick<ScriptAnswer, 'outcome' | 'values'>> {
     const { router } = this.#operator
     const untilMs = this.cluster.nowMs + this.cluster.plan.workload.patienceMs
     if (request.kind === 'transact' || request.kind === 'saga') {
@@ -188,7 +190,7 @@ export class Clients implements World {
           ? yield* router.saga(parsed.value, untilMs)
           : yield* router.transact(parsed.value, untilMs)
       if (outcome.kind === 'committed' && outcome.id !== null)
-        this.oracle.commits.toldCommitted(outcome.id, 'its client')
+        this.oracle.commits.acknowledgedCommit(outcome.id, 'its client')
       return {
         outcome: outcome.kind === 'failed' ? outcome.code : outcome.kind,
         values: outcome.kind === 'committed' ? outcome.values.map(textOf) : [],

@@ -5,7 +5,7 @@ import type { ReportedMember, ShardTable } from '#core/observation'
 import { RAFT_OPTIONS, raftProtocol } from '../../core/raft'
 import { CONFIGURATION_GROUP, firstTable } from '../../core/shards'
 import { ShardMember, type GroupLog, type MemberOptions } from '../../runtime/shards'
-import type { Broken } from '../ledger'
+import type { InvariantFailure } from '../applied-log'
 import { Network } from '../network'
 import { EventQueue } from '../queue'
 import { quantise, streamOf } from '../streams'
@@ -13,19 +13,17 @@ import { Trace } from '../trace'
 import type { Violation } from '../types'
 import { ShardNode } from './node'
 import type { ShardFault, ShardPlan } from './plan'
-import { Steps } from './steps'
+import { StepTriggers } from './step-triggers'
 import type { ShardEvent } from './types'
-import { groupInWords } from './words'
+import { describeGroup } from './describe'
 
 export const CLUSTER_ID = 'simulated'
-/**
- * The address of the operator, and of the client that fills the store, runs the script and reads all keys at the end.
- */
+/** The operator's address, also used by the client that preloads keys, runs the script and does the final reads. */
 export const OPERATOR = 'operator'
 const RAFT = raftProtocol({ ...RAFT_OPTIONS, promoteWithinEntries: 20 })
 const SOURCE = 'docs/internals/simulator.md, what is always checked'
 
-type Lateness = Extract<ShardFault, { lateMs: number }>
+type DelayFault = Extract<ShardFault, { lateMs: number }>
 
 export interface Watcher {
   applied(node: ShardNode, group: number, index: number, command: Uint8Array, reply: Uint8Array): void
@@ -35,18 +33,18 @@ export class ShardCluster {
   readonly plan: ShardPlan
   readonly queue = new EventQueue<null>()
   readonly trace = new Trace(null)
-  readonly steps = new Steps((atMs, run) => {
+  readonly steps = new StepTriggers((atMs, run) => {
     this.call(atMs, run)
   })
   readonly network: Network
   readonly nodes: readonly ShardNode[]
-  /** Of the nodes, the clients and the operator. */
+  /** The network addresses of the nodes, the clients and the operator. */
   readonly addresses: readonly string[]
   readonly firstTable: ShardTable
-  /** What takes the frames for each client that lives. */
+  /** The frame handler of each client, by address. */
   readonly clients = new Map<string, (from: string, frame: Uint8Array) => void>()
   /** The faults in force that make requests late. */
-  readonly lateness = new Set<Lateness>()
+  readonly delayFaults = new Set<DelayFault>()
   /** The first violation of each invariant, in the order in which they were found. */
   readonly violations: Violation[] = []
   watcher: Watcher | null = null
@@ -57,7 +55,7 @@ export class ShardCluster {
   lateUntilMs = 0
   readonly #members: readonly ReportedMember[]
   readonly #byId: ReadonlyMap<string, ShardNode>
-  readonly #lateDraws: Random
+  readonly #delayRandom: Random
   readonly #onEvent: ((event: ShardEvent) => void) | undefined
 
   constructor(plan: ShardPlan, onEvent?: (event: ShardEvent) => void) {
@@ -72,7 +70,7 @@ export class ShardCluster {
     ]
     this.network = new Network(plan.network, plan.synchrony, this.addresses, plan.seed)
     this.#members = this.nodes.map(({ id }, i) => ({ id, name: id, address: id, voter: i < (plan.nodes >= 5 ? 5 : 3) }))
-    this.#lateDraws = streamOf(plan.seed, 'lateness')
+    this.#delayRandom = streamOf(plan.seed, 'lateness')
     const table = firstTable(
       plan.groups,
       this.nodes.map(({ id }) => ({ id, zone: null })),
@@ -86,19 +84,19 @@ export class ShardCluster {
     this.queue.push(quantise(Math.max(atMs, this.nowMs)), 0, null, 0, 0, '', run)
   }
 
-  tell(kind: ShardEvent['kind'], text: string, about?: Omit<ShardEvent, 'kind' | 'atMs' | 'text'>): void {
+  emit(kind: ShardEvent['kind'], text: string, about?: Omit<ShardEvent, 'kind' | 'atMs' | 'text'>): void {
     this.trace.hash.text(text)
     this.#onEvent?.({ kind, atMs: this.nowMs, text, ...about })
   }
 
-  fail(broken: Broken, nodeId: string | null = null): void {
+  fail(broken: InvariantFailure, nodeId: string | null = null): void {
     if (this.violations.some(({ invariant }) => invariant === broken.invariant)) return
     this.violations.push({ ...broken, atMs: this.nowMs, nodeId })
-    this.tell('violated', `${broken.invariant} does not hold: ${broken.message}`)
+    this.emit('violated', `${broken.invariant} does not hold: ${broken.message}`)
   }
 
-  /** What the code of a node or a client throws is a finding. */
-  broke(node: ShardNode | null, error: unknown): void {
+  /** Reports an exception in a node or a client as a violation. */
+  onException(node: ShardNode | null, error: unknown): void {
     if (!(error instanceof Error)) throw error
     const where = (error.stack ?? '').split('\n')[1]?.trim().split(' (')[0] ?? ''
     const invariant = error instanceof AssertionError ? 'Assertion' : 'No Exception'
@@ -121,7 +119,7 @@ export class ShardCluster {
     )
   }
 
-  /** Returns the voters of a group by the word of its leader, or of any member. */
+  /** Returns a group's voters according to its leader, or else to any member. */
   votersOf(group: number): readonly ShardNode[] {
     const driver = (this.leaderOf(group) ?? this.nodes.find(({ member }) => member?.driverOf(group)))?.member?.driverOf(
       group,
@@ -130,10 +128,10 @@ export class ShardCluster {
   }
 
   /** Returns by how long a fault in force delays this request or a copy of it; null if none does. */
-  drawLateMs(kind: Lateness['kind']): number | null {
-    const fault = [...this.lateness].find((each) => each.kind === kind)
-    if (fault === undefined || this.#lateDraws.next() >= fault.share) return null
-    const lateMs = this.#lateDraws.next() * fault.lateMs
+  sampleExtraDelayMs(kind: DelayFault['kind']): number | null {
+    const fault = [...this.delayFaults].find((each) => each.kind === kind)
+    if (fault === undefined || this.#delayRandom.next() >= fault.share) return null
+    const lateMs = this.#delayRandom.next() * fault.lateMs
     this.lateUntilMs = Math.max(this.lateUntilMs, this.nowMs + lateMs)
     return lateMs
   }
@@ -157,9 +155,9 @@ export class ShardCluster {
     }
     const lateMs =
       (kind === 'call'
-        ? this.drawLateMs('late-requests')
+        ? this.sampleExtraDelayMs('late-requests')
         : this.clients.has(to)
-          ? this.drawLateMs('late-answers')
+          ? this.sampleExtraDelayMs('late-answers')
           : null) ?? 0
     this.call(sent.delivery.atMs + lateMs, arrive)
     if (sent.delivery.isReordered) counts.messagesReordered++
@@ -174,7 +172,7 @@ export class ShardCluster {
     try {
       this.#start(node)
     } catch (error) {
-      this.broke(node, error)
+      this.onException(node, error)
     }
   }
 
@@ -185,7 +183,7 @@ export class ShardCluster {
   }
 
   #start(node: ShardNode): void {
-    const rotten = (why: string): void => {
+    const failRecovery = (why: string): void => {
       this.fail(
         {
           invariant: 'Crash Recovery',
@@ -196,11 +194,11 @@ export class ShardCluster {
       )
     }
     const configurationLog = node.openLog(CONFIGURATION_GROUP)
-    if (!configurationLog.ok) return rotten(configurationLog.error.message)
+    if (!configurationLog.ok) return failRecovery(configurationLog.error.message)
     const found = new Map<number, GroupLog & { readonly founders: readonly string[] }>()
     for (const [group, founders] of node.founders) {
       const log = node.openLog(group)
-      if (!log.ok) return rotten(log.error.message)
+      if (!log.ok) return failRecovery(log.error.message)
       found.set(group, { ...log.value, founders })
     }
     const random = streamOf(this.plan.seed, `member ${node.id} ${node.incarnation}`)
@@ -210,16 +208,16 @@ export class ShardCluster {
       configurationLog: configurationLog.value,
       logs: node.logs(found),
       onStopped: ({ message }) => {
-        rotten(message)
+        failRecovery(message)
       },
     })
-    if (!opened.ok) return rotten(opened.error.message)
+    if (!opened.ok) return failRecovery(opened.error.message)
     node.member = opened.value
     const { incarnation } = node
     const tick = (): void => {
       if (node.incarnation !== incarnation) return
       this.call(this.nowMs + this.plan.timing.tickMs / node.rate, tick)
-      if (node.held.paused === 0)
+      if (node.activeFaults.paused === 0)
         node.turn((member) => {
           member.tick()
         })
@@ -249,13 +247,13 @@ export class ShardCluster {
       after: (ms, run) => {
         node.turnAt(this.nowMs + ms / node.rate, run)
       },
-      freeBytes: () => (node.held.low > 0 ? 0 : null),
+      freeBytes: () => (node.activeFaults.low > 0 ? 0 : null),
       requestFlush: (group) => {
         node.due.add(group)
       },
       send: (to, group, frame, kind) => {
-        // A fault that waited for a step comes before the answer to that step.
-        if (this.steps.isStriking)
+        // A fault triggered by a step is injected before the reply to that step is sent.
+        if (this.steps.hasPendingTrigger)
           this.call(this.nowMs, () => {
             if (node.incarnation === incarnation) this.send(id, to, group, frame, kind)
           })
@@ -268,16 +266,16 @@ export class ShardCluster {
         this.watcher?.applied(node, group, index, command, reply)
       },
       onRestored: () => {
-        if (node.member !== null) this.trace.did('group-snapshot-installed')
+        if (node.member !== null) this.trace.cover('group-snapshot-installed')
       },
       onEvent: (event, group) => {
-        this.#noticed(id, group, event)
+        this.#onMachineEvent(id, group, event)
       },
     }
   }
 
-  #noticed(id: string, group: number, event: MachineEvent): void {
+  #onMachineEvent(id: string, group: number, event: MachineEvent): void {
     if (event.kind === 'role-changed' && event.role === 'leader')
-      this.tell('leader', `${id} leads ${groupInWords(group)}`, { group })
+      this.emit('leader', `${id} leads ${describeGroup(group)}`, { group })
   }
 }

@@ -1,4 +1,4 @@
-/** What the clients asked and were told: one history for each promise. */
+/** Records and checks the client histories of a sharded simulation, one for each consistency guarantee. */
 import {
   checkBank,
   HistoryRecorder,
@@ -7,66 +7,71 @@ import {
   type History,
   type Value,
 } from '../../core/checker'
-import { judge, type Judgement } from '../judge'
-import type { Broken } from '../ledger'
-import { judgeAt } from '../workload/levels'
+import { judge, type HistoryCheck } from '../judge'
+import type { InvariantFailure } from '../applied-log'
+import { checkAtLevel } from '../workload/levels'
 import type { ShardCluster } from './cluster'
 
 /** `objects`: registers, pairs, queues and counters at the strong level. */
 export type HistoryName = 'objects' | 'read-your-writes' | 'causal' | 'lists' | 'bank'
-/** `void`: the request had no effect and saw nothing. `fail`: it had no effect, and the model may ask why. */
-export type Ending = 'ok' | 'fail' | 'info' | 'void'
+/**
+ * Jepsen's outcomes (`info` is indeterminate), plus `void`: no effect and nothing observed, so it is omitted. A `fail`
+ * also had no effect, but the model may check its cause.
+ */
+export type Completion = 'ok' | 'fail' | 'info' | 'void'
 
 export const FIRST_BALANCE = 100
 
 export class Histories {
   readonly #cluster: ShardCluster
-  readonly #kept = new Map<HistoryName, { readonly recorder: HistoryRecorder; readonly voided: Set<number> }>()
+  readonly #recordings = new Map<HistoryName, { readonly recorder: HistoryRecorder; readonly voided: Set<number> }>()
 
   constructor(cluster: ShardCluster) {
     this.#cluster = cluster
   }
 
-  /** Records the beginning of a request, and returns what records its end. */
+  /** Records an invocation, and returns a function that records its completion. */
   invoke(
     name: HistoryName,
     client: string,
     f: string,
     key: string | null,
     input: Value,
-  ): (ending: Ending, output?: Value) => void {
+  ): (completion: Completion, output?: Value) => void {
     const cluster = this.#cluster
-    const kept = this.#kept.get(name) ?? { recorder: new HistoryRecorder(), voided: new Set<number>() }
-    this.#kept.set(name, kept)
-    const id = kept.recorder.invoke(client, f, key, input, cluster.nowMs)
-    return (ending, output = null) => {
-      if (ending === 'void') kept.voided.add(id)
-      else kept.recorder.complete(id, ending, output, cluster.nowMs)
-      cluster.trace.hash.text(`${ending} ${JSON.stringify(output)}`)
+    const recording = this.#recordings.get(name) ?? { recorder: new HistoryRecorder(), voided: new Set<number>() }
+    this.#recordings.set(name, recording)
+    const id = recording.recorder.invoke(client, f, key, input, cluster.nowMs)
+    return (completion, output = null) => {
+      if (completion === 'void') recording.voided.add(id)
+      else recording.recorder.complete(id, completion, output, cluster.nowMs)
+      cluster.trace.hash.text(`${completion} ${JSON.stringify(output)}`)
       cluster.trace.counts[
-        ending === 'ok' ? 'operationsOk' : ending === 'info' ? 'operationsUnknown' : 'operationsFailed'
+        completion === 'ok' ? 'operationsOk' : completion === 'info' ? 'operationsUnknown' : 'operationsFailed'
       ]++
     }
   }
 
-  judge(): Judgement {
+  check(): HistoryCheck {
     const objects = judge(this.#history('objects'))
     const broken =
       objects.broken ??
-      judgeAt(this.#history('read-your-writes'), 'read-your-writes').broken ??
-      judgeAt(this.#history('causal'), 'causal').broken ??
-      this.#judgeLists() ??
-      this.#judgeBank()
+      checkAtLevel(this.#history('read-your-writes'), 'read-your-writes').broken ??
+      checkAtLevel(this.#history('causal'), 'causal').broken ??
+      this.#checkLists() ??
+      this.#checkBank()
     return { verdict: broken === null ? objects.verdict : 'violated', broken }
   }
 
   #history(name: HistoryName): History {
-    const kept = this.#kept.get(name)
-    return { operations: kept?.recorder.history().operations.filter(({ index }) => !kept.voided.has(index)) ?? [] }
+    const recording = this.#recordings.get(name)
+    return {
+      operations: recording?.recorder.history().operations.filter(({ index }) => !recording.voided.has(index)) ?? [],
+    }
   }
 
-  #judgeLists(): Broken | null {
-    const broken = (message: string): Broken => ({
+  #checkLists(): InvariantFailure | null {
+    const broken = (message: string): InvariantFailure => ({
       invariant: 'Strict Serializability',
       source: 'Kingsbury and Alvaro 2020',
       message,
@@ -82,7 +87,7 @@ export class Histories {
     }
   }
 
-  #judgeBank(): Broken | null {
+  #checkBank(): InvariantFailure | null {
     const { verdict, sentence } = checkBank(
       this.#history('bank'),
       BigInt(FIRST_BALANCE * this.#cluster.plan.workload.keys),

@@ -1,6 +1,6 @@
 /**
- * kill -9 of every process at every step of a move, of a cancelled move, of a commit and of a saga. A seed is the
- * number of a case, counted round.
+ * Enumerates kill -9 of every process at every step of a slot move, a cancelled move, a commit and a saga. The seed,
+ * modulo the number of cases, selects one.
  */
 import { STARTED_MS } from './calm'
 import {
@@ -25,7 +25,7 @@ const WRITERS = {
   filled: { keys: 20, prefix: 'f' },
 }
 
-const SCENES: readonly (readonly [readonly Step[], ShardOverrides])[] = [
+const SCENARIOS: readonly (readonly [readonly Step[], ShardOverrides])[] = [
   [MOVE_STEPS, { groups: 1, workload: WRITERS, changes: [{ kind: 'add', atMs: AT_MS }] }],
   [
     CANCEL_STEPS,
@@ -42,7 +42,7 @@ const SCENES: readonly (readonly [readonly Step[], ShardOverrides])[] = [
   [SAGA_STEPS, { groups: 3, workload: { clients: 2, mix: { saga: 1 } } }],
 ]
 
-const CASES: readonly ShardOverrides[] = SCENES.flatMap(([steps, scene]) =>
+const CASES: readonly ShardOverrides[] = SCENARIOS.flatMap(([steps, scenario]) =>
   steps.flatMap((step) => {
     const timed = { atMs: AT_MS, untilMs: AT_MS + DOWN_MS, after: { step } }
     const faults: readonly ShardFault[] = [
@@ -50,7 +50,7 @@ const CASES: readonly ShardOverrides[] = SCENES.flatMap(([steps, scene]) =>
       { ...timed, kind: 'client-crash' },
       { ...timed, kind: 'blackout' },
     ]
-    return faults.map((fault) => ({ ...SMALL, ...scene, faults: [fault] }))
+    return faults.map((fault) => ({ ...SMALL, ...scenario, faults: [fault] }))
   }),
 )
 

@@ -1,12 +1,12 @@
-/** Brings the faults of a plan about, each at its time or at its step, and takes them back. */
-import { Disturbances } from '../network'
+/** The nemesis of a sharded simulation: injects each fault at its time or protocol step, and undoes it when it ends. */
+import { NetworkFaultInjector } from '../network'
 import type { ShardCluster } from './cluster'
 import type { ShardNode } from './node'
-import type { ShardFault, Whom } from './plan'
-import { shardFaultInWords } from './words'
+import type { ShardFault, FaultTarget } from './plan'
+import { describeShardFault } from './describe'
 
 type Undo = () => void
-type Harm = Extract<ShardFault, { whom: Whom }>
+type NodeFault = Extract<ShardFault, { whom: FaultTarget }>
 
 const allOf =
   (undos: readonly Undo[]): Undo =>
@@ -18,44 +18,44 @@ export class ShardNemesis {
   /** When the last of the faults that have begun ends. */
   endsAtMs = 0
   readonly #cluster: ShardCluster
-  readonly #disturbances: Disturbances
+  readonly #networkFaults: NetworkFaultInjector
   readonly #crashClients: () => Undo
 
   constructor(cluster: ShardCluster, crashClients: () => Undo) {
     this.#cluster = cluster
     this.#crashClients = crashClients
-    this.#disturbances = new Disturbances(
+    this.#networkFaults = new NetworkFaultInjector(
       cluster.network,
       cluster.nodes.map(({ id }) => id),
     )
-    for (const [at, fault] of cluster.plan.faults.entries())
+    for (const [index, fault] of cluster.plan.faults.entries())
       cluster.steps.schedule(fault, () => {
-        this.#strike(fault, at)
+        this.#inject(fault, index)
       })
   }
 
-  #strike(fault: ShardFault, at: number): void {
+  #inject(fault: ShardFault, index: number): void {
     const cluster = this.#cluster
     const nodes = 'whom' in fault ? this.#nodesOf(fault.whom) : cluster.nodes
     if (nodes.length === 0) return
-    const words = shardFaultInWords(
+    const description = describeShardFault(
       fault,
       nodes.map(({ id }) => id),
     )
     const group = 'whom' in fault && typeof fault.whom !== 'string' ? cluster.steps.groupOf(fault.whom.group) : null
     const about = group === null ? {} : { group, fault: { kind: fault.kind, nodes: nodes.map(({ id }) => id) } }
-    cluster.tell('fault', words, about)
-    const undo = this.#begin(fault, at, nodes)
+    cluster.emit('fault', description, about)
+    const undo = this.#begin(fault, index, nodes)
     if (undo === null || !('untilMs' in fault)) return
     const endsAtMs = cluster.nowMs + fault.untilMs - fault.atMs
     this.endsAtMs = Math.max(this.endsAtMs, endsAtMs)
     cluster.call(endsAtMs, () => {
-      cluster.tell('healed', `This is over: ${words}`, about)
+      cluster.emit('healed', `This is over: ${description}`, about)
       undo()
     })
   }
 
-  #nodesOf(whom: Whom): readonly ShardNode[] {
+  #nodesOf(whom: FaultTarget): readonly ShardNode[] {
     const cluster = this.#cluster
     if (typeof whom === 'string') return cluster.nodes.filter(({ id }) => id === whom)
     const group = cluster.steps.groupOf(whom.group)
@@ -63,7 +63,7 @@ export class ShardNemesis {
     const leader = cluster.leaderOf(group)
     const groupsOf = ({ member }: ShardNode): number =>
       member?.table.groups.filter(({ id }) => member.driverOf(id) !== undefined).length ?? 0
-    // Members of few groups come first, so that the fault costs other groups as little as it can.
+    // Prefer members of few groups, so that the fault affects other groups as little as possible.
     const followers = cluster
       .votersOf(group)
       .filter((node) => node !== leader)
@@ -81,7 +81,7 @@ export class ShardNemesis {
     }
   }
 
-  #begin(fault: ShardFault, at: number, nodes: readonly ShardNode[]): Undo | null {
+  #begin(fault: ShardFault, index: number, nodes: readonly ShardNode[]): Undo | null {
     const cluster = this.#cluster
     switch (fault.kind) {
       case 'blackout':
@@ -91,13 +91,13 @@ export class ShardNemesis {
       case 'late-requests':
       case 'late-answers':
       case 'late-copies':
-        cluster.lateness.add(fault)
+        cluster.delayFaults.add(fault)
         return () => {
-          cluster.lateness.delete(fault)
+          cluster.delayFaults.delete(fault)
         }
       case 'cut': {
         const others = cluster.addresses.filter((id) => !nodes.some((node) => node.id === id))
-        return this.#disturbances.cut(
+        return this.#networkFaults.cut(
           nodes.flatMap(({ id }) =>
             others.flatMap(
               (other) =>
@@ -111,36 +111,38 @@ export class ShardNemesis {
       }
       default:
         return 'whom' in fault
-          ? allOf(nodes.map((node) => this.#harm(fault, node)))
-          : this.#disturbances.begin(fault, at, cluster.nowMs)
+          ? allOf(nodes.map((node) => this.#applyToNode(fault, node)))
+          : this.#networkFaults.begin(fault, index, cluster.nowMs)
     }
   }
 
   #takeDown(node: ShardNode, losesPower: boolean): Undo {
-    node.held.down++
+    node.activeFaults.down++
     this.#cluster.crash(node)
     if (losesPower) for (const disk of node.disks.values()) disk.losePower()
     return () => {
-      if (--node.held.down === 0) this.#cluster.start(node)
+      if (--node.activeFaults.down === 0) this.#cluster.start(node)
     }
   }
 
-  #harm(fault: Harm, node: ShardNode): Undo {
-    const { held, rate } = node
+  #applyToNode(fault: NodeFault, node: ShardNode): Undo {
+    const { activeFaults, rate } = node
     const onlyGroup = typeof fault.whom === 'string' ? null : this.#cluster.steps.groupOf(fault.whom.group)
     switch (fault.kind) {
       case 'pause':
-        held.paused++
+        activeFaults.paused++
         return () => {
-          if (--held.paused === 0) node.resume()
+          if (--activeFaults.paused === 0) node.resume()
         }
       case 'disk-low':
-        held.low++
+        activeFaults.low++
         return () => {
-          held.low--
+          activeFaults.low--
         }
       case 'disk-lies':
-        return allOf([...node.disks].filter(([group]) => (onlyGroup ?? group) === group).map(([, disk]) => disk.lie()))
+        return allOf(
+          [...node.disks].filter(([group]) => (onlyGroup ?? group) === group).map(([, disk]) => disk.fakeFlushes()),
+        )
       case 'disk-stall':
         for (const disk of node.disks.values()) disk.stalledUntilMs = this.#cluster.nowMs + fault.untilMs - fault.atMs
         return () => undefined

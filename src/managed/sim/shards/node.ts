@@ -1,5 +1,6 @@
 /**
- * One machine of a sharded cluster: its process, which comes and goes, its steady clock, and one log for each group.
+ * One simulated host of a sharded cluster: a process that can crash and restart, a monotonic clock, and a log for each
+ * group.
  */
 import { fail, ok, type Result } from '#core/base'
 import type { StateMachine } from '../../core/statemachine'
@@ -9,26 +10,26 @@ import { streamOf } from '../streams'
 import type { Trace } from '../trace'
 import type { ShardPlan } from './plan'
 
-/** A paused process takes in no more than its sockets hold. */
+/** Models the socket buffers of a paused process. */
 const INBOX_MAX = 4096
 /** Small, so that a run fills several. */
 const SEGMENT_BYTES = 16 * 1024
-/** Of the smallest pages of a move: the largest page must fit into one segment. */
+/** In units of a move's smallest page. The largest page must fit into one segment. */
 const PAGES_PER_SEGMENT = 8
 
-export interface Surroundings {
+export interface NodeEnvironment {
   readonly plan: ShardPlan
   readonly nowMs: number
   readonly trace: Trace
   call(atMs: number, run: () => void): void
   /** The code of the node has thrown. */
-  broke(node: ShardNode, error: unknown): void
+  onException(node: ShardNode, error: unknown): void
 }
 
 export class ShardNode {
   readonly id: string
   readonly disks = new Map<number, SimulatedDisk>()
-  /** Kept beside the log of each data group. */
+  /** The initial members of each data group, persisted with its log. */
   readonly founders = new Map<number, readonly string[]>()
   /** The state machine of each group that was opened here last. */
   readonly machines = new Map<number, StateMachine>()
@@ -36,26 +37,26 @@ export class ShardNode {
   member: ShardMember | null = null
   /** Rises whenever the process ends. */
   incarnation = 0
-  /** How many faults of each kind are in force. */
-  readonly held = { down: 0, paused: 0, low: 0 }
+  /** The number of active faults of each kind; `low` is low disk space. */
+  readonly activeFaults = { down: 0, paused: 0, low: 0 }
   /** Groups whose drivers wait for the end of the turn. */
   readonly due = new Set<number>()
-  readonly #world: Surroundings
+  readonly #world: NodeEnvironment
   readonly #inbox: (() => void)[] = []
   /** Rises whenever the log of a group is closed. */
-  readonly #openings = new Map<number, number>()
-  #clock: { readonly sinceMs: number; readonly showedMs: number; readonly rate: number }
+  readonly #logGenerations = new Map<number, number>()
+  #clock: { readonly sinceMs: number; readonly readingMs: number; readonly rate: number }
 
-  constructor(id: string, world: Surroundings) {
+  constructor(id: string, world: NodeEnvironment) {
     this.id = id
     this.#world = world
     const { rate = 1, skewMs = 0 } = world.plan.clocks.find(({ node }) => node === id) ?? {}
-    this.#clock = { sinceMs: 0, showedMs: skewMs, rate }
+    this.#clock = { sinceMs: 0, readingMs: skewMs, rate }
   }
 
   get clockMs(): number {
-    const { sinceMs, showedMs, rate } = this.#clock
-    return showedMs + (this.#world.nowMs - sinceMs) * rate
+    const { sinceMs, readingMs, rate } = this.#clock
+    return readingMs + (this.#world.nowMs - sinceMs) * rate
   }
 
   get rate(): number {
@@ -63,14 +64,14 @@ export class ShardNode {
   }
 
   setClock(rate: number, aheadMs = 0): void {
-    this.#clock = { sinceMs: this.#world.nowMs, showedMs: this.clockMs + aheadMs, rate }
+    this.#clock = { sinceMs: this.#world.nowMs, readingMs: this.clockMs + aheadMs, rate }
   }
 
   /** Runs one turn of the process. A paused process runs it later, and one that is down never. */
   turn(input: (member: ShardMember) => void): void {
     const { member } = this
     if (member === null) return
-    if (this.held.paused > 0) {
+    if (this.activeFaults.paused > 0) {
       if (this.#inbox.length < INBOX_MAX)
         this.#inbox.push(() => {
           this.turn(input)
@@ -85,7 +86,7 @@ export class ShardNode {
         this.disks.get(group)?.endTurn()
       }
     } catch (error) {
-      this.#world.broke(this, error)
+      this.#world.onException(this, error)
     }
   }
 
@@ -123,7 +124,7 @@ export class ShardNode {
       this.turnAt(this.#world.nowMs + this.#world.plan.disk.flushMinMs, run)
     }
     const close = (group: number): void => {
-      this.#openings.set(group, (this.#openings.get(group) ?? 0) + 1)
+      this.#logGenerations.set(group, (this.#logGenerations.get(group) ?? 0) + 1)
       this.disks.get(group)?.crash()
     }
     return {
@@ -158,9 +159,9 @@ export class ShardNode {
       streamOf(plan.seed, `disk ${name}`),
       () => this.#world.nowMs,
       (atMs, run) => {
-        const opening = this.#openings.get(group)
+        const generation = this.#logGenerations.get(group)
         this.turnAt(atMs, () => {
-          if (this.#openings.get(group) !== opening) return
+          if (this.#logGenerations.get(group) !== generation) return
           const { flushes } = disk
           run()
           this.#world.trace.counts.flushes += disk.flushes - flushes

@@ -1,5 +1,6 @@
 /**
- * An operator changes the table as a console does: with the id of the latest plan, and again after an unknown outcome.
+ * The simulated operator changes the shard table as the console does: conditional on the latest plan's id, and retrying
+ * after an unknown outcome.
  */
 import type { ShardTable } from '#core/observation'
 import {
@@ -13,41 +14,51 @@ import {
   type TableChange,
 } from '../../core/shards'
 import type { ShardCluster } from './cluster'
-import type { TableWish } from './plan'
+import type { TableChangeRequest } from './plan'
 
-const ASK_MS = 3_000
-/** A change waits for the one before it, and looks at the table this often. */
-const LOOK_EVERY_MS = 200
+const REQUEST_TIMEOUT_MS = 3_000
+/** A change waits for the previous one, polling the table this often. */
+const POLL_INTERVAL_MS = 200
 
-function changeOf(wish: TableWish, table: ShardTable, ids: readonly string[]): TableChange {
+function changeOf(requested: TableChangeRequest, table: ShardTable, ids: readonly string[]): TableChange {
   const after = table.plan.id
-  const nodes = ids.filter((id) => !('without' in wish && wish.without?.includes(id))).map((id) => ({ id, zone: null }))
-  const group = table.groups[('nth' in wish ? wish.nth : 0) % table.groups.length]?.id ?? 0
-  switch (wish.kind) {
+  const nodes = ids
+    .filter((id) => !('without' in requested && requested.without?.includes(id)))
+    .map((id) => ({ id, zone: null }))
+  const group = table.groups[('nth' in requested ? requested.nth : 0) % table.groups.length]?.id ?? 0
+  switch (requested.kind) {
     case 'cancel':
     case 'continue':
-      return { kind: wish.kind, after }
+      return { kind: requested.kind, after }
     case 'remove':
       return { kind: 'remove', after, group }
     case 'move':
-      return { kind: 'move', after, slots: wish.slots, to: group }
+      return { kind: 'move', after, slots: requested.slots, to: group }
     default:
-      return { kind: wish.kind, after, nodes }
+      return { kind: requested.kind, after, nodes }
   }
 }
 
 /** `table` returns the newest table. A change that still waits at the end of the plan's duration is left out. */
-export function* operate(wish: TableWish, cluster: ShardCluster, table: () => ShardTable): Procedure<void> {
-  while (wish.kind !== 'cancel' && isPlanRunning(table())) {
-    yield* pause(LOOK_EVERY_MS)
+export function* operate(
+  requested: TableChangeRequest,
+  cluster: ShardCluster,
+  table: () => ShardTable,
+): Procedure<void> {
+  while (requested.kind !== 'cancel' && isPlanRunning(table())) {
+    yield* pause(POLL_INTERVAL_MS)
     if (cluster.nowMs >= cluster.plan.durationMs) return
   }
   const change = changeOf(
-    wish,
+    requested,
     table(),
     cluster.nodes.map(({ id }) => id),
   )
-  const answer = yield* ask({ group: CONFIGURATION_GROUP, kind: 'propose', payload: encodeTableChange(change) }, ASK_MS)
-  const changed = answer.kind === 'answered' && !answer.repeated ? decodeChanged(answer.reply) : null
-  if (changed?.ok === false) cluster.tell('answer', `The operator's ${wish.kind} is refused: ${changed.error.message}`)
+  const response = yield* ask(
+    { group: CONFIGURATION_GROUP, kind: 'propose', payload: encodeTableChange(change) },
+    REQUEST_TIMEOUT_MS,
+  )
+  const changed = response.kind === 'answered' && !response.repeated ? decodeChanged(response.reply) : null
+  if (changed?.ok === false)
+    cluster.emit('answer', `The operator's ${requested.kind} is refused: ${changed.error.message}`)
 }

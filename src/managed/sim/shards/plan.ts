@@ -16,6 +16,7 @@ export type ShardProfile = (typeof SHARD_PROFILES)[number]
 export const isShardProfile = (name: string | null | undefined): name is ShardProfile =>
   SHARD_PROFILES.some((each) => each === name)
 
+/** The steps of moving slots between groups, in order. */
 export const MOVE_STEPS = [
   'plan',
   'start',
@@ -28,12 +29,13 @@ export const MOVE_STEPS = [
   'forget',
   'finish',
 ] as const
+/** The steps of rolling a move back. */
 export const CANCEL_STEPS = ['cancel', 'refuse', 'thaw', 'taken-back'] as const
-/** `prepared`: the last group of a transaction has said yes. */
+/** `prepared`: the last group of a transaction has voted yes. */
 export const COMMIT_STEPS = ['begin', 'prepare', 'prepared', 'decide', 'resolve', 'end'] as const
 export const SAGA_STEPS = ['saga-begin', 'saga-do', 'saga-undo', 'saga-note'] as const
 /**
- * A log entry of a move, a commit or a saga. `voted` is no entry: a client has heard every yes, and sends its
+ * A log entry of a move, a commit or a saga. The exception is `voted`: a client has received all yes votes and sends
  * `pre-commit`.
  */
 export type Step =
@@ -44,8 +46,8 @@ export type Step =
 export interface Timed {
   readonly atMs: number
   /**
-   * Waits from `atMs` on until a member applies this step for the `nth` time (default 1), and begins before that member
-   * can answer.
+   * From `atMs` on, waits until a member applies this step for the `nth` time (default 1), and fires before that member
+   * can reply.
    */
   readonly after?: { readonly step: Step; readonly nth?: number }
 }
@@ -55,31 +57,33 @@ interface Lasting extends Timed {
 }
 
 /**
- * A group by its id, or by its part in the latest move, transaction or saga. `participant` is not the coordinator.
+ * A group by its id, or by its role in the latest move, transaction or saga. `participant` is not the coordinator.
  * `stepping` applied the latest step.
  */
 export type GroupName = number | 'configuration' | 'source' | 'target' | 'coordinator' | 'participant' | 'stepping'
 /** A node by its id, or members of a group. `majority` includes the leader. */
-export type Whom = string | { readonly group: GroupName; readonly who: 'leader' | 'follower' | 'majority' | 'all' }
+export type FaultTarget =
+  | string
+  | { readonly group: GroupName; readonly who: 'leader' | 'follower' | 'majority' | 'all' }
 
 export type ShardNetworkFault = NetworkFault & { readonly when?: never } & Timed
 
 export type ShardFault =
   | ShardNetworkFault
   /**
-   * `cut`: they hear only each other, and no client. `disk-low`: they report that their disks are nearly full.
-   * `disk-lies`: their logs of that group report flushes that a crash takes back, which the theory excludes.
+   * `cut`: the targets reach only each other, and no client. `disk-low`: they report nearly full disks. `disk-lies`:
+   * their logs of that group acknowledge flushes that a crash loses, which is outside the fault model.
    */
   | (Lasting & {
       readonly kind: 'crash' | 'power-loss' | 'pause' | 'cut' | 'disk-stall' | 'disk-low' | 'disk-lies'
-      readonly whom: Whom
+      readonly whom: FaultTarget
     })
   /** All nodes lose power. */
   | (Lasting & { readonly kind: 'blackout' })
   /** All clients die in the middle of their requests. New ones take their places. */
   | (Lasting & { readonly kind: 'client-crash' })
   /**
-   * A share of the requests to groups, or of the answers to clients, is held for up to `lateMs`. `late-copies`: log
+   * A share of the requests to groups, or of the replies to clients, is delayed by up to `lateMs`. `late-copies`: log
    * entries are proposed again that much later.
    */
   | (Lasting & {
@@ -87,11 +91,11 @@ export type ShardFault =
       readonly share: number
       readonly lateMs: number
     })
-  | (Timed & { readonly kind: 'clock-jump'; readonly whom: Whom; readonly byMs: number })
-  | (Lasting & { readonly kind: 'clock-drift'; readonly whom: Whom; readonly rate: number })
+  | (Timed & { readonly kind: 'clock-jump'; readonly whom: FaultTarget; readonly byMs: number })
+  | (Lasting & { readonly kind: 'clock-drift'; readonly whom: FaultTarget; readonly rate: number })
 
-/** What an operator asks of the table. `nth` picks a group by its place in the table, counted round. */
-export type TableWish =
+/** An operator's change to the shard table. `nth` is a group's index in the table, modulo the number of groups. */
+export type TableChangeRequest =
   | { readonly kind: 'add' | 'cancel' | 'continue' | 'undo' }
   /** Members on the nodes `without` move to other nodes. */
   | { readonly kind: 'balance'; readonly without?: readonly string[] }
@@ -109,8 +113,8 @@ export type Scripted = Timed &
   )
 
 /**
- * `filled` reads a key that was written at the start, and `thinning` deletes one. `level` reads and writes at
- * `read-your-writes`.
+ * `filled` reads a preloaded key, and `thinning` deletes one. `level` reads and writes at `read-your-writes` or
+ * `causal`.
  */
 export const REQUEST_KINDS = [
   'register',
@@ -129,19 +133,19 @@ export type RequestKind = (typeof REQUEST_KINDS)[number]
 
 export interface ShardWorkload {
   readonly clients: number
-  /** Sessions of the real client, beside the clients; absent: none. */
+  /** Extra sessions that use the production client; absent: none. */
   readonly realSessions?: number
   /** Mean pause of a client between two requests. */
   readonly thinkMs: number
-  /** Clients make no pause for this long after each step of a move, so that their writes meet it. */
+  /** Clients do not pause for this long after each step of a move, so that their writes race with it. */
   readonly rushMs: number
-  /** A client gives a request up after this time. */
+  /** The clients' request timeout. */
   readonly patienceMs: number
   /** Keys of each kind. */
   readonly keys: number
   /** Relative weights. A kind that is left out does not occur. */
   readonly mix: Readonly<Partial<Record<RequestKind, number>>>
-  /** Keys that are written at the start: the prefix and a number from 0. */
+  /** The preloaded keys, named by the prefix and a number from 0. */
   readonly filled: { readonly keys: number; readonly prefix: string }
   readonly script: readonly Scripted[]
 }
@@ -161,7 +165,7 @@ export interface ShardPlan {
   readonly synchrony: Synchrony
   readonly network: NetworkPlan
   readonly disk: DiskPlan
-  /** The steady clock of a node begins at its `skewMs`. */
+  /** A node's monotonic clock starts at its `skewMs`. */
   readonly clocks: readonly ClockPlan[]
   /** Each group takes a snapshot after this many entries. */
   readonly snapshotAfterEntries: number
@@ -170,11 +174,11 @@ export interface ShardPlan {
   /** The deadlines of members, where they differ from those of a real cluster. */
   readonly commitTimes: Partial<CommitTimes>
   readonly workload: ShardWorkload
-  readonly changes: readonly (Timed & TableWish)[]
+  readonly changes: readonly (Timed & TableChangeRequest)[]
   readonly faults: readonly ShardFault[]
 }
 
-/** What a caller fixes. The seed draws the rest. */
+/** Fields that a caller fixes; the others are generated from the seed. */
 export type ShardOverrides = Partial<Omit<ShardPlan, 'profile' | 'seed' | 'workload'>> & {
   readonly workload?: Partial<ShardWorkload>
 }

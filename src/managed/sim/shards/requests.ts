@@ -1,4 +1,8 @@
-/** The requests of drawn plans. Each is a procedure that records what it asks and what it is told. */
+/**
+ * The random requests of a sharded workload: single-key operations, scans, Jepsen's list-append and bank transactions,
+ * and sagas. Each records its invocation and outcome. Written values contain a "mark", a unique token by which the
+ * oracle detects lost and repeated writes.
+ */
 import { utf8Encode, type Random } from '#core/base'
 import type { Value } from '../../core/checker'
 import { SessionPositions } from '../../core/machine'
@@ -13,8 +17,8 @@ import {
 } from '../../core/shards'
 import { slotOf } from '#core/observation/slots'
 import { encodeReply, type Query, type Transaction, type TransactionWrite } from '../../core/statemachine'
-import { SOURCES } from '../ledger'
-import { one, pick, shuffled } from '../streams'
+import { SOURCES } from '../applied-log'
+import { oneOf, pick, shuffled } from '../streams'
 import { drawAsk, meaningOf, type Ask, type Memory } from '../workload/asks'
 import type { Caller } from './caller'
 import type { ShardCluster } from './cluster'
@@ -44,24 +48,24 @@ export const keysOf = (workload: ShardWorkload): readonly string[] =>
   Object.entries(LETTERS).flatMap(([kind, letter]) =>
     workload.mix[kind as RequestKind] ? keysWith(letter, workload) : [],
   )
-export const filledValue = (key: string): string => `of ${key}`
+export const preloadedValue = (key: string): string => `of ${key}`
 const append = (key: string, mark: string): TransactionWrite => ({ kind: 'append', key, value: utf8Encode(mark) })
 const balanceIn = (value: Uint8Array | null | undefined): number =>
   value ? parseInt(textOf(value) ?? '') : FIRST_BALANCE
-const endingOf = ({ kind }: TransactionOutcome): 'ok' | 'info' | 'fail' =>
+const completionOf = ({ kind }: TransactionOutcome): 'ok' | 'info' | 'fail' =>
   kind === 'committed' ? 'ok' : kind === 'unknown' ? 'info' : 'fail'
 
 export interface World {
   readonly cluster: ShardCluster
   readonly oracle: Oracle
   readonly histories: Histories
-  /** The filled keys whose write was acknowledged, and that nobody has begun to delete. */
+  /** The preloaded keys whose write was acknowledged, and that no client has begun to delete. */
   readonly filled: string[]
   writeMsMax: number
 }
 
-/** Who asks. `number` and `memory` make its marks unique, also over several lives. */
-export interface Asker {
+/** One workload client. `number` and `memory` keep its marks unique across restarts. */
+export interface WorkloadClient {
   readonly caller: Caller
   readonly random: Random
   readonly number: number
@@ -70,29 +74,29 @@ export interface Asker {
 
 export class Requests {
   readonly #world: World
-  readonly #asker: Asker
+  readonly #client: WorkloadClient
   readonly #workload: ShardWorkload
-  #session = { life: 0, causal: new SessionPositions(), 'read-your-writes': new SessionPositions() }
+  #session = { incarnation: 0, causal: new SessionPositions(), 'read-your-writes': new SessionPositions() }
 
-  constructor(world: World, asker: Asker) {
+  constructor(world: World, client: WorkloadClient) {
     this.#world = world
-    this.#asker = asker
+    this.#client = client
     this.#workload = world.cluster.plan.workload
   }
 
   make(kind: RequestKind): Procedure<unknown> {
-    const { random, number, memory } = this.#asker
+    const { random, number, memory } = this.#client
     switch (kind) {
       case 'level':
         return this.#atLevel()
       case 'filled':
-        return this.#readFilled()
+        return this.#readPreloaded()
       case 'thinning':
-        return this.#deleteFilled()
+        return this.#deletePreloaded()
       case 'scan':
         return this.#scan()
       case 'list-append':
-        return this.#lists(this.#some('t', random.integer(0, 3)), this.#some('t', random.integer(0, 3)))
+        return this.#lists(this.#pickKeys('t', random.integer(0, 3)), this.#pickKeys('t', random.integer(0, 3)))
       case 'bank':
         return random.next() < 0.3 ? this.#readAccounts() : this.#transfer()
       case 'saga':
@@ -106,22 +110,22 @@ export class Requests {
     }
   }
 
-  /** Reads every key that the plan has used. Returns whether all reads were answered. */
+  /** Reads every key that the plan has used. Returns whether all reads succeeded. */
   *readAll(): Procedure<boolean> {
     const { mix } = this.#workload
-    const answered: boolean[] = []
+    const succeeded: boolean[] = []
     for (const [model, f, kind] of [
       ['register', 'read', 'get'],
       ['kv', 'get', 'get'],
       ['counter', 'count', 'count'],
     ] as const) {
       for (const key of mix[model] ? keysWith(LETTERS[model], this.#workload) : [])
-        answered.push(yield* this.#onObject({ model, f, key, value: null, operation: null, query: { kind, key } }))
+        succeeded.push(yield* this.#onObject({ model, f, key, value: null, operation: null, query: { kind, key } }))
     }
-    if (mix['list-append']) answered.push(yield* this.#lists(keysWith('t', this.#workload), []))
-    if (mix.bank) answered.push(yield* this.#readAccounts())
-    answered.push(yield* this.#scan())
-    return answered.every(Boolean)
+    if (mix['list-append']) succeeded.push(yield* this.#lists(keysWith('t', this.#workload), []))
+    if (mix.bank) succeeded.push(yield* this.#readAccounts())
+    succeeded.push(yield* this.#scan())
+    return succeeded.every(Boolean)
   }
 
   get #untilMs(): number {
@@ -129,74 +133,75 @@ export class Requests {
   }
 
   #mark(): string {
-    return `${this.#asker.number}.${++this.#asker.memory.written}-`
+    return `${this.#client.number}.${++this.#client.memory.written}-`
   }
 
-  #some(letter: string, count: number): readonly string[] {
-    return shuffled(this.#asker.random, keysWith(letter, this.#workload)).slice(0, count)
+  #pickKeys(letter: string, count: number): readonly string[] {
+    return shuffled(this.#client.random, keysWith(letter, this.#workload)).slice(0, count)
   }
 
-  #query(query: Query, wish: Partial<Wish> = {}): Procedure<Routed> {
-    return this.#asker.caller.router.query(query, { untilMs: this.#untilMs, ...wish })
+  #query(query: Query, options: Partial<Wish> = {}): Procedure<Routed> {
+    return this.#client.caller.router.query(query, { untilMs: this.#untilMs, ...options })
   }
 
-  *#write(operation: KeyOperation, wish: Partial<Wish> = {}): Procedure<Routed> {
+  *#write(operation: KeyOperation, options: Partial<Wish> = {}): Procedure<Routed> {
     const {
       caller: { router },
       random,
-    } = this.#asker
+    } = this.#client
     const [world, sinceMs] = [this.#world, this.#world.cluster.nowMs]
     const routed = yield* router[random.next() < 0.2 ? 'once' : 'operate'](operation, {
       untilMs: this.#untilMs,
-      ...wish,
+      ...options,
     })
     world.writeMsMax = Math.max(world.writeMsMax, world.cluster.nowMs - sinceMs)
     return routed
   }
 
   *#transact(parts: Partial<Transaction>): Procedure<TransactionOutcome> {
-    const { router, name } = this.#asker.caller
+    const { router, name } = this.#client.caller
     const outcome = yield* router.transact({ expect: [], read: [], write: [], ...parts }, this.#untilMs)
-    if (outcome.kind === 'committed' && outcome.id !== null) this.#world.oracle.commits.toldCommitted(outcome.id, name)
+    if (outcome.kind === 'committed' && outcome.id !== null)
+      this.#world.oracle.commits.acknowledgedCommit(outcome.id, name)
     return outcome
   }
 
-  *#onObject(ask: Ask): Procedure<boolean> {
+  *#onObject(request: Ask): Procedure<boolean> {
     const {
       caller: { name },
       memory,
-    } = this.#asker
-    const end = this.#world.histories.invoke('objects', name, ask.f, ask.key, ask.value)
-    const routed = yield* ask.query ? this.#query(ask.query) : this.#write(ask.operation as KeyOperation)
+    } = this.#client
+    const end = this.#world.histories.invoke('objects', name, request.f, request.key, request.value)
+    const routed = yield* request.query ? this.#query(request.query) : this.#write(request.operation as KeyOperation)
     if (routed.kind !== 'answered') {
       end(routed.kind === 'unknown' ? 'info' : 'void')
       return false
     }
-    const meaning = meaningOf(ask, encodeReply(routed.reply), memory)
-    if (meaning.kind === 'ok') end('ok', meaning.value)
-    else if (meaning.kind === 'fail') end('fail')
+    const result = meaningOf(request, encodeReply(routed.reply), memory)
+    if (result.kind === 'ok') end('ok', result.value)
+    else if (result.kind === 'fail') end('fail')
     else
       this.#world.cluster.fail({
         invariant: 'Exactly-Once',
         source: SOURCES.exactlyOnce,
-        message: `${name} asked for ${ask.f} ${ask.key}, and was told ${routed.reply.kind}.`,
+        message: `${name} asked for ${request.f} ${request.key}, and was told ${routed.reply.kind}.`,
       })
     return true
   }
 
-  /** Reads ask any member of the group that the client takes for the owner, also one that lags. */
+  /** Reads or writes at a session level. Reads go to any member of the presumed owner group, even a lagging one. */
   *#atLevel(): Procedure<void> {
     const {
       caller: { name, router },
       random,
-    } = this.#asker
-    const level = one(random, 'read-your-writes', 'read-your-writes', 'causal')
-    const key = `{${this.#some('v', 1).join()}}${level}`
+    } = this.#client
+    const level = oneOf(random, 'read-your-writes', 'read-your-writes', 'causal')
+    const key = `{${this.#pickKeys('v', 1).join()}}${level}`
     const positions = this.#session[level]
     const value = random.next() < 0.6 ? null : this.#mark()
     const end = this.#world.histories.invoke(
       level,
-      `${name}/${this.#session.life}`,
+      `${name}/${this.#session.incarnation}`,
       value === null ? 'read' : 'write',
       key,
       value,
@@ -209,7 +214,7 @@ export class Requests {
       : this.#write({ kind: 'put', key, value: utf8Encode(value) }, { demand })
     if (routed.kind === 'unknown')
       this.#session = {
-        life: this.#session.life + 1,
+        incarnation: this.#session.incarnation + 1,
         causal: new SessionPositions(),
         'read-your-writes': new SessionPositions(),
       }
@@ -218,28 +223,28 @@ export class Requests {
     end('ok', routed.reply.kind === 'value' ? textOf(routed.reply.value) : null)
   }
 
-  *#readFilled(): Procedure<void> {
-    const key = pick(this.#asker.random, this.#world.filled)
+  *#readPreloaded(): Procedure<void> {
+    const key = pick(this.#client.random, this.#world.filled)
     const routed = key === undefined ? null : yield* this.#query({ kind: 'get', key })
-    if (routed?.kind !== 'answered' || key === undefined || !this.#isFilled(key)) return
+    if (routed?.kind !== 'answered' || key === undefined || !this.#isStillPreloaded(key)) return
     this.#world.cluster.trace.counts.operationsOk++
-    if (routed.reply.kind !== 'value' || textOf(routed.reply.value) !== filledValue(key))
-      this.#lost(`A read of ${key} misses what was written at the start.`)
+    if (routed.reply.kind !== 'value' || textOf(routed.reply.value) !== preloadedValue(key))
+      this.#reportLost(`A read of ${key} misses what was written at the start.`)
   }
 
-  /** Of a key that was filled. Searching thousands of keys is slow, and only `thinning` deletes any. */
-  #isFilled(key: string): boolean {
+  /** Whether a preloaded key must still exist. The search is slow, so it is skipped unless `thinning` deletes keys. */
+  #isStillPreloaded(key: string): boolean {
     return !this.#workload.mix.thinning || this.#world.filled.includes(key)
   }
 
-  *#deleteFilled(): Procedure<void> {
+  *#deletePreloaded(): Procedure<void> {
     const { filled } = this.#world
-    for (const key of filled.splice(Math.floor(this.#asker.random.next() * filled.length), 1))
+    for (const key of filled.splice(Math.floor(this.#client.random.next() * filled.length), 1))
       yield* this.#write({ kind: 'delete', key })
   }
 
   *#scan(): Procedure<boolean> {
-    const owed = [...this.#world.filled]
+    const expected = [...this.#world.filled]
     const routed = yield* this.#query({
       kind: 'scan',
       prefix: this.#workload.filled.prefix,
@@ -250,23 +255,23 @@ export class Requests {
     if (routed.kind !== 'answered' || routed.reply.kind !== 'pairs') return false
     const { pairs, more } = routed.reply
     const keys = new Set(pairs.map(({ key }) => key))
-    const missed = owed.find(
-      (key) => !keys.has(key) && (!more || key < (pairs.at(-1)?.key ?? '')) && this.#isFilled(key),
+    const missed = expected.find(
+      (key) => !keys.has(key) && (!more || key < (pairs.at(-1)?.key ?? '')) && this.#isStillPreloaded(key),
     )
-    if (missed !== undefined) this.#lost(`A scan misses ${missed}, which was written at the start.`)
+    if (missed !== undefined) this.#reportLost(`A scan misses ${missed}, which was written at the start.`)
     if (keys.size < pairs.length)
       this.#world.cluster.fail({ invariant: 'One Owner', source: SOURCE, message: 'A scan shows a key twice.' })
     return true
   }
 
-  #lost(message: string): void {
+  #reportLost(message: string): void {
     this.#world.cluster.fail({ invariant: 'Nothing Lost', source: SOURCE, message })
   }
 
   /** With nothing to read or to append, it is a plain strong read of one list. */
-  *#lists(asked: readonly string[], appended: readonly string[]): Procedure<boolean> {
-    const isPlain = asked.length + appended.length === 0
-    const read = isPlain ? this.#some('t', 1) : asked
+  *#lists(readKeys: readonly string[], appended: readonly string[]): Procedure<boolean> {
+    const isPlain = readKeys.length + appended.length === 0
+    const read = isPlain ? this.#pickKeys('t', 1) : readKeys
     const appends = appended.map((key) => ['append', key, this.#mark()] as const)
     const steps = (values?: readonly (Uint8Array | null)[]): Value => [
       ...read.map((key, at) => [
@@ -276,7 +281,7 @@ export class Requests {
       ]),
       ...appends,
     ]
-    const end = this.#world.histories.invoke('lists', this.#asker.caller.name, 'txn', null, steps())
+    const end = this.#world.histories.invoke('lists', this.#client.caller.name, 'txn', null, steps())
     if (isPlain) {
       const routed = yield* this.#query({ kind: 'get', key: read.join() })
       end(
@@ -286,44 +291,44 @@ export class Requests {
       return routed.kind === 'answered'
     }
     const outcome = yield* this.#transact({ read, write: appends.map(([, key, mark]) => append(key, mark)) })
-    end(endingOf(outcome), outcome.kind === 'committed' ? steps(outcome.values) : null)
+    end(completionOf(outcome), outcome.kind === 'committed' ? steps(outcome.values) : null)
     return outcome.kind === 'committed'
   }
 
   *#readAccounts(): Procedure<boolean> {
-    const end = this.#world.histories.invoke('bank', this.#asker.caller.name, 'read', null, null)
+    const end = this.#world.histories.invoke('bank', this.#client.caller.name, 'read', null, null)
     const outcome = yield* this.#transact({ read: keysWith('b', this.#workload) })
-    end(endingOf(outcome), outcome.kind === 'committed' ? outcome.values.map(balanceIn) : null)
+    end(completionOf(outcome), outcome.kind === 'committed' ? outcome.values.map(balanceIn) : null)
     return outcome.kind === 'committed'
   }
 
-  /** Reads two balances one by one, and writes both if they still stand. */
+  /** Reads two balances separately, and writes both if neither has changed. */
   *#transfer(): Procedure<void> {
     const expect: Transaction['expect'][number][] = []
-    for (const key of this.#some('b', 2)) {
+    for (const key of this.#pickKeys('b', 2)) {
       const routed = yield* this.#query({ kind: 'get', key })
       if (routed.kind !== 'answered') return
       expect.push({ key, value: routed.reply.kind === 'value' ? routed.reply.value : null })
     }
-    const amount = expect.length < 2 ? 0 : Math.min(balanceIn(expect[0]?.value), this.#asker.random.integer(1, 20))
+    const amount = expect.length < 2 ? 0 : Math.min(balanceIn(expect[0]?.value), this.#client.random.integer(1, 20))
     const puts = expect.map(({ key, value }, at) => ({
       kind: 'put' as const,
       key,
       value: utf8Encode(`${balanceIn(value) + (at === 0 ? -amount : amount)} ${this.#mark()}`),
     }))
-    const end = this.#world.histories.invoke('bank', this.#asker.caller.name, 'transfer', null, { amount })
-    end(endingOf(yield* this.#transact({ expect, write: [...puts, { kind: 'add', key: 'transfers', delta: 1 }] })))
+    const end = this.#world.histories.invoke('bank', this.#client.caller.name, 'transfer', null, { amount })
+    end(completionOf(yield* this.#transact({ expect, write: [...puts, { kind: 'add', key: 'transfers', delta: 1 }] })))
   }
 
   *#saga(): Procedure<void> {
     const {
       caller: { router },
       random,
-    } = this.#asker
+    } = this.#client
     const { sagas } = this.#world.oracle
-    const keys = this.#some('t', random.integer(2, 5))
-    const failsAt = one(random, keys.length, keys.length - 1, random.integer(0, keys.length))
-    const number = sagas.announce(keys.length, failsAt)
+    const keys = this.#pickKeys('t', random.integer(2, 5))
+    const failsAt = oneOf(random, keys.length, keys.length - 1, random.integer(0, keys.length))
+    const number = sagas.register(keys.length, failsAt)
     const steps = keys.map((key, at) => ({
       do: {
         expect: at === failsAt ? [{ key, value: utf8Encode('never') }] : [],
@@ -333,6 +338,6 @@ export class Requests {
       undo: { expect: [], read: [], write: [append(key, sagaMark(number, at, 'undo'))] },
     }))
     const { kind } = yield* router.saga({ steps }, this.#untilMs)
-    if (kind === 'done' || kind === 'undone' || kind === 'failed') sagas.told(number, kind)
+    if (kind === 'done' || kind === 'undone' || kind === 'failed') sagas.checkOutcome(number, kind)
   }
 }

@@ -9,24 +9,24 @@ import type { ShardNode } from './node'
 import { SOURCE } from './oracle/contents'
 import { Oracle } from './oracle/replay'
 import type { ShardPlan } from './plan'
-import { unequal, unfinished } from './settling'
+import { findDivergence, findUnfinished } from './liveness'
 import type { ShardReport, ShardSimulationOptions } from './types'
 
-const LOOK_EVERY_MS = 200
+const POLL_INTERVAL_MS = 200
 
 export class ShardSimulation {
   readonly plan: ShardPlan
   readonly #cluster: ShardCluster
   readonly #oracle: Oracle
   readonly #clients: Clients
-  readonly #isGoingOn: boolean
+  readonly #continuesAfterViolation: boolean
   #verdict: LinearizabilityVerdict = 'not-checked'
   #hasReadAll = false
   #isOver = false
 
   constructor(plan: ShardPlan, { onEvent, isGoingOn = false }: ShardSimulationOptions = {}) {
     this.plan = plan
-    this.#isGoingOn = isGoingOn
+    this.#continuesAfterViolation = isGoingOn
     const cluster = new ShardCluster(plan, onEvent)
     this.#cluster = cluster
     this.#oracle = new Oracle(cluster)
@@ -37,10 +37,10 @@ export class ShardSimulation {
     cluster.call(plan.durationMs, () => {
       cluster.steps.stop()
       cluster.call(nemesis.endsAtMs, () => {
-        cluster.tell('phase', 'No more faults: everything must end now')
+        cluster.emit('phase', 'No more faults: everything must end now')
         Object.assign(cluster.network.conditions, { lossShare: 0, clogShare: 0 })
         cluster.network.isBounded = true
-        this.#settle(this.nowMs + plan.livenessMs)
+        this.#awaitConvergence(this.nowMs + plan.livenessMs)
       })
     })
   }
@@ -50,22 +50,22 @@ export class ShardSimulation {
   }
 
   get isDone(): boolean {
-    return this.#isOver || (!this.#isGoingOn && this.#cluster.violations.length > 0)
+    return this.#isOver || (!this.#continuesAfterViolation && this.#cluster.violations.length > 0)
   }
 
-  /** Carries out one event. Returns false once the run is over. */
+  /** Executes one event. Returns false once the run is over. */
   step(): boolean {
     if (this.isDone) return false
     const cluster = this.#cluster
     const event = cluster.queue.pop()
-    const happen = event.data as () => void
+    const execute = event.data as () => void
     cluster.nowMs = event.atMs
     cluster.trace.counts.steps++
     cluster.queue.release(event)
     try {
-      happen()
+      execute()
     } catch (error) {
-      cluster.broke(null, error)
+      cluster.onException(null, error)
     }
     return true
   }
@@ -85,12 +85,12 @@ export class ShardSimulation {
     const { trace, violations } = this.#cluster
     const { table, commits, contents } = this.#oracle
     const first: Violation | null = violations[0] ?? null
-    const isForetold =
+    const isExpected =
       first?.invariant === 'Atomic' && plan.commit === 'three-phase' && plan.synchrony.kind !== 'synchronous'
     return {
       plan,
-      violation: isForetold ? null : first,
-      mixedOutcome: isForetold ? first : null,
+      violation: isExpected ? null : first,
+      mixedOutcome: isExpected ? first : null,
       violations: [...violations],
       virtualMs: this.nowMs,
       replayHash: trace.hash.toString(),
@@ -103,7 +103,7 @@ export class ShardSimulation {
             .join(' ')
         : null,
       figures: {
-        ...commits.figures,
+        ...commits.metrics,
         table,
         keysMoved: contents.keysMoved,
         writeMsMax: this.#clients.writeMsMax,
@@ -117,7 +117,7 @@ export class ShardSimulation {
     return this.#cluster.leaderOf(group) !== null
   }
 
-  /** Returns what every node says of itself right now. */
+  /** Returns the current status of every node, in the form that the console's widgets display. */
   moment(): ClusterMoment {
     const { nodes } = this.#cluster
     return {
@@ -128,7 +128,7 @@ export class ShardSimulation {
     }
   }
 
-  #observe({ id, member, held }: ShardNode): NodeObservation {
+  #observe({ id, member, activeFaults }: ShardNode): NodeObservation {
     const { nodes, network } = this.#cluster
     const about = {
       clusterId: CLUSTER_ID,
@@ -138,7 +138,7 @@ export class ShardSimulation {
       source: { endpoint: id, path: 'simulated' as const },
     }
     if (member === null) return unreachableObservation(about, 'ended', 'Its process has ended.')
-    if (held.paused > 0) return unreachableObservation(about, 'timeout', 'It is paused.')
+    if (activeFaults.paused > 0) return unreachableObservation(about, 'timeout', 'It is paused.')
     const [none, unsupported] = [unknown('not-measured'), unknown('not-supported')]
     return {
       ...about,
@@ -162,31 +162,31 @@ export class ShardSimulation {
     }
   }
 
-  #settle(untilMs: number): void {
+  #awaitConvergence(untilMs: number): void {
     const [cluster, oracle] = [this.#cluster, this.#oracle]
-    const open = unfinished(cluster, oracle, this.#clients)
+    const open = findUnfinished(cluster, oracle, this.#clients)
     const stuck = open ?? (this.#hasReadAll ? null : 'a new client cannot read all keys')
-    const apart = stuck === null ? unequal(cluster, oracle) : null
-    if ((stuck ?? apart) !== null && this.nowMs < untilMs) {
+    const divergence = stuck === null ? findDivergence(cluster, oracle) : null
+    if ((stuck ?? divergence) !== null && this.nowMs < untilMs) {
       if (open === null && !this.#hasReadAll)
-        this.#clients.readAll((areAnswered) => {
-          this.#hasReadAll = areAnswered
+        this.#clients.readAll((allSucceeded) => {
+          this.#hasReadAll = allSucceeded
         })
-      return cluster.call(this.nowMs + LOOK_EVERY_MS, () => {
-        this.#settle(untilMs)
+      return cluster.call(this.nowMs + POLL_INTERVAL_MS, () => {
+        this.#awaitConvergence(untilMs)
       })
     }
     this.#isOver = true
-    if ((stuck ?? apart) !== null) {
+    if ((stuck ?? divergence) !== null) {
       return cluster.fail({
         invariant: stuck === null ? 'Convergence' : 'Progress',
         source: SOURCE,
-        message: `${this.plan.livenessMs / 1000} s after the last fault, ${stuck ?? apart}.`,
+        message: `${this.plan.livenessMs / 1000} s after the last fault, ${stuck ?? divergence}.`,
       })
     }
-    cluster.tell('phase', 'Everything has ended, no key is locked, and all replicas are equal')
-    oracle.sagas.judgeEnds()
-    const { verdict, broken } = this.#clients.histories.judge()
+    cluster.emit('phase', 'Everything has ended, no key is locked, and all replicas are equal')
+    oracle.sagas.checkFinalStates()
+    const { verdict, broken } = this.#clients.histories.check()
     this.#verdict = verdict
     if (broken !== null) cluster.fail(broken)
   }

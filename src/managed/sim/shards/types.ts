@@ -1,20 +1,20 @@
-/** What a simulation of a sharded cluster tells. All of it is plain JSON. */
+/** The results of a sharded simulation, all plain JSON. */
 import type { ShardTable } from '#core/observation'
 import type { SimulationReport, Violation } from '../types'
 import type { ShardFault, ShardPlan, Step } from './plan'
 
-/** One line of the story. */
+/** One line of a run's transcript. */
 export interface ShardEvent {
   readonly kind: 'fault' | 'healed' | 'leader' | 'step' | 'request' | 'answer' | 'phase' | 'violated'
   readonly atMs: number
   readonly text: string
   readonly group?: number
   readonly step?: Step
-  /** The group has ended its part of a transaction so. */
+  /** How the group resolved its part of a transaction. */
   readonly outcome?: 'commit' | 'abort'
   /** What the step locks or changes. */
   readonly keys?: readonly string[]
-  /** Of a fault that was aimed at `group`. Its `healed` has the same object. */
+  /** Set if the fault targeted `group`. The matching `healed` event has the same object. */
   readonly fault?: { readonly kind: ShardFault['kind']; readonly nodes: readonly string[] }
 }
 
@@ -24,9 +24,9 @@ export interface ShardSimulationOptions {
   readonly isGoingOn?: boolean
 }
 
-/** The answer to a request of the script. */
+/** The result of a scripted request. */
 export interface ScriptAnswer {
-  /** Its place in the script. */
+  /** Its index in the script. */
   readonly at: number
   readonly askedAtMs: number
   readonly answeredAtMs: number

@@ -1,16 +1,16 @@
-/** The short story of a run in words: what befell the cluster, who led, what clients were told, and what broke. */
+/** Summarises a run as text: its faults, leaders, last client operations and violation. */
 import type { SimulationPlan } from '../plan'
 import { adapterOf } from '../protocols'
 import { Simulation } from '../simulation'
 import type { ExplainedEvent, Explanation, TraceEvent } from '../types'
 
 const LINES_MAX = 60
-/** Of what clients asked, the last so many are told. */
+/** Only this many of the last operation events are shown. */
 const OPERATIONS_MAX = 16
-/** As sentences on histories name the object. */
+/** Extracts the key from a history checker's message. */
 const KEY_NAMED = /^(?:Key|Counter) "?([a-z]\d+)"?:/
 
-function operationInWords(event: Extract<TraceEvent, { kind: 'invoked' | 'completed' }>): string {
+function describeOperation(event: Extract<TraceEvent, { kind: 'invoked' | 'completed' }>): string {
   const { client, f, key } = event
   if (event.kind === 'invoked') return `${client} asks: ${f} ${key}${event.value === null ? '' : ` ${event.value}`}`
   const what =
@@ -22,8 +22,8 @@ function operationInWords(event: Extract<TraceEvent, { kind: 'invoked' | 'comple
   return `${client} is told by ${event.node ?? 'nobody'}: ${f} ${key} ${what}`
 }
 
-/** Null for what is no part of a short story. */
-function inWords(event: TraceEvent, epochWord: string): ExplainedEvent | null {
+/** Returns null for events that the summary omits. */
+function describeEvent(event: TraceEvent, epochWord: string): ExplainedEvent | null {
   const line = (text: string): ExplainedEvent => ({ atMs: event.atMs, text, event })
   switch (event.kind) {
     case 'fault-began':
@@ -58,7 +58,7 @@ function inWords(event: TraceEvent, epochWord: string): ExplainedEvent | null {
         : null
     case 'invoked':
     case 'completed':
-      return line(operationInWords(event))
+      return line(describeOperation(event))
     case 'violated':
       return line(`${event.violation.invariant} is violated: ${event.violation.message}`)
     default:
@@ -71,17 +71,17 @@ export function explain(plan: SimulationPlan): Explanation {
   const events: { readonly line: ExplainedEvent; readonly key: string | null }[] = []
   const simulation = new Simulation(plan, {
     onEvent: (event) => {
-      const line = inWords(event, epochWord)
+      const line = describeEvent(event, epochWord)
       if (line !== null)
         events.push({ line, key: event.kind === 'invoked' || event.kind === 'completed' ? event.key : null })
     },
   })
   while (simulation.step());
-  // A history is judged object by object: where one is at fault, the others have no part in it.
-  const guilty = KEY_NAMED.exec(simulation.violation?.message ?? '')?.[1] ?? null
+  // Histories are checked per object, so operations on other objects are irrelevant to the violation.
+  const violatedKey = KEY_NAMED.exec(simulation.violation?.message ?? '')?.[1] ?? null
   const operations = events
-    .filter(({ key }) => key !== null && (guilty === null || key === guilty))
+    .filter(({ key }) => key !== null && (violatedKey === null || key === violatedKey))
     .slice(-OPERATIONS_MAX)
-  const told = events.filter((event) => event.key === null || operations.includes(event)).map((event) => event.line)
-  return { violation: simulation.violation, events: told.slice(-LINES_MAX) }
+  const shown = events.filter((event) => event.key === null || operations.includes(event)).map((event) => event.line)
+  return { violation: simulation.violation, events: shown.slice(-LINES_MAX) }
 }

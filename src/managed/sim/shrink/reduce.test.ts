@@ -16,7 +16,7 @@ it('finds exactly what is needed, wherever it lies', () => {
   )
 })
 
-it('keeps what it has where the budget ends', () => {
+it('returns its best result when the budget runs out', () => {
   let runs = 0
   const found = minimise(
     Array.from({ length: 64 }, (_, i) => i),

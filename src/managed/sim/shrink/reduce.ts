@@ -1,20 +1,17 @@
-/**
- * Delta debugging (Zeller and Hildebrandt 2002): a list from which nothing can be left out without losing what is
- * looked for.
- */
+/** Delta debugging (Zeller and Hildebrandt 2002): reduces a list until removing any item would lose a property. */
 
-/** `holds` says whether a part still shows it; it is true of `items` themselves. Ends early where `isSpent`. */
+/** `holds` tests the property on a sublist, and must be true of `items`. Stops early once `isOutOfBudget`. */
 export function minimise<Item>(
   items: readonly Item[],
   holds: (part: readonly Item[]) => boolean,
-  isSpent: () => boolean,
+  isOutOfBudget: () => boolean,
 ): readonly Item[] {
   let current = items
-  if (current.length > 0 && !isSpent() && holds([])) return []
-  for (let parts = 2; current.length >= 2 && !isSpent();) {
+  if (current.length > 0 && !isOutOfBudget() && holds([])) return []
+  for (let parts = 2; current.length >= 2 && !isOutOfBudget();) {
     const size = Math.ceil(current.length / parts)
     let isReduced = false
-    for (let from = 0; from < current.length && !isSpent(); from += size) {
+    for (let from = 0; from < current.length && !isOutOfBudget(); from += size) {
       const rest = [...current.slice(0, from), ...current.slice(from + size)]
       if (!holds(rest)) continue
       current = rest

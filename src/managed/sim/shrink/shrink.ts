@@ -1,24 +1,23 @@
 /**
- * Makes a failing plan short. Every candidate is run, and kept where the same invariant is violated. Since every node,
- * link, client and disk draws from a stream of its own, what is taken away leaves the draws of everything else as they
- * were.
+ * Shrinks a failing plan. Each candidate is run, and adopted if it violates the same invariant. Every node, link,
+ * client and disk has its own random stream, so removing one thing leaves the other random choices unchanged.
  */
 import type { FaultEvent, SimulationPlan } from '../plan'
 import { Simulation } from '../simulation'
 import type { ShrinkBudget, ShrinkResult, Violation } from '../types'
 import { minimise } from './reduce'
-import { plainer, SIMPLIFICATIONS } from './simplify'
+import { simplerFaults, SIMPLIFICATIONS } from './simplify'
 
-/** Shorter plans have no room for what clients ask. */
+/** Shorter plans leave no time for client requests. */
 const DURATION_MS_MIN = 500
-/** More lost messages than this are left to the rate. */
+/** With more lost messages than this, the loss rate is not turned into explicit drops. */
 const DROPS_MAX = 400
 
 export function shrink(plan: SimulationPlan, violation: Violation, budget: ShrinkBudget): ShrinkResult {
-  return new Shrinking(plan, violation, budget).run()
+  return new Shrinker(plan, violation, budget).run()
 }
 
-class Shrinking {
+class Shrinker {
   readonly #budget: ShrinkBudget
   #plan: SimulationPlan
   #violation: Violation
@@ -32,20 +31,20 @@ class Shrinking {
   }
 
   run(): ShrinkResult {
-    // What is after the violation has no part in it.
-    this.#cut()
-    for (let before = Infinity; this.#size() < before && !this.#isSpent();) {
+    // Everything after the violation is irrelevant.
+    this.#truncate()
+    for (let before = Infinity; this.#size() < before && !this.#isOutOfBudget();) {
       before = this.#size()
       this.#fewerFaults()
       this.#simplify()
-      this.#lossesByName()
-      this.#plainerFaults()
-      this.#cut()
+      this.#makeLossesExplicit()
+      this.#simplifyFaults()
+      this.#truncate()
     }
     return { plan: this.#plan, violation: this.#violation, runs: this.#runs, steps: this.#steps }
   }
 
-  #isSpent(): boolean {
+  #isOutOfBudget(): boolean {
     return this.#runs >= this.#budget.runsMax
   }
 
@@ -61,9 +60,9 @@ class Shrinking {
     )
   }
 
-  /** Runs a candidate; true, and it is the plan from now on, where it violates the same invariant. */
-  #holds(plan: SimulationPlan): boolean {
-    if (this.#isSpent()) return false
+  /** Runs a candidate. If it violates the same invariant, adopts it and returns true. */
+  #adoptIfFailing(plan: SimulationPlan): boolean {
+    if (this.#isOutOfBudget()) return false
     this.#runs++
     const simulation = new Simulation(plan)
     while (simulation.step());
@@ -75,12 +74,12 @@ class Shrinking {
   }
 
   #try(plan: SimulationPlan | null, text: string): boolean {
-    if (plan === null || !this.#holds(plan)) return false
+    if (plan === null || !this.#adoptIfFailing(plan)) return false
     this.#steps.push(text)
     return true
   }
 
-  #cut(): void {
+  #truncate(): void {
     const { durationMs, faults } = this.#plan
     const atMs = Math.ceil(this.#violation.atMs)
     if (atMs >= durationMs) {
@@ -107,8 +106,8 @@ class Shrinking {
     const before = this.#plan.faults.length
     minimise(
       this.#plan.faults,
-      (faults) => this.#holds({ ...this.#plan, faults }),
-      () => this.#isSpent(),
+      (faults) => this.#adoptIfFailing({ ...this.#plan, faults }),
+      () => this.#isOutOfBudget(),
     )
     const after = this.#plan.faults.length
     if (after < before) this.#steps.push(`${after} of ${before} faults`)
@@ -118,10 +117,10 @@ class Shrinking {
     for (const { text, apply } of SIMPLIFICATIONS) this.#try(apply(this.#plan), text)
   }
 
-  #plainerFaults(): void {
+  #simplifyFaults(): void {
     for (let at = 0; at < this.#plan.faults.length; at++) {
       const fault = this.#plan.faults[at] as FaultEvent
-      for (const form of plainer(fault)) {
+      for (const form of simplerFaults(fault)) {
         if (
           this.#try(
             { ...this.#plan, faults: this.#plan.faults.map((each, i) => (i === at ? form : each)) },
@@ -133,18 +132,18 @@ class Shrinking {
     }
   }
 
-  /** A rate of loss as the very messages that it lost; then only those of them that matter. */
-  #lossesByName(): void {
+  /** Replaces the loss rate with explicit drops of the messages that it lost, then minimises those. */
+  #makeLossesExplicit(): void {
     if (this.#plan.network.lossShare === 0) return
     const drops = lossesOf(this.#plan)
     if (drops.length > DROPS_MAX) return
     const { faults, network } = this.#plan
-    const named = { ...this.#plan, network: { ...network, lossShare: 0 }, faults: [...faults, ...drops] }
-    if (!this.#try(named, `${drops.length} lost messages by name`)) return
+    const explicit = { ...this.#plan, network: { ...network, lossShare: 0 }, faults: [...faults, ...drops] }
+    if (!this.#try(explicit, `${drops.length} lost messages by name`)) return
     minimise(
       drops,
-      (part) => this.#holds({ ...named, faults: [...faults, ...part] }),
-      () => this.#isSpent(),
+      (part) => this.#adoptIfFailing({ ...explicit, faults: [...faults, ...part] }),
+      () => this.#isOutOfBudget(),
     )
   }
 }

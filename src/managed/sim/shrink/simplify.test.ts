@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { drawPlan } from '../draw'
+import { drawPlan } from '../generate'
 import type { SimulationPlan } from '../plan'
 import { SIMPLIFICATIONS } from './simplify'
 
 const simpler = (text: string, plan: SimulationPlan): SimulationPlan | null =>
   SIMPLIFICATIONS.find((each) => each.text === text)?.apply(plan) ?? null
 
-it('a node that a fault speaks of stays', () => {
+it('a node that a fault refers to is not removed', () => {
   const plan = drawPlan('raft', 1, {
     profile: 'membership',
     nodes: 5,

@@ -1,4 +1,4 @@
-/** Ways to make a plan plainer, each with a name; tried one after the other, and kept where the violation stays. */
+/** Named simplifications of a plan. The shrinker tries each in turn, and adopts it if the violation remains. */
 import type { FaultEvent, ModelKind, SimulationPlan } from '../plan'
 
 export interface Simplification {
@@ -49,7 +49,7 @@ function option<Name extends keyof SimulationPlan['options']>(
   }
 }
 
-/** Only the first `to` nodes, where no fault speaks of those that go. */
+/** Reduces the plan to its first `to` nodes. Returns null if a fault refers to a removed node. */
 function withFirst(to: number, plan: SimulationPlan): SimulationPlan | null {
   const gone = Array.from({ length: plan.nodes + plan.spares - to }, (_, i) => `"n${to + 1 + i}"`)
   const faults = JSON.stringify(plan.faults)
@@ -116,8 +116,8 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   option('the log stays in memory', 'logWindowBytesMax', 100_000),
 ]
 
-/** Plainer forms of one fault. */
-export function plainer(fault: FaultEvent): readonly FaultEvent[] {
+/** Variants of a fault without its trigger, or with a shorter duration. */
+export function simplerFaults(fault: FaultEvent): readonly FaultEvent[] {
   const forms: FaultEvent[] = []
   if (fault.when !== undefined) {
     const { when: _when, ...rest } = fault

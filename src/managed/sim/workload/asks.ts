@@ -1,4 +1,4 @@
-/** What clients ask for, as commands and queries of the state machine, and what its replies mean to a history. */
+/** Generates random client requests for the state machine, and interprets its replies as outcomes for a history. */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import type { Value } from '../../core/checker'
 import { decodeReply, encodeQuery, type Operation, type Query, type Reply } from '../../core/statemachine'
@@ -6,25 +6,25 @@ import type { ModelKind, WorkloadPlan } from '../plan'
 
 export interface Ask {
   readonly model: ModelKind
-  /** As histories name it. */
+  /** The operation's name in a history, like Jepsen's `:f`. */
   readonly f: string
   readonly key: string
   readonly value: Value
-  /** One of the two. */
+  /** Exactly one of `operation` and `query` is set. */
   readonly operation: Operation | null
   readonly query: Query | null
 }
 
-export type Meaning =
+export type ReplyOutcome =
   | { readonly kind: 'ok'; readonly value: Value }
   | { readonly kind: 'fail' }
   | { readonly kind: 'expired' }
-  /** It has a place in the queue for a lock, and asks again for it. */
+  /** The client is queued for a lock and must poll again. */
   | { readonly kind: 'waiting' }
-  /** No reply that this question can have. */
+  /** The reply is impossible for this request. */
   | { readonly kind: 'broken'; readonly reply: string }
 
-/** What a client knows that its next question rests on. */
+/** Client state from which its next request is generated. */
 export interface Memory {
   /** Values last seen, for compare-and-swap to succeed now and then. */
   readonly seen: Map<string, string | null>
@@ -36,7 +36,7 @@ export interface Memory {
 
 const MODELS: readonly ModelKind[] = ['register', 'kv', 'queue', 'lock', 'counter']
 
-function drawModel(random: Random, mix: WorkloadPlan['mix']): ModelKind {
+function generateModel(random: Random, mix: WorkloadPlan['mix']): ModelKind {
   let draw = random.next() * MODELS.reduce((sum, model) => sum + mix[model], 0)
   return MODELS.find((model) => (draw -= mix[model]) < 0) ?? 'register'
 }
@@ -47,19 +47,21 @@ export function drawAsk(
   client: number,
   memory: Memory,
 ): Ask {
-  const model = drawModel(random, plan.mix)
+  const model = generateModel(random, plan.mix)
   const key = `${model[0] as string}${random.integer(0, plan.keys)}`
   const isRead = random.next() < plan.readShare
   const choice = random.next()
   const isDelete = random.next() < plan.deleteShare
-  // Whoever holds a lock and waits for another one may wait for ever.
+  // A client that holds one lock and waits for another could deadlock.
   const isWaiting = random.next() < plan.waitShare && memory.tokens.size === 0
   const fresh = (): string => `${client}.${++memory.written}${'-'.repeat(Math.max(0, plan.valueBytes - 6))}`
   switch (model) {
     case 'register':
-      return isRead ? reading(model, 'read', { kind: 'get', key }) : registerAsk(key, choice, isDelete, fresh(), memory)
+      return isRead
+        ? readRequest(model, 'read', { kind: 'get', key })
+        : registerWrite(key, choice, isDelete, fresh(), memory)
     case 'kv': {
-      if (isRead) return reading(model, 'get', { kind: 'get', key })
+      if (isRead) return readRequest(model, 'get', { kind: 'get', key })
       if (isDelete) return { model, f: 'put', key, value: '', operation: { kind: 'delete', key }, query: null }
       const value = fresh()
       const kind = choice < 0.5 ? 'put' : 'append'
@@ -88,12 +90,12 @@ export function drawAsk(
     }
     case 'counter':
       return isRead
-        ? reading(model, 'count', { kind: 'count', key })
+        ? readRequest(model, 'count', { kind: 'count', key })
         : { model, f: 'add', key, value: 1, operation: { kind: 'add', key, delta: 1 }, query: null }
   }
 }
 
-const reading = (model: ModelKind, f: string, query: Query & { readonly key: string }): Ask => ({
+const readRequest = (model: ModelKind, f: string, query: Query & { readonly key: string }): Ask => ({
   model,
   f,
   key: query.key,
@@ -102,7 +104,7 @@ const reading = (model: ModelKind, f: string, query: Query & { readonly key: str
   query,
 })
 
-function registerAsk(key: string, choice: number, isDelete: boolean, value: string, memory: Memory): Ask {
+function registerWrite(key: string, choice: number, isDelete: boolean, value: string, memory: Memory): Ask {
   const seen = memory.seen.get(key)
   if (choice < 0.4 && seen !== undefined) {
     const expected = seen === null ? null : utf8Encode(seen)
@@ -129,69 +131,69 @@ function registerAsk(key: string, choice: number, isDelete: boolean, value: stri
 
 export const queryBytes = (query: Query): Uint8Array => encodeQuery(query)
 
-const broken = (reply: Reply | null): Meaning => ({ kind: 'broken', reply: reply?.kind ?? 'no reply at all' })
+const unexpected = (reply: Reply | null): ReplyOutcome => ({ kind: 'broken', reply: reply?.kind ?? 'no reply at all' })
 
-/** What `reply` tells a client that asked `ask`. */
-export function meaningOf(ask: Ask, bytes: Uint8Array, memory: Memory): Meaning {
+/** Interprets the reply to `request`, and updates the client's memory. */
+export function meaningOf(request: Ask, bytes: Uint8Array, memory: Memory): ReplyOutcome {
   const reply = decodeReply(bytes)
-  if (reply === null) return broken(reply)
+  if (reply === null) return unexpected(reply)
   if (reply.kind === 'session-expired') return { kind: 'expired' }
-  switch (ask.f) {
+  switch (request.f) {
     case 'read':
     case 'get':
-      return valueRead(ask, reply, memory)
+      return valueRead(request, reply, memory)
     case 'write': {
-      memory.seen.set(ask.key, ask.value as string | null)
-      return reply.kind === 'done' || (ask.value === null && reply.kind === 'not-found')
+      memory.seen.set(request.key, request.value as string | null)
+      return reply.kind === 'done' || (request.value === null && reply.kind === 'not-found')
         ? { kind: 'ok', value: null }
-        : broken(reply)
+        : unexpected(reply)
     }
     case 'put':
-      if (reply.kind === 'not-found' && ask.operation?.kind === 'delete') return { kind: 'ok', value: null }
-      return reply.kind === 'done' ? { kind: 'ok', value: null } : broken(reply)
+      if (reply.kind === 'not-found' && request.operation?.kind === 'delete') return { kind: 'ok', value: null }
+      return reply.kind === 'done' ? { kind: 'ok', value: null } : unexpected(reply)
     case 'append':
     case 'enqueue':
       return reply.kind === 'done'
         ? { kind: 'ok', value: null }
         : reply.kind === 'limit-reached'
           ? { kind: 'fail' }
-          : broken(reply)
+          : unexpected(reply)
     case 'cas':
       if (reply.kind === 'mismatch') {
-        memory.seen.delete(ask.key)
+        memory.seen.delete(request.key)
         return { kind: 'fail' }
       }
-      return reply.kind === 'done' ? { kind: 'ok', value: null } : broken(reply)
+      return reply.kind === 'done' ? { kind: 'ok', value: null } : unexpected(reply)
     case 'dequeue':
       return reply.kind === 'not-found' ? { kind: 'ok', value: null } : valueOf(reply)
     case 'acquire':
       if (reply.kind === 'held') return { kind: 'fail' }
       if (reply.kind === 'waiting') return { kind: 'waiting' }
-      if (reply.kind !== 'granted') return broken(reply)
-      memory.tokens.set(ask.key, reply.token)
+      if (reply.kind !== 'granted') return unexpected(reply)
+      memory.tokens.set(request.key, reply.token)
       return { kind: 'ok', value: reply.token }
     case 'release':
-      memory.tokens.delete(ask.key)
-      return reply.kind === 'done' ? { kind: 'ok', value: null } : broken(reply)
+      memory.tokens.delete(request.key)
+      return reply.kind === 'done' ? { kind: 'ok', value: null } : unexpected(reply)
     case 'add':
     case 'count':
-      return reply.kind === 'number' ? { kind: 'ok', value: reply.value } : broken(reply)
+      return reply.kind === 'number' ? { kind: 'ok', value: reply.value } : unexpected(reply)
     default:
-      return broken(reply)
+      return unexpected(reply)
   }
 }
 
-function valueRead(ask: Ask, reply: Reply, memory: Memory): Meaning {
+function valueRead(request: Ask, reply: Reply, memory: Memory): ReplyOutcome {
   if (reply.kind === 'not-found') {
-    if (ask.model === 'register') memory.seen.set(ask.key, null)
-    return { kind: 'ok', value: ask.model === 'kv' ? '' : null }
+    if (request.model === 'register') memory.seen.set(request.key, null)
+    return { kind: 'ok', value: request.model === 'kv' ? '' : null }
   }
-  const meaning = valueOf(reply)
-  if (ask.model === 'register' && meaning.kind === 'ok') memory.seen.set(ask.key, meaning.value as string)
-  return meaning
+  const outcome = valueOf(reply)
+  if (request.model === 'register' && outcome.kind === 'ok') memory.seen.set(request.key, outcome.value as string)
+  return outcome
 }
 
-function valueOf(reply: Reply): Meaning {
+function valueOf(reply: Reply): ReplyOutcome {
   const text = reply.kind === 'value' ? utf8Decode(reply.value) : null
-  return text === null ? broken(reply) : { kind: 'ok', value: text }
+  return text === null ? unexpected(reply) : { kind: 'ok', value: text }
 }

@@ -1,6 +1,6 @@
 /**
- * One client: asks one thing at a time, follows hints to the leader, and asks again, with the same sequence, until it
- * is answered. So what it asks takes effect at most once, and its history says what it was told.
+ * A workload client. It sends one request at a time, follows leader hints, and retries with the same sequence number
+ * until it gets a reply. So each request takes effect at most once, and the history records its outcome.
  */
 import { present, type Random } from '#core/base'
 import { encodeCommand, type Operation } from '../../core/statemachine'
@@ -15,30 +15,30 @@ import { drawAsk, meaningOf, queryBytes, type Ask, type Memory } from './asks'
 import { ClientSession } from './session'
 import type { Workload } from './workload'
 
-/** After a refusal that names nobody. */
-const PAUSE_MS = 40
-/** Between two questions whether a lock has come. */
-const WAIT_MS = 200
-/** Of reads that begin at any member. */
-const ASTRAY_SHARE = 0.25
-/** A copy of a request comes at most so much later. */
+/** Backoff after a rejection without a leader hint. */
+const BACKOFF_MS = 40
+/** Polling interval while waiting for a lock. */
+const LOCK_POLL_MS = 200
+/** Share of the reads whose first attempt goes to a random member. */
+const RANDOM_MEMBER_SHARE = 0.25
+/** Maximum delay of a duplicated request. */
 const LATE_MS_MAX = 3000
 
-interface Running {
+interface InFlight {
   /** Null: the session is being opened or closed. */
-  readonly ask: Ask | null
-  /** Its id in the history; -1 for a session. */
+  readonly request: Ask | null
+  /** Its id in the history; -1 when opening or closing a session. */
   readonly operation: number
-  /** Of the session that it is asked in; 0 for a read, for a single operation and for the session itself. */
+  /** Its sequence number in the session; 0 for reads, sessionless operations, and opening or closing. */
   readonly sequence: number
   readonly session: number
   readonly bytes: Uint8Array
   readonly isQuery: boolean
   readonly invokedAtMs: number
   attempt: number
-  /** Members by the reply that they gave, of all attempts. */
+  /** The members that sent each reply, by its fingerprint, across all attempts. */
   readonly replies: Map<number, Set<string>>
-  /** In their place, where members answer before a decision. */
+  /** Used instead of `replies` under tentative execution. */
   count: ReplyCount | null
 }
 
@@ -51,8 +51,8 @@ export class Client {
   #memory: Memory = { seen: new Map(), tokens: new Map(), written: 0 }
   readonly #session: ClientSession
   #leader: string | null = null
-  #running: Running | null = null
-  /** Locks that the session being closed gives back, as operations of the history. */
+  #inFlight: InFlight | null = null
+  /** History ids of the lock releases that closing the session implies. */
   #releases: number[] = []
 
   constructor(index: number, session: ClientSession, cluster: Cluster, workload: Workload) {
@@ -65,7 +65,7 @@ export class Client {
   }
 
   get isWaiting(): boolean {
-    return this.#running !== null && this.#running.ask !== null
+    return this.#inFlight !== null && this.#inFlight.request !== null
   }
 
   begin(): void {
@@ -91,11 +91,11 @@ export class Client {
   }
 
   #wake(): void {
-    if (this.#running !== null || this.#workload.isStopped) return
+    if (this.#inFlight !== null || this.#workload.isStopped) return
     const session = this.#session
     const { closeShare, expireShare, askers = 1 } = this.#cluster.plan.workload
     if (!session.isOpen) {
-      if (session.isAwaited)
+      if (session.isOpening)
         this.#later(this.#thinkMs(), () => {
           this.#wake()
         })
@@ -107,12 +107,12 @@ export class Client {
     }
     if (expireShare !== undefined && this.#random.next() < expireShare)
       this.#workload.expireOldest(this.#copyOf(this.#leader ?? pick(this.#random, this.#workload.memberIds()) ?? 'n1'))
-    const ask = drawAsk(this.#random, this.#cluster.plan.workload, this.#index, this.#memory)
-    if (ask.query !== null) {
-      this.#run(ask, { bytes: queryBytes(ask.query), isQuery: true })
+    const request = drawAsk(this.#random, this.#cluster.plan.workload, this.#index, this.#memory)
+    if (request.query !== null) {
+      this.#run(request, { bytes: queryBytes(request.query), isQuery: true })
       return
     }
-    if (ask.operation !== null) this.#run(ask, { ...this.#command(ask.operation), isQuery: false })
+    if (request.operation !== null) this.#run(request, { ...this.#command(request.operation), isQuery: false })
   }
 
   #command(operation: Operation): { readonly bytes: Uint8Array; readonly sequence: number } {
@@ -123,11 +123,11 @@ export class Client {
       operation.kind !== 'release' &&
       this.#random.next() < singleShare
     return isSingle
-      ? { bytes: this.#session.operateOnce(operation, this.#workload.place()), sequence: 0 }
+      ? { bytes: this.#session.operateOnce(operation, this.#workload.sessionHorizon()), sequence: 0 }
       : this.#session.operate(operation)
   }
 
-  /** The end of a session gives its locks back. */
+  /** Closes the session, which releases its locks. */
   #close(): void {
     const releases = [...this.#memory.tokens.keys()].map((key) =>
       this.#workload.releasing(`${this.name}.${this.#session.number}`, key),
@@ -140,25 +140,26 @@ export class Client {
     this.#releases = releases
   }
 
-  /** Its session is over, and what it held by it. */
+  /** Discards an ended session and the state that depended on it. */
   #forget(session: number): void {
     this.#session.ended(session)
     this.#memory = { seen: new Map(), tokens: new Map(), written: this.#memory.written }
   }
 
   #run(
-    ask: Ask | null,
+    request: Ask | null,
     { bytes, isQuery, sequence = 0 }: { bytes: Uint8Array; isQuery: boolean; sequence?: number },
-    of: number | null = null,
+    existingOperation: number | null = null,
   ): void {
     const session = this.#session.number
-    const operation = of ?? (ask === null ? -1 : this.#workload.invoked(`${this.name}.${session}`, ask, bytes))
+    const operation =
+      existingOperation ?? (request === null ? -1 : this.#workload.invoked(`${this.name}.${session}`, request, bytes))
     if (!isQuery) {
       this.#cluster.adapted.issued(bytes)
-      this.#cluster.ledger.asked(bytes)
+      this.#cluster.appliedLog.proposed(bytes)
     }
-    this.#running = {
-      ask,
+    this.#inFlight = {
+      request,
       operation,
       sequence,
       session,
@@ -169,39 +170,39 @@ export class Client {
       replies: new Map(),
       count: isQuery ? null : this.#newCount(),
     }
-    this.#attempt(this.#running)
+    this.#attempt(this.#inFlight)
   }
 
   #newCount(): ReplyCount | null {
     return this.#cluster.adapted.countReplies?.() ?? null
   }
 
-  #attempt(running: Running): void {
-    if (this.#running !== running) return
-    const attempt = ++running.attempt
-    if (attempt > 1) this.#cluster.trace.did('client-retry')
-    if (running.count?.isSplit === true) running.count = this.#newCount()
-    for (const node of this.#targets(running, attempt)) this.#ask(running, attempt, node)
+  #attempt(inFlight: InFlight): void {
+    if (this.#inFlight !== inFlight) return
+    const attempt = ++inFlight.attempt
+    if (attempt > 1) this.#cluster.trace.cover('client-retry')
+    if (inFlight.count?.isSplit === true) inFlight.count = this.#newCount()
+    for (const node of this.#targets(inFlight, attempt)) this.#send(inFlight, attempt, node)
     this.#later(this.#cluster.plan.workload.timeoutMs, () => {
-      if (this.#running !== running || running.attempt !== attempt) return
-      // Whoever it was does not answer: anyone may.
+      if (this.#inFlight !== inFlight || inFlight.attempt !== attempt) return
+      // The member did not respond, so try a random one.
       this.#leader = null
-      this.#attempt(running)
+      this.#attempt(inFlight)
     })
   }
 
-  #targets(running: Running, attempt: number): readonly SimulatedNode[] {
+  #targets(inFlight: InFlight, attempt: number): readonly SimulatedNode[] {
     const cluster = this.#cluster
     const members = this.#workload.memberIds()
     if (this.#workload.repliesNeeded > 1) return members.map((id) => this.#copyOf(id))
     const isAnywhere =
-      running.isQuery &&
+      inFlight.isQuery &&
       attempt === 1 &&
       cluster.plan.workload.reads === 'any' &&
       cluster.adapter.supports.readsAnywhere
-    // Some look elsewhere first: one that led before may still believe that it does.
-    const isAstray = running.isQuery && attempt === 1 && this.#random.next() < ASTRAY_SHARE
-    const known = isAnywhere || isAstray ? null : this.#leader
+    // Some reads try a random member first: a deposed leader may still believe that it leads.
+    const ignoresLeader = inFlight.isQuery && attempt === 1 && this.#random.next() < RANDOM_MEMBER_SHARE
+    const known = isAnywhere || ignoresLeader ? null : this.#leader
     const id = known ?? pick(this.#random, members) ?? 'n1'
     return [this.#copyOf(id)]
   }
@@ -213,74 +214,82 @@ export class Client {
       : (copies[this.#random.integer(0, copies.length)] as SimulatedNode)
   }
 
-  /** A way between client and member, there or back: its time, or null where it is lost. */
-  #way(): number | null {
+  /** Samples the one-way delay between client and member; null if the message is lost. */
+  #oneWayMs(): number | null {
     const { conditions } = this.#cluster.network
     const { minMs, meanMs } = this.#cluster.plan.network.delay
     const ms = minMs + exponential(this.#random, Math.max(0, meanMs - minMs))
     return this.#random.next() < Math.min(0.2, conditions.lossShare) ? null : ms
   }
 
-  #ask(running: Running, attempt: number, node: SimulatedNode): void {
+  #send(inFlight: InFlight, attempt: number, node: SimulatedNode): void {
     const cluster = this.#cluster
-    const there = this.#way()
-    if (there === null) return
-    const answer = (outcome: ProposalOutcome | ReadOutcome): void => {
-      const back = this.#way()
-      if (back !== null)
-        this.#later(back, () => {
-          this.#answered(running, attempt, node.id, outcome)
+    const requestMs = this.#oneWayMs()
+    if (requestMs === null) return
+    const respond = (outcome: ProposalOutcome | ReadOutcome): void => {
+      const replyMs = this.#oneWayMs()
+      if (replyMs !== null)
+        this.#later(replyMs, () => {
+          this.#onOutcome(inFlight, attempt, node.id, outcome)
         })
     }
-    const tell: OnTentative | undefined =
-      running.count === null
+    const onTentative: OnTentative | undefined =
+      inFlight.count === null
         ? undefined
         : (reply, term) => {
-            const back = this.#way()
-            if (back !== null)
-              this.#later(back, () => {
-                this.#toldTentatively(running, node.id, reply, term)
+            const replyMs = this.#oneWayMs()
+            if (replyMs !== null)
+              this.#later(replyMs, () => {
+                this.#onTentativeReply(inFlight, node.id, reply, term)
               })
           }
-    cluster.queue.push(quantise(cluster.nowMs + there), EVENTS.request, node, 0, 0, this.name, (at: SimulatedNode) => {
-      if (running.isQuery) at.driver?.read(running.bytes, answer)
-      else at.driver?.propose(running.bytes, answer, tell)
-    })
-    const late = this.#random.next()
-    if (running.isQuery || late >= cluster.network.conditions.duplicationShare) return
-    // A copy of the request comes late, long after its answer perhaps, and nobody waits for what it gives.
     cluster.queue.push(
-      quantise(cluster.nowMs + there + (late / cluster.network.conditions.duplicationShare) * LATE_MS_MAX),
+      quantise(cluster.nowMs + requestMs),
       EVENTS.request,
       node,
       0,
       0,
       this.name,
       (at: SimulatedNode) => {
-        at.driver?.propose(running.bytes, () => undefined)
+        if (inFlight.isQuery) at.driver?.read(inFlight.bytes, respond)
+        else at.driver?.propose(inFlight.bytes, respond, onTentative)
+      },
+    )
+    const late = this.#random.next()
+    if (inFlight.isQuery || late >= cluster.network.conditions.duplicationShare) return
+    // A duplicate arrives late, perhaps long after the reply. Its result is ignored.
+    cluster.queue.push(
+      quantise(cluster.nowMs + requestMs + (late / cluster.network.conditions.duplicationShare) * LATE_MS_MAX),
+      EVENTS.request,
+      node,
+      0,
+      0,
+      this.name,
+      (at: SimulatedNode) => {
+        at.driver?.propose(inFlight.bytes, () => undefined)
       },
     )
   }
 
-  #answered(running: Running, attempt: number, nodeId: string, outcome: ProposalOutcome | ReadOutcome): void {
-    if (this.#running !== running) return
-    if (outcome.kind === 'applied' || outcome.kind === 'answered') return this.#replied(running, nodeId, outcome.reply)
-    if (attempt !== running.attempt || this.#workload.repliesNeeded > 1) return
+  #onOutcome(inFlight: InFlight, attempt: number, nodeId: string, outcome: ProposalOutcome | ReadOutcome): void {
+    if (this.#inFlight !== inFlight) return
+    if (outcome.kind === 'applied' || outcome.kind === 'answered') return this.#onReply(inFlight, nodeId, outcome.reply)
+    if (attempt !== inFlight.attempt || this.#workload.repliesNeeded > 1) return
     const hint = outcome.kind === 'not-leader' ? outcome.leaderId : null
     this.#leader = hint === nodeId ? null : hint
-    // Time-outs of this attempt count no more.
-    running.attempt++
-    this.#later(this.#leader === null ? PAUSE_MS * (1 + this.#random.next()) : 0, () => {
-      this.#attempt(running)
+    // Invalidates this attempt's timeout.
+    inFlight.attempt++
+    this.#later(this.#leader === null ? BACKOFF_MS * (1 + this.#random.next()) : 0, () => {
+      this.#attempt(inFlight)
     })
   }
 
-  #toldTentatively(running: Running, nodeId: string, reply: Uint8Array, term: number): void {
-    if (this.#running !== running) return
-    const decided = running.count?.addTentative(nodeId, reply, term) ?? null
+  #onTentativeReply(inFlight: InFlight, nodeId: string, reply: Uint8Array, term: number): void {
+    if (this.#inFlight !== inFlight) return
+    const decided = inFlight.count?.addTentative(nodeId, reply, term) ?? null
     if (decided === null) return
-    this.#cluster.trace.did('tentative-reply')
-    if (running.count?.isFounded === false) {
+    this.#cluster.trace.cover('tentative-reply')
+    if (inFlight.count?.hasQuorum === false) {
       const message = `${this.name} took a result for decided that no quorum gave in one view.`
       this.#cluster.fail(
         {
@@ -291,52 +300,60 @@ export class Client {
         nodeId,
       )
     }
-    this.#decided(running, nodeId, decided)
+    this.#complete(inFlight, nodeId, decided)
   }
 
-  #replied(running: Running, nodeId: string, reply: Uint8Array): void {
-    if (running.count !== null) {
-      const decided = running.count.add(nodeId, reply)
-      if (decided !== null) this.#decided(running, nodeId, decided)
+  #onReply(inFlight: InFlight, nodeId: string, reply: Uint8Array): void {
+    if (inFlight.count !== null) {
+      const decided = inFlight.count.add(nodeId, reply)
+      if (decided !== null) this.#complete(inFlight, nodeId, decided)
       return
     }
-    if (running.isQuery && this.#cluster.adapted.liars?.includes(nodeId)) return
-    const print = fingerprint(reply)
-    const by = running.replies.get(print) ?? new Set()
-    running.replies.set(print, by.add(nodeId))
-    for (const liar of running.isQuery ? (this.#cluster.adapted.liars ?? []) : []) by.add(liar)
-    if (by.size >= this.#workload.repliesNeeded) this.#decided(running, nodeId, reply)
+    if (inFlight.isQuery && this.#cluster.adapted.byzantineIds?.includes(nodeId)) return
+    const digest = fingerprint(reply)
+    const senders = inFlight.replies.get(digest) ?? new Set()
+    inFlight.replies.set(digest, senders.add(nodeId))
+    for (const byzantineId of inFlight.isQuery ? (this.#cluster.adapted.byzantineIds ?? []) : [])
+      senders.add(byzantineId)
+    if (senders.size >= this.#workload.repliesNeeded) this.#complete(inFlight, nodeId, reply)
   }
 
-  #decided(running: Running, nodeId: string, reply: Uint8Array): void {
-    this.#running = null
-    if (running.isQuery) this.#workload.hasRead(nodeId)
-    if (this.#workload.repliesNeeded === 1 && !running.isQuery) this.#leader = nodeId
-    const { ask } = running
-    if (ask === null) {
+  #complete(inFlight: InFlight, nodeId: string, reply: Uint8Array): void {
+    this.#inFlight = null
+    if (inFlight.isQuery) this.#workload.countRead(nodeId)
+    if (this.#workload.repliesNeeded === 1 && !inFlight.isQuery) this.#leader = nodeId
+    const { request } = inFlight
+    if (request === null) {
       for (const release of this.#releases.splice(0)) this.#workload.released(release)
-      if (this.#session.isAwaited) this.#session.answered(reply)
+      if (this.#session.isOpening) this.#session.handleOpenReply(reply)
     } else {
-      this.#session.settled(running.session, running.sequence)
-      const meaning = meaningOf(ask, reply, this.#memory)
-      if (meaning.kind === 'waiting') {
-        // Asking again is how it learns that its turn has come; until then the question is open. It gives up with its
-        // session.
-        const { operation } = ask
+      this.#session.settled(inFlight.session, inFlight.sequence)
+      const result = meaningOf(request, reply, this.#memory)
+      if (result.kind === 'waiting') {
+        // The client polls until it gets the lock, and the operation stays open. To give up, it abandons its session.
+        const { operation } = request
         if (operation !== null && !this.#workload.isStopped)
-          return this.#later(WAIT_MS, () => {
-            this.#run(ask, { ...this.#session.operate(operation), isQuery: false }, running.operation)
+          return this.#later(LOCK_POLL_MS, () => {
+            this.#run(request, { ...this.#session.operate(operation), isQuery: false }, inFlight.operation)
           })
-        this.#forget(running.session)
+        this.#forget(inFlight.session)
         return
       }
-      if (meaning.kind === 'expired' && running.sequence > 0) {
-        // Evicted at a time that nobody knows, and its locks with it.
-        this.#cluster.trace.did('session-expired')
-        for (const key of this.#memory.tokens.keys()) this.#workload.spoil(key)
-        this.#forget(running.session)
+      if (result.kind === 'expired' && inFlight.sequence > 0) {
+        // The session was evicted, and its locks released, at an unknown time.
+        this.#cluster.trace.cover('session-expired')
+        for (const key of this.#memory.tokens.keys()) this.#workload.excludeKey(key)
+        this.#forget(inFlight.session)
       }
-      this.#workload.completed(this.name, ask, running.operation, running.bytes, running.invokedAtMs, nodeId, meaning)
+      this.#workload.completed(
+        this.name,
+        request,
+        inFlight.operation,
+        inFlight.bytes,
+        inFlight.invokedAtMs,
+        nodeId,
+        result,
+      )
     }
     this.#later(this.#thinkMs(), () => {
       this.#wake()

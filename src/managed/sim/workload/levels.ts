@@ -1,7 +1,6 @@
 /**
- * Sessions that ask for a consistency level, beside the other clients. They read at any member, also at one that is cut
- * off, and ask nothing twice. Each level has keys and a history of its own: a promise covers only operations that were
- * made at its level.
+ * Extra client sessions that test each consistency level. They read at any member, even an isolated one, and never
+ * retry. Each level has its own keys and history, because a guarantee covers only operations made at that level.
  */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { checkConsistency, checkLinearizable, HistoryRecorder, type History } from '../../core/checker'
@@ -10,8 +9,8 @@ import { decodeReply, encodeQuery } from '../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'
 import type { Cluster } from '../cluster'
 import { EVENTS } from '../events'
-import type { Judgement } from '../judge'
-import type { Broken } from '../ledger'
+import type { HistoryCheck } from '../judge'
+import type { InvariantFailure } from '../applied-log'
 import type { SimulatedNode } from '../node'
 import { exponential, pick, streamOf } from '../streams'
 import { ClientSession } from './session'
@@ -20,10 +19,10 @@ const KEYS = 2
 const READ_SHARE = 0.7
 const THINK_MS = 150
 /** Longer than a member waits for a position. */
-const PATIENCE_ELECTIONS = 2
-/** Client numbers from here on are of these sessions. */
+const TIMEOUT_ELECTIONS = 2
+/** These sessions' client numbers start here. */
 const FIRST_CLIENT = 1_000
-/** Steps of search for one history; beyond them it is inconclusive. */
+/** The search budget for one history. A check that exceeds it is inconclusive. */
 const BUDGET_STEPS = 300_000
 const LOST_KEY = 'lost'
 const SOURCE = 'docs/reference/consistency.md'
@@ -35,19 +34,19 @@ const INVARIANTS: Readonly<Record<Level, string>> = {
 }
 
 type Outcome = ProposalOutcome | ReadOutcome
-interface Around {
+interface WorkloadState {
   readonly isStopped: boolean
 }
 
-export const brokenLevel = (level: Level, message: string): Broken => ({
+export const levelFailure = (level: Level, message: string): InvariantFailure => ({
   invariant: INVARIANTS[level],
   source: SOURCE,
   message,
 })
 
-/** Judges a history of registers whose operations were all made at one level. */
-export function judgeAt(history: History, level: Level): Judgement {
-  const broken = (message: string): Broken => brokenLevel(level, message)
+/** Checks a register history whose operations were all made at one level. */
+export function checkAtLevel(history: History, level: Level): HistoryCheck {
+  const broken = (message: string): InvariantFailure => levelFailure(level, message)
   if (level === 'strong') {
     const { verdict, failure } = checkLinearizable(history, 'register', {
       budget: BUDGET_STEPS,
@@ -75,19 +74,19 @@ export class LevelSessions {
   readonly #acknowledged: { readonly index: number; readonly atMs: number }[] = []
   readonly sessions: readonly LevelSession[]
 
-  constructor(cluster: Cluster, around: Around) {
+  constructor(cluster: Cluster, workload: WorkloadState) {
     this.#cluster = cluster
     const { sessionsPerLevel: length = 0 } = cluster.plan.workload
     this.sessions = [...this.#recorders].flatMap(([level, recorder], i) =>
       Array.from(
         { length },
-        (_, j) => new LevelSession(i * length + j, { cluster, around, level, recorder, all: this }),
+        (_, j) => new LevelSession(i * length + j, { cluster, workload, level, recorder, all: this }),
       ),
     )
   }
 
-  /** Compares the age that a member states with the true one, at the moment of its answer. */
-  answered(nodeId: string, isWrite: boolean, { position, ageMs }: Standing): void {
+  /** Checks that the staleness that a member reports with a reply is no less than the true staleness. */
+  checkStaleness(nodeId: string, isWrite: boolean, { position, ageMs }: Standing): void {
     const { nowMs } = this.#cluster
     if (!('index' in position)) return
     if (isWrite) return void this.#acknowledged.push({ index: position.index, atMs: nowMs })
@@ -97,19 +96,19 @@ export class LevelSessions {
     this.#cluster.fail({ invariant: 'Honest Age', source: SOURCE, message }, nodeId)
   }
 
-  /** Returns the weakest promise that a history breaks; null if all are kept. */
-  judge(): Broken | null {
+  /** Returns the violation of the weakest violated level, or null. */
+  check(): InvariantFailure | null {
     for (const [level, recorder] of [...this.#recorders].reverse()) {
-      const { broken } = judgeAt(recorder.history(), level)
+      const { broken } = checkAtLevel(recorder.history(), level)
       if (broken !== null) return broken
     }
     return null
   }
 }
 
-interface Parts {
+interface SessionContext {
   readonly cluster: Cluster
-  readonly around: Around
+  readonly workload: WorkloadState
   readonly level: Level
   readonly recorder: HistoryRecorder
   readonly all: LevelSessions
@@ -118,29 +117,29 @@ interface Parts {
 class LevelSession {
   isWaiting = false
   readonly #index: number
-  readonly #parts: Parts
+  readonly #context: SessionContext
   readonly #random: Random
   readonly #writer: ClientSession
   #positions = new SessionPositions()
-  /** Counts how often the session began again. */
-  #life = 0
+  /** How often the session has restarted. */
+  #incarnation = 0
   #written = 0
   #leader: string | null = null
   #isFromBeforeRecovery = false
 
-  constructor(index: number, parts: Parts) {
+  constructor(index: number, context: SessionContext) {
     this.#index = index
-    this.#parts = parts
-    this.#random = streamOf(parts.cluster.plan.seed, `session ${index}`)
+    this.#context = context
+    this.#random = streamOf(context.cluster.plan.seed, `session ${index}`)
     this.#writer = new ClientSession(FIRST_CLIENT + index)
   }
 
   /**
-   * Some sessions are older than the run: a forced recovery has lost their write. They ask for it until a member
-   * refuses them.
+   * Some sessions predate the run, and a forced recovery has lost their write. They read it until a member rejects
+   * them.
    */
   begin(): void {
-    this.#isFromBeforeRecovery = this.#parts.level === 'read-your-writes' && this.#random.next() < 0.5
+    this.#isFromBeforeRecovery = this.#context.level === 'read-your-writes' && this.#random.next() < 0.5
     if (this.#isFromBeforeRecovery) {
       this.#invoke('write', LOST_KEY, this.#name, 'n1')('ok', null)
       this.#positions.wrote({ lineage: 'before the recovery', index: 1 })
@@ -149,41 +148,41 @@ class LevelSession {
   }
 
   get #name(): string {
-    return `s${this.#index + 1}.${this.#life}`
+    return `s${this.#index + 1}.${this.#incarnation}`
   }
 
-  #beginAgain(): void {
-    this.#life++
+  #restart(): void {
+    this.#incarnation++
     this.#positions = new SessionPositions()
     this.#isFromBeforeRecovery = false
   }
 
   #think(): void {
-    const { cluster, around, level } = this.#parts
+    const { cluster, workload, level } = this.#context
     cluster.call(cluster.nowMs + exponential(this.#random, THINK_MS), () => {
-      if (around.isStopped) return
-      const anyone = pick(this.#random, cluster.ids) ?? 'n1'
+      if (workload.isStopped) return
+      const randomMember = pick(this.#random, cluster.ids) ?? 'n1'
       const key = `${level}/${this.#random.integer(0, KEYS)}`
-      if (this.#isFromBeforeRecovery) this.#read(anyone, LOST_KEY)
-      else if (this.#random.next() < READ_SHARE) this.#read(anyone, key)
-      else if (this.#writer.isOpen) this.#write(this.#leader ?? anyone, key)
+      if (this.#isFromBeforeRecovery) this.#read(randomMember, LOST_KEY)
+      else if (this.#random.next() < READ_SHARE) this.#read(randomMember, key)
+      else if (this.#writer.isOpen) this.#write(this.#leader ?? randomMember, key)
       else
-        this.#propose(this.#leader ?? anyone, this.#writer.open(), (outcome) => {
-          if (outcome?.kind === 'applied') this.#writer.answered(outcome.reply)
+        this.#propose(this.#leader ?? randomMember, this.#writer.open(), (outcome) => {
+          if (outcome?.kind === 'applied') this.#writer.handleOpenReply(outcome.reply)
         })
     })
   }
 
   #read(nodeId: string, key: string): void {
     const complete = this.#invoke('read', key, null, nodeId)
-    const demand = this.#positions.demand(this.#parts.level)
-    this.#ask(
+    const demand = this.#positions.demand(this.#context.level)
+    this.#send(
       nodeId,
       (driver, done) => {
         driver.read(encodeQuery({ kind: 'get', key }), done, undefined, demand)
       },
       (outcome) => {
-        if (outcome?.kind === 'unmet' && outcome.why === 'other-lineage') this.#beginAgain()
+        if (outcome?.kind === 'unmet' && outcome.why === 'other-lineage') this.#restart()
         if (outcome?.kind !== 'answered') return complete('fail', null)
         this.#positions.read(outcome.standing?.position ?? null)
         const reply = decodeReply(outcome.reply)
@@ -199,7 +198,7 @@ class LevelSession {
     this.#propose(nodeId, bytes, (outcome) => {
       this.#writer.settled(this.#writer.number, sequence)
       if (outcome === null || outcome.kind === 'unknown') {
-        this.#beginAgain()
+        this.#restart()
         return complete('unknown', null)
       }
       const isDone = outcome.kind === 'applied' && decodeReply(outcome.reply)?.kind === 'done'
@@ -209,10 +208,10 @@ class LevelSession {
   }
 
   #propose(nodeId: string, command: Uint8Array, then: (outcome: Outcome | null) => void): void {
-    const demand = this.#positions.demand(this.#parts.level)
-    this.#parts.cluster.adapted.issued(command)
-    this.#parts.cluster.ledger.asked(command)
-    this.#ask(
+    const demand = this.#positions.demand(this.#context.level)
+    this.#context.cluster.adapted.issued(command)
+    this.#context.cluster.appliedLog.proposed(command)
+    this.#send(
       nodeId,
       (driver, done) => {
         driver.propose(command, done, undefined, demand)
@@ -224,13 +223,13 @@ class LevelSession {
     )
   }
 
-  /** `then` is called once, with null if no answer came in time. */
-  #ask(
+  /** `then` is called once, with null on a timeout. */
+  #send(
     nodeId: string,
     request: (driver: Driver, done: (outcome: Outcome) => void) => void,
     then: (outcome: Outcome | null) => void,
   ): void {
-    const { cluster, all, level } = this.#parts
+    const { cluster, all, level } = this.#context
     const node = cluster.node(nodeId)
     let isEnded = false
     const end = (outcome: Outcome | null): void => {
@@ -244,9 +243,9 @@ class LevelSession {
     if (!node.isUp) return end({ kind: 'not-leader', leaderId: null })
     this.isWaiting = true
     const done = (outcome: Outcome): void => {
-      // A strong read is as of its beginning: Linearizability judges it.
+      // A strong read need only be current as of its invocation, which Linearizability checks.
       if ('reply' in outcome && outcome.standing && level !== 'strong')
-        all.answered(nodeId, outcome.kind === 'applied', outcome.standing)
+        all.checkStaleness(nodeId, outcome.kind === 'applied', outcome.standing)
       cluster.call(cluster.nowMs + cluster.plan.network.delay.minMs, () => {
         end(outcome)
       })
@@ -255,28 +254,28 @@ class LevelSession {
       if (driver !== null) request(driver, done)
     })
     const { tickMs, electionTicks } = cluster.plan.timing
-    cluster.call(cluster.nowMs + PATIENCE_ELECTIONS * electionTicks * tickMs, () => {
+    cluster.call(cluster.nowMs + TIMEOUT_ELECTIONS * electionTicks * tickMs, () => {
       end(null)
     })
   }
 
-  /** Records the beginning of an operation, and returns what records its end. */
+  /** Records an invocation, and returns a function that records its completion. */
   #invoke(
     f: 'read' | 'write',
     key: string,
     input: string | null,
     node: string,
   ): (outcome: 'ok' | 'fail' | 'unknown', value: string | null) => void {
-    const { cluster, recorder } = this.#parts
+    const { cluster, recorder } = this.#context
     const client = this.#name
     const id = recorder.invoke(client, f, key, input, cluster.nowMs)
-    // Below 0, so that it is the number of no other operation in the trace.
-    const about = { client, operation: -1 - id * LEVELS.length - LEVELS.indexOf(this.#parts.level), f, key }
-    cluster.trace.tell({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input })
+    // Negative, so that it collides with no other operation id in the trace.
+    const about = { client, operation: -1 - id * LEVELS.length - LEVELS.indexOf(this.#context.level), f, key }
+    cluster.trace.emit({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input })
     return (outcome, value) => {
       recorder.complete(id, outcome === 'unknown' ? 'info' : outcome, value, cluster.nowMs)
       cluster.trace.hash.text(value ?? outcome)
-      cluster.trace.tell({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value, node })
+      cluster.trace.emit({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value, node })
     }
   }
 }

@@ -1,17 +1,17 @@
 /**
- * A session of the state machine as its client knows it: one after the other, each shared by so many askers as the plan
- * has.
+ * The client side of the state machine's exactly-once sessions: assigns ids and sequence numbers, and encodes commands.
+ * It opens one session after another, and several workload clients may share it.
  */
 import { decodeReply, encodeCommand, type Operation, type SingleOperation } from '../../core/statemachine'
 
 const idOf = (index: number, number: number): string =>
   `${(index + 1).toString(16).padStart(8, '0')}${number.toString(16).padStart(8, '0')}`
-/** Ids from here on are of single operations. */
+/** Ids from here on belong to sessionless operations. */
 const FIRST_SINGLE = 0x8000_0000
 /** The kind of a command comes first, then the id of its client. */
 const FIRST_CLIENT = encodeCommand({ kind: 'open-session', clientId: idOf(0, 0) }).slice(1, 5)
 
-/** A command of the first client, in any of its sessions. */
+/** Whether the command comes from the first client, in any of its sessions. */
 export const isOfFirstClient = (command: Uint8Array): boolean =>
   FIRST_CLIENT.every((byte, i) => command[i + 1] === byte)
 
@@ -20,13 +20,15 @@ export class ClientSession {
   /** Counts the sessions of this client. */
   number = 0
   isOpen = false
-  /** It is being opened. */
-  isAwaited = false
+  /** An `open-session` command is in flight. */
+  isOpening = false
   #sequence = 0
   #singles = 0
-  /** After which end of a session its next one begins. */
+  /**
+   * The position in the sequence of ended sessions that the next `open-session` must name, from an `open-after` reply.
+   */
   #after = 0
-  /** Sequences whose answers may still be asked for, in ascending order. */
+  /** Sequence numbers that may still be retried, in ascending order. */
   readonly #outstanding = new Set<number>()
 
   constructor(index: number) {
@@ -41,24 +43,24 @@ export class ClientSession {
     return idOf(this.#index, this.number)
   }
 
-  /** The next one. */
+  /** Returns the command that opens the next session. */
   open(): Uint8Array {
     this.number++
     this.#sequence = 0
     this.#outstanding.clear()
-    this.isAwaited = true
+    this.isOpening = true
     return encodeCommand({ kind: 'open-session', clientId: this.clientId, after: this.#after })
   }
 
-  /** What the group says to the one that was to be opened. */
-  answered(reply: Uint8Array): void {
-    const found = decodeReply(reply)
-    this.isAwaited = false
-    this.isOpen = found?.kind === 'done'
-    if (found?.kind === 'open-after') this.#after = found.place
+  /** Handles the reply to `open-session`. */
+  handleOpenReply(reply: Uint8Array): void {
+    const decoded = decodeReply(reply)
+    this.isOpening = false
+    this.isOpen = decoded?.kind === 'done'
+    if (decoded?.kind === 'open-after') this.#after = decoded.place
   }
 
-  /** The `number`-th is over, where it is the one that is open. */
+  /** Marks session `number` as closed, if it is the current one. */
   ended(number: number): void {
     if (number === this.number) this.isOpen = false
   }
@@ -73,7 +75,7 @@ export class ClientSession {
     }
   }
 
-  /** Without the session. `after`: see the command. */
+  /** Encodes a sessionless operation. For `after`, see the `once` command. */
   operateOnce(operation: SingleOperation, after: number): Uint8Array {
     return encodeCommand({
       kind: 'once',
@@ -83,7 +85,7 @@ export class ClientSession {
     })
   }
 
-  /** Nobody asks for this again. */
+  /** Marks a sequence number as never to be retried. */
   settled(number: number, sequence: number): void {
     if (number === this.number) this.#outstanding.delete(sequence)
   }

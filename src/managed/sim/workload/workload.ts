@@ -1,32 +1,32 @@
-/** All clients of a simulation and the history of what they asked and were told. */
+/** All clients of a simulation, and the history of their operations. */
 import { HistoryRecorder, type History } from '../../core/checker'
 import { decodeReply, encodeCommand, encodeQuery, openSessions } from '../../core/statemachine'
 import type { Cluster } from '../cluster'
 import { EVENTS } from '../events'
 import type { SimulatedNode } from '../node'
 import { fingerprint } from '../trace-hash'
-import type { Ask, Meaning } from './asks'
+import type { Ask, ReplyOutcome } from './asks'
 import { LevelSessions } from './levels'
 import { isOfFirstClient } from './session'
 
-interface Asking {
-  /** An operation of its own is not answered yet. */
+interface WorkloadClient {
+  /** True while one of its operations is in flight. */
   readonly isWaiting: boolean
   begin(): void
 }
 
 export class Workload {
   readonly #cluster: Cluster
-  #clients: readonly Asking[] = []
+  #clients: readonly WorkloadClient[] = []
   readonly #recorder = new HistoryRecorder()
   readonly #commands = new Map<number, string>()
-  readonly #spoilt = new Set<string>()
+  readonly #excludedKeys = new Set<string>()
   readonly levels: LevelSessions
   isStopped = false
   repliesNeeded: number
-  /** When the latest operation that has completed was asked for. */
+  /** The latest invocation time of any completed operation. */
   completedInvokedAtMs = -1
-  /** The same of the first client. */
+  /** The invocation time of the first client's last completed write. */
   firstServedMs = -1
   /** Members as the most advanced node knows them. */
   #members: readonly string[]
@@ -41,7 +41,7 @@ export class Workload {
       this.#commands.get(fingerprint(command)) ?? (command[0] === 1 ? 'open a session' : 'a command')
   }
 
-  begin(clients: readonly Asking[]): void {
+  begin(clients: readonly WorkloadClient[]): void {
     this.#clients = [...clients, ...this.levels.sessions]
     for (const client of this.#clients) client.begin()
   }
@@ -60,22 +60,22 @@ export class Workload {
     this.#members = ids
   }
 
-  /** Without the objects of which the clients themselves cannot know what happened to them. */
+  /** The history, without objects whose changes the clients cannot have observed. */
   history(): History {
     const { operations } = this.#recorder.history()
     const { clients, sessionsMax, expireShare = 0 } = this.#cluster.plan.workload
-    // A client whose session ends loses its locks without being told.
-    const areTaken = sessionsMax <= clients || expireShare > 0
+    // A client whose session is evicted loses its locks without notice.
+    const mayLoseLocks = sessionsMax <= clients || expireShare > 0
     return {
       operations: operations.filter(
-        ({ key }) => typeof key === 'string' && !this.#spoilt.has(key) && !(areTaken && key.startsWith('l')),
+        ({ key }) => typeof key === 'string' && !this.#excludedKeys.has(key) && !(mayLoseLocks && key.startsWith('l')),
       ),
     }
   }
 
   /**
-   * As whoever leads does with the session of a client that is gone; here of one that goes on. It holds where the
-   * session was not used since.
+   * Proposes to expire the oldest session, as a leader does for a dead client, although this client is alive. It takes
+   * effect only if the session has not been used since.
    */
   expireOldest(node: SimulatedNode): void {
     const cluster = this.#cluster
@@ -91,32 +91,33 @@ export class Workload {
         if (oldest === undefined) return
         const command = encodeCommand({ kind: 'expire-session', ...oldest })
         cluster.adapted.issued(command)
-        cluster.ledger.asked(command)
+        cluster.appliedLog.proposed(command)
         driver?.propose(command, () => undefined)
       },
     )
   }
 
   /**
-   * What a client hears before it sends a single operation: any member that runs may tell, however old its state is.
+   * The `after` value that a client fetches before a sessionless operation. Any running member may supply it, however
+   * stale.
    */
-  place(): number {
+  sessionHorizon(): number {
     const application = this.#members.map((id) => this.#cluster.node(id).application).find((each) => each !== null)
     const reply = application ? decodeReply(application.query(encodeQuery({ kind: 'place' }))) : null
     return reply?.kind === 'number' ? reply.value : 0
   }
 
-  /** A read was answered by `nodeId`. */
-  hasRead(nodeId: string): void {
+  /** Counts the coverage event for a read that `nodeId` served. */
+  countRead(nodeId: string): void {
     const { trace, plan } = this.#cluster
     const node = this.#cluster.node(nodeId)
     if (!node.hasStarted || plan.protocol === 'pbft') return
-    if (!node.machine.status().isLeader) trace.did('follower-read')
-    else trace.did(plan.options.readMode === 'lease' ? 'lease-read' : 'index-read')
+    if (!node.machine.status().isLeader) trace.cover('follower-read')
+    else trace.cover(plan.options.readMode === 'lease' ? 'lease-read' : 'index-read')
   }
 
-  spoil(key: string): void {
-    this.#spoilt.add(key)
+  excludeKey(key: string): void {
+    this.#excludedKeys.add(key)
   }
 
   releasing(process: string, key: string): number {
@@ -127,63 +128,63 @@ export class Workload {
     this.#recorder.complete(operation, 'ok', null, this.#cluster.nowMs)
   }
 
-  invoked(process: string, ask: Ask, bytes: Uint8Array): number {
+  invoked(process: string, request: Ask, bytes: Uint8Array): number {
     const { trace, nowMs } = this.#cluster
-    const operation = this.#recorder.invoke(process, ask.f, ask.key, ask.value, nowMs)
+    const operation = this.#recorder.invoke(process, request.f, request.key, request.value, nowMs)
     trace.hash.number(operation)
     trace.hash.bytes(bytes)
-    if (trace.isTold) {
-      const value = ask.value === null ? null : JSON.stringify(ask.value)
-      this.#commands.set(fingerprint(bytes), `${ask.f} ${ask.key}${value === null ? '' : ` ${value}`}`)
-      trace.tell({ kind: 'invoked', atMs: nowMs, client: process, operation, f: ask.f, key: ask.key, value })
+    if (trace.hasListener) {
+      const value = request.value === null ? null : JSON.stringify(request.value)
+      this.#commands.set(fingerprint(bytes), `${request.f} ${request.key}${value === null ? '' : ` ${value}`}`)
+      trace.emit({ kind: 'invoked', atMs: nowMs, client: process, operation, f: request.f, key: request.key, value })
     }
     return operation
   }
 
   completed(
     client: string,
-    ask: Ask,
+    request: Ask,
     operation: number,
     bytes: Uint8Array,
     invokedAtMs: number,
     nodeId: string,
-    meaning: Exclude<Meaning, { kind: 'waiting' }>,
+    result: Exclude<ReplyOutcome, { kind: 'waiting' }>,
   ): void {
-    const { trace, nowMs, ledger } = this.#cluster
+    const { trace, nowMs, appliedLog } = this.#cluster
     trace.hash.number(operation)
-    trace.hash.text(meaning.kind)
-    if (meaning.kind === 'broken') {
+    trace.hash.text(result.kind)
+    if (result.kind === 'broken') {
       this.#cluster.fail(
         {
           invariant: 'Exactly-Once',
           source: 'Ongaro 2014 (thesis), section 6.3',
-          message: `${client} asked for ${ask.f} ${ask.key} and ${nodeId} answered ${meaning.reply}.`,
+          message: `${client} asked for ${request.f} ${request.key} and ${nodeId} answered ${result.reply}.`,
         },
         nodeId,
       )
       return
     }
-    const outcome = meaning.kind === 'expired' ? 'unknown' : meaning.kind
-    const value = meaning.kind === 'ok' ? meaning.value : null
-    // A compare-and-swap or an acquisition that fails has seen why: that it did is part of the history.
+    const outcome = result.kind === 'expired' ? 'unknown' : result.kind
+    const value = result.kind === 'ok' ? result.value : null
+    // A failed compare-and-swap or lock acquisition has observed state, so it is part of the history.
     this.#recorder.complete(operation, outcome === 'unknown' ? 'info' : outcome, value, nowMs)
-    if (ask.operation !== null && outcome !== 'unknown') ledger.acknowledge(fingerprint(bytes))
+    if (request.operation !== null && outcome !== 'unknown') appliedLog.acknowledge(fingerprint(bytes))
     if (outcome === 'ok') trace.counts.operationsOk++
     else if (outcome === 'fail') trace.counts.operationsFailed++
     else trace.counts.operationsUnknown++
     this.completedInvokedAtMs = Math.max(this.completedInvokedAtMs, invokedAtMs)
-    if (ask.operation !== null && isOfFirstClient(bytes)) this.firstServedMs = invokedAtMs
-    if (!trace.isTold) return
-    const told = value === null ? null : JSON.stringify(value)
-    trace.tell({
+    if (request.operation !== null && isOfFirstClient(bytes)) this.firstServedMs = invokedAtMs
+    if (!trace.hasListener) return
+    const text = value === null ? null : JSON.stringify(value)
+    trace.emit({
       kind: 'completed',
       atMs: nowMs,
       client,
       operation,
-      f: ask.f,
-      key: ask.key,
+      f: request.f,
+      key: request.key,
       outcome,
-      value: told,
+      value: text,
       node: nodeId,
     })
   }

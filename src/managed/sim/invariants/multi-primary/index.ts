@@ -1,4 +1,7 @@
-/** The invariants of a multi-primary cluster. What clients may be told is checked for all stores, in sim/stores. */
+/**
+ * Invariants of multi-primary replication: causal delivery and CRDT convergence. A dot is an update's (writer, number).
+ * Client-visible guarantees are checked in sim/leaderless.
+ */
 import { toHex } from '#core/base'
 import {
   covers,
@@ -32,46 +35,46 @@ const invariant = (name: string, begin: (journal: Journal, nodes: readonly Node[
   },
 })
 
-function firstOf<Item>(items: Iterable<Item>, judge: (item: Item) => string | null): string | null {
+function firstOf<Item>(items: Iterable<Item>, check: (item: Item) => string | null): string | null {
   for (const item of items) {
-    const broken = judge(item)
+    const broken = check(item)
     if (broken !== null) return broken
   }
   return null
 }
 
-const always = (check: Check['afterStep']): Check => ({ afterStep: check, afterRestart: check })
+const afterStepAndRestart = (check: Check['afterStep']): Check => ({ afterStep: check, afterRestart: check })
 
 /** An invariant of each update at the time when a member applies it. */
 const eachUpdate = (
   name: string,
-  judge: (node: Node, update: Update, before: Vector, journal: Journal) => string | null,
+  check: (node: Node, update: Update, before: Vector, journal: Journal) => string | null,
 ) =>
   invariant(name, (journal) => ({
     afterStep: (node) =>
       journal.applied.length === 0
         ? null
-        : firstOf(journal.applied, ({ update, before }) => judge(node, update, before, journal)),
+        : firstOf(journal.applied, ({ update, before }) => check(node, update, before, journal)),
   }))
 
-/** Compares what a member shows of each changed key with what the model makes of the updates in its vector. */
+/** Compares a member's value of each changed key with the model's result for the updates in the member's vector. */
 const eachKey =
   (
     journal: Journal,
     space: Parameters<typeof isIn>[0],
-    both: (node: Node, name: string, updates: readonly Update[]) => readonly [string, string],
+    actualAndExpected: (node: Node, name: string, updates: readonly Update[]) => readonly [string, string],
   ) =>
   (node: Node): string | null => {
-    for (const name of journal.atRest) {
+    for (const name of journal.settledKeys) {
       if (!isIn(space, name)) continue
-      const [is, must] = both(node, name, journal.updatesOf(name, replicaOf(node).applied))
-      if (is !== must)
-        return `${node.id} shows [${is}] for the ${space} ${keyOf(name)}; the updates that it has applied give [${must}].`
+      const [actual, expected] = actualAndExpected(node, name, journal.updatesOf(name, replicaOf(node).applied))
+      if (actual !== expected)
+        return `${node.id} shows [${actual}] for the ${space} ${keyOf(name)}; the updates that it has applied give [${expected}].`
     }
     return null
   }
 
-/** It comes first, since it reads the disks for the others. */
+/** Must run first, since it updates the journal for the other invariants. */
 const durability = invariant('Durability', (journal) => ({
   afterStep: (node) => {
     journal.step(node)
@@ -108,7 +111,8 @@ const causalOrder = eachUpdate('Causal Order', ({ id }, update, before, journal)
     : `${id} made ${dotText(dot)} after ${vectorText(before)}, and names only ${vectorText(after)} as its causes.`
 })
 
-const seenLoses = eachUpdate('Seen Loses', ({ id }, { dot, stamp, after }, _before, journal) =>
+/** An update has a later timestamp than every update that its writer had seen. */
+const timestampsFollowCausality = eachUpdate('Seen Loses', ({ id }, { dot, stamp, after }, _before, journal) =>
   memberOf(dot.writer) === id
     ? firstOf(after, ([writer, number]) =>
         stamp > (journal.update({ writer, number })?.stamp ?? 0)
@@ -119,7 +123,7 @@ const seenLoses = eachUpdate('Seen Loses', ({ id }, { dot, stamp, after }, _befo
 )
 
 const everyChangeOnce = invariant('Every Change Once', (journal) =>
-  always(
+  afterStepAndRestart(
     eachKey(journal, 'counter', (node, name, updates) => {
       const reply = replicaOf(node).keys.answer({ kind: 'count', key: keyOf(name) })
       return [reply.kind === 'number' ? String(reply.value) : reply.kind, String(countAfter(updates))]
@@ -128,7 +132,7 @@ const everyChangeOnce = invariant('Every Change Once', (journal) =>
 )
 
 const addWins = invariant('Add Wins', (journal) =>
-  always(
+  afterStepAndRestart(
     eachKey(journal, 'set', (node, name, updates) => {
       const reply = replicaOf(node).keys.answer({ kind: 'elements', key: keyOf(name) })
       return [reply.kind === 'elements' ? reply.elements.map(toHex).join() : reply.kind, elementsAfter(updates).join()]
@@ -149,8 +153,8 @@ const convergence = invariant('Convergence', (journal) => {
       valuesAfter(updates, keys.rules.conflicts).join(),
     ]
   })
-  return always((node) => {
-    if (journal.atRest.length === 0) return null
+  return afterStepAndRestart((node) => {
+    if (journal.settledKeys.length === 0) return null
     const [vector, hash] = [vectorText(replicaOf(node).applied), node.machine.store.hash()]
     const first = hashes.get(vector) ?? hash
     hashes.set(vector, first)
@@ -161,15 +165,15 @@ const convergence = invariant('Convergence', (journal) => {
 })
 
 /**
- * Stronger than Convergence: a transfer of the state would hide an update that was dropped too early. Only a member
- * that applies something may have to make room.
+ * An update is retained until all members have held it. Convergence alone misses this, since a state transfer hides an
+ * update that was dropped early. Only a member that applies something may have to evict.
  */
-const keptForAll = invariant('Kept for All', (journal, nodes) => {
+const retainedForAll = invariant('Kept for All', (journal, nodes) => {
   const last = new LastSeen<{ readonly applied: Vector; readonly count: number; readonly forgotten: Vector }>()
-  const ever = new Map<string, Vector>()
-  return always((node) => {
-    const [held, durable] = [ever.get(node.id) ?? EMPTY_VECTOR, journal.durable(node)]
-    if (held !== durable) ever.set(node.id, join(durable, held))
+  const everDurable = new Map<string, Vector>()
+  return afterStepAndRestart((node) => {
+    const [held, durable] = [everDurable.get(node.id) ?? EMPTY_VECTOR, journal.durable(node)]
+    if (held !== durable) everDurable.set(node.id, join(durable, held))
     const {
       applied,
       backlog: { count, forgotten },
@@ -177,7 +181,7 @@ const keptForAll = invariant('Kept for All', (journal, nodes) => {
     const before = last.replace(node, { applied, count, forgotten })
     const lacking = (dot: Update['dot']): string | null =>
       firstOf(nodes, (other) =>
-        other === node || covers(ever.get(other.id) ?? EMPTY_VECTOR, dot)
+        other === node || covers(everDurable.get(other.id) ?? EMPTY_VECTOR, dot)
           ? null
           : `${node.id} forgot ${dotText(dot)}, which ${other.id} has never held.`,
       )
@@ -198,9 +202,9 @@ export const MULTI_PRIMARY_INVARIANTS = [
   dotsUnique,
   noGaps,
   causalOrder,
-  seenLoses,
+  timestampsFollowCausality,
   everyChangeOnce,
   addWins,
   convergence,
-  keptForAll,
+  retainedForAll,
 ]

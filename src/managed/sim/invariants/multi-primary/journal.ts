@@ -1,4 +1,4 @@
-/** All updates of one run, read from the durable records of its members. The invariants of the run share it. */
+/** All multi-primary updates of one run, read from the members' durable records. Shared by the invariants. */
 import { ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '#managed/core/clock'
 import type { StoreHost } from '#managed/core/machine'
@@ -18,15 +18,15 @@ export const replicaOf = (node: Node) => node.machine.store.member.replica
 interface Disk {
   read: number
   vector: Vector
-  /** Keys that have changed since the member was last at rest. */
+  /** Keys that have changed since the member last had everything persisted. */
   readonly touched: Set<string>
 }
 
 export class Journal {
   /** The updates that the last step made durable, each with what its member had applied before. */
   applied: { readonly update: Update; readonly before: Vector }[] = []
-  /** The keys to look at now: they have changed, and the member's memory holds nothing beyond its disk. */
-  atRest: readonly string[] = []
+  /** The keys to check now: they have changed, and the member has no unpersisted updates. */
+  settledKeys: readonly string[] = []
   /** By writer and number. */
   readonly #updates = new Map<string, Update[]>()
   readonly #byName = new Map<string, Update[]>()
@@ -47,7 +47,7 @@ export class Journal {
   restart(node: Node): void {
     this.#disks.set(node.id, { read: 0, vector: replicaOf(node).applied, touched: new Set(this.#byName.keys()) })
     this.step(node)
-    // Their order cannot be judged: a snapshot holds an unknown part of them.
+    // Their order cannot be checked, since a snapshot contains an unknown subset of them.
     this.applied = []
   }
 
@@ -56,31 +56,31 @@ export class Journal {
     const disk = this.#disks.get(id) ?? { read: 0, vector: EMPTY_VECTOR, touched: new Set<string>() }
     this.#disks.set(id, disk)
     this.applied = []
-    this.atRest = []
+    this.settledKeys = []
     for (let record; (record = durable[disk.read]); disk.read++) {
       const reader = new ByteReader(record.payload)
-      // The number of the record, and its time.
+      // Skip the record's number and time.
       reader.varint()
       reader.varint()
-      if (record.type === RECORDS.update) this.#note(disk, readUpdate(reader).update)
+      if (record.type === RECORDS.update) this.#record(disk, readUpdate(reader).update)
       const part = record.type === RECORDS.part ? decodeMessage(reader.raw(reader.left)) : null
       if (part?.kind !== 'state' || !part.isLast) continue
       disk.vector = join(disk.vector, part.vector)
       for (const name of this.#byName.keys()) disk.touched.add(name)
     }
     if (disk.touched.size === 0 || node.machine.status().persistedIndex < node.machine.status().lastIndex) return
-    this.atRest = [...disk.touched]
+    this.settledKeys = [...disk.touched]
     disk.touched.clear()
   }
 
-  #note(disk: Disk, update: Update): void {
+  #record(disk: Disk, update: Update): void {
     this.applied.push({ update, before: disk.vector })
     disk.vector = withDot(disk.vector, update.dot)
     disk.touched.add(update.name)
     if (this.update(update.dot)) return
-    const line = this.#updates.get(update.dot.writer) ?? []
-    line[update.dot.number] = update
-    this.#updates.set(update.dot.writer, line)
+    const ofWriter = this.#updates.get(update.dot.writer) ?? []
+    ofWriter[update.dot.number] = update
+    this.#updates.set(update.dot.writer, ofWriter)
     this.#byName.set(update.name, [...(this.#byName.get(update.name) ?? []), update])
   }
 }

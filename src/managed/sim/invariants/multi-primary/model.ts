@@ -1,6 +1,6 @@
 /**
- * What a key must show after these updates, by definition and without the merge of the product. An update stands after
- * its causes in the list.
+ * Reference model of the CRDTs: the value that a key must have after a list of updates, computed without the production
+ * merge. The list is in causal order.
  */
 import { toHex } from '#core/base'
 import { covers, dotText, EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'
@@ -29,10 +29,10 @@ export function valuesAfter(updates: readonly Update[], policy: ConflictPolicy):
   const replaced = updates
     .map(({ change, after }) => (change?.kind === 'write' ? change.seen : null) ?? after)
     .reverse()
-  const standing = updates
+  const surviving = updates
     .filter(({ change, dot }) => change !== null && !replaced.some((seen) => covers(seen, dot)))
     .sort((one, other) => other.stamp - one.stamp || (other.dot.writer > one.dot.writer ? 1 : -1))
-  return standing
+  return surviving
     .slice(0, policy === 'last-write' ? 1 : undefined)
     .filter(({ change }) => change?.kind === 'write' && change.value !== null)
     .map(({ dot }) => dotText(dot))

@@ -1,4 +1,4 @@
-/** What a node's disk holds, read from the records that it has made durable. */
+/** Reconstructs the epoch and log on a primary-backup or chain member's disk from its durable records. */
 import type { LogRecord } from '#managed/core/machine'
 import { decodeRecord, type OrderedMachine } from '#managed/core/replication/ordered'
 import type { NodeView } from '../../invariant'
@@ -31,6 +31,6 @@ export function diskOf({ durable = [] }: Member): Disk {
   return disk
 }
 
-/** What lies before the log is in a durable snapshot. */
-export const holds = (node: Member, index: number, epoch: number | undefined): boolean =>
+/** Whether the entry is on the node's disk. Entries before the start of the log are in a durable snapshot. */
+export const hasDurableEntry = (node: Member, index: number, epoch: number | undefined): boolean =>
   index < node.machine.inspect.log.firstIndex || diskOf(node).entries[index] === epoch

@@ -1,8 +1,9 @@
+/** Safety invariants of primary-backup (PacificA) and chain replication, whose epochs follow Vertical Paxos. */
 import type { Entry } from '#managed/core/log'
 import type { OrderedMachine } from '#managed/core/replication/ordered'
 import { eachStep, LastSeen, type Invariant, type World } from '../../invariant'
 import { fingerprint } from '../../trace-hash'
-import { diskOf, holds, type Member } from './disk'
+import { diskOf, hasDurableEntry, type Member } from './disk'
 
 const PACIFICA = 'Lin and others 2008 (PacificA), section 2'
 const CHAIN = 'van Renesse and Schneider 2004, section 3'
@@ -12,8 +13,8 @@ const nodeOf = (world: World<OrderedMachine>, id: string | null): Member | undef
   world.nodes.find((node) => node.id === id)
 
 /**
- * Checked for every configuration that could come next too, so that a wrong request shows without the luck that lets it
- * through.
+ * A committed entry is on the disk of every member. Proposed configurations are checked too, so a bad proposal is
+ * caught even if it loses.
  */
 const heldByAll = eachStep<OrderedMachine>('Held by All', PACIFICA, (world) => {
   let newest = { index: 0, epoch: 0, by: '' }
@@ -26,7 +27,7 @@ const heldByAll = eachStep<OrderedMachine>('Held by All', PACIFICA, (world) => {
     }
     const members = world.configuration?.possibleMembers ?? []
     const lacking = (members === checked ? [node] : world.nodes).find(
-      (each) => members.includes(each.id) && !holds(each, newest.index, newest.epoch),
+      (each) => members.includes(each.id) && !hasDurableEntry(each, newest.index, newest.epoch),
     )
     checked = members
     return lacking
@@ -35,15 +36,17 @@ const heldByAll = eachStep<OrderedMachine>('Held by All', PACIFICA, (world) => {
   }
 })
 
+/** Chain replication: a member's log is a prefix of its predecessor's durable log. */
 const prefix = eachStep<OrderedMachine>('Prefix', CHAIN, (world) => (node) => {
   const { log, epoch } = node.machine.inspect
   const before = nodeOf(world, epoch.sender)
   const index = log.lastTerm === epoch.number ? log.lastIndex : epoch.matched
-  if (before?.machine.inspect.epoch.number !== epoch.number || holds(before, index, log.term(index))) return null
+  if (before?.machine.inspect.epoch.number !== epoch.number || hasDurableEntry(before, index, log.term(index)))
+    return null
   return `${node.id} has entry ${index} in epoch ${epoch.number}, and the disk of ${before.id} before it has not.`
 })
 
-/** An invariant of the entries that a node has appended in a step, which it began in `epoch`. */
+/** Defines an invariant on each entry that a node appended in a step. `epoch` is the node's epoch before the step. */
 const eachAppended = (
   name: string,
   source: string,
@@ -72,7 +75,7 @@ const eachAppended = (
     }
   })
 
-const onePlace = eachAppended('One Place, One Command', PACIFICA, () => {
+const oneCommandPerIndex = eachAppended('One Place, One Command', PACIFICA, () => {
   const commands: number[][] = []
   return (node, { term, index, data }) => {
     const command = fingerprint(data)
@@ -82,25 +85,26 @@ const onePlace = eachAppended('One Place, One Command', PACIFICA, () => {
   }
 })
 
+/** Only an epoch's primary or head creates entries in it, starting with a no-op. */
 const oneWriter = eachAppended('One Writer', VERTICAL, () => {
-  const reigns = new Map<number, { readonly writer: string; readonly from: number; to: number }>()
+  const epochRanges = new Map<number, { readonly writer: string; readonly from: number; to: number }>()
   return ({ id, machine }, { term, index, kind }, epoch) => {
-    if (term < epoch && index >= (reigns.get(epoch)?.from ?? 0))
+    if (term < epoch && index >= (epochRanges.get(epoch)?.from ?? 0))
       return `${id} appends entry ${index} of epoch ${term}, which the writer of its epoch ${epoch} does not have.`
-    const reign = reigns.get(term)
-    if (reign === undefined) {
-      reigns.set(term, { writer: id, from: index, to: index })
+    const range = epochRanges.get(term)
+    if (range === undefined) {
+      epochRanges.set(term, { writer: id, from: index, to: index })
       return machine.inspect.epoch.first === id && kind === 'no-op'
         ? null
         : `Epoch ${term} does not begin with an empty entry of its first member, but at ${id}.`
     }
-    if (index <= reign.to) return null
-    reign.to = index
-    return reign.writer === id ? null : `${id} and ${reign.writer} both write in epoch ${term}.`
+    if (index <= range.to) return null
+    range.to = index
+    return range.writer === id ? null : `${id} and ${range.writer} both write in epoch ${term}.`
   }
 })
 
-const epochsRise = eachStep<OrderedMachine>('Epochs Rise', VERTICAL, () => {
+const epochsMonotonic = eachStep<OrderedMachine>('Epochs Rise', VERTICAL, () => {
   const highest = new Map<string, number>()
   return (node) => {
     const { number } = node.machine.inspect.epoch
@@ -114,20 +118,21 @@ const epochsRise = eachStep<OrderedMachine>('Epochs Rise', VERTICAL, () => {
   }
 })
 
-const cutBack = eachStep<OrderedMachine>('Left Out, Cut Back', PACIFICA, () => {
+/** A member that is excluded from the configuration truncates its uncommitted entries. */
+const excludedMemberTruncates = eachStep<OrderedMachine>('Left Out, Cut Back', PACIFICA, () => {
   const seen = new LastSeen<boolean>()
   return (node) => {
     const { log, epoch } = node.machine.inspect
-    const wasAtWork = seen.replace(node, epoch.isSeated && log.term(log.committed) === epoch.number)
-    return wasAtWork && !epoch.isMember && log.lastIndex > log.committed
+    const wasActive = seen.replace(node, epoch.isSeated && log.term(log.committed) === epoch.number)
+    return wasActive && !epoch.isMember && log.lastIndex > log.committed
       ? `${node.id} is left out and keeps entry ${log.lastIndex}, which may never be committed.`
       : null
   }
 })
 
 /**
- * A stale index shows here even if no client happens to read what it lacks. The round of an overtaken epoch may be
- * stale: it is never confirmed.
+ * Catches a stale read index even if no client reads the missing data. A read round of a superseded epoch may be stale,
+ * since it is never confirmed.
  */
 const readIndex = eachStep<OrderedMachine>('Linearizability: Read Index', PACIFICA, () => {
   let newest = { index: 0, epoch: 0 }
@@ -141,6 +146,6 @@ const readIndex = eachStep<OrderedMachine>('Linearizability: Read Index', PACIFI
   }
 })
 
-const OF_BOTH = [epochsRise, oneWriter, onePlace, heldByAll, cutBack, readIndex]
+const COMMON = [epochsMonotonic, oneWriter, oneCommandPerIndex, heldByAll, excludedMemberTruncates, readIndex]
 
-export const ORDERED_INVARIANTS = { 'primary-backup': OF_BOTH, chain: [prefix, ...OF_BOTH] }
+export const ORDERED_INVARIANTS = { 'primary-backup': COMMON, chain: [prefix, ...COMMON] }

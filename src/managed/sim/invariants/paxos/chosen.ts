@@ -1,9 +1,12 @@
-/** What is chosen, and who takes it for chosen. */
+/**
+ * Paxos safety: only one value is chosen in a slot, and only chosen values are learned (Paxos Made Simple, section
+ * 2.1).
+ */
 import type { Accepted, PaxosMachine } from '#managed/core/paxos'
 import type { Invariant, NodeView } from '../../invariant'
-import { DecidedConfigurations, eachFact, FactCursor, isSameValue, named } from './value'
+import { DecidedConfigurations, eachFact, FactCursor, isSameValue, describeValue } from './value'
 
-/** Who has accepted in one ballot of one slot, durably. */
+/** The acceptors that have durably accepted in one ballot of one slot. */
 interface Tally {
   readonly entry: Accepted
   readonly acceptors: Set<string>
@@ -24,27 +27,29 @@ export const oneValueChosen = eachFact(
       const { slot } = fact.entry
       const known = chosen.get(slot)
       if (fact.kind === 'chosen') {
-        configurations.note(fact.entry)
+        configurations.record(fact.entry)
         if (!known) chosen.set(slot, fact.entry)
         return known && !isSameValue(known, fact.entry)
-          ? `${id} takes ${named(fact.entry)} for chosen, but ${named(known)} is.`
+          ? `${id} takes ${describeValue(fact.entry)} for chosen, but ${describeValue(known)} is.`
           : null
       }
-      const place = `${slot} ${fact.asked}`
-      const { entry, acceptors } = tallies.get(place) ?? { entry: fact.entry, acceptors: new Set<string>() }
-      tallies.set(place, { entry, acceptors: acceptors.add(id) })
+      const key = `${slot} ${fact.asked}`
+      const { entry, acceptors } = tallies.get(key) ?? { entry: fact.entry, acceptors: new Set<string>() }
+      tallies.set(key, { entry, acceptors: acceptors.add(id) })
       if (!configurations.at(slot)?.isQuorum((each) => acceptors.has(each))) return null
       if (!known) chosen.set(slot, entry)
-      return known && !isSameValue(known, entry) ? `${named(entry)} is chosen, and so is ${named(known)}.` : null
+      return known && !isSameValue(known, entry)
+        ? `${describeValue(entry)} is chosen, and so is ${describeValue(known)}.`
+        : null
     }
   },
 )
 
-/** A slot that someone takes for chosen, without a quorum that is known to hold it. */
+/** A slot that a member has learned, for which no accepting quorum has been observed yet. */
 interface Unproven {
   readonly by: string
   readonly entry: Accepted
-  /** Voters that may hold it and have not been looked at since: what they last wrote is not known before. */
+  /** Voters that have not been inspected since, and whose latest writes may complete the quorum. */
   readonly unseen: Set<string>
 }
 
@@ -78,31 +83,32 @@ export const learnedIsChosen: Invariant<PaxosMachine> = {
       if (!isProven(entry.slot))
         unproven.set(entry.slot, { by: id, entry, unseen: new Set(configurations.at(entry.slot)?.quorum.voters) })
       else tallies.delete(entry.slot)
-      configurations.note(entry)
+      configurations.record(entry)
     }
-    const look = (node: NodeView<PaxosMachine>): string | null => {
+    const checkUnproven = (node: NodeView<PaxosMachine>): string | null => {
       for (const [slot, { by, entry, unseen }] of unproven) {
         unseen.delete(node.id)
         if (isProven(slot)) unproven.delete(slot)
-        else if (unseen.size === 0) return `${by} takes ${named(entry)} for chosen, and no quorum has accepted it.`
+        else if (unseen.size === 0)
+          return `${by} takes ${describeValue(entry)} for chosen, and no quorum has accepted it.`
       }
       return null
     }
     return {
       afterStep(node) {
         configurations.begin(node.machine)
-        const facts = cursor.fresh(node)
+        const facts = cursor.unread(node)
         for (const fact of facts) if (fact.kind === 'accepted') count(node.id, fact.entry.slot, fact.asked)
         for (const fact of facts) if (fact.kind === 'chosen') learned(node.id, fact.entry)
-        return unproven.size === 0 ? null : look(node)
+        return unproven.size === 0 ? null : checkUnproven(node)
       },
       afterRestart(node) {
-        // A crash may come between a write and the word of it.
+        // A crash may fall between a durable write and the fact that reports it.
         for (const slot of unproven.keys()) {
           const held = node.machine.inspect.accepted(slot)
           if (held) count(node.id, slot, held.ballot)
         }
-        return unproven.size === 0 ? null : look(node)
+        return unproven.size === 0 ? null : checkUnproven(node)
       },
     }
   },

@@ -1,8 +1,8 @@
-/** What a member executes, forgets, and holds for its configuration. */
+/** Multi-Paxos invariants on execution order, log trimming and the configuration in force. */
 import type { MachineStatus } from '#managed/core/machine'
 import type { Accepted, PaxosMachine } from '#managed/core/paxos'
 import { eachStep, LastSeen, type Invariant, type NodeView } from '../../invariant'
-import { DecidedConfigurations, FactCursor, isSameValue, named } from './value'
+import { DecidedConfigurations, FactCursor, isSameValue, describeValue } from './value'
 
 export const executedPrefix = eachStep<PaxosMachine>(
   'Executed prefix: slot by slot without a gap, and equal on all members',
@@ -10,21 +10,21 @@ export const executedPrefix = eachStep<PaxosMachine>(
   () => {
     const cursor = new FactCursor()
     const chosen = new Map<number, Accepted>()
-    const places = new LastSeen<number>()
+    const lastSlots = new LastSeen<number>()
     return (node) => {
       const { firstIndex, committedIndex } = node.machine.status()
-      let at = places.replace(node, committedIndex)
-      for (const fact of cursor.fresh(node)) {
+      let at = lastSlots.replace(node, committedIndex)
+      for (const fact of cursor.unread(node)) {
         if (fact.kind !== 'chosen') continue
         const { entry } = fact
-        // A snapshot takes a member over many slots at once.
+        // Installing a snapshot skips many slots.
         if (at !== undefined && entry.slot !== at + 1 && entry.slot !== firstIndex)
           return `${node.id} goes from slot ${at} to slot ${entry.slot}.`
         at = entry.slot
         const before = chosen.get(entry.slot)
         if (!before) chosen.set(entry.slot, entry)
         else if (!isSameValue(before, entry))
-          return `${node.id} has ${named(entry)}, and another member has ${named(before)}.`
+          return `${node.id} has ${describeValue(entry)}, and another member has ${describeValue(before)}.`
       }
       return null
     }
@@ -57,10 +57,10 @@ export const trimming: Invariant<PaxosMachine> = {
   name: 'Trimming: only what a durable snapshot holds is forgotten',
   source:
     'van Renesse and Altinbuken, Paxos Made Moderately Complex, section 4.2; Chandra et al., Paxos Made Live, section 5.5',
-  begin: () => ({ afterStep: coveredBy, afterRestart: coveredBy }),
+  begin: () => ({ afterStep: checkTrimming, afterRestart: checkTrimming }),
 }
 
-function coveredBy(node: NodeView<PaxosMachine>): string | null {
+function checkTrimming(node: NodeView<PaxosMachine>): string | null {
   const { firstIndex } = node.machine.status()
   const { snapshotIndex } = node.machine.inspect
   return firstIndex > snapshotIndex + 1
@@ -78,8 +78,8 @@ export const configurationInForce = eachStep<PaxosMachine>(
       decided.begin(node.machine)
       const { history, options } = node.machine.inspect
       const { committedIndex } = node.machine.status()
-      for (const fact of cursor.fresh(node)) {
-        if (fact.kind === 'chosen') decided.note(fact.entry)
+      for (const fact of cursor.unread(node)) {
+        if (fact.kind === 'chosen') decided.record(fact.entry)
         else if (fact.kind === 'proposed' && fact.entry.slot > committedIndex + options.alpha) {
           return `${node.id} proposes in slot ${fact.entry.slot} with ${committedIndex} chosen and a window of ${options.alpha}.`
         }

@@ -1,9 +1,13 @@
+/**
+ * The acceptor's rule P1a (Paxos Made Simple, section 2.2), including that promises and accepted values survive
+ * crashes.
+ */
 import { decodeHardState, type Accepted, type PaxosMachine } from '#managed/core/paxos'
 import type { Invariant, NodeView } from '../../invariant'
-import { FactCursor, named } from './value'
+import { FactCursor, describeValue } from './value'
 
-/** What one acceptor has answered for, over all its incarnations. */
-interface Answered {
+/** What one acceptor has promised and accepted, across all its incarnations. */
+interface AcceptorHistory {
   promised: number
   readonly accepted: Map<number, Accepted>
 }
@@ -13,23 +17,23 @@ export const promiseRule: Invariant<PaxosMachine> = {
   source: 'Lamport, Paxos Made Simple, section 2.2 (P1a), and section 2.5 for what survives a crash',
   begin() {
     const cursor = new FactCursor()
-    const answered = new Map<string, Answered>()
-    const of = (id: string): Answered => {
-      let found = answered.get(id)
-      if (!found) answered.set(id, (found = { promised: 0, accepted: new Map() }))
+    const histories = new Map<string, AcceptorHistory>()
+    const historyOf = (id: string): AcceptorHistory => {
+      let found = histories.get(id)
+      if (!found) histories.set(id, (found = { promised: 0, accepted: new Map() }))
       return found
     }
     return {
       afterStep(node) {
         const { promised: now, grants } = node.machine.inspect
-        const held = of(node.id)
-        for (const fact of cursor.fresh(node)) {
-          if (fact.kind === 'promised') held.promised = Math.max(held.promised, fact.ballot)
-          else if (fact.kind === 'accepted') held.accepted.set(fact.entry.slot, fact.entry)
-          else if (fact.kind === 'chosen') held.accepted.delete(fact.entry.slot)
-          // To record a value in a ballot is to promise it.
+        const history = historyOf(node.id)
+        for (const fact of cursor.unread(node)) {
+          if (fact.kind === 'promised') history.promised = Math.max(history.promised, fact.ballot)
+          else if (fact.kind === 'accepted') history.accepted.set(fact.entry.slot, fact.entry)
+          else if (fact.kind === 'chosen') history.accepted.delete(fact.entry.slot)
+          // Accepting a value in a ballot implies a promise for that ballot.
           if ((fact.kind === 'accepted' || fact.kind === 'chosen') && fact.entry.ballot > now) {
-            return `${node.id} holds ${named(fact.entry)}, and has promised no more than ballot ${now}.`
+            return `${node.id} holds ${describeValue(fact.entry)}, and has promised no more than ballot ${now}.`
           }
           if (fact.kind === 'promised' && promiseInSnapshot(node.machine) < fact.ballot) {
             return `${node.id} has promised ballot ${fact.ballot}, which a snapshot would not keep.`
@@ -40,9 +44,11 @@ export const promiseRule: Invariant<PaxosMachine> = {
         }
         if (grants > now)
           return `${node.id} grants a lease in ballot ${grants}, and has promised no more than ballot ${now}.`
-        return now < held.promised ? `${node.id} has promised ballot ${held.promised}, and goes back to ${now}.` : null
+        return now < history.promised
+          ? `${node.id} has promised ballot ${history.promised}, and goes back to ${now}.`
+          : null
       },
-      afterRestart: (node) => rememberedBy(node, of(node.id)),
+      afterRestart: (node) => checkRecovered(node, historyOf(node.id)),
     }
   },
 }
@@ -51,7 +57,7 @@ export const promiseRule: Invariant<PaxosMachine> = {
 const promiseInSnapshot = (machine: PaxosMachine): number =>
   Math.max(0, ...machine.hardRecords().map(({ payload }) => decodeHardState(payload)?.promised ?? 0))
 
-function rememberedBy(node: NodeView<PaxosMachine>, { promised, accepted }: Answered): string | null {
+function checkRecovered(node: NodeView<PaxosMachine>, { promised, accepted }: AcceptorHistory): string | null {
   const { inspect } = node.machine
   if (inspect.promised < promised)
     return `${node.id} has promised ballot ${promised}, and knows only of ${inspect.promised} after its restart.`
@@ -59,7 +65,7 @@ function rememberedBy(node: NodeView<PaxosMachine>, { promised, accepted }: Answ
   for (const [slot, entry] of accepted) {
     if (slot <= committedIndex) accepted.delete(slot)
     else if ((inspect.accepted(slot)?.ballot ?? 0) < entry.ballot)
-      return `${node.id} has accepted ${named(entry)}, and has lost it after its restart.`
+      return `${node.id} has accepted ${describeValue(entry)}, and has lost it after its restart.`
   }
   return null
 }

@@ -1,6 +1,6 @@
-/** What may be proposed, and in which ballot. */
+/** Invariants of Paxos proposers: unique ballots, one value per ballot, phase 1 before phase 2, and P2b. */
 import type { Accepted } from '#managed/core/paxos'
-import { DecidedConfigurations, eachFact, isSameValue, named } from './value'
+import { DecidedConfigurations, eachFact, isSameValue, describeValue } from './value'
 
 export const uniqueProposer = eachFact(
   'Ballots: one proposer, in one incarnation, for each ballot',
@@ -28,10 +28,12 @@ export const oneValuePerBallot = eachFact(
     return (fact, { id }) => {
       if (fact.kind !== 'proposed') return null
       const { entry, ballot } = fact
-      const place = `${ballot} ${entry.slot}`
-      const before = proposed.get(place) ?? entry
-      proposed.set(place, entry)
-      return isSameValue(before, entry) ? null : `${id} proposes ${named(entry)}, and ${named(before)} before it.`
+      const key = `${ballot} ${entry.slot}`
+      const before = proposed.get(key) ?? entry
+      proposed.set(key, entry)
+      return isSameValue(before, entry)
+        ? null
+        : `${id} proposes ${describeValue(entry)}, and ${describeValue(before)} before it.`
     }
   },
 )
@@ -43,13 +45,12 @@ export const preparedForSlot = eachFact(
     const decided = new DecidedConfigurations()
     return (fact, { id, machine }) => {
       decided.begin(machine)
-      if (fact.kind === 'chosen') decided.note(fact.entry)
-      // What was proposed before a reign that ended in this turn is looked at no more: who had promised is forgotten
-      // with it.
+      if (fact.kind === 'chosen') decided.record(fact.entry)
+      // Skip proposals of a ballot whose leadership ended in this turn: its promises have been discarded.
       if (fact.kind !== 'proposed' || fact.ballot !== machine.inspect.reigns) return null
       const configuration = decided.at(fact.entry.slot)
       if (!configuration || machine.inspect.isPreparedFor(configuration)) return null
-      return `${id} proposes ${named(fact.entry)}, without the promises of ${configuration.quorum.voters.join(', ')}.`
+      return `${id} proposes ${describeValue(fact.entry)}, without the promises of ${configuration.quorum.voters.join(', ')}.`
     }
   },
 )
@@ -59,11 +60,11 @@ export const chosenIsSafe = eachFact(
   'Lamport, Paxos Made Simple, section 2.2 (P2b)',
   () => {
     const chosen = new Map<number, Accepted>()
-    /** The highest proposal of each slot: a value may be found to be chosen after it was proposed against. */
+    /** The highest proposal of each slot, since a value may turn out to be chosen only after a conflicting proposal. */
     const highest = new Map<number, Accepted>()
-    const against = (value: Accepted | undefined, proposal: Accepted | undefined): string | null =>
+    const conflict = (value: Accepted | undefined, proposal: Accepted | undefined): string | null =>
       value && proposal && proposal.ballot > value.ballot && !isSameValue(value, proposal)
-        ? `${named(value)} is chosen, and ballot ${proposal.ballot} proposes ${named(proposal)}.`
+        ? `${describeValue(value)} is chosen, and ballot ${proposal.ballot} proposes ${describeValue(proposal)}.`
         : null
     return (fact) => {
       if (fact.kind !== 'chosen' && fact.kind !== 'proposed') return null
@@ -71,10 +72,10 @@ export const chosenIsSafe = eachFact(
       const [value, proposal] = [chosen.get(entry.slot), highest.get(entry.slot)]
       if (kind === 'chosen') {
         if (!value || entry.ballot < value.ballot) chosen.set(entry.slot, entry)
-        return against(entry, proposal)
+        return conflict(entry, proposal)
       }
       if (entry.ballot > (proposal?.ballot ?? 0)) highest.set(entry.slot, entry)
-      return against(value, entry)
+      return conflict(value, entry)
     }
   },
 )

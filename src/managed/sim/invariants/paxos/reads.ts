@@ -1,4 +1,4 @@
-/** What a leader may answer reads by. */
+/** Invariants of linearizable reads in Multi-Paxos, by quorum round and by leader lease. */
 import type { PaxosMachine } from '#managed/core/paxos'
 import { eachStep, type NodeView } from '../../invariant'
 import { eachFact } from './value'
@@ -24,14 +24,14 @@ export const readIndex = eachFact(
 )
 
 /**
- * Whoever may propose in the next slot of a leader with a lease, in a later ballot: that leader would answer reads
- * without what is chosen there.
+ * No higher ballot completes phase 1 for a lease holder's next slot, or the holder's reads could miss a value chosen
+ * there.
  */
 export const leaderLease = eachStep<PaxosMachine>(
   'Lease: no later ballot is prepared for the slots of a leader that holds one',
   'Chandra et al., Paxos Made Live, section 5.2',
   (world) => {
-    const broken = (holder: NodeView<PaxosMachine>, other: NodeView<PaxosMachine>): string | null => {
+    const checkPair = (holder: NodeView<PaxosMachine>, other: NodeView<PaxosMachine>): string | null => {
       const [held, later] = [holder.machine.inspect, other.machine.inspect]
       if (!held.holdsLease || later.reigns <= held.reigns) return null
       const next = held.history.at(holder.machine.status().committedIndex + 1)
@@ -44,7 +44,7 @@ export const leaderLease = eachStep<PaxosMachine>(
       if (options.reads !== 'lease' || reigns === 0) return null
       for (const other of world.nodes) {
         if (other.id === node.id || !other.isUp) continue
-        const found = broken(node, other) ?? broken(other, node)
+        const found = checkPair(node, other) ?? checkPair(other, node)
         if (found !== null) return found
       }
       return null

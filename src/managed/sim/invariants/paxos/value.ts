@@ -1,6 +1,6 @@
 /**
- * What the invariants of Paxos share: the facts of a turn, when two values are the same, and the configuration of a
- * slot.
+ * Helpers of the Paxos invariants: reading "facts" (the actions that a machine reports for each turn), comparing
+ * values, and finding a slot's configuration.
  */
 import {
   ConfigurationHistory,
@@ -12,23 +12,23 @@ import {
 } from '#managed/core/paxos'
 import { eachStep, type Invariant, type NodeView, type World } from '../../invariant'
 
-/** In the same slot: proposed first in the same ballot, and equal. */
+/** Two values of one slot are the same if they have equal contents and were first proposed in the same ballot. */
 export function isSameValue(one: Accepted, other: Accepted): boolean {
   if (one === other) return true
   if (one.origin !== other.origin || one.kind !== other.kind || one.data.length !== other.data.length) return false
   return one.data === other.data || one.data.every((byte, i) => byte === other.data[i])
 }
 
-export const named = ({ slot, ballot, origin, kind }: Accepted): string =>
+export const describeValue = ({ slot, ballot, origin, kind }: Accepted): string =>
   `${kind} of ballot ${origin} in slot ${slot}, accepted in ballot ${ballot}`
 
 const NO_FACTS: readonly PaxosFact[] = []
 
-/** The facts of each turn, once, however often a member is looked at after it. */
+/** Returns the facts of each turn once, however often the member is inspected. */
 export class FactCursor {
   readonly #seen = new Map<string, readonly PaxosFact[]>()
 
-  fresh({ id, machine }: NodeView<PaxosMachine>): readonly PaxosFact[] {
+  unread({ id, machine }: NodeView<PaxosMachine>): readonly PaxosFact[] {
     const { facts } = machine
     if (facts.length === 0 || this.#seen.get(id) === facts) return NO_FACTS
     this.#seen.set(id, facts)
@@ -36,7 +36,7 @@ export class FactCursor {
   }
 }
 
-/** An invariant that looks at each fact. */
+/** Defines an invariant that checks each fact. */
 export const eachFact = (
   name: string,
   source: string,
@@ -46,7 +46,7 @@ export const eachFact = (
     const cursor = new FactCursor()
     const check = begin(world)
     return (node) => {
-      for (const fact of cursor.fresh(node)) {
+      for (const fact of cursor.unread(node)) {
         const broken = check(fact, node)
         if (broken !== null) return broken
       }
@@ -54,17 +54,15 @@ export const eachFact = (
     }
   })
 
-/** The configurations as the chosen values themselves decide them, whichever member told of them first. */
+/** The configuration of each slot, derived from the chosen values as any member first reports them. */
 export class DecidedConfigurations {
   #history: ConfigurationHistory | null = null
   #alpha = 1
   /** Every slot up to here is known to be chosen. */
   chosen = 0
-  readonly #ahead = new Map<number, Accepted>()
+  readonly #outOfOrder = new Map<number, Accepted>()
 
-  /**
-   * To be called before anything is noted: a member that has just started knows the configuration of the first slots.
-   */
+  /** Call before `record`: takes the initial configuration from a member that has just started. */
   begin(machine: PaxosMachine): void {
     if (this.#history) return
     const { options, history } = machine.inspect
@@ -72,12 +70,12 @@ export class DecidedConfigurations {
     this.#history = new ConfigurationHistory(history.steps)
   }
 
-  /** A member knows `entry` to be chosen; members may tell in any order. */
-  note(entry: Accepted): void {
+  /** Records a chosen entry. Entries may arrive in any order. */
+  record(entry: Accepted): void {
     if (entry.slot <= this.chosen) return
-    this.#ahead.set(entry.slot, entry)
-    for (let next = this.#ahead.get(this.chosen + 1); next; next = this.#ahead.get(this.chosen + 1)) {
-      this.#ahead.delete(next.slot)
+    this.#outOfOrder.set(entry.slot, entry)
+    for (let next = this.#outOfOrder.get(this.chosen + 1); next; next = this.#outOfOrder.get(this.chosen + 1)) {
+      this.#outOfOrder.delete(next.slot)
       this.chosen++
       const configuration = next.kind === 'members' ? decodeConfiguration(next.data) : null
       if (configuration) this.#history?.add(next.slot + this.#alpha, configuration)

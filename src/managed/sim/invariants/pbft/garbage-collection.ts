@@ -10,8 +10,8 @@ const highestOf = (records: readonly LogRecord[], type: number): number =>
   }, 0)
 
 /**
- * A replica gives up a prepared certificate only after a stable checkpoint that covers it is on its disk. The log
- * removes whole files only, so a crash would rarely show what was given up too early.
+ * A replica discards a prepared certificate only after a stable checkpoint that covers it is durable. This is checked
+ * directly: the log deletes only whole files, so a crash would rarely expose an early release.
  */
 export const garbageCollection = eachStep<PbftMachine>(
   'Garbage Collection',

@@ -1,11 +1,11 @@
-/** What never goes back on a correct replica. */
+/** PBFT invariants: a correct replica's view and watermarks never decrease. */
 import type { PbftMachine } from '#managed/core/pbft'
 import { eachStep, LastSeen } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
 
 /**
- * Views only rise, and a replica that has said that it left a view says nothing in it any more, not after a crash
- * either, nor after the loss of its disk.
+ * Views only increase. After sending a view-change (trace kind `left`), a replica never acts in an earlier view, even
+ * after a crash or the loss of its disk.
  */
 export const viewsMonotonic = eachStep<PbftMachine>(
   'Views Are Monotonic',
@@ -13,16 +13,17 @@ export const viewsMonotonic = eachStep<PbftMachine>(
   () => {
     const cursor = new TraceCursor()
     const views = new LastSeen<number>()
-    const left = new Map<string, number>()
+    const viewChanges = new Map<string, number>()
     return (node) => {
       if (node.isByzantine) return null
       const { view, isSilent } = node.machine
       const before = views.replace(node, view) ?? view
       if (view < before) return `${node.id} went back from view ${before} to ${view}.`
-      const gone = left.get(node.id) ?? 0
-      if (view < gone && !isSilent) return `${node.id} is in view ${view} after it said that it left for ${gone}.`
-      for (const entry of cursor.take(node))
-        if (entry.kind === 'left') left.set(node.id, Math.max(left.get(node.id) ?? 0, entry.view))
+      const announced = viewChanges.get(node.id) ?? 0
+      if (view < announced && !isSilent)
+        return `${node.id} is in view ${view} after it said that it left for ${announced}.`
+      for (const entry of cursor.unread(node))
+        if (entry.kind === 'left') viewChanges.set(node.id, Math.max(viewChanges.get(node.id) ?? 0, entry.view))
       return null
     }
   },
@@ -37,7 +38,7 @@ export const watermarks = eachStep<PbftMachine>('Watermarks', 'Castro and Liskov
     const { low, high } = node.machine.watermarks
     let stable = lows.replace(node, low) ?? low
     if (low < stable) return `${node.id}'s low watermark went back from ${stable} to ${low}.`
-    for (const entry of cursor.take(node)) {
+    for (const entry of cursor.unread(node)) {
       if (entry.kind === 'stable') stable = entry.sequence
       if (entry.kind === 'proposed' && entry.sequence > high) {
         return `${node.id} accepted sequence number ${entry.sequence}, above its high watermark ${high}.`

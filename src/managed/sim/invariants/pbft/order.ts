@@ -1,4 +1,4 @@
-/** What is ordered and executed, on all correct replicas together. */
+/** PBFT invariants on the ordering and execution of requests, across all correct replicas. */
 import { toHex } from '#core/base'
 import { REQUEST_WINDOW } from '#managed/core/pbft/limits'
 import { LastSeen } from '../../invariant'
@@ -30,7 +30,7 @@ export const carriedOver = eachEntry(
   () => {
     const committed = new Map<number, { readonly view: number; readonly digest: string }>()
     const proposed = new Map<number, { readonly view: number; readonly digest: string }[]>()
-    const broken = (node: string, sequence: number, view: number, of: number): string =>
+    const describeConflict = (node: string, sequence: number, view: number, of: number): string =>
       `${node}: what was committed in view ${of} at sequence number ${sequence} is another batch in view ${view}.`
     return (entry, { id }) => {
       if (entry.kind !== 'committed' && entry.kind !== 'proposed') return null
@@ -40,9 +40,9 @@ export const carriedOver = eachEntry(
       if (entry.kind === 'committed') {
         if (!known || view < known.view) committed.set(sequence, { view, digest })
         const other = all.find((each) => each.view > view && each.digest !== digest)
-        return other ? broken(id, sequence, other.view, view) : null
+        return other ? describeConflict(id, sequence, other.view, view) : null
       }
-      if (known && view > known.view && known.digest !== digest) return broken(id, sequence, view, known.view)
+      if (known && view > known.view && known.digest !== digest) return describeConflict(id, sequence, view, known.view)
       if (!all.some((each) => each.view === view && each.digest === digest)) all.push({ view, digest })
       proposed.set(sequence, all)
       return null
@@ -50,12 +50,12 @@ export const carriedOver = eachEntry(
   },
 )
 
-/** Each request is executed at one place of the order, and each replica executes places one after another. */
+/** Each request is executed at one sequence number, and each replica executes sequence numbers consecutively. */
 export const executionOnce = eachEntry(
   'One Execution per Request',
   'Castro and Liskov, OSDI 1999, section 4.1 (exactly-once by time stamps) and 4.2 (execution in order)',
   () => {
-    const places = new Map<string, { readonly sequence: number; readonly ordinal: number }>()
+    const executedAt = new Map<string, { readonly sequence: number; readonly ordinal: number }>()
     const last = new LastSeen<number>()
     let ordinal = 0
     return (entry, node) => {
@@ -65,18 +65,19 @@ export const executionOnce = eachEntry(
       if (entry.kind !== 'executed') return null
       if (before !== undefined && sequence !== before + 1)
         return `${node.id} executed sequence number ${sequence} after ${before}.`
-      const here = new Set<string>()
+      const inBatch = new Set<string>()
       for (const { id, isRepeat } of entry.requests) {
         if (isRepeat) continue
-        if (here.has(id)) return `${node.id} executed request ${id.slice(0, 8)} twice at sequence number ${sequence}.`
-        here.add(id)
-        const known = places.get(id)
+        if (inBatch.has(id))
+          return `${node.id} executed request ${id.slice(0, 8)} twice at sequence number ${sequence}.`
+        inBatch.add(id)
+        const known = executedAt.get(id)
         if (known?.sequence === sequence) continue
-        // Requests are remembered for so many others; after that the sessions of the state machine answer.
+        // Replicas deduplicate within a window of requests. Beyond it, the state machine's sessions do.
         if (known && ordinal - known.ordinal < REQUEST_WINDOW) {
           return `${node.id} executed request ${id.slice(0, 8)} at sequence number ${sequence}; its place is ${known.sequence}.`
         }
-        places.set(id, { sequence, ordinal: ++ordinal })
+        executedAt.set(id, { sequence, ordinal: ++ordinal })
       }
       return null
     }
@@ -84,8 +85,8 @@ export const executionOnce = eachEntry(
 )
 
 /**
- * A new view follows from valid view changes and takes, for each place, the prepared certificate of the highest view
- * among them.
+ * A new view follows from valid view changes and, for each sequence number, adopts their prepared certificate of the
+ * highest view.
  */
 export const highestCertificate = eachEntry(
   'New Views Take the Highest Certificate',
@@ -106,7 +107,7 @@ export const highestCertificate = eachEntry(
 
 const SHOWN_BYTES = 8
 
-/** Every executed command was proposed by a client. Asks the run, where it keeps account. */
+/** Every executed command was proposed by a client. Checked only if the run tracks proposals. */
 export const validity = eachEntry(
   'Validity',
   'Castro and Liskov, OSDI 1999, section 4.2 (requests are authenticated by their clients)',

@@ -3,9 +3,9 @@ import type { Invariant, NodeView } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
 
 /**
- * A checkpoint has one digest on all replicas, computed or taken from another. A stable one is held by a quorum: so
- * many correct replicas at least have executed up to it, or installed it, as a quorum has beside all liars. Whoever
- * vouched for one still has it after a crash.
+ * A checkpoint has the same digest on all replicas, whether computed or installed. For a stable one, the correct
+ * replicas that reached it plus all Byzantine ones form a quorum. A replica that sent a checkpoint message (trace kind
+ * `vouched`) still has that state after a crash.
  */
 export const stableCheckpoints: Invariant<PbftMachine> = {
   name: 'Stable Checkpoints',
@@ -14,38 +14,38 @@ export const stableCheckpoints: Invariant<PbftMachine> = {
     const cursor = new TraceCursor()
     const digests = new Map<number, string>()
     const reached = new Map<string, number>()
-    const vouched = new Map<string, number>()
-    const follow = (node: NodeView<PbftMachine>): void => {
+    const announced = new Map<string, number>()
+    const updateReached = (node: NodeView<PbftMachine>): void => {
       if (node.isByzantine || node.incarnation === 0) return
       reached.set(node.id, Math.max(reached.get(node.id) ?? 0, node.machine.status().appliedIndex))
     }
     return {
       afterStep(node) {
-        for (const entry of cursor.take(node)) {
-          if (entry.kind === 'vouched') vouched.set(node.id, Math.max(vouched.get(node.id) ?? 0, entry.sequence))
+        for (const entry of cursor.unread(node)) {
+          if (entry.kind === 'vouched') announced.set(node.id, Math.max(announced.get(node.id) ?? 0, entry.sequence))
           if (entry.kind !== 'stable' && entry.kind !== 'checkpointed' && entry.kind !== 'installed') continue
           const known = digests.get(entry.sequence)
           if (known === undefined) digests.set(entry.sequence, entry.digest)
           else if (known !== entry.digest)
             return `${node.id}'s checkpoint ${entry.sequence} is of another state than another replica's.`
-          // Noted at once: a crash may take back what was executed before anyone asks.
+          // Record it now: a crash may roll the execution back before the next check.
           if (!node.isByzantine)
             reached.set(node.id, Math.max(reached.get(node.id) ?? 0, entry.kind === 'stable' ? 0 : entry.sequence))
           if (entry.kind !== 'stable') continue
-          // Asked for now: some restored a snapshot at their start, some stand in the middle of a turn.
-          world.nodes.forEach(follow)
+          // Refresh all nodes: some restored a snapshot at startup, and some are in the middle of a turn.
+          world.nodes.forEach(updateReached)
           const holders = [...reached.values()].filter((sequence) => sequence >= entry.sequence).length
-          const liars = world.nodes.filter((each) => each.isByzantine).length
-          if (holders + liars < node.machine.quorum.size) {
+          const byzantineCount = world.nodes.filter((each) => each.isByzantine).length
+          if (holders + byzantineCount < node.machine.quorum.size) {
             return `${node.id} took checkpoint ${entry.sequence} for stable, which ${holders} correct replicas have reached.`
           }
         }
         return null
       },
       afterRestart(node) {
-        // With its disk it lost the state; the others of the quorum have it.
-        if (node.machine.isRefilling && node.machine.status().appliedIndex === 0) vouched.delete(node.id)
-        const sequence = vouched.get(node.id) ?? 0
+        // It lost the state with its disk; the rest of the quorum has it.
+        if (node.machine.isRefilling && node.machine.status().appliedIndex === 0) announced.delete(node.id)
+        const sequence = announced.get(node.id) ?? 0
         if (node.isByzantine || node.machine.status().appliedIndex >= sequence) return null
         return `${node.id} has forgotten the state of checkpoint ${sequence}, which it vouched for.`
       },

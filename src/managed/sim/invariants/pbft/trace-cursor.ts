@@ -1,10 +1,10 @@
-/** Reads what correct replicas did since the last look, so that a step costs what it changed. */
+/** Reads the action traces of correct PBFT replicas incrementally, for the invariants. */
 import type { PbftMachine, TraceEntry } from '#managed/core/pbft'
 import { eachStep, LastSeen, type Invariant, type NodeView, type World } from '../../invariant'
 
-/** What only a broken replica notes. The bugs that are planted for tests do. */
-type Misstep =
-  /** The replica took in a frame that one replica signed and another carried. */
+/** Trace entries that only a replica with a planted bug records. */
+type BugEntry =
+  /** The replica accepted a frame that one replica signed and another sent. */
   | { readonly kind: 'relayed'; readonly from: string; readonly sender: string }
   /** The replica entered a view by a new-view that does not follow from valid view changes. */
   | { readonly kind: 'unfounded'; readonly view: number }
@@ -14,8 +14,8 @@ const NOTHING: readonly TraceEntry[] = []
 export class TraceCursor {
   readonly #ends = new LastSeen<number>()
 
-  /** Nothing for a liar, or for a node that has never started. */
-  take(node: NodeView<PbftMachine>): readonly (TraceEntry | Misstep)[] {
+  /** Returns the entries since the last call; none for a Byzantine node or one that has never started. */
+  unread(node: NodeView<PbftMachine>): readonly (TraceEntry | BugEntry)[] {
     if (node.isByzantine || node.incarnation === 0) return NOTHING
     const { trace } = node.machine
     const from = this.#ends.replace(node, trace.end) ?? 0
@@ -23,17 +23,17 @@ export class TraceCursor {
   }
 }
 
-/** An invariant that looks at each thing that a correct replica did. */
+/** Defines an invariant that checks each trace entry of a correct replica. */
 export const eachEntry = (
   name: string,
   source: string,
-  begin: (world: World<PbftMachine>) => (entry: TraceEntry | Misstep, node: NodeView<PbftMachine>) => string | null,
+  begin: (world: World<PbftMachine>) => (entry: TraceEntry | BugEntry, node: NodeView<PbftMachine>) => string | null,
 ): Invariant<PbftMachine> =>
   eachStep(name, source, (world) => {
     const cursor = new TraceCursor()
     const check = begin(world)
     return (node) => {
-      for (const entry of cursor.take(node)) {
+      for (const entry of cursor.unread(node)) {
         const broken = check(entry, node)
         if (broken !== null) return broken
       }

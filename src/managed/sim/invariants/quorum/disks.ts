@@ -1,6 +1,6 @@
 /**
- * What the disks of a quorum cluster hold and have ever held, read from their records. All invariants of one run share
- * it.
+ * Tracks what the disks of a Dynamo-style quorum group hold and have ever held, from their durable records. Shared by
+ * the invariants of one run.
  */
 import { ByteReader } from '#core/base'
 import { EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'
@@ -12,8 +12,8 @@ import type { NodeView, World } from '../../invariant'
 
 export type Node = NodeView<StoreHost<QuorumMachine>>
 
-/** A key on one disk. Forgetting does not change it. */
-export interface Held {
+/** The history of a key on one disk. Tombstone collection does not change it. */
+export interface KeyHistory {
   readonly seen: Vector
   readonly stamp: number
   readonly versions: readonly Version[]
@@ -21,7 +21,7 @@ export interface Held {
 
 export interface Stored {
   readonly name: string
-  readonly before: Held
+  readonly before: KeyHistory
   readonly state: KeyState
 }
 
@@ -29,14 +29,14 @@ export interface Write extends Version {
   readonly name: string
 }
 
-const NOTHING: Held = { seen: EMPTY_VECTOR, stamp: 0, versions: [] }
+const NOTHING: KeyHistory = { seen: EMPTY_VECTOR, stamp: 0, versions: [] }
 const SHARED = new WeakMap<object, Disks>()
 
 export class Disks {
   /** What the last step made durable. */
   stored: Stored[] = []
   readonly #writes = new Map<string, Map<number, Write>>()
-  readonly #keys = new Map<string, Map<string, Held>>()
+  readonly #keys = new Map<string, Map<string, KeyHistory>>()
   readonly #read = new Map<string, number>()
 
   static of({ nodes }: World): Disks {
@@ -47,12 +47,12 @@ export class Disks {
 
   /** The writes of a member by their numbers. */
   writes(id: string): Map<number, Write> {
-    return within(this.#writes, id)
+    return innerMap(this.#writes, id)
   }
 
   /** The keys on the present disk of a node, or on an earlier one. */
-  keys(node: Node, refills = node.refills ?? 0): Map<string, Held> {
-    return within(this.#keys, `${node.id} ${refills}`)
+  keys(node: Node, rebuilds = node.rebuilds ?? 0): Map<string, KeyHistory> {
+    return innerMap(this.#keys, `${node.id} ${rebuilds}`)
   }
 
   /** The states that have become durable since the last step of the node. */
@@ -62,7 +62,7 @@ export class Disks {
       .filter(({ type }) => type === RECORDS.state)
       .map(({ payload }) => {
         const reader = new ByteReader(payload)
-        // The number that the host gave the record.
+        // Skip the record's number.
         reader.varint()
         return readEntry(reader)
       })
@@ -72,19 +72,19 @@ export class Disks {
     const count = node.durable?.length ?? 0
     this.stored = []
     if (this.#read.get(node.id) === count) return
-    for (const { name, state } of this.unread(node)) this.#note(node, name, state)
+    for (const { name, state } of this.unread(node)) this.#record(node, name, state)
     this.#read.set(node.id, count)
   }
 
-  /** A crash may have kept records that were not known to be durable. */
+  /** Records that were not yet known to be durable may have survived the crash. */
   restart(node: Node): void {
     const { keys } = node.machine.store.member.replica
     this.stored = []
     this.#read.set(node.id, node.durable?.length ?? 0)
-    for (const name of keys.names()) this.#note(node, name, keys.get(name))
+    for (const name of keys.names()) this.#record(node, name, keys.get(name))
   }
 
-  #note(node: Node, name: string, state: KeyState): void {
+  #record(node: Node, name: string, state: KeyState): void {
     const keys = this.keys(node)
     const before = keys.get(name) ?? NOTHING
     keys.set(name, {
@@ -96,7 +96,7 @@ export class Disks {
   }
 }
 
-function within<Key, Value>(maps: Map<string, Map<Key, Value>>, name: string): Map<Key, Value> {
+function innerMap<Key, Value>(maps: Map<string, Map<Key, Value>>, name: string): Map<Key, Value> {
   const map = maps.get(name) ?? new Map<Key, Value>()
   maps.set(name, map)
   return map

@@ -1,4 +1,7 @@
-/** The invariants of a quorum cluster. What clients may be told is checked for all stores, in sim/stores. */
+/**
+ * Invariants of Dynamo-style quorum replication. A dot is a write's (writer, number). Client-visible guarantees are
+ * checked in sim/leaderless.
+ */
 import {
   compareDots,
   covers,
@@ -25,12 +28,12 @@ const invariant = (
   source: 'docs/internals/protocols/quorum.md',
   begin: (world) => begin(Disks.of(world), world.nodes),
 })
-const always = (check: (node: Node) => string | null): InvariantCheck<Machine> => ({
+const afterStepAndRestart = (check: (node: Node) => string | null): InvariantCheck<Machine> => ({
   afterStep: check,
   afterRestart: check,
 })
 
-/** It comes first, since it reads the disks for the others. */
+/** Must run first, since it reads the disks for the other invariants. */
 const dotsUnique = invariant('Dots Unique', (disks) => {
   const check = (): string | null => {
     for (const { name, state } of disks.stored) {
@@ -50,7 +53,7 @@ const dotsUnique = invariant('Dots Unique', (disks) => {
       return check()
     },
     afterRestart: (node) => {
-      // What only its lost disk held never was. What others hold is noted again while it is filled.
+      // Writes that only its lost disk held are void. Those that others hold are recorded again during the rebuild.
       if (node.durable?.length === 0) disks.writes(node.id).clear()
       disks.restart(node)
       return check()
@@ -58,9 +61,10 @@ const dotsUnique = invariant('Dots Unique', (disks) => {
   }
 })
 
+/** An acknowledged write is on W disks, and its holders still have it whenever they resume serving. */
 const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
   const isOn = (node: Node, name: string, dot: Dot): boolean =>
-    [0, node.refills].some((disk) => covers(disks.keys(node, disk).get(name)?.seen ?? EMPTY_VECTOR, dot))
+    [0, node.rebuilds].some((disk) => covers(disks.keys(node, disk).get(name)?.seen ?? EMPTY_VECTOR, dot))
   const confirmed: { readonly name: string; readonly dot: Dot; readonly holders: readonly Node[] }[] = []
   const served = new LastSeen<boolean>()
   return {
@@ -77,7 +81,7 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
         ? null
         : `${node.id} acknowledged ${dotText(dot)} of ${keyOf(name)}, which only ${holders.length} disks hold.`
     },
-    // Whenever it begins to serve, after a restart or a refill.
+    // Checked whenever the node starts serving, after a restart or a rebuild.
     afterStep: (node) => {
       const { isServing } = node.machine.store.member
       if (served.replace(node, isServing) === true || !isServing) return null
@@ -91,9 +95,10 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
   }
 })
 
+/** A member has every write that its version vector covers. */
 const noGaps = invariant('No Gaps', (disks) => {
   const held = new LastSeen<Vector>()
-  return always((node) => {
+  return afterStepAndRestart((node) => {
     const replica = replicaOf(node)
     const before = replica.stage === 'serving' ? (held.replace(node, replica.holds) ?? EMPTY_VECTOR) : replica.holds
     if (before === replica.holds) return null
@@ -108,41 +113,43 @@ const noGaps = invariant('No Gaps', (disks) => {
   })
 })
 
-const nothingBack = invariant('Convergence', (disks) =>
-  always((node) => {
+const noResurrection = invariant('Convergence', (disks) =>
+  afterStepAndRestart((node) => {
     for (const { name, before, state } of disks.stored) {
-      const back = state.versions.find(
+      const resurrected = state.versions.find(
         ({ dot }) =>
           covers(before.seen, dot) && !before.versions.some((version) => compareDots(version.dot, dot) === 0),
       )
-      if (back)
-        return `${dotText(back.dot)} of ${keyOf(name)} is back at ${node.id}, where it had been replaced or deleted.`
+      if (resurrected)
+        return `${dotText(resurrected.dot)} of ${keyOf(name)} is back at ${node.id}, where it had been replaced or deleted.`
     }
     return null
   }),
 )
 
-const seenLoses = invariant('Seen Loses', (disks) => {
-  const filledUpTo = new Map<string, number>()
+/** A write has a later timestamp than every write of that key that its writer had seen. */
+const timestampsFollowCausality = invariant('Seen Loses', (disks) => {
+  const rebuiltUpTo = new Map<string, number>()
   return {
     afterStep: (node) => {
       for (const { name, before, state } of disks.stored) {
         const own = state.versions.find(({ dot }) => dot.writer === node.id && !covers(before.seen, dot))
-        // A refilled member gets its old writes back.
-        if (!own || (node.refills && own.dot.number <= (filledUpTo.get(node.id) ?? Infinity))) continue
+        // A rebuilt member gets its old writes back.
+        if (!own || (node.rebuilds && own.dot.number <= (rebuiltUpTo.get(node.id) ?? Infinity))) continue
         if (own.stamp <= before.stamp)
           return `${node.id} gave ${dotText(own.dot)} of ${keyOf(name)} a stamp that loses to a write that it had seen.`
       }
-      if (node.refills && node.machine.store.member.isServing && !filledUpTo.has(node.id))
-        filledUpTo.set(node.id, node.machine.store.member.number)
+      if (node.rebuilds && node.machine.store.member.isServing && !rebuiltUpTo.has(node.id))
+        rebuiltUpTo.set(node.id, node.machine.store.member.number)
       return null
     },
   }
 })
 
-const forgottenLast = invariant('Forgotten Only When Held by All', (disks, nodes) => {
+/** A tombstone is collected only after all members hold it and the writes that it overrides. */
+const tombstonesRetained = invariant('Forgotten Only When Held by All', (disks, nodes) => {
   const floors = new LastSeen<Vector>()
-  return always((node) => {
+  return afterStepAndRestart((node) => {
     const { floor, keys } = replicaOf(node)
     if (floors.replace(node, floor) === floor) return null
     const behind = nodes.find((each) => replicaOf(each).stage === 'serving' && !coversAll(replicaOf(each).holds, floor))
@@ -160,16 +167,25 @@ const forgottenLast = invariant('Forgotten Only When Held by All', (disks, nodes
   })
 })
 
-const oneLife = invariant('One Life for Each Disk', () => {
-  const lives = new Map<string, number>()
-  return always((node) => {
+/** A member changes its incarnation only when it has lost its disk. */
+const oneIncarnationPerDisk = invariant('One Life for Each Disk', () => {
+  const incarnations = new Map<string, number>()
+  return afterStepAndRestart((node) => {
     const { isServing, life } = node.machine.store.member
-    const disk = `${node.id} ${node.refills ?? 0}`
-    if (isServing && !lives.has(disk)) lives.set(disk, life)
-    return (lives.get(disk) ?? life) === life
+    const disk = `${node.id} ${node.rebuilds ?? 0}`
+    if (isServing && !incarnations.has(disk)) incarnations.set(disk, life)
+    return (incarnations.get(disk) ?? life) === life
       ? null
       : `${node.id} found that it has lost data, although its disk is whole.`
   })
 })
 
-export const QUORUM_INVARIANTS = [dotsUnique, nothingLost, nothingBack, forgottenLast, noGaps, seenLoses, oneLife]
+export const QUORUM_INVARIANTS = [
+  dotsUnique,
+  nothingLost,
+  noResurrection,
+  tombstonesRetained,
+  noGaps,
+  timestampsFollowCausality,
+  oneIncarnationPerDisk,
+]

@@ -1,19 +1,16 @@
-/** What is committed, what is applied and what is read: of all members together. */
+/** Raft invariants on committed entries, applied entries and reads, across all members. */
 import type { RaftInspector, RaftMachine } from '#managed/core/raft'
 import { eachStep, LastSeen, type Invariant, type NodeView } from '../../invariant'
 import { fingerprintOf } from './logs'
 
-/** An entry that some node has taken for committed. */
+/** An entry that some node considers committed. */
 interface CommittedEntry {
   readonly term: number
-  /**
-   * The term of the first node that was seen to take it for committed: the leader that committed it was in this term or
-   * before.
-   */
+  /** The term of the first node seen to consider it committed: an upper bound on the committing leader's term. */
   readonly seenInTerm: number
 }
 
-/** All entries that any node has taken for committed, by index, found by looking at what is new on each node. */
+/** All entries that any node considers committed, by index, collected incrementally. */
 export class CommittedEntries {
   readonly #entries: (CommittedEntry | undefined)[] = []
   readonly #seen = new LastSeen<number>()
@@ -24,16 +21,15 @@ export class CommittedEntries {
   }
 
   /**
-   * Takes in what `node` has newly committed. The first index at which it differs from what was committed before, or
-   * null.
+   * Records the node's newly committed entries. Returns the first index that conflicts with an earlier commit, or null.
    */
-  look(node: NodeView<RaftMachine>): number | null {
+  observe(node: NodeView<RaftMachine>): number | null {
     const { inspect } = node.machine
     const seen = this.#seen.replace(node, inspect.committed) ?? 0
-    return inspect.committed > seen ? this.#take(inspect, Math.max(seen + 1, inspect.firstIndex)) : null
+    return inspect.committed > seen ? this.#record(inspect, Math.max(seen + 1, inspect.firstIndex)) : null
   }
 
-  #take(inspect: RaftInspector, from: number): number | null {
+  #record(inspect: RaftInspector, from: number): number | null {
     const { committed, term: seenInTerm } = inspect
     for (let index = from; index <= committed; index++) {
       const term = inspect.termOf(index)
@@ -57,7 +53,8 @@ export const commitOfOwnTerm = eachStep<RaftMachine>(
       const { inspect } = node.machine
       const { role, term, committed } = inspect
       const before = seen.replace(node, { ledTerm: role === 'leader' ? term : 0, committed })
-      // Of the same reign before and after: a follower that was just elected may have learned of more in the same step.
+      // It must have led this term before the step: a new leader may have learned of commits as a follower in the same
+      // step.
       if (
         role !== 'leader' ||
         before?.ledTerm !== term ||
@@ -85,7 +82,7 @@ export const leaderCompleteness = eachStep<RaftMachine>(
       const { role, term } = inspect
       if (role === 'leader' && terms.get(node.id) !== term) {
         terms.set(node.id, term)
-        // What it has committed itself is the business of LogInv.
+        // LogInv covers the entries that it has committed itself.
         for (let index = Math.max(inspect.committed + 1, inspect.firstIndex); index <= committed.last; index++) {
           const entry = committed.at(index)
           if (entry !== undefined && entry.seenInTerm < term && inspect.termOf(index) !== entry.term) {
@@ -93,7 +90,7 @@ export const leaderCompleteness = eachStep<RaftMachine>(
           }
         }
       }
-      committed.look(node)
+      committed.observe(node)
       return null
     }
   },
@@ -103,7 +100,7 @@ export const leaderCompleteness = eachStep<RaftMachine>(
 export const logInv = eachStep<RaftMachine>('LogInv', 'TLA+ specification of etcd-io/raft', () => {
   const committed = new CommittedEntries()
   return (node) => {
-    const index = committed.look(node)
+    const index = committed.observe(node)
     if (index === null) return null
     return `${node.id} takes entry ${index} of term ${node.machine.inspect.termOf(index)} for committed; one of term ${committed.at(index)?.term} was committed there`
   }
@@ -139,23 +136,23 @@ export const stateMachineSafety = eachStep<RaftMachine>(
   },
 )
 
-/** One figure never goes back while a node runs. */
-const neverBack = (name: string, figure: 'term' | 'committed' | 'applied', source: string): Invariant<RaftMachine> =>
+/** Defines an invariant that a field never decreases within one incarnation. */
+const monotonic = (name: string, field: 'term' | 'committed' | 'applied', source: string): Invariant<RaftMachine> =>
   eachStep(name, source, () => {
     const seen = new LastSeen<number>()
     return (node) => {
-      const value = node.machine.inspect[figure]
+      const value = node.machine.inspect[field]
       const before = seen.replace(node, value) ?? 0
-      return value < before ? `the ${figure} of ${node.id} went back from ${before} to ${value}` : null
+      return value < before ? `the ${field} of ${node.id} went back from ${before} to ${value}` : null
     }
   })
 
-export const commitMonotonic = neverBack(
+export const commitMonotonic = monotonic(
   'Monotonic Commit',
   'committed',
   'Ongaro and Ousterhout 2014, figure 2: commitIndex increases monotonically',
 )
-export const appliedMonotonic = neverBack(
+export const appliedMonotonic = monotonic(
   'Monotonic Applied',
   'applied',
   'Ongaro and Ousterhout 2014, figure 2: lastApplied increases monotonically',
@@ -163,12 +160,12 @@ export const appliedMonotonic = neverBack(
 
 const FIGURE_2 = 'Ongaro and Ousterhout 2014, figure 2: currentTerm and votedFor are on stable storage before an answer'
 
-/** The term never goes back; term and vote that a completed write spoke of are there when the node comes back. */
+/** The term never decreases, and a persisted term and vote survive a restart. */
 export const termMonotonic: Invariant<RaftMachine> = {
   name: 'Monotonic Term',
   source: FIGURE_2,
   begin: (world) => {
-    const running = neverBack('Monotonic Term', 'term', FIGURE_2).begin(world)
+    const running = monotonic('Monotonic Term', 'term', FIGURE_2).begin(world)
     const durable = new Map<string, RaftInspector['durable']>()
     return {
       afterStep: (node) => {
@@ -186,20 +183,20 @@ export const termMonotonic: Invariant<RaftMachine> = {
   },
 }
 
-/** Older reads than these many turns have been answered or dropped. */
+/** Reads older than this many turns have been served or dropped. */
 const BOUNDS_MAX = 1000
 
 /** The reads of one node since it started. */
 interface Reads {
   readonly incarnation: number
-  asked: number
-  /** From the read of number `asked` on, reads of this node must see `committed`. */
-  bounds: { readonly asked: number; readonly committed: number }[]
+  requested: number
+  /** Reads from number `requested` on must reflect the index `committed`. */
+  bounds: { readonly requested: number; readonly committed: number }[]
 }
 
 /**
- * A read is answered from a state that holds at least what any member had committed before the read was asked for:
- * nothing else could have been acknowledged by then.
+ * A read is served from a state that includes everything that any member had committed before the read was requested.
+ * Nothing else could have been acknowledged by then.
  */
 export const readIndex = eachStep<RaftMachine>('Read Index', 'Ongaro 2014 (thesis), section 6.4', () => {
   let newest = 0
@@ -212,15 +209,15 @@ export const readIndex = eachStep<RaftMachine>('Read Index', 'Ongaro 2014 (thesi
     },
   }) => {
     let reads = seen.get(id)
-    if (reads?.incarnation !== incarnation) seen.set(id, (reads = { incarnation, asked: 0, bounds: [] }))
-    if (readsAsked > reads.asked) {
+    if (reads?.incarnation !== incarnation) seen.set(id, (reads = { incarnation, requested: 0, bounds: [] }))
+    if (readsAsked > reads.requested) {
       // What this very step committed was not committed when its reads came in.
-      reads.bounds.push({ asked: reads.asked + 1, committed: newest })
-      reads.asked = readsAsked
+      reads.bounds.push({ requested: reads.requested + 1, committed: newest })
+      reads.requested = readsAsked
     }
     newest = Math.max(newest, committed)
-    for (const { index, asked } of servedReads) {
-      const bound = reads.bounds.findLast((each) => each.asked <= asked)?.committed ?? 0
+    for (const { index, asked: requested } of servedReads) {
+      const bound = reads.bounds.findLast((each) => each.requested <= requested)?.committed ?? 0
       if (index < bound) return `${id} answers a read at ${index}; entry ${bound} was committed before it was asked for`
     }
     if (servedReads.length > 0 && reads.bounds.length > BOUNDS_MAX) reads.bounds = reads.bounds.slice(-BOUNDS_MAX / 2)

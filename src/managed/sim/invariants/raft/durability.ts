@@ -1,6 +1,6 @@
 /**
- * What is committed or acknowledged is on disks. Majorities are counted here, so that a fault in core/quorum does not
- * hide.
+ * Raft invariants: committed and acknowledged entries are durable. Majorities are counted here independently, so that a
+ * bug in core/quorum cannot hide.
  */
 import type { Configuration, Member, PeerView, RaftInspector, RaftMachine } from '#managed/core/raft'
 import { eachStep, type Invariant, type NodeView } from '../../invariant'
@@ -13,21 +13,21 @@ const count = (members: readonly Member[], has: Has): { voters: number; having: 
   return { voters: voters.length, having: voters.filter(({ id }) => has(id)).length }
 }
 
-/** True where more than half of the voters have it; of both halves of a joint configuration. */
+/** True if `has` holds for a majority of the voters, in both halves of a joint configuration. */
 const majorityHas = ({ members, outgoing }: Configuration, has: Has): boolean =>
   [members, outgoing ?? members].every((half) => {
     const { voters, having } = count(half, has)
     return having * 2 > voters
   })
 
-/** True where every quorum has a member that has it: those that do not are no quorum. */
+/** True if `has` holds for some member of every quorum. */
 const everyQuorumHas = ({ members, outgoing }: Configuration, has: Has): boolean =>
   [members, outgoing ?? members].some((half) => {
     const { voters, having } = count(half, has)
     return (voters - having) * 2 <= voters
   })
 
-/** What a leader takes a follower to hold is on that follower's disk, in the leader's term at least. */
+/** A follower's log is durable up to the leader's match index for it, as long as it is in the leader's term. */
 export const acknowledgedIsDurable = eachStep<RaftMachine>(
   'Acknowledged Is Durable',
   'Ongaro and Ousterhout 2014, figure 2: persistent state is on stable storage before an answer',
@@ -39,7 +39,7 @@ export const acknowledgedIsDurable = eachStep<RaftMachine>(
         if (matches.get(peer) === peer.match) continue
         matches.set(peer, peer.match)
         const theirs = world.nodes.find((node) => node.id === peer.id)?.machine.inspect
-        // One that has gone on to a later term may have replaced what it acknowledged in this one.
+        // A follower in a later term may have replaced what it acknowledged in this one.
         if (theirs?.term !== inspect.term) continue
         if (theirs.persisted < peer.match)
           return `${id} takes ${peer.id} to hold ${peer.match}, of which only ${theirs.persisted} is on its disk`
@@ -49,8 +49,8 @@ export const acknowledgedIsDurable = eachStep<RaftMachine>(
   },
 )
 
-/** What a member said last. */
-interface Said {
+/** The state that a member last reported. */
+interface Reported {
   readonly incarnation: number
   readonly committed: number
   readonly configuration: Configuration
@@ -60,26 +60,26 @@ interface Said {
 }
 
 /**
- * What a leader commits lies on the disks of a majority; and what a member said to be durable is there when it comes
- * back. A leader may commit before its own disk is done, since it counts itself only then.
+ * An entry that a leader commits is on a majority of disks, and an entry that a member reported as persisted survives a
+ * restart. A leader may commit before its own write completes, since it counts itself only afterwards.
  */
 export const committedIsDurable: Invariant<RaftMachine> = {
   name: 'CommittedIsDurable',
   source: 'TLA+ specification of etcd-io/raft; thesis, section 10.2.1',
   begin: (world) => {
-    // A member's own word may be wrong, and may be of a log that has changed since.
+    // Read the disks: a member's own report may be wrong, or refer to a log that has changed since.
     const disks = new Map<string, DurableLog>()
     const diskOf = (node: NodeView<RaftMachine>): DurableLog => {
       const disk = disks.get(node.id) ?? new DurableLog()
       disks.set(node.id, disk)
-      return disk.look(node)
+      return disk.catchUp(node)
     }
-    const said = new Map<string, Said>()
+    const reported = new Map<string, Reported>()
     return {
       afterStep: ({ id, incarnation, machine: { inspect } }) => {
-        const before = said.get(id)
+        const before = reported.get(id)
         const { role, committed, configuration, persisted, installing } = inspect
-        said.set(id, {
+        reported.set(id, {
           incarnation,
           committed,
           configuration,
@@ -97,13 +97,13 @@ export const committedIsDurable: Invariant<RaftMachine> = {
           : `${id} committed entry ${committed} of term ${term}, which is not on the disks of a majority`
       },
       afterRestart: ({ id, machine: { inspect } }) => {
-        const { persisted, persistedTerm, installing } = said.get(id) ?? {
+        const { persisted, persistedTerm, installing } = reported.get(id) ?? {
           persisted: 0,
           persistedTerm: 0,
           installing: null,
         }
-        // A state that a leader has sent was on disk and not yet in force: what this log held behind its place was not
-        // that leader's (Raft, section 7).
+        // A leader's snapshot was durable but not yet installed. The entries after its index were not that leader's,
+        // and are rightly discarded (Raft, section 7).
         if (
           installing !== null &&
           inspect.firstIndex === installing.index + 1 &&
@@ -120,8 +120,8 @@ export const committedIsDurable: Invariant<RaftMachine> = {
 }
 
 /**
- * Every quorum has a member whose log contains the committed prefix. Looked at when a leader commits, and when a log
- * was cut or came back from its disk.
+ * Every quorum has a member whose log contains the committed prefix. Checked when a leader commits, and when a log is
+ * truncated or recovered.
  */
 export const quorumLogInv: Invariant<RaftMachine> = {
   name: 'QuorumLogInv',
@@ -142,7 +142,7 @@ export const quorumLogInv: Invariant<RaftMachine> = {
         if (node === undefined) return false
         const { inspect } = node.machine
         if (inspect.firstIndex > index) return true
-        // What a crashed member had not yet on its disk is gone.
+        // A crashed member has lost its unpersisted entries.
         return (node.isUp || inspect.persisted >= index) && inspect.termOf(index) === term
       }
       return everyQuorumHas(configuration, has)
@@ -150,12 +150,12 @@ export const quorumLogInv: Invariant<RaftMachine> = {
         : `there is a quorum without entry ${index} of term ${term}, which is committed`
     }
 
-    const look = ({ id, machine: { inspect } }: NodeView<RaftMachine>): boolean => {
+    const observe = ({ id, machine: { inspect } }: NodeView<RaftMachine>): boolean => {
       const before = seen.get(id)
       const { role, logVersion, committed, configuration } = inspect
       seen.set(id, { logVersion, committed, configuration })
       const hasCommitted = role === 'leader' && committed > Math.max(before?.committed ?? 0, newest?.index ?? 0)
-      // The one that it was committed by: a change may have been appended in this very step.
+      // Use the configuration that committed it: a change may have been appended in this very step.
       if (hasCommitted)
         newest = {
           index: committed,
@@ -166,9 +166,9 @@ export const quorumLogInv: Invariant<RaftMachine> = {
     }
 
     return {
-      afterStep: (node) => (look(node) ? check() : null),
+      afterStep: (node) => (observe(node) ? check() : null),
       afterRestart: (node) => {
-        look(node)
+        observe(node)
         return check()
       },
     }

@@ -4,7 +4,7 @@ import { encodeEntries, encodeSnapshotMeta, RECORD_TYPES, type RaftMachine } fro
 import { encodeEnd } from '#managed/runtime/driver'
 import { DurableLog } from './durable-log'
 import type { NodeView } from '../../invariant'
-import { CONFIGURATION, entry } from './told.fixture'
+import { CONFIGURATION, entry } from './fake-node.fixture'
 
 const entries = (from: number, to: number, term: number): LogRecord => ({
   type: RECORD_TYPES.entries,
@@ -23,11 +23,11 @@ const snapshot = (index: number, term: number): LogRecord =>
   })
 
 function held(...durable: LogRecord[]): readonly number[] {
-  const log = new DurableLog().look({ id: 'a', durable } as unknown as NodeView<RaftMachine>)
+  const log = new DurableLog().catchUp({ id: 'a', durable } as unknown as NodeView<RaftMachine>)
   return Array.from({ length: 12 }, (_, i) => i + 1).filter((index) => log.has(index, 2))
 }
 
-it('entries stay when a snapshot is taken of earlier ones, also where those were given back before', () => {
+it('entries after a snapshot are retained, even if the earlier ones were already released', () => {
   expect(held(entries(1, 9, 2), snapshot(5, 2))).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9])
   // The record with entry 5 is gone, since the first snapshot has it.
   expect(held(entries(6, 9, 2), snapshot(5, 2), entries(10, 11, 2), snapshot(9, 2))).toEqual([

@@ -1,10 +1,10 @@
-/** Who may lead, and when. */
+/** Raft invariants on elections and leadership. */
 import type { RaftMachine } from '#managed/core/raft'
 import { eachStep, type Invariant, type NodeView, type World } from '../../invariant'
 
 type Check = (node: NodeView<RaftMachine>) => string | null
 
-/** An invariant that is asked of each member when it begins to lead a term. */
+/** Defines an invariant that is checked whenever a member becomes leader of a term. */
 const whenElected = (
   name: string,
   source: string,
@@ -40,22 +40,23 @@ export const electionSafety = whenElected(
   },
 )
 
-/** A leader is elected from those that keep the data: no witness, no learner, no one who is out. */
+/** Only a voter with data is elected: no witness, learner or removed member. */
 export const leaderHoldsData = whenElected(
   'Leader Holds Data',
   'docs/internals/protocols/raft.md, witnesses',
   () =>
     ({ id, machine: { inspect } }) => {
       const { members, outgoing } = inspect.configuration
-      const places = [...members, ...(outgoing ?? [])].filter((member) => member.id === id)
-      if (places.some((member) => member.kind === 'voter')) return null
-      // One that is about to be removed, or to be a learner, may still be needed, until that is committed.
-      if (inspect.placed.index > inspect.committed && places.every((member) => member.kind === 'learner')) return null
-      return `${id} leads term ${inspect.term} and is ${places[0]?.kind ?? 'no member'}`
+      const memberships = [...members, ...(outgoing ?? [])].filter((member) => member.id === id)
+      if (memberships.some((member) => member.kind === 'voter')) return null
+      // A member may still be needed as leader until its removal or demotion is committed.
+      if (inspect.placed.index > inspect.committed && memberships.every((member) => member.kind === 'learner'))
+        return null
+      return `${id} leads term ${inspect.term} and is ${memberships[0]?.kind ?? 'no member'}`
     },
 )
 
-/** Who leads a term has its own vote for that term on disk: else a crash could let it vote again in that term. */
+/** A leader's own vote is durable; otherwise it could vote again in that term after a crash. */
 export const leaderIsDurable = whenElected(
   'Leader Is Durable',
   'Ongaro and Ousterhout 2014, figure 2: currentTerm and votedFor are on stable storage before a request',
@@ -72,9 +73,9 @@ export const leaderIsDurable = whenElected(
 )
 
 /**
- * When a leader is elected, no one of an earlier term still holds a lease to answer reads by itself, as long as clocks
- * keep the stated drift. One that is elected late, by votes that were long under way, commits and answers nothing: a
- * quorum has gone on to the later term.
+ * When a leader is elected, no leader of an earlier term still holds a read lease, given bounded clock drift. Leases of
+ * later terms are ignored: a leader elected by delayed votes can neither commit nor serve reads, since a quorum has
+ * moved on.
  */
 export const leaderLease = whenElected(
   'Leader Lease',
@@ -109,7 +110,7 @@ export const electionRestriction = eachStep<RaftMachine>(
       if (vote === null || vote === id) return null
       const candidate = world.nodes.find((node) => node.id === vote)
       const theirs = candidate?.machine.inspect
-      // Its log is what it asked with only while it is still a candidate of this term.
+      // The candidate's log matches its vote request only while it is still a candidate of this term.
       if (candidate?.isUp !== true || theirs?.term !== term || theirs.role !== 'candidate') return null
       const [own, other] = [inspect.termOf(inspect.lastIndex) ?? 0, theirs.termOf(theirs.lastIndex) ?? 0]
       if (other > own || (other === own && theirs.lastIndex >= inspect.lastIndex)) return null
@@ -118,10 +119,7 @@ export const electionRestriction = eachStep<RaftMachine>(
   },
 )
 
-/**
- * A member stands for election in a new term only after a majority has said that it would vote for it, or when its
- * leader hands over.
- */
+/** A member becomes candidate in a new term only after winning a pre-vote, or by leadership transfer. */
 export const preVoteBeforeTerm = eachStep<RaftMachine>(
   'Pre-Vote Before Term',
   'Ongaro 2014 (thesis), section 9.6',

@@ -23,7 +23,7 @@ import {
 import { leaderAppendOnly, logBounds, logMatching, progressOrder } from './logs'
 import { configurationsMatchLog, oneChangeAtATime } from './members'
 
-/** After every step, in this order: the first that is broken is reported. */
+/** Checked after every step in this order. The first violation is reported. */
 export const RAFT_INVARIANTS: readonly Invariant<RaftMachine>[] = [
   electionSafety,
   electionRestriction,

@@ -1,4 +1,4 @@
-/** What logs hold, each by itself and compared with each other. */
+/** Raft invariants on the contents of logs and on replication progress. */
 import type { Entry, PeerView, RaftMachine } from '#managed/core/raft'
 import { eachStep, LastSeen } from '../../invariant'
 
@@ -9,20 +9,20 @@ export const leaderAppendOnly = eachStep<RaftMachine>(
   () => {
     const seen = new LastSeen<{
       readonly term: number
-      readonly isOwn: boolean
+      readonly isLeaderOrCandidate: boolean
       readonly logVersion: number
       readonly lastIndex: number
     }>()
     return (node) => {
       const { term, role, logVersion, lastIndex } = node.machine.inspect
-      // A candidate too: from its own vote on, the log that it asked with is the one that it leads with.
+      // Candidates count too: a leader's log must extend the one that it campaigned with.
       const before = seen.replace(node, {
         term,
-        isOwn: role === 'leader' || role === 'candidate',
+        isLeaderOrCandidate: role === 'leader' || role === 'candidate',
         logVersion,
         lastIndex,
       })
-      if (role !== 'leader' || before?.isOwn !== true || before.term !== term) return null
+      if (role !== 'leader' || before?.isLeaderOrCandidate !== true || before.term !== term) return null
       return logVersion !== before.logVersion || lastIndex < before.lastIndex
         ? `${node.id}, which leads term ${term}, replaced entries of its own log`
         : null
@@ -30,7 +30,7 @@ export const leaderAppendOnly = eachStep<RaftMachine>(
   },
 )
 
-/** What an entry of an index and a term was first seen to be. */
+/** The first observation of the entry with a given index and term. */
 interface Seen {
   readonly term: number
   readonly prevTerm: number
@@ -57,11 +57,11 @@ export const logMatching = eachStep<RaftMachine>(
       prevTerm: number,
       entry: Entry | undefined,
     ): string | null => {
-      const there = (entries[index] ??= [])
-      const same = there.find((each) => each.term === term)
+      const atIndex = (entries[index] ??= [])
+      const same = atIndex.find((each) => each.term === term)
       const fingerprint = fingerprintOf(entry)
       if (same === undefined) {
-        there.push({ term, prevTerm, fingerprint })
+        atIndex.push({ term, prevTerm, fingerprint })
         return null
       }
       if (same.prevTerm !== prevTerm)
@@ -78,7 +78,7 @@ export const logMatching = eachStep<RaftMachine>(
       const before = logs.replace(node, { logVersion, lastIndex })
       let from = firstIndex
       if (before?.logVersion === logVersion) from = before.lastIndex + 1
-      // More than one replacement may lie between: then all is looked at again.
+      // After exactly one truncation, recheck from there; after several, recheck the whole log.
       else if (before && before.logVersion + 1 === logVersion) from = Math.min(before.lastIndex + 1, replacedFrom)
       for (let index = Math.max(from, firstIndex); index <= lastIndex; index++) {
         const broken = check(
@@ -104,10 +104,7 @@ export function fingerprintOf(entry: Entry | undefined): number | null {
   return hash >>> 0
 }
 
-/**
- * What the log has left behind is in a snapshot of what is applied; what is applied is committed; what is committed is
- * in the log.
- */
+/** Only applied entries are compacted, only committed ones are applied, and committed ones are in the log. */
 export const logBounds = eachStep<RaftMachine>(
   'Snapshot <= Applied <= Commit <= Last',
   'Ongaro and Ousterhout 2014, section 7 and figure 2',
@@ -118,13 +115,13 @@ export const logBounds = eachStep<RaftMachine>(
   },
 )
 
-/** In one reign the match index of a follower never goes back, and its next index is above it. */
+/** Within a leader's term, a follower's match index never decreases, and its next index is above it. */
 export const progressOrder = eachStep<RaftMachine>(
   'Monotonic Match, Next Above Match',
   'Ongaro and Ousterhout 2014, figure 2: nextIndex and matchIndex',
   () => {
-    // By the view, which is another one for each reign, and for a member that left and came back, perhaps with an empty
-    // disk.
+    // Keyed by the progress object, which is new for each term, and for a member that was re-added, perhaps with an
+    // empty disk.
     const matches = new WeakMap<PeerView, number>()
     return ({ id, machine: { inspect } }) => {
       if (inspect.role !== 'leader') return null

@@ -1,9 +1,9 @@
-/** How the members of a group may change. */
+/** Raft invariants on membership changes. */
 import { encodeConfiguration, type RaftMachine } from '#managed/core/raft'
 import { eachStep } from '../../invariant'
 import { CommittedEntries } from './committed'
 
-/** A leader appends a configuration only where the one before is committed, and an entry of its own term. */
+/** A leader appends a configuration only after the previous one and an entry of its own term are committed. */
 export const oneChangeAtATime = eachStep<RaftMachine>(
   'One Configuration Change at a Time',
   'Ongaro 2014 (thesis), section 4.1; Ongaro, raft-dev, July 2015',
@@ -28,7 +28,7 @@ export const oneChangeAtATime = eachStep<RaftMachine>(
         if (inspect.entryInMemory(between)?.kind === 'configuration')
           return `${id} changes the members at ${index}; the change at ${between} is not committed`
       }
-      // Out of a joint configuration that is committed every leader goes the same way: to its incoming half.
+      // Leaving a committed joint configuration is safe: every leader would move to the same new configuration.
       if (before.isJoint && !isJoint) return null
       return inspect.termOf(committed) !== term && committed < index
         ? `${id} changes the members before it has committed an entry of its own term`
@@ -37,26 +37,26 @@ export const oneChangeAtATime = eachStep<RaftMachine>(
   },
 )
 
-/** A configuration as the first node had it that was seen with it. */
-interface Made {
+/** The first observation of a configuration entry. `key` is its encoding. */
+interface SeenConfiguration {
   readonly index: number
   readonly term: number
   readonly key: string
 }
 
 /**
- * The configuration in force is that of the newest such entry in the log, or of the log's base, and then the one that
- * was committed last before it: one that was cut off is rolled back, and a snapshot carries the right one.
+ * The configuration in force is the newest one in the log, or else the last one committed before the log's start. So a
+ * truncated configuration is rolled back, and a snapshot carries the right one.
  */
 export const configurationsMatchLog = eachStep<RaftMachine>(
   'Configurations Match the Log',
   'Ongaro and Ousterhout 2014, sections 6 and 7; thesis, section 4.1',
   () => {
     const committed = new CommittedEntries()
-    const made: Made[] = []
+    const configurations: SeenConfiguration[] = []
     const seen = new Map<string, { readonly placed: object; readonly logVersion: number; readonly lastIndex: number }>()
-    const committedUpTo = (index: number): Made | undefined =>
-      made
+    const committedUpTo = (index: number): SeenConfiguration | undefined =>
+      configurations
         .filter((each) => each.index <= index && committed.at(each.index)?.term === each.term)
         .sort((one, other) => other.index - one.index)[0]
 
@@ -65,7 +65,7 @@ export const configurationsMatchLog = eachStep<RaftMachine>(
         id,
         machine: { inspect },
       } = node
-      committed.look(node)
+      committed.observe(node)
       const { placed, logVersion, lastIndex } = inspect
       const { index, configuration } = placed
       const before = seen.get(id)
@@ -79,18 +79,18 @@ export const configurationsMatchLog = eachStep<RaftMachine>(
       if (isAsBefore) return null
       const key = String(encodeConfiguration(configuration))
       if (inspect.isConfigurationOldest) {
-        const right = committedUpTo(index)
-        return right === undefined || right.key === key
+        const expected = committedUpTo(index)
+        return expected === undefined || expected.key === key
           ? null
-          : `${id} goes on behind ${index} without the configuration of entry ${right.index}`
+          : `${id} goes on behind ${index} without the configuration of entry ${expected.index}`
       }
       const term = inspect.termOf(index)
       if (term === undefined) return `${id} holds to a configuration of entry ${index}, which is not in its log`
       const entry = inspect.entryInMemory(index)
       if (entry !== undefined && entry.kind !== 'configuration')
         return `${id} holds to a configuration of entry ${index}, which is of kind ${entry.kind}`
-      const same = made.find((each) => each.index === index && each.term === term)
-      if (same === undefined) made.push({ index, term, key })
+      const same = configurations.find((each) => each.index === index && each.term === term)
+      if (same === undefined) configurations.push({ index, term, key })
       return same !== undefined && same.key !== key
         ? `the configuration of entry ${index} is another one on ${id}`
         : null

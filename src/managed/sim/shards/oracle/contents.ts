@@ -1,4 +1,7 @@
-/** What each key holds and which group serves it, over all moves. */
+/**
+ * The oracle's model of each key's value and each slot's owner. Checks that slot moves lose, resurrect and repeat no
+ * write.
+ */
 import { utf8Decode } from '#core/base'
 import { slotOf, SLOTS } from '#core/observation/slots'
 import type { ShardMachine } from '#managed/core/shards'
@@ -16,7 +19,7 @@ export interface Change {
   readonly after: string | null
 }
 
-/** The clients of drawn plans write each mark once: `client.serial-`, or `saga/step/direction-`. */
+/** Extracts the marks of a value: unique tokens that clients write once, `client.serial-` or `saga/step/direction-`. */
 export const marksIn = (value: string | null): readonly string[] =>
   value?.match(/(?:\d+\.\d+|saga\d+\/\d+\/(?:un)?do)-/g) ?? []
 export const keyIn = (name: Name): string => name.slice(name.indexOf(' ') + 1)
@@ -25,7 +28,7 @@ export const nameOf = ({ kind, key }: Exclude<Operation, { kind: 'transact' }> |
 export const writtenBy = ({ write }: Transaction): readonly Name[] => write.map(nameOf)
 export const textOf = (value: Uint8Array | null | undefined): string | null => (value ? utf8Decode(value) : null)
 
-/** Reads past owners and locks. Null if the object holds nothing. */
+/** Reads an object directly, ignoring ownership and locks. Null if it is empty. */
 export function read({ objects: { pairs, counters, queues } }: ShardMachine, name: Name): string | null {
   const key = keyIn(name)
   if (name.startsWith('key')) return textOf(pairs.get(key))
@@ -42,7 +45,7 @@ export class Contents {
   readonly #cluster: ShardCluster
   /** By slot; 0 while no group serves it. */
   readonly #owners = new Int32Array(SLOTS)
-  readonly #truth = new Map<Name, { readonly slot: number; readonly value: string | null }>()
+  readonly #expected = new Map<Name, { readonly slot: number; readonly value: string | null }>()
   readonly #marks = new Set<string>()
 
   constructor(cluster: ShardCluster) {
@@ -59,7 +62,7 @@ export class Contents {
     if (this.ownerOf(slot) !== group)
       this.#fail('One Owner', `Group ${group} changes ${name}, and does not own its slot ${slot}.`)
     this.#compare(group, name, before)
-    this.#truth.set(name, { slot, value: after })
+    this.#expected.set(name, { slot, value: after })
     const written = [...marksIn(after)]
     for (const old of marksIn(before)) if (written.includes(old)) written.splice(written.indexOf(old), 1)
     for (const mark of written.filter((each) => !each.startsWith('saga'))) {
@@ -70,8 +73,8 @@ export class Contents {
     return written
   }
 
-  /** Takes note of the slots that the group serves now, and returns how many it has gained, or lost if negative. */
-  serves(machine: ShardMachine): number {
+  /** Records the slots that the group now owns, and returns the net number gained. */
+  updateOwnership(machine: ShardMachine): number {
     const { group } = machine
     const gained = new Set<number>()
     let lost = 0
@@ -84,20 +87,21 @@ export class Contents {
       else lost++
     }
     if (gained.size > 0)
-      for (const [name, { slot }] of this.#truth) if (gained.has(slot)) this.#compare(group, name, read(machine, name))
+      for (const [name, { slot }] of this.#expected)
+        if (gained.has(slot)) this.#compare(group, name, read(machine, name))
     return gained.size - lost
   }
 
   /** Counts the keys of slots that have come to another group. */
-  arrived(slots: readonly number[]): void {
+  countMoved(slots: readonly number[]): void {
     const moved = new Set(slots)
-    for (const { slot, value } of this.#truth.values()) if (value !== null && moved.has(slot)) this.keysMoved++
+    for (const { slot, value } of this.#expected.values()) if (value !== null && moved.has(slot)) this.keysMoved++
   }
 
   /** Compares all that the group owns. Returns an object that it still holds and does not own, or null. */
   audit(machine: ShardMachine): Name | null {
     let leftover: Name | null = null
-    for (const [name, { slot }] of this.#truth) {
+    for (const [name, { slot }] of this.#expected) {
       const value = read(machine, name)
       if (this.ownerOf(slot) === machine.group) this.#compare(machine.group, name, value)
       else if (value !== null) leftover = name
@@ -106,12 +110,12 @@ export class Contents {
   }
 
   #compare(group: number, name: Name, value: string | null): void {
-    const truth = this.#truth.get(name)?.value ?? null
-    if (value === truth) return
-    const isBack = value?.endsWith(truth ?? '') === true
+    const expected = this.#expected.get(name)?.value ?? null
+    if (value === expected) return
+    const isResurrected = value?.endsWith(expected ?? '') === true
     this.#fail(
-      isBack ? 'Nothing Back' : 'Nothing Lost',
-      `In group ${group}, ${name} holds ${value ?? 'nothing'}, and must hold ${truth ?? 'nothing'}.`,
+      isResurrected ? 'Nothing Back' : 'Nothing Lost',
+      `In group ${group}, ${name} holds ${value ?? 'nothing'}, and must hold ${expected ?? 'nothing'}.`,
     )
   }
 

@@ -1,6 +1,6 @@
 /**
- * Applies each entry to a state of its own as soon as the first member has applied it, and hands what that changed to
- * the models.
+ * The oracle of a sharded simulation. It replays each log entry on a shadow state machine as soon as the first member
+ * applies it, and passes the changes to the checkers of contents, commits, sagas and tables.
  */
 import { present } from '#core/base'
 import type { ShardTable } from '#core/observation'
@@ -15,12 +15,12 @@ import {
 } from '#managed/core/shards'
 import { slotsIn } from '#core/observation/slots'
 import { decodeCommand, decodeReply } from '#managed/core/statemachine'
-import { SOURCES } from '../../ledger'
+import { SOURCES } from '../../applied-log'
 import { fingerprint } from '../../trace-hash'
 import type { ShardCluster, Watcher } from '../cluster'
 import type { ShardNode } from '../node'
 import type { Step } from '../plan'
-import { groupInWords } from '../words'
+import { describeGroup } from '../describe'
 import { Commits } from './commits'
 import { Contents, nameOf, read, writtenBy, type Name } from './contents'
 import { Sagas } from './sagas'
@@ -29,10 +29,10 @@ import { Tables } from './tables'
 interface Log {
   readonly machine: ConfigurationMachine | ShardMachine
   /** The fingerprints of each entry, by its index. */
-  readonly prints: Map<number, { readonly command: number; readonly reply: number }>
+  readonly digests: Map<number, { readonly command: number; readonly reply: number }>
 }
 
-function namedBy(command: Uint8Array, request: LedgerRequest | null): readonly Name[] {
+function objectsWrittenBy(command: Uint8Array, request: LedgerRequest | null): readonly Name[] {
   if (request !== null)
     return request.kind === 'saga-step'
       ? writtenBy(request.transaction)
@@ -50,7 +50,7 @@ export class Oracle implements Watcher {
   readonly sagas: Sagas
   readonly #cluster: ShardCluster
   readonly #tables: Tables
-  readonly #answers = new Map<string, { readonly print: number; readonly kind: string | undefined }>()
+  readonly #replies = new Map<string, { readonly digest: number; readonly kind: string | undefined }>()
   readonly #logs = new Map<number, Log>()
 
   constructor(cluster: ShardCluster) {
@@ -59,7 +59,7 @@ export class Oracle implements Watcher {
     this.commits = new Commits(cluster)
     this.sagas = new Sagas(cluster)
     this.#tables = new Tables(cluster)
-    for (const { id } of cluster.firstTable.groups) this.contents.serves(this.shard(id))
+    for (const { id } of cluster.firstTable.groups) this.contents.updateOwnership(this.shard(id))
   }
 
   /** The newest table that any member has. */
@@ -79,31 +79,31 @@ export class Oracle implements Watcher {
   applied(node: ShardNode, group: number, index: number, command: Uint8Array, reply: Uint8Array): void {
     const cluster = this.#cluster
     const log = this.#logOf(group)
-    const [print, replyPrint] = [fingerprint(command), fingerprint(reply)]
+    const [digest, replyDigest] = [fingerprint(command), fingerprint(reply)]
     const differs = (what: string): void => {
       cluster.fail(
         {
           invariant: 'State Machine Safety',
           source: SOURCES.stateMachineSafety,
-          message: `${node.id} ${what} entry ${index} of ${groupInWords(group)} than was before.`,
+          message: `${node.id} ${what} entry ${index} of ${describeGroup(group)} than was before.`,
         },
         node.id,
       )
     }
-    const known = log.prints.get(index)
-    if (known?.command === print) return known.reply === replyPrint ? undefined : differs('gives another answer to')
+    const known = log.digests.get(index)
+    if (known?.command === digest) return known.reply === replyDigest ? undefined : differs('gives another answer to')
     if (known !== undefined) differs('applies another command as')
     cluster.trace.counts.invariantEvaluations++
-    log.prints.set(index, { command: print, reply: replyPrint })
-    const own =
+    log.digests.set(index, { command: digest, reply: replyDigest })
+    const shadowReply =
       log.machine instanceof ShardMachine
         ? this.#applyToShard(log.machine, command, reply)
         : this.#applyToTable(log.machine, command)
-    if (fingerprint(own) !== replyPrint) differs('gives another answer to')
-    // A group whose disks lied has gone on from an earlier state.
-    if (known !== undefined || fingerprint(own) !== replyPrint)
+    if (fingerprint(shadowReply) !== replyDigest) differs('gives another answer to')
+    // A group whose disks lost acknowledged flushes has resumed from an earlier state.
+    if (known !== undefined || fingerprint(shadowReply) !== replyDigest)
       log.machine.restore(present(node.machines.get(group), 'the group runs').snapshot())
-    this.#copyLate(group, command)
+    this.#reproposeLate(group, command)
   }
 
   #logOf(group: number): Log {
@@ -111,17 +111,17 @@ export class Oracle implements Watcher {
     const log = this.#logs.get(group) ?? {
       machine:
         group === CONFIGURATION_GROUP ? new ConfigurationMachine(firstTable) : new ShardMachine(group, firstTable),
-      prints: new Map(),
+      digests: new Map(),
     }
     this.#logs.set(group, log)
     return log
   }
 
-  #copyLate(group: number, command: Uint8Array): void {
+  #reproposeLate(group: number, command: Uint8Array): void {
     const cluster = this.#cluster
-    const lateMs = cluster.drawLateMs('late-copies')
+    const lateMs = cluster.sampleExtraDelayMs('late-copies')
     if (lateMs === null) return
-    cluster.trace.did('late-copy')
+    cluster.trace.cover('late-copy')
     const copy = command.slice()
     cluster.call(cluster.nowMs + lateMs, () => {
       cluster.leaderOf(group)?.turn((member) => {
@@ -137,33 +137,33 @@ export class Oracle implements Watcher {
     return reply
   }
 
-  /** The models judge `told`, the answer that the member gave. */
-  #applyToShard(machine: ShardMachine, command: Uint8Array, told: Uint8Array): Uint8Array {
+  /** The checkers use `memberReply`, the reply that the real member gave. */
+  #applyToShard(machine: ShardMachine, command: Uint8Array, memberReply: Uint8Array): Uint8Array {
     const { group } = machine
     const [step, request] = [decodeStep(command), decodeLedgerRequest(command)]
-    const written = namedBy(command, request)
+    const written = objectsWrittenBy(command, request)
     const names = [...new Set([...written, ...this.commits.pendingIn(group)])]
     const before = names.map((name) => read(machine, name))
     const hashBefore = step && machine.hash()
     const reply = machine.apply(command)
     const seen = names.map((name, at) => ({ name, before: before[at] ?? null, after: read(machine, name) }))
     const changes = seen.filter((each) => each.before !== each.after)
-    if (step !== null && machine.hash() !== hashBefore) this.#moved(machine, step)
+    if (step !== null && machine.hash() !== hashBefore) this.#onMoveStep(machine, step)
     if (request !== null) this.sagas.applied(group, request, changes)
-    this.commits.applied(machine, request, told, seen)
+    this.commits.applied(machine, request, memberReply, seen)
     for (const change of changes) for (const mark of this.contents.changed(group, change)) this.sagas.wrote(mark)
-    if (step === null && request === null && written.length > 0) this.#answered(group, command, reply)
+    if (step === null && request === null && written.length > 0) this.#checkDuplicateReply(group, command, reply)
     return reply
   }
 
-  /** Every copy of a client's write gets the first answer, or none. */
-  #answered(group: number, command: Uint8Array, reply: Uint8Array): void {
-    const [name, print, kind] = [`${group} ${fingerprint(command)}`, fingerprint(reply), decodeReply(reply)?.kind]
-    if (kind === 'moved' || kind === 'locked') this.#cluster.trace.did(`told-${kind}`)
+  /** Every duplicate of a client's write gets the original reply, or no result at all. */
+  #checkDuplicateReply(group: number, command: Uint8Array, reply: Uint8Array): void {
+    const [name, digest, kind] = [`${group} ${fingerprint(command)}`, fingerprint(reply), decodeReply(reply)?.kind]
+    if (kind === 'moved' || kind === 'locked') this.#cluster.trace.cover(`told-${kind}`)
     if (kind === 'already-answered' || kind === 'session-expired' || kind === 'too-many-outstanding') return
-    const first = this.#answers.get(name) ?? { print, kind }
-    this.#answers.set(name, first)
-    if (first.print === print) return
+    const first = this.#replies.get(name) ?? { digest, kind }
+    this.#replies.set(name, first)
+    if (first.digest === digest) return
     this.#cluster.fail({
       invariant: 'Exactly-Once',
       source: SOURCES.exactlyOnce,
@@ -171,28 +171,28 @@ export class Oracle implements Watcher {
     })
   }
 
-  #moved(machine: ShardMachine, step: MoveStep): void {
+  #onMoveStep(machine: ShardMachine, step: MoveStep): void {
     const cluster = this.#cluster
     const { group } = machine
     const move = 'id' in step ? this.table.moves.find(({ id }) => id === step.id) : undefined
-    const tell = (name: Step | null, text: string): void => {
-      cluster.tell('step', `Group ${group} ${text}`, { group, ...(name && { step: name }) })
+    const emit = (name: Step | null, text: string): void => {
+      cluster.emit('step', `Group ${group} ${text}`, { group, ...(name && { step: name }) })
       if (name) cluster.steps.happened(name, { stepping: group, ...(move && { source: move.from, target: move.to }) })
     }
     const owns = move !== undefined && machine.owns(slotsIn(move.slots)[0] ?? 0)
     switch (step.kind) {
       case 'receive':
       case 'send':
-        tell(step.kind, `begins to ${step.kind} move ${step.id}`)
+        emit(step.kind, `begins to ${step.kind} move ${step.id}`)
         break
       case 'load':
-        tell(
+        emit(
           owns ? 'own' : 'page',
           `takes a page of ${step.page.entries.length} entries${owns ? ', finds its copy equal, and owns the slots' : ''}`,
         )
         break
       case 'freeze':
-        tell(
+        emit(
           'freeze',
           owns
             ? 'closes the slots to new transactions: one still holds keys'
@@ -200,23 +200,23 @@ export class Oracle implements Watcher {
         )
         break
       case 'refuse':
-        tell('refuse', `refuses move ${step.id} for good`)
+        emit('refuse', `refuses move ${step.id} for good`)
         break
       case 'thaw':
-        tell('thaw', `ends move ${step.id}, and keeps the slots`)
+        emit('thaw', `ends move ${step.id}, and keeps the slots`)
         break
       case 'forget':
-        tell('forget', 'forgets the keys that it does not own')
+        emit('forget', 'forgets the keys that it does not own')
         break
       case 'reopen':
-        tell(null, 'opens the slots to transactions again')
+        emit(null, 'opens the slots to transactions again')
         break
       case 'settle':
-        tell(null, `takes version ${step.version} of its slots from the table`)
+        emit(null, `takes version ${step.version} of its slots from the table`)
     }
     if (step.kind !== 'settle' && step.kind !== 'forget') cluster.movedAtMs = cluster.nowMs
-    const gained = this.contents.serves(machine)
-    if (gained > 0 && step.kind === 'thaw') cluster.trace.did('taken-back-after-freeze')
-    if (gained > 0 && step.kind === 'load' && move) this.contents.arrived(slotsIn(move.slots))
+    const gained = this.contents.updateOwnership(machine)
+    if (gained > 0 && step.kind === 'thaw') cluster.trace.cover('taken-back-after-freeze')
+    if (gained > 0 && step.kind === 'load' && move) this.contents.countMoved(slotsIn(move.slots))
   }
 }

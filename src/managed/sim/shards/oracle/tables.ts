@@ -1,4 +1,7 @@
-/** Judges each change of the table, and tells it. The bounds are computed here from their definitions. */
+/**
+ * Checks and traces each change of the shard table: one owner per slot, bounded load and minimal moves. The bounds are
+ * computed independently of the production code.
+ */
 import type { Move, MoveFailure, ShardTable } from '#core/observation'
 import { CONFIGURATION_GROUP } from '#managed/core/shards'
 import { SLOTS, slotsIn } from '#core/observation/slots'
@@ -39,10 +42,10 @@ export class Tables {
     }
     for (const { id, members } of before.groups) {
       const now = table.groups.find((group) => group.id === id)?.members
-      if (now === undefined) cluster.trace.did('group-removed')
+      if (now === undefined) cluster.trace.cover('group-removed')
       else if (now.join() === members.join()) continue
-      else cluster.trace.did('replica-moved')
-      cluster.tell(
+      else cluster.trace.cover('replica-moved')
+      cluster.emit(
         'step',
         now ? `Table: group ${id} has the members ${now.join(', ')}` : `Table: group ${id} has ended`,
         { group: CONFIGURATION_GROUP },
@@ -51,7 +54,7 @@ export class Tables {
   }
 
   #step(step: Step, text: string, move: Move | undefined): void {
-    this.#cluster.tell('step', `Table: ${text}`, { group: CONFIGURATION_GROUP, step })
+    this.#cluster.emit('step', `Table: ${text}`, { group: CONFIGURATION_GROUP, step })
     this.#cluster.steps.happened(step, {
       stepping: CONFIGURATION_GROUP,
       ...(move && { source: move.from, target: move.to }),
@@ -60,11 +63,11 @@ export class Tables {
 
   #planned(before: ShardTable, table: ShardTable): void {
     const moves = table.moves.filter(({ state }) => state === 'waiting')
-    const told = moves.map(
+    const descriptions = moves.map(
       ({ id, slots, from, to }) => `move ${id} takes ${slotsIn(slots).length} slots from group ${from} to group ${to}`,
     )
-    this.#step('plan', `${table.plan.kind}: ${told.join(', ') || 'no slot moves'}`, moves[0])
-    if (table.nextGroupId > before.nextGroupId) this.#cluster.trace.did('group-added')
+    this.#step('plan', `${table.plan.kind}: ${descriptions.join(', ') || 'no slot moves'}`, moves[0])
+    if (table.nextGroupId > before.nextGroupId) this.#cluster.trace.cover('group-added')
     const { kind, added } = table.plan
     const isContinued =
       before.plan.kind === kind &&
@@ -75,23 +78,23 @@ export class Tables {
     const counts = table.groups.filter(({ isLeaving }) => !isLeaving).map(({ slots }) => slotsIn(slots).length)
     const mean = SLOTS / counts.length
     const excess = SLOTS - sum(counts) + sum(counts.map((count) => Math.max(0, count - boundOf(counts.length))))
-    const lack =
+    const deficit =
       added !== null
         ? Math.ceil(mean)
         : kind === 'balance'
           ? sum(counts.map((count) => Math.max(0, Math.ceil(0.9 * mean) - count)))
           : 0
     const moved = sum(moves.map(({ slots }) => slotsIn(slots).length))
-    if (moved > Math.max(excess, lack))
-      this.#fail('Least Moves', `The plan to ${kind} moves ${moved} slots, and ${Math.max(excess, lack)} would do.`)
+    if (moved > Math.max(excess, deficit))
+      this.#fail('Least Moves', `The plan to ${kind} moves ${moved} slots, and ${Math.max(excess, deficit)} would do.`)
   }
 
   #advanced(move: Move): void {
     const { plan, trace } = this.#cluster
     const { id, state, failure } = move
     this.#step(STEPS[state], `move ${id} is ${state}${failure === null ? '' : ` (${failure})`}`, move)
-    if (state === 'done') trace.did('move-done')
-    if (state === 'taken-back') trace.did('move-taken-back')
+    if (state === 'done') trace.cover('move-done')
+    if (state === 'taken-back') trace.cover('move-taken-back')
     const causes: Partial<Record<MoveFailure, boolean>> = {
       cancelled: plan.changes.some(({ kind }) => kind === 'cancel'),
       'no-space': plan.faults.some(({ kind }) => kind === 'disk-low'),
@@ -107,14 +110,14 @@ export class Tables {
       this.#fail('One Owner', `Version ${version} of the table does not give each slot to one group.`)
   }
 
-  /** Judges the table as it will be after its moves. A plan that is continued also lists those that are done. */
+  /** Checks the table as it will be after its moves. A resumed plan also lists the moves that are done. */
   #checkLoad({ groups, moves }: ShardTable): void {
     const bound = boundOf(groups.filter(({ isLeaving }) => !isLeaving).length)
-    const toCome = moves.filter(({ state }) => state !== 'done')
+    const pending = moves.filter(({ state }) => state !== 'done')
     for (const { id, slots, isLeaving } of groups) {
       const count =
         slotsIn(slots).length +
-        sum(toCome.map((move) => slotsIn(move.slots).length * (Number(move.to === id) - Number(move.from === id))))
+        sum(pending.map((move) => slotsIn(move.slots).length * (Number(move.to === id) - Number(move.from === id))))
       if (count > (isLeaving ? 0 : bound))
         this.#fail('Bounded Load', `Group ${id} is to own ${count} slots, and the bound is ${isLeaving ? 0 : bound}.`)
     }
