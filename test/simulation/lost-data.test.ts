@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 25
 /** Probability per poll that the console receives a newer observation of a member: any one since the last. */
 const DELIVERY_SHARE = 0.1
 
-it.each(['no false data loss alarm for %s', 'paxos'] as const)('of %s', (protocol) => {
+it.each(['raft', 'paxos'] as const)('no false data loss alarm for %s', (protocol) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = seededRandom(seed)
     const simulation = new Simulation(drawPlan(protocol, seed))

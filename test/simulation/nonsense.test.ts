@@ -33,7 +33,7 @@ function withFuzzedNode(protocol: ProtocolName, { nodes, seed }: SimulationPlan)
   const members = Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
   const fuzzing = {
     protocol,
-    liar: FUZZED_NODE,
+    nodeId: FUZZED_NODE,
     members,
     signer: new SimulatedKeys(seed).signerOf(FUZZED_NODE),
     random: seededRandom(seed),
