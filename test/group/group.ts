@@ -1,6 +1,6 @@
 /**
- * A group of members of any protocol, for tests: the real machines under the real driver, with disks and a network in
- * memory. Nothing moves unless the test moves it.
+ * Test harness for a group of any protocol: real machines and the real driver, with in-memory disks and network. Time,
+ * delivery and fsync happen only when the test triggers them.
  */
 import { assert, present, seededRandom, utf8Decode, utf8Encode, type Random } from '#core/base'
 import type {
@@ -30,9 +30,9 @@ export interface Packet {
 }
 
 /** True for a packet that gets lost. */
-export type Loses = (packet: Packet) => boolean
+export type DropFilter = (packet: Packet) => boolean
 
-/** What a client is told. Replies are text. */
+/** The outcome of a client request, with the reply decoded as text. */
 export type Outcome =
   | { readonly kind: 'applied' | 'answered'; readonly reply: string }
   | Exclude<ProposalOutcome | ReadOutcome, { readonly reply: Uint8Array }>
@@ -40,23 +40,23 @@ export type Outcome =
 
 export interface GroupOptions<Machine extends ProtocolMachine> {
   readonly protocol: (id: string) => Protocol<Machine>
-  /** The founders that vote. */
+  /** The initial voters. */
   readonly ids: readonly string[]
-  /** Founders that do not vote. */
+  /** The initial learners. */
   readonly learners?: readonly string[]
-  /** Those of `ids` that keep no data. */
+  /** The members of `ids` that are witnesses. */
   readonly witnesses?: readonly string[]
-  /** Those of `ids` that may lie: no invariant is asked of them. */
-  readonly liars?: readonly string[]
+  /** The members of `ids` that may be Byzantine. Invariants do not apply to them. */
+  readonly byzantine?: readonly string[]
   readonly random?: Random
   readonly timing?: Partial<Timing>
   readonly limits?: Partial<DriverLimits>
-  /** Disks give space back in pieces of this many records. */
+  /** Disks free space in segments of this many records. */
   readonly recordsPerSegment?: number
-  /** The group comes to rest after each proposal, control and snapshot. */
-  readonly isPrompt?: boolean
+  /** Call `settle` after each proposal, control request and snapshot. */
+  readonly autoSettle?: boolean
   readonly invariants?: readonly Invariant<Machine>[]
-  /** In place of the list of commands. */
+  /** Replaces the default `ListMachine`. */
   readonly stateMachine?: (node: GroupNode<Machine>) => StateMachine
   readonly onEvent?: (id: string, event: MachineEvent) => void
   readonly onReconfigure?: (id: string, request: Reconfiguration) => void
@@ -75,7 +75,7 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
   state = new ListMachine()
   isUp = false
   isFlushDue = false
-  /** `settle` leaves its disk alone. */
+  /** Simulates a stalled disk: `settle` does not sync it. */
   isDiskHeld = false
   incarnation = 0
   readonly events: MachineEvent[] = []
@@ -87,13 +87,13 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
     this.id = id
     this.#group = group
     this.#members = members
-    this.isByzantine = group.options.liars?.includes(id) === true
+    this.isByzantine = group.options.byzantine?.includes(id) === true
     this.protocol = group.options.protocol(id)
     this.disk = new MemoryDisk(group.options.recordsPerSegment)
     this.#open()
   }
 
-  /** Of the last incarnation where the node is down. */
+  /** If the node is down, this is the machine from before the crash. */
   get machine(): Machine {
     return this.driver.machine
   }
@@ -151,7 +151,7 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
     if (this.isUp) this.driver.tick()
   }
 
-  /** Ends the turn, if there is anything to do. */
+  /** Makes the driver execute the machine's pending effects, if any. */
   flush(): void {
     if (!this.isUp || !(this.isFlushDue || this.machine.hasEffects)) return
     this.isFlushDue = false
@@ -159,29 +159,29 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
     this.#group.check(this)
   }
 
-  /** Makes the oldest writes durable; all of them without a number. */
+  /** Makes the oldest `writes` durable; by default all. */
   sync(writes?: number): void {
     if (!this.isUp || this.disk.pendingWrites === 0) return
     this.disk.sync(writes)
     this.#group.check(this)
   }
 
-  /** Takes a snapshot of what is applied, as a protocol may ask for at any time. */
+  /** Forces a snapshot of the applied state, as if the protocol had requested a checkpoint. */
   snapshot(): void {
     const { appliedIndex, snapshotIndex } = this.driver.status()
     if (appliedIndex <= snapshotIndex) return
     this.#isSnapshotDue = true
     this.driver.flush()
-    if (this.#group.options.isPrompt === true) this.#group.settle()
+    if (this.#group.options.autoSettle === true) this.#group.settle()
   }
 
-  /** The process dies. Of what was not durable, the first `kept` records are on the disk. */
-  crash(kept = 0): void {
+  /** Kills the process. Only the first `surviving` unsynced records stay on disk. */
+  crash(surviving = 0): void {
     if (!this.isUp) return
     this.isUp = false
     this.isFlushDue = false
-    this.disk.crash(Math.min(kept, this.disk.unsyncedRecords))
-    // Its clients hear that the outcome is unknown.
+    this.disk.crash(Math.min(surviving, this.disk.unsyncedRecords))
+    // Pending requests complete with an unknown outcome.
     this.driver.stop()
   }
 
@@ -196,13 +196,13 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly options: GroupOptions<Machine>
   readonly random: Random
   readonly nodes = new Map<string, GroupNode<Machine>>()
-  /** Messages under way, oldest first. */
+  /** Messages in flight, oldest first. */
   packets: Packet[] = []
   /** All messages since the start. */
   readonly sent: Packet[] = []
   /** Links that lose everything, as `a->b`. */
   readonly cut = new Set<string>()
-  loses: Loses = () => false
+  loses: DropFilter = () => false
   /** By the number that `propose`, `read` and `control` return. */
   readonly outcomes = new Map<number, Outcome>()
   readonly proposed = new Set<string>()
@@ -214,14 +214,14 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   constructor(options: GroupOptions<Machine>) {
     this.options = options
     this.random = options.random ?? seededRandom(1)
-    const founders = [
+    const initialMembers = [
       ...options.ids.map((id): ReportedMember => ({
-        ...claim(id, true),
+        ...reportedMember(id, true),
         ...(options.witnesses?.includes(id) === true ? { witness: true } : {}),
       })),
-      ...(options.learners ?? []).map((id) => claim(id, false)),
+      ...(options.learners ?? []).map((id) => reportedMember(id, false)),
     ]
-    for (const { id } of founders) this.nodes.set(id, new GroupNode(this, id, founders))
+    for (const { id } of initialMembers) this.nodes.set(id, new GroupNode(this, id, initialMembers))
     const world = {
       nodes: this.all,
       wasProposed: (command: Uint8Array) => this.proposed.has(utf8Decode(command) ?? ''),
@@ -232,9 +232,12 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     }))
   }
 
-  /** Starts a node that is to be added: it knows some voters, and that it is none itself. */
+  /** Starts a node that is to be added. Its initial configuration has the `known` voters, and itself as a learner. */
   join(id: string, known: readonly string[] = this.options.ids): GroupNode<Machine> {
-    const node = new GroupNode(this, id, [...known.map((each) => claim(each, true)), claim(id, false)])
+    const node = new GroupNode(this, id, [
+      ...known.map((each) => reportedMember(each, true)),
+      reportedMember(id, false),
+    ])
     this.nodes.set(id, node)
     return node
   }
@@ -247,7 +250,7 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     return [...this.nodes.values()]
   }
 
-  /** Those who believe that they lead, the newest first. */
+  /** The nodes that consider themselves leader, highest term first. */
   leaders(): string[] {
     const leading = this.all.filter((node) => node.isUp && node.machine.status().isLeader)
     return leading.sort((one, other) => other.machine.status().term - one.machine.status().term).map(({ id }) => id)
@@ -257,7 +260,7 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     return this.node(present(this.leaders()[0], 'someone leads'))
   }
 
-  /** Asks the invariants about a node that has done something. */
+  /** Checks the invariants after a step of `node`. */
   check(node: GroupNode<Machine>, isRestart = false): void {
     for (const { name, check } of this.#checks) {
       if (this.violation) return
@@ -277,7 +280,7 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     const isLost = loses(packet) || node?.isUp !== true || this.cut.has(`${from}->${to}`)
     this.options.onArrival?.(packet, isLost)
     if (isLost) return
-    // The receiver's memory is its own.
+    // Copy, so that sender and receiver share no memory.
     node.driver.receive(from, bytes.slice())
     this.check(node)
   }
@@ -302,39 +305,39 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     this.cut.clear()
   }
 
-  /** Everything under way now arrives, and nothing that it leads to. */
-  deliverAll(loses?: Loses): void {
+  /** Delivers the messages now in flight, but not the responses to them. */
+  deliverAll(loses?: DropFilter): void {
     for (const packet of this.packets.splice(0)) this.deliver(packet, loses)
   }
 
-  /** All turns end. */
+  /** Flushes every node. */
   flush(): void {
     for (const node of this.nodes.values()) node.flush()
   }
 
-  /** Delivers, writes and ends turns until nothing moves. */
-  settle(loses?: Loses): void {
+  /** Flushes, syncs and delivers until the group is quiescent. */
+  settle(loses?: DropFilter): void {
     for (let round = 0; round < SETTLE_ROUNDS_MAX; round++) {
       this.flush()
       for (const node of this.nodes.values()) if (!node.isDiskHeld) node.sync()
       this.flush()
-      const isMoving = ({ isUp, isFlushDue, isDiskHeld, disk }: GroupNode<Machine>): boolean =>
+      const isBusy = ({ isUp, isFlushDue, isDiskHeld, disk }: GroupNode<Machine>): boolean =>
         isUp && (isFlushDue || (!isDiskHeld && disk.pendingWrites > 0))
-      if (this.packets.length === 0 && !this.all.some(isMoving)) return
+      if (this.packets.length === 0 && !this.all.some(isBusy)) return
       this.deliverAll(loses)
     }
     throw new Error('the group does not come to rest')
   }
 
-  /** Time passes for all, and the group comes to rest after each tick. */
-  run(ticks = 1, loses?: Loses): void {
+  /** Ticks all nodes, and settles after each tick. */
+  run(ticks = 1, loses?: DropFilter): void {
     for (let i = 0; i < ticks; i++) {
       for (const node of this.nodes.values()) node.tick()
       this.settle(loses)
     }
   }
 
-  /** Time passes for some only. */
+  /** Like `run`, but ticks only `ids`. */
   runOnly(ids: readonly string[], ticks = 1): void {
     for (let i = 0; i < ticks; i++) {
       for (const id of ids) this.node(id).tick()
@@ -342,7 +345,7 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     }
   }
 
-  /** Lets time pass until there is one leader; for `id` alone, until it leads. */
+  /** Ticks until there is exactly one leader. Given `id`, ticks only that node until it leads. */
   elect(id?: string): string {
     for (let ticks = 0; ticks < ELECTION_TICKS_MAX; ticks++) {
       const leaders = this.leaders()
@@ -357,31 +360,31 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   propose(id: string, ...commands: string[]): number[] {
     const requests = commands.map((command) => {
       this.proposed.add(command)
-      return this.#ask((done) => {
+      return this.#track((done) => {
         this.node(id).driver.propose(utf8Encode(command), done)
       })
     })
-    if (this.options.isPrompt === true) this.settle()
+    if (this.options.autoSettle === true) this.settle()
     return requests
   }
 
   read(id: string): number {
-    return this.#ask((done) => {
+    return this.#track((done) => {
       this.node(id).driver.read(new Uint8Array(0), done)
     })
   }
 
   control(id: string, control: Control): number {
-    const request = this.#ask((done) => {
+    const request = this.#track((done) => {
       this.node(id).driver.control(control, done)
     })
-    if (this.options.isPrompt === true) this.settle()
+    if (this.options.autoSettle === true) this.settle()
     return request
   }
 
-  #ask(ask: (done: (outcome: ProposalOutcome | ReadOutcome | ControlOutcome) => void) => void): number {
+  #track(submit: (done: (outcome: ProposalOutcome | ReadOutcome | ControlOutcome) => void) => void): number {
     const request = ++this.#requests
-    ask((outcome) => {
+    submit((outcome) => {
       assert(!this.outcomes.has(request), 'a request has one outcome')
       this.outcomes.set(request, 'reply' in outcome ? { ...outcome, reply: utf8Decode(outcome.reply) ?? '?' } : outcome)
     })
@@ -389,4 +392,9 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   }
 }
 
-const claim = (id: string, voter: boolean): ReportedMember => ({ id, name: id, address: `memory:${id}`, voter })
+const reportedMember = (id: string, voter: boolean): ReportedMember => ({
+  id,
+  name: id,
+  address: `memory:${id}`,
+  voter,
+})

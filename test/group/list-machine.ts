@@ -1,20 +1,20 @@
-/** The smallest state machine that shows what was executed, in which order and how often: the list of its commands. */
+/** A minimal state machine for tests. Its state is the list of applied commands, which shows order and duplicates. */
 import { fail, ok, toHex, utf8Decode, utf8Encode, type Result } from '#core/base'
 import type { StateMachine } from '#managed/core/statemachine'
 
 export class ListMachine implements StateMachine {
   commands: string[] = []
-  readonly #isOnce: boolean
+  readonly #deduplicates: boolean
 
-  /** `isOnce`: equal commands are executed once, like an operation of a session that comes again. */
-  constructor(isOnce = false) {
-    this.#isOnce = isOnce
+  /** `deduplicates`: equal commands are executed once, like retries within a session. */
+  constructor(deduplicates = false) {
+    this.#deduplicates = deduplicates
   }
 
-  /** Returns the place of the command in the list. */
+  /** Returns the command's index in the list. */
   apply(command: Uint8Array): Uint8Array {
     const text = utf8Decode(command) ?? `0x${toHex(command)}`
-    const known = this.#isOnce ? this.commands.indexOf(text) : -1
+    const known = this.#deduplicates ? this.commands.indexOf(text) : -1
     return utf8Encode(String(known < 0 ? this.commands.push(text) - 1 : known))
   }
 

@@ -1,4 +1,4 @@
-/** Storage in memory whose writes become durable when the test says so, and that loses the others in a crash. */
+/** In-memory storage for tests. Writes become durable on `sync`, and a crash loses the unsynced ones. */
 import { assert, fail, ok, present, type Result } from '#core/base'
 import type { LogRecord, RecordLocation, RecoveredRecord, Storage, StorageFailureCode } from '#managed/runtime/ports'
 
@@ -9,23 +9,23 @@ interface Write {
 
 export class MemoryDisk implements Storage {
   readonly #recordsPerSegment: number
-  /** #records[0] lies at #first, the next at the next. */
+  /** #records[i] has the location #first + i. */
   #records: LogRecord[] = []
   #first: RecordLocation = 0
   /** Records before this location are durable. */
   #durable: RecordLocation = 0
   #writes: Write[] = []
-  /** A write made after it is set fails. */
+  /** While set, `sync` fails the pending writes. */
   isBroken = false
 
-  /** Space is given back in whole segments, as a real log does it. */
+  /** Space is freed in whole segments, as in the real write-ahead log. */
   constructor(recordsPerSegment = 1) {
     this.#recordsPerSegment = recordsPerSegment
   }
 
   append(records: readonly LogRecord[], done: Write['done']): readonly RecordLocation[] {
     const from = this.#end
-    // Copies: a disk keeps no reference to the memory of the process.
+    // Copy the payloads: a disk shares no memory with the process.
     for (const record of records) this.#records.push({ type: record.type, payload: record.payload.slice() })
     this.#writes.push({ end: this.#end, done })
     return records.map((_, i) => from + i)
@@ -63,12 +63,12 @@ export class MemoryDisk implements Storage {
     return location < this.#durable
   }
 
-  /** All that it holds, durable or not. */
+  /** All records, durable or not. */
   records(): RecoveredRecord[] {
     return this.#records.map((record, i) => ({ ...record, location: this.#first + i }))
   }
 
-  /** Makes the oldest pending writes durable; all of them without a number. */
+  /** Makes the oldest `writes` durable; by default all. */
   sync(writes = this.#writes.length): void {
     const done = this.#writes.splice(0, writes)
     if (this.isBroken) {
@@ -79,9 +79,9 @@ export class MemoryDisk implements Storage {
     for (const write of done) write.done(ok())
   }
 
-  /** The process dies: of what was not durable, only the first `kept` records happen to be on the disk. */
-  crash(kept = 0): RecoveredRecord[] {
-    this.#records.length = Math.min(this.#records.length, this.#durable - this.#first + kept)
+  /** Simulates a crash. Only the first `surviving` unsynced records stay on disk. */
+  crash(surviving = 0): RecoveredRecord[] {
+    this.#records.length = Math.min(this.#records.length, this.#durable - this.#first + surviving)
     this.#durable = this.#end
     this.#writes = []
     return this.records()

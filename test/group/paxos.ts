@@ -5,7 +5,7 @@ import { paxosProtocol, type PaxosMachine, type PaxosOptions } from '#managed/co
 import type { DriverLimits } from '#managed/runtime/driver'
 import { Group } from './group'
 
-/** Small, so that windows fill, logs leave memory and snapshots have many chunks. */
+/** Small limits, so that windows fill, entries are evicted and snapshots have many chunks. */
 export const SMALL: MachineLimits = {
   commandBytesMax: 4096,
   readsWaitingMax: 1000,
@@ -42,7 +42,7 @@ export const paxosGroup = ({ ids, learners = [], seed = 1, options, limits }: Pa
 export const ABC = ['a', 'b', 'c']
 
 /** A group of three that has elected a leader. */
-export function led(options: Omit<PaxosGroupOptions, 'ids'> = {}): {
+export function groupWithLeader(options: Omit<PaxosGroupOptions, 'ids'> = {}): {
   readonly group: PaxosGroup
   readonly leader: string
   readonly others: [string, string]

@@ -1,4 +1,4 @@
-/** PBFT groups for tests, some of whose replicas may lie. Every invariant is asked at every step. */
+/** PBFT groups for tests, optionally with Byzantine replicas. All invariants are checked at every step. */
 import { seededRandom, utf8Encode } from '#core/base'
 import type { Protocol, Signer } from '#managed/core/machine'
 import {
@@ -20,29 +20,37 @@ import { MemoryDisk } from './memory-disk'
 export interface PbftGroupOptions {
   readonly replicas?: number
   readonly seed?: number
-  readonly liars?: readonly string[]
+  readonly byzantine?: readonly string[]
   readonly options?: Partial<PbftOptions>
-  /** In place of the simulated keys. */
+  /** Replaces the simulated keys. */
   readonly signers?: ReadonlyMap<string, Signer>
   readonly limits?: Partial<DriverLimits>
-  /** Those whose state machine cannot take commands back. */
-  readonly plain?: readonly string[]
+  /** Replicas whose state machine cannot roll back tentative execution. */
+  readonly withoutRollback?: readonly string[]
 }
 
 export class PbftGroup extends Group<PbftMachine> {
   readonly keys: SimulatedKeys
-  readonly liars: ReadonlyMap<string, LiarMachine>
+  readonly byzantine: ReadonlyMap<string, LiarMachine>
   readonly #protocolOf: (id: string, isRefill: boolean) => Protocol<PbftMachine>
 
-  constructor({ replicas = 4, seed = 1, liars = [], options, signers, limits, plain = [] }: PbftGroupOptions = {}) {
+  constructor({
+    replicas = 4,
+    seed = 1,
+    byzantine = [],
+    options,
+    signers,
+    limits,
+    withoutRollback = [],
+  }: PbftGroupOptions = {}) {
     const random = seededRandom(seed)
     const keys = new SimulatedKeys(seed)
-    const lying = new Map<string, LiarMachine>()
+    const machines = new Map<string, LiarMachine>()
     const begin =
       (id: string) =>
-      (liar: LiarMachine): void => {
-        liar.behave(lying.get(id)?.behaviour ?? 'honest')
-        lying.set(id, liar)
+      (machine: LiarMachine): void => {
+        machine.behave(machines.get(id)?.behaviour ?? 'honest')
+        machines.set(id, machine)
       }
     const protocolOf = (id: string, isRefill: boolean): Protocol<PbftMachine> => {
       const all = {
@@ -54,24 +62,26 @@ export class PbftGroup extends Group<PbftMachine> {
         ...options,
         isRefill,
       }
-      return liars.includes(id)
+      return byzantine.includes(id)
         ? (liarProtocol(all, { random, begin: begin(id) }) as unknown as Protocol<PbftMachine>)
         : pbftProtocol(all)
     }
     super({
       ids: Array.from({ length: replicas }, (_, i) => `n${i}`),
-      liars,
+      byzantine,
       random,
       protocol: (id) => protocolOf(id, false),
       invariants: PBFT_INVARIANTS,
       limits: { snapshotChunkBytes: 64, trailingEntriesMax: seed % 2 === 0 ? 0 : 4, snapshotExpansion: 0, ...limits },
       stateMachine: (node) => {
         node.state = new ListMachine(true)
-        return options?.tentative === true && !plain.includes(node.id) ? new Revocable(node.state) : node.state
+        return options?.tentative === true && !withoutRollback.includes(node.id)
+          ? new Revocable(node.state)
+          : node.state
       },
     })
     this.keys = keys
-    this.liars = lying
+    this.byzantine = machines
     this.#protocolOf = protocolOf
   }
 
@@ -80,7 +90,7 @@ export class PbftGroup extends Group<PbftMachine> {
   }
 
   behave(id: string, behaviour: Behaviour): void {
-    this.liars.get(id)?.behave(behaviour)
+    this.byzantine.get(id)?.behave(behaviour)
   }
 
   /** A client that sends the same bytes to several replicas. */
@@ -88,7 +98,7 @@ export class PbftGroup extends Group<PbftMachine> {
     command: string,
     at: readonly string[],
     done?: (id: string, outcome: ProposalOutcome) => void,
-    onTentative?: (id: string, ...told: Parameters<OnTentative>) => void,
+    onTentative?: (id: string, ...reply: Parameters<OnTentative>) => void,
   ): void {
     this.proposed.add(command)
     for (const id of at) {
@@ -96,20 +106,17 @@ export class PbftGroup extends Group<PbftMachine> {
         this.node(id).driver.propose(
           utf8Encode(command),
           (outcome) => done?.(id, outcome),
-          (...told) => onTentative?.(id, ...told),
+          (...reply) => onTentative?.(id, ...reply),
         )
     }
   }
 
-  /**
-   * Nothing is left on the disk of a replica, and it comes back under the same name and key. `isTold` false: as if it
-   * were new.
-   */
-  refill(id: string, isTold = true): void {
+  /** Wipes a replica's disk, and restarts it with the same id and key. Unless `knowsOfLoss`, it starts as if new. */
+  rebuild(id: string, knowsOfLoss = true): void {
     const node = this.node(id)
     node.crash()
     node.disk = new MemoryDisk()
-    node.protocol = this.#protocolOf(id, isTold)
+    node.protocol = this.#protocolOf(id, knowsOfLoss)
     node.restart()
   }
 }

@@ -1,12 +1,9 @@
-/**
- * Raft groups for tests. Snapshots are taken when the test says so, and what is asked of the group is carried out at
- * once.
- */
+/** Raft groups for tests. Snapshots are taken only on demand, and the group settles after each proposal or control. */
 import { seededRandom } from '#core/base'
 import { raftProtocol, type RaftMachine, type RaftOptions } from '#managed/core/raft'
 import { Group } from './group'
 
-/** Small, so that windows fill, logs leave memory and snapshots have many chunks. */
+/** Small limits, so that windows fill, entries are evicted and snapshots have many chunks. */
 const LIMITS = {
   commandBytesMax: 1000,
   readsWaitingMax: 100,
@@ -36,7 +33,7 @@ export const raftGroup = (
     random: seededRandom(seed),
     timing: { heartbeatTicks: 2 },
     limits: LIMITS,
-    isPrompt: true,
+    autoSettle: true,
   })
 
 export const votersAt = (group: RaftGroup, id: string): string[] =>

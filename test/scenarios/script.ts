@@ -1,6 +1,6 @@
 /**
- * Runs a transcript: lines that start in the first column are commands, the indented lines under each are what must
- * happen. See cases/README.md for the commands.
+ * Runs a data-driven Raft test. In a transcript, unindented lines are commands, and the indented lines under each are
+ * its expected output. See cases/README.md for the commands.
  */
 import { ByteReader, present, seededRandom, utf8Decode, utf8Encode } from '#core/base'
 import type { Control, MachineEvent, MemberChange } from '#managed/core/machine'
@@ -41,104 +41,104 @@ class Script {
   run(line: string): string[] {
     this.#trace = []
     const [command = '', ...words] = line.replace(/^quietly /, '').split(/\s+/)
-    const act = this.#commands[command]
-    if (!act) throw new Error(`no such command: ${line}`)
-    act(words)
+    const handler = this.#commands[command]
+    if (!handler) throw new Error(`no such command: ${line}`)
+    handler(words)
     return line.startsWith('quietly ') ? [] : this.#trace
   }
 
-  get #it(): Group<RaftMachine> {
+  get #group(): Group<RaftMachine> {
     if (!this.#cluster) throw new Error('a transcript begins with: cluster')
     return this.#cluster
   }
 
   #nodes(word: string | undefined): GroupNode<RaftMachine>[] {
-    return word === undefined || word === 'all' ? [...this.#it.nodes.values()] : [this.#it.node(word)]
+    return word === undefined || word === 'all' ? [...this.#group.nodes.values()] : [this.#group.node(word)]
   }
 
   readonly #commands: Record<string, (words: string[]) => void> = {
     cluster: (words) => this.#create(words),
-    tick: ([who, times = '1']) => {
+    tick: ([nodeId, times = '1']) => {
       for (let i = 0; i < Number(times); i++) {
-        for (const node of this.#nodes(who)) node.tick()
-        this.#it.flush()
+        for (const node of this.#nodes(nodeId)) node.tick()
+        this.#group.flush()
       }
     },
-    campaign: ([who]) => this.#campaign(who ?? ''),
-    elect: ([who]) => {
-      this.#campaign(who ?? '')
-      this.#it.settle()
+    campaign: ([nodeId]) => this.#campaign(nodeId ?? ''),
+    elect: ([nodeId]) => {
+      this.#campaign(nodeId ?? '')
+      this.#group.settle()
     },
-    settle: () => this.#it.settle(),
-    flush: () => this.#it.flush(),
+    settle: () => this.#group.settle(),
+    flush: () => this.#group.flush(),
     deliver: ([link]) => {
-      const under = this.#it.packets
-      const now = under.filter((packet) => matches(packet, link))
-      this.#it.packets = under.filter((packet) => !matches(packet, link))
-      for (const packet of now) this.#it.deliver(packet)
-      this.#it.flush()
+      const inFlight = this.#group.packets
+      const now = inFlight.filter((packet) => matches(packet, link))
+      this.#group.packets = inFlight.filter((packet) => !matches(packet, link))
+      for (const packet of now) this.#group.deliver(packet)
+      this.#group.flush()
     },
     drop: ([link]) => {
-      for (const packet of this.#it.packets) if (matches(packet, link)) this.#note(`lost ${packetText(packet)}`)
-      this.#it.packets = this.#it.packets.filter((packet) => !matches(packet, link))
+      for (const packet of this.#group.packets) if (matches(packet, link)) this.#print(`lost ${packetText(packet)}`)
+      this.#group.packets = this.#group.packets.filter((packet) => !matches(packet, link))
     },
-    sync: ([who, writes]) => {
-      for (const node of this.#nodes(who)) node.sync(writes === undefined ? undefined : Number(writes))
-      this.#it.flush()
+    sync: ([nodeId, writes]) => {
+      for (const node of this.#nodes(nodeId)) node.sync(writes === undefined ? undefined : Number(writes))
+      this.#group.flush()
     },
-    hold: ([who = '']) => {
-      this.#it.node(who).isDiskHeld = true
+    hold: ([nodeId = '']) => {
+      this.#group.node(nodeId).isDiskHeld = true
     },
-    release: ([who = '']) => {
-      this.#it.node(who).isDiskHeld = false
+    release: ([nodeId = '']) => {
+      this.#group.node(nodeId).isDiskHeld = false
     },
-    break: ([who = '']) => {
-      this.#it.node(who).disk.isBroken = true
+    break: ([nodeId = '']) => {
+      this.#group.node(nodeId).disk.isBroken = true
     },
-    cut: ([link = '']) => void this.#it.cut.add(link),
-    isolate: ([who = '']) => this.#it.isolate(who),
-    heal: () => this.#it.heal(),
-    crash: ([who = '', kept = '0']) => this.#it.node(who).crash(Number(kept)),
-    restart: ([who = '']) => {
-      this.#it.node(who).restart()
-      this.#it.flush()
-      this.#status([who])
+    cut: ([link = '']) => void this.#group.cut.add(link),
+    isolate: ([nodeId = '']) => this.#group.isolate(nodeId),
+    heal: () => this.#group.heal(),
+    crash: ([nodeId = '', surviving = '0']) => this.#group.node(nodeId).crash(Number(surviving)),
+    restart: ([nodeId = '']) => {
+      this.#group.node(nodeId).restart()
+      this.#group.flush()
+      this.#status([nodeId])
     },
-    garbage: ([who = '', from = '']) => {
-      this.#it.node(who).driver.receive(from, Uint8Array.of(0xff, 1, 2))
-      const statistics = this.#it.node(who).driver.statistics()
-      this.#note(`malformed ${statistics.peers[from]?.malformed ?? 0}, from strangers ${statistics.strangers}`)
+    garbage: ([nodeId = '', from = '']) => {
+      this.#group.node(nodeId).driver.receive(from, Uint8Array.of(0xff, 1, 2))
+      const statistics = this.#group.node(nodeId).driver.statistics()
+      this.#print(`malformed ${statistics.peers[from]?.malformed ?? 0}, from strangers ${statistics.strangers}`)
     },
-    open: ([who = '', client = '']) =>
-      this.#propose(who, `open ${client}`, encodeCommand({ kind: 'open-session', clientId: clientId(client) })),
-    put: ([who = '', request = '', pair = '']) => {
+    open: ([nodeId = '', client = '']) =>
+      this.#propose(nodeId, `open ${client}`, encodeCommand({ kind: 'open-session', clientId: clientId(client) })),
+    put: ([nodeId = '', request = '', pair = '']) => {
       const [key = '', value = ''] = pair.split('=')
-      this.#operate(who, request, { kind: 'put', key, value: utf8Encode(value) })
+      this.#operate(nodeId, request, { kind: 'put', key, value: utf8Encode(value) })
     },
-    delete: ([who = '', request = '', key = '']) => this.#operate(who, request, { kind: 'delete', key }),
-    swap: ([who = '', request = '', key = '', expected = '', value = '']) => {
+    delete: ([nodeId = '', request = '', key = '']) => this.#operate(nodeId, request, { kind: 'delete', key }),
+    swap: ([nodeId = '', request = '', key = '', expected = '', value = '']) => {
       const bytes = (word: string): Uint8Array | null => (word === 'nothing' ? null : utf8Encode(word))
-      this.#operate(who, request, { kind: 'compare-and-swap', key, expected: bytes(expected), value: bytes(value) })
+      this.#operate(nodeId, request, { kind: 'compare-and-swap', key, expected: bytes(expected), value: bytes(value) })
     },
-    get: ([who = '', key = '']) => this.#get(who, key),
-    join: ([who = '']) => {
-      this.#it.join(who)
+    get: ([nodeId = '', key = '']) => this.#get(nodeId, key),
+    join: ([nodeId = '']) => {
+      this.#group.join(nodeId)
     },
-    transfer: ([who = '', to]) => this.#control(who, 'transfer', { kind: 'transfer-leadership', to: to ?? null }),
-    change: ([who = '', mode = '', ...words]) =>
-      this.#control(who, `change ${words.join(' ')}`, {
+    transfer: ([nodeId = '', to]) => this.#control(nodeId, 'transfer', { kind: 'transfer-leadership', to: to ?? null }),
+    change: ([nodeId = '', mode = '', ...words]) =>
+      this.#control(nodeId, `change ${words.join(' ')}`, {
         kind: 'change-members',
         mode: mode as 'auto' | 'joint' | 'single',
         changes: words.map(changeOf),
       }),
     status: (words) => this.#status(words),
-    peers: ([who = '']) => {
-      for (const peer of this.#it.node(who).driver.describe().peers) this.#note(JSON.stringify(peer, publicJson))
+    peers: ([nodeId = '']) => {
+      for (const peer of this.#group.node(nodeId).driver.describe().peers) this.#print(JSON.stringify(peer, publicJson))
     },
-    disk: ([who = '']) => {
-      const { disk } = this.#it.node(who)
+    disk: ([nodeId = '']) => {
+      const { disk } = this.#group.node(nodeId)
       for (const record of disk.records())
-        this.#note(recordText(record) + (disk.isDurable(record.location) ? '' : ' (not durable)'))
+        this.#print(recordText(record) + (disk.isDurable(record.location) ? '' : ' (not durable)'))
     },
   }
 
@@ -166,25 +166,25 @@ class Script {
         ...(settings['trailing'] ? { trailingEntriesMax: Number(settings['trailing']) } : {}),
       },
       stateMachine: () => new ReplicatedMachine({ sessionsMax: Number(settings['sessions'] ?? 8), outstandingMax: 4 }),
-      onArrival: (packet, isLost) => this.#note(`${isLost ? 'lost ' : ''}${packetText(packet)}`),
-      onEvent: (id, event) => this.#note(eventText(id, event)),
-      onRestored: (id, index) => this.#note(`${id} has the state of a snapshot as of ${index}`),
-      onStopped: (id, code) => this.#note(`${id} stopped: ${code}`),
+      onArrival: (packet, isLost) => this.#print(`${isLost ? 'lost ' : ''}${packetText(packet)}`),
+      onEvent: (id, event) => this.#print(eventText(id, event)),
+      onRestored: (id, index) => this.#print(`${id} has the state of a snapshot as of ${index}`),
+      onStopped: (id, code) => this.#print(`${id} stopped: ${code}`),
     })
   }
 
-  #note(line: string): void {
+  #print(line: string): void {
     this.#trace.push(line)
   }
 
   #campaign(id: string): void {
-    const node = this.#it.node(id)
+    const node = this.#group.node(id)
     for (let i = 0; i < CAMPAIGN_TICKS_MAX && node.driver.status().role === 'follower'; i++) node.driver.tick()
-    this.#it.flush()
+    this.#group.flush()
   }
 
   /** `request` is client#sequence, or client#sequence/lowestOutstanding. */
-  #operate(who: string, request: string, operation: Operation): void {
+  #operate(nodeId: string, request: string, operation: Operation): void {
     const [client = '', numbers = ''] = request.split('#')
     const [sequence, lowest = sequence] = numbers.split('/').map(Number)
     const command = encodeCommand({
@@ -194,54 +194,54 @@ class Script {
       lowestOutstanding: lowest ?? 1,
       operation,
     })
-    this.#propose(who, request, command)
+    this.#propose(nodeId, request, command)
   }
 
-  #propose(who: string, name: string, command: Uint8Array): void {
-    this.#it.node(who).driver.propose(command, (outcome) => {
+  #propose(nodeId: string, name: string, command: Uint8Array): void {
+    this.#group.node(nodeId).driver.propose(command, (outcome) => {
       switch (outcome.kind) {
         case 'applied':
-          return this.#note(`${who} answers ${name}: ${decodeReply(outcome.reply)?.kind ?? '?'}`)
+          return this.#print(`${nodeId} answers ${name}: ${decodeReply(outcome.reply)?.kind ?? '?'}`)
         case 'not-leader':
-          return this.#note(`${who} answers ${name}: not-leader, ask ${outcome.leaderId ?? 'later'}`)
+          return this.#print(`${nodeId} answers ${name}: not-leader, ask ${outcome.leaderId ?? 'later'}`)
         case 'unknown':
-          return this.#note(`${who} answers ${name}: unknown, ${outcome.why}`)
+          return this.#print(`${nodeId} answers ${name}: unknown, ${outcome.why}`)
         default:
-          return this.#note(`${who} answers ${name}: ${outcome.kind}`)
+          return this.#print(`${nodeId} answers ${name}: ${outcome.kind}`)
       }
     })
-    // One that cannot take it says so at the end of its turn.
-    const node = this.#it.node(who)
+    // A non-leader reports its refusal only when it is flushed.
+    const node = this.#group.node(nodeId)
     if (node.isUp && !node.driver.status().isLeader) node.flush()
   }
 
-  #control(who: string, name: string, control: Control): void {
-    this.#it.node(who).driver.control(control, (outcome) => {
+  #control(nodeId: string, name: string, control: Control): void {
+    this.#group.node(nodeId).driver.control(control, (outcome) => {
       const why =
         outcome.kind === 'refused' ? `, ${outcome.code}` : outcome.kind === 'unknown' ? `, ${outcome.why}` : ''
-      this.#note(`${who} answers ${name}: ${outcome.kind}${why}`)
+      this.#print(`${nodeId} answers ${name}: ${outcome.kind}${why}`)
     })
   }
 
-  #get(who: string, key: string): void {
+  #get(nodeId: string, key: string): void {
     const count = (this.#reads.get(key) ?? 0) + 1
     this.#reads.set(key, count)
     const name = `get ${key} (${count})`
-    this.#it.node(who).driver.read(encodeQuery({ kind: 'get', key }), (outcome) => {
+    this.#group.node(nodeId).driver.read(encodeQuery({ kind: 'get', key }), (outcome) => {
       if (outcome.kind === 'answered') {
         const reply = decodeReply(outcome.reply)
-        this.#note(`${who} answers ${name}: ${reply?.kind === 'value' ? utf8Decode(reply.value) : reply?.kind}`)
+        this.#print(`${nodeId} answers ${name}: ${reply?.kind === 'value' ? utf8Decode(reply.value) : reply?.kind}`)
       } else {
-        this.#note(`${who} answers ${name}: ${outcome.kind}${outcome.kind === 'dropped' ? `, ${outcome.why}` : ''}`)
+        this.#print(`${nodeId} answers ${name}: ${outcome.kind}${outcome.kind === 'dropped' ? `, ${outcome.why}` : ''}`)
       }
     })
   }
 
   #status(words: string[]): void {
-    for (const node of words.length > 0 ? words.map((id) => this.#it.node(id)) : this.#it.nodes.values()) {
+    for (const node of words.length > 0 ? words.map((id) => this.#group.node(id)) : this.#group.nodes.values()) {
       const s = node.driver.status()
       const positions = `last ${s.lastIndex} persisted ${s.persistedIndex} committed ${s.committedIndex} applied ${s.appliedIndex}`
-      this.#note(
+      this.#print(
         node.isUp
           ? `${node.id} ${s.role} term ${s.term} leader ${s.leaderId ?? 'none'} ${positions}`
           : `${node.id} down`,
@@ -255,7 +255,7 @@ const clientId = (name: string): string => name.replace(/\D/g, '').padStart(16, 
 const matches = (packet: Packet, link: string | undefined): boolean =>
   link === undefined || link === 'all' || link === `${packet.from}->${packet.to}`
 
-/** `+n4` a voter, `~n4` a learner that is promoted, `?n4` a witness, `-n4` no member any more. */
+/** `+n4` adds a voter, `~n4` a learner to be promoted, and `?n4` a witness. `-n4` removes the member. */
 function changeOf(word: string): MemberChange {
   const id = word.slice(1)
   if (word.startsWith('-')) return { kind: 'remove', id }
@@ -286,7 +286,7 @@ function entryText(entry: Entry): string {
   return `${entry.index}(t${entry.term})${entry.kind === 'command' ? commandText(entry.data) : ` ${entry.kind}`}`
 }
 
-/** The key and value of a put, for a reader. */
+/** Formats a command for the transcript. */
 function commandText(data: Uint8Array): string {
   const reader = new ByteReader(data, 9)
   if (data[0] === 1) return ' open'

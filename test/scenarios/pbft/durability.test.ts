@@ -1,3 +1,4 @@
+/** PBFT with slow disks and restarts: a replica sends nothing that a crash could make it contradict. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { PbftMachine } from '#managed/core/pbft'
 import { CHECKPOINTS_UNWRITTEN_MAX } from '#managed/core/pbft/limits'
@@ -12,13 +13,13 @@ afterEach(() => {
 
 const HEARTBEAT_TICKS = 3
 const ROUNDS = 20
-const isOf =
+const involves =
   (id: string) =>
   (packet: Packet): boolean =>
     packet.from === id || packet.to === id
 
-/** Frames travel and turns end until nothing moves; of the disks only those that `isWriting` write. */
-function move(
+/** Delivers messages and flushes nodes for `ROUNDS` rounds, syncing only the disks that `isWriting` selects. */
+function exchange(
   isWriting: (node: GroupNode<PbftMachine>) => boolean,
   isLost: (packet: Packet) => boolean = () => false,
 ): void {
@@ -34,27 +35,27 @@ function move(
   }
 }
 
-function pass(ticks: number): void {
+function tickAll(ticks: number): void {
   for (let i = 0; i < ticks; i++) for (const node of group.all) node.tick()
 }
 
-describe('a replica whose disk stands still', () => {
-  it('does not fill its memory with states that wait to be written, and catches up when it writes again', () => {
+describe('a replica with a stalled disk', () => {
+  it('bounds its pending snapshots, and catches up when the disk recovers', () => {
     group = new PbftGroup()
     const slow = group.node('n3')
     const commands = Array.from({ length: 80 }, (_, i) => `c${i}`)
     for (const command of commands) {
       group.request(command, ['n0'])
-      pass(1)
-      move((node) => node !== slow)
+      tickAll(1)
+      exchange((node) => node !== slow)
     }
     expect(group.node('n0').state.commands).toEqual(commands)
     expect(slow.driver.statistics().snapshots.underWay).toBe(CHECKPOINTS_UNWRITTEN_MAX)
-    // It did not leave its view for what is its own fault.
+    // It did not blame the primary for its own stall.
     expect(slow.machine).toMatchObject({ view: 0, isInView: true })
     const writes = slow.disk.pendingWrites
-    pass(30)
-    move((node) => node !== slow)
+    tickAll(30)
+    exchange((node) => node !== slow)
     expect(slow.disk.pendingWrites).toBe(writes)
     group.run(100)
     expect(slow.state.commands).toEqual(commands)
@@ -62,20 +63,20 @@ describe('a replica whose disk stands still', () => {
   })
 })
 
-describe('a replica whose disk is still busy, asked by a status', () => {
-  it('does not vouch for a checkpoint: a power failure would leave nobody with the state', () => {
+describe('a replica that receives a status message during a pending write', () => {
+  it('does not announce a checkpoint, whose state a power failure could erase everywhere', () => {
     group = new PbftGroup()
     for (const command of ['a', 'b', 'c']) {
       group.request(command, ['n0'])
-      group.settle(isOf('n3'))
+      group.settle(involves('n3'))
     }
     group.request('d', ['n0'])
     const hasExecuted = (node: GroupNode<PbftMachine>): boolean => node.state.commands.includes('d')
-    // Those who have executed the fourth batch have not written that down yet, nor the snapshot of it.
-    move((node) => !hasExecuted(node), isOf('n3'))
+    // The replicas that executed the fourth batch have persisted neither its commit nor the snapshot.
+    exchange((node) => !hasExecuted(node), involves('n3'))
     expect(group.all.map(hasExecuted)).toEqual([true, true, true, false])
-    pass(HEARTBEAT_TICKS)
-    move((node) => node.id === 'n3')
+    tickAll(HEARTBEAT_TICKS)
+    exchange((node) => node.id === 'n3')
     const rest = ['n1', 'n2', 'n3'].map((id) => group.node(id))
     expect(group.node('n3').machine.watermarks.low).toBe(0)
     for (const id of ['n0', 'n1', 'n2']) group.node(id).crash()
@@ -85,19 +86,19 @@ describe('a replica whose disk is still busy, asked by a status', () => {
     expect(rest.map((node) => node.state.commands.join(' '))).toEqual(['a b c d e', 'a b c d e', 'a b c d e'])
   })
 
-  it('does not open a view: after a crash it could open the same one with another content', () => {
+  it('does not send its new-view, which it could contradict after a crash', () => {
     group = new PbftGroup()
     group.node('n0').crash()
     group.request('a', ['n1', 'n2', 'n3'])
     const primary = group.node('n1')
     const hasOpened = (): boolean => primary.machine.view === 1 && primary.machine.isInView
     while (!hasOpened()) {
-      pass(1)
-      move((node) => node !== primary || !hasOpened())
+      tickAll(1)
+      exchange((node) => node !== primary || !hasOpened())
     }
     const opened: Packet[] = []
-    pass(2 * HEARTBEAT_TICKS)
-    move(
+    tickAll(2 * HEARTBEAT_TICKS)
+    exchange(
       (node) => node !== primary,
       (packet) => packet.kind === 'new-view' && opened.push(packet) > 0,
     )
@@ -109,7 +110,7 @@ describe('a replica whose disk is still busy, asked by a status', () => {
 })
 
 describe('a bare quorum that restarts with a full window', () => {
-  it('counts its own checkpoints, and goes on', () => {
+  it('counts its own checkpoints, and resumes', () => {
     group = new PbftGroup()
     group.node('n3').crash()
     const commands = Array.from({ length: 8 }, (_, i) => `c${i}`)

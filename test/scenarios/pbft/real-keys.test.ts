@@ -17,8 +17,8 @@ function signers(): Map<string, Signer> {
 }
 
 describe('with Ed25519 keys and SHA-256', () => {
-  it('orders, makes checkpoints, changes views and brings back a replica that was away', () => {
-    const group = new PbftGroup({ seed: 3, signers: signers(), liars: ['n0'] })
+  it('orders requests, checkpoints, changes views and catches up a lagging replica', () => {
+    const group = new PbftGroup({ seed: 3, signers: signers(), byzantine: ['n0'] })
     for (let i = 0; i < 20; i++) {
       group.request(`a${i}`, ['n1', 'n2'])
       group.settle((packet) => packet.to === 'n3')
@@ -34,9 +34,9 @@ describe('with Ed25519 keys and SHA-256', () => {
     expect(group.node('n3').machine.view).toBeGreaterThan(0)
   })
 
-  it('proves a lie for ever: to whoever has the keys, of the liar alone, and of nobody who is honest', () => {
+  it('yields proofs of equivocation that any key holder can verify, and that convict only the culprit', () => {
     const keys = signers()
-    const group = new PbftGroup({ seed: 3, signers: keys, liars: ['n0'] })
+    const group = new PbftGroup({ seed: 3, signers: keys, byzantine: ['n0'] })
     group.behave('n0', 'equivocate')
     for (let i = 0; i < 6; i++) group.request(`a${i}`, IDS)
     group.run(60)
@@ -58,7 +58,7 @@ describe('with Ed25519 keys and SHA-256', () => {
             proof.map((byte, i) => (i === at ? byte ^ 1 : byte)),
           ),
         ).toBeNull()
-      // One statement, told twice.
+      // The same statement twice proves nothing.
       expect(
         provenLiar(
           'group',
@@ -70,19 +70,19 @@ describe('with Ed25519 keys and SHA-256', () => {
     }
   })
 
-  it('refuses a replica that signs with a key of its own making', () => {
+  it('rejects a replica that signs with the wrong key', () => {
     const right = signers()
     const wrong = signers()
     const group = new PbftGroup({
       seed: 3,
       signers: new Map([...right, ['n3', wrong.get('n3') ?? (right.get('n3') as Signer)]]),
-      liars: ['n3'],
+      byzantine: ['n3'],
     })
     for (let i = 0; i < 6; i++) group.request(`a${i}`, IDS)
     group.run(10)
     expect(group.violation).toBeNull()
     expect(group.correct.map((node) => node.state.commands.length)).toEqual([6, 6, 6])
-    // The others do not understand a word of it, nor it of them.
+    // Signature verification fails in both directions.
     expect(group.node('n3').state.commands).toEqual([])
   })
 })

@@ -9,21 +9,18 @@ afterEach(() => {
 })
 
 const COMMANDS = 60
-/** Ticks between two chunks: a little less than a replica waits for the next one. */
+/** Ticks between chunks: just under the receiver's stall timeout. */
 const PAUSE_TICKS = 15
-const isOf =
+const involves =
   (id: string) =>
   (packet: Packet): boolean =>
     packet.from === id || packet.to === id
 
-/**
- * n3 was away; n1 is the first that it asks, and lets it wait as long as it can for each chunk of the state. The ticks
- * until n3 has everything.
- */
-function ticksBehind(ticksMax: number): number {
+/** Returns the ticks that n3 needs to catch up when its first source, n1, delays each chunk as long as possible. */
+function ticksToCatchUp(ticksMax: number): number {
   const n3 = group.node('n3')
   const held: Packet[] = []
-  let isBegun = false
+  let hasStarted = false
   for (let ticks = 0; ticks < ticksMax; ticks++) {
     if (n3.state.commands.length === COMMANDS) return ticks
     for (const node of group.all) node.tick()
@@ -32,22 +29,22 @@ function ticksBehind(ticksMax: number): number {
     group.settle((packet) => {
       if (packet.to !== 'n3') return false
       const isSlow = packet.from === 'n1' && packet.kind === 'chunk'
-      isBegun ||= isSlow
+      hasStarted ||= isSlow
       if (isSlow && !held.some(({ bytes }) => Buffer.from(bytes).equals(packet.bytes))) held.push(packet)
-      return isSlow || (!isBegun && packet.kind === 'offer' && packet.from !== 'n1')
+      return isSlow || (!hasStarted && packet.kind === 'offer' && packet.from !== 'n1')
     })
   }
   return ticksMax
 }
 
-describe('a source that brings what is missing as slowly as it can', () => {
-  it('does not keep a replica from the state of a checkpoint', () => {
-    group = new PbftGroup({ seed: 2, liars: ['n1'], limits: { snapshotChunkBytes: 1 } })
+describe('a source that sends snapshot chunks as slowly as possible', () => {
+  it('cannot stall a state transfer', () => {
+    group = new PbftGroup({ seed: 2, byzantine: ['n1'], limits: { snapshotChunkBytes: 1 } })
     for (let i = 0; i < COMMANDS; i++) {
       group.request(`command ${i}`, ['n0'])
-      group.settle(isOf('n3'))
+      group.settle(involves('n3'))
     }
     // The state has more than 600 chunks.
-    expect(ticksBehind(3000)).toBeLessThan(1000)
+    expect(ticksToCatchUp(3000)).toBeLessThan(1000)
   })
 })

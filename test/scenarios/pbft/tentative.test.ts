@@ -8,7 +8,7 @@ import { PbftGroup, type PbftGroupOptions } from '../../group/pbft'
 const ALL = ['n0', 'n1', 'n2', 'n3']
 let group: PbftGroup
 
-function begin(options: Partial<PbftGroupOptions> = {}): void {
+function setUp(options: Partial<PbftGroupOptions> = {}): void {
   group = new PbftGroup({ ...options, options: { tentative: true, ...options.options } })
 }
 
@@ -16,7 +16,7 @@ afterEach(() => {
   expect(group.violation).toBeNull()
 })
 
-const lists = (): string[] => group.correct.map((node) => node.state.commands.join(' '))
+const executed = (): string[] => group.correct.map((node) => node.state.commands.join(' '))
 const isCommit = ({ kind }: Packet): boolean => kind === 'commit'
 const messageOf = ({ bytes }: Packet): Message | undefined => decodeFrame(bytes)?.message
 const isCommitOf =
@@ -26,7 +26,7 @@ const isCommitOf =
     return message?.kind === 'commit' && message.sequence === sequence
   }
 
-/** A client: what it is told tentatively and for good, and what it makes of that. */
+/** A client that records its tentative and final replies, and decides with a `ReplyQuorum`. */
 class Client {
   readonly quorum = new ReplyQuorum(ALL)
   readonly tentative: string[] = []
@@ -53,8 +53,8 @@ class Client {
 }
 
 describe('with tentative execution', () => {
-  it('a client is answered before anything is committed, and again when it is; nothing is executed twice', () => {
-    begin()
+  it('a client gets a reply before the commit and another after it, and nothing is executed twice', () => {
+    setUp()
     const client = new Client('a')
     group.settle(isCommit)
     expect(client.tentative.sort()).toEqual(ALL.map((id) => `${id} in 0: 0`))
@@ -63,12 +63,12 @@ describe('with tentative execution', () => {
     expect(group.correct.map((node) => node.driver.status().appliedIndex)).toEqual([0, 0, 0, 0])
     group.run(20)
     expect([...client.final.values()].map((outcome) => outcome.kind)).toEqual(Array(4).fill('applied'))
-    expect(lists()).toEqual(['a', 'a', 'a', 'a'])
+    expect(executed()).toEqual(['a', 'a', 'a', 'a'])
     expect(group.correct.map((node) => node.driver.statistics().proposals.applied)).toEqual([1, 1, 1, 1])
   })
 
-  it('the hash that a replica shows is of what is committed', () => {
-    begin()
+  it('the reported state hash covers only committed commands', () => {
+    setUp()
     const before = group.node('n2').driver.status().stateHash
     new Client('a')
     group.settle(isCommit)
@@ -78,8 +78,8 @@ describe('with tentative execution', () => {
     expect(group.node('n2').driver.status().stateHash).not.toBe(before)
   })
 
-  it('what a client took from a quorum survives the primary and a change of view', () => {
-    begin()
+  it('a result accepted from a quorum survives a primary crash and view change', () => {
+    setUp()
     const client = new Client('a')
     group.settle(isCommit)
     expect(client.decided).toBe('0')
@@ -91,10 +91,9 @@ describe('with tentative execution', () => {
     expect(outcome?.kind === 'applied' ? utf8Decode(outcome.reply) : outcome).toBe('0')
   })
 
-  it('what one replica alone executed is undone, and its client is told otherwise in the end', () => {
-    begin()
-    // Of the prepares only those to n1 arrive; then it is cut off, and the others give its place to another batch in a
-    // later view.
+  it('a batch that only one replica executed is rolled back, and the final reply differs', () => {
+    setUp()
+    // Only n1 gets the prepares. It is then partitioned, and a later view reuses the sequence number.
     const client = new Client('a', ['n1'])
     group.settle(({ kind, to }) => kind === 'commit' || (kind === 'prepare' && to !== 'n1'))
     expect(client.tentative).toEqual(['n1 in 0: 0'])
@@ -103,41 +102,41 @@ describe('with tentative execution', () => {
       const message = messageOf(packet)
       return packet.from === 'n1' || packet.to === 'n1' || (message?.kind === 'prepare' && message.view === 0)
     }
-    // The primary forgets the request, which nobody else but n1 knows.
+    // The primary forgets the request, which only n1 still has.
     group.node('n0').crash()
     group.node('n0').restart()
     group.request('b', ['n2'])
     group.run(200, isCut)
     expect(group.node('n2').state.commands).toEqual(['b'])
-    // It has heard nothing of that, and shows nothing of what is not committed.
+    // n1 is unaware of that, and does not report its tentative state as applied.
     expect(group.node('n1').state.commands).toEqual(['a'])
     expect(group.node('n1').driver.status().appliedIndex).toBe(0)
     group.run(300)
-    expect(lists()).toEqual(Array(4).fill('b a'))
+    expect(executed()).toEqual(Array(4).fill('b a'))
     const outcome = client.final.get('n1')
     expect(outcome?.kind === 'applied' ? utf8Decode(outcome.reply) : outcome).toBe('1')
     expect(client.decided).toBeNull()
   })
 
-  it('a read is answered from what is committed, although more is executed in the same turn', () => {
-    begin()
+  it('a read sees only committed state, even if more is executed in the same turn', () => {
+    setUp()
     new Client('a')
     group.settle()
-    const answers: string[] = []
+    const replies: string[] = []
     group.node('n0').driver.read(new Uint8Array(0), (outcome) => {
-      answers.push(outcome.kind === 'answered' ? (utf8Decode(outcome.reply) ?? '') : outcome.kind)
+      replies.push(outcome.kind === 'answered' ? (utf8Decode(outcome.reply) ?? '') : outcome.kind)
     })
     group.node('n0').flush()
     new Client('b', ['n0'])
     group.node('n0').flush()
     group.settle(isCommitOf(3))
-    expect(answers).toEqual(['1'])
+    expect(replies).toEqual(['1'])
     expect(group.node('n0').state.commands).toEqual(['a', 'b'])
     expect(group.node('n0').driver.status().appliedIndex).toBe(2)
   })
 
-  it('a checkpoint holds nothing of what is executed ahead of it', () => {
-    begin()
+  it('a checkpoint excludes tentative state', () => {
+    setUp()
     for (let i = 1; i <= 4; i++) {
       new Client(`c${i}`, ['n0'])
       group.settle(i === 4 ? isCommit : undefined)
@@ -148,13 +147,13 @@ describe('with tentative execution', () => {
     group.run(30, isCommitOf(5))
     expect(group.correct.map((node) => node.machine.watermarks.low)).toEqual([4, 4, 4, 4])
     expect(group.correct.map((node) => node.driver.status().appliedIndex)).toEqual([4, 4, 4, 4])
-    expect(lists()[0]).toBe('c1 c2 c3 c4 c5')
+    expect(executed()[0]).toBe('c1 c2 c3 c4 c5')
     group.run(30)
-    expect(new Set(lists())).toEqual(new Set(['c1 c2 c3 c4 c5']))
+    expect(new Set(executed())).toEqual(new Set(['c1 c2 c3 c4 c5']))
   })
 
-  it('a crash leaves what is committed', () => {
-    begin()
+  it('a crash discards tentative state', () => {
+    setUp()
     new Client('a')
     group.settle()
     new Client('b')
@@ -165,16 +164,16 @@ describe('with tentative execution', () => {
     expect(group.node('n3').driver.status().committedIndex).toBeLessThan(2)
     expect(group.node('n3').state.commands).toEqual([])
     group.run(60)
-    expect(new Set(lists())).toEqual(new Set(['a b']))
+    expect(new Set(executed())).toEqual(new Set(['a b']))
   })
 
-  it('a replica whose state machine cannot take commands back waits, beside others that do not', () => {
-    begin({ plain: ['n2'] })
+  it('a replica that cannot roll back waits for the commit, while the others do not', () => {
+    setUp({ withoutRollback: ['n2'] })
     const client = new Client('a')
     group.settle(isCommit)
     expect(client.tentative.sort()).toEqual(['n0 in 0: 0', 'n1 in 0: 0', 'n3 in 0: 0'])
-    expect([client.decided, lists().join()]).toEqual(['0', 'a,a,,a'])
+    expect([client.decided, executed().join()]).toEqual(['0', 'a,a,,a'])
     group.run(20)
-    expect(lists()).toEqual(['a', 'a', 'a', 'a'])
+    expect(executed()).toEqual(['a', 'a', 'a', 'a'])
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Planted bugs of Multi-Paxos. That of leases needs the plan to read by leases; those of members and snapshots need
- * histories with changes of members and with snapshots.
+ * Planted bugs of Multi-Paxos: source mutations that the simulator must detect (see edits.ts). Lease, membership and
+ * snapshot bugs show only in runs that use those features.
  */
 export const PLANTED_PAXOS_BUGS = [
   {
@@ -35,7 +35,9 @@ export const PLANTED_PAXOS_BUGS = [
       },
       {
         file: 'src/managed/core/paxos/reconfiguration.ts',
-        text: 'current.isQuorum((id) => (id === state.id ? state.chosenDurable : (reign.flows.get(id)?.chosen ?? 0)) >= last)',
+        text: `current.isQuorum(
+    (id) => (id === state.id ? state.chosenDurable : (proposer.flows.get(id)?.chosen ?? 0)) >= last,
+  )`,
         instead: 'true',
       },
     ],
@@ -89,7 +91,7 @@ export const PLANTED_PAXOS_BUGS = [
     protocol: 'paxos',
     what: 'A proposer adopts the first value reported for a slot, not the one of the highest ballot.',
     violates: 'Safety of proposals: above the ballot in which a value is chosen, only that value is proposed.',
-    edits: [{ file: 'src/managed/core/paxos/phase-one.ts', text: 'held.ballot >= entry.ballot', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/paxos/phase-one.ts', text: 'existing.ballot >= entry.ballot', instead: 'true' }],
   },
   {
     id: 'paxos/ballots-not-unique',
@@ -111,8 +113,8 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A new leader does not learn the slots that an acceptor reported as chosen, and fills them with no-ops.',
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
-      { file: 'src/managed/core/paxos/phase-one.ts', text: 'log.chosen < reign.reportedChosen', instead: 'false' },
-      { file: 'src/managed/core/paxos/proposer.ts', text: 'if (reign.isBehindReports) return', run: '' },
+      { file: 'src/managed/core/paxos/phase-one.ts', text: 'log.chosen < proposer.reportedChosen', instead: 'false' },
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'if (proposer.isBehindReports) return', run: '' },
     ],
   },
   {
@@ -123,10 +125,14 @@ export const PLANTED_PAXOS_BUGS = [
     edits: [
       {
         file: 'src/managed/core/paxos/phase-one.ts',
-        text: 'reign.startSlot = reign.nextSlot',
-        run: 'reign.startSlot = reign.nextSlot; reign.adopted.clear()',
+        text: 'proposer.startSlot = proposer.nextSlot',
+        run: 'proposer.startSlot = proposer.nextSlot; proposer.adopted.clear()',
       },
-      { file: 'src/managed/core/paxos/proposer.ts', text: 'reign.nextSlot <= reign.recoveredTo', instead: 'false' },
+      {
+        file: 'src/managed/core/paxos/proposer.ts',
+        text: 'proposer.nextSlot <= proposer.recoveredTo',
+        instead: 'false',
+      },
     ],
   },
   {
@@ -136,21 +142,21 @@ export const PLANTED_PAXOS_BUGS = [
     violates: 'Consistency: a slot is taken for chosen that no quorum has accepted in one ballot.',
     edits: [
       {
-        file: 'src/managed/core/paxos/reign.ts',
+        file: 'src/managed/core/paxos/proposer-state.ts',
         text: 'this.released = released',
         run: 'this.released = released; this.reporters = new Map()',
       },
       {
         file: 'src/managed/core/paxos/phase-one.ts',
-        text: 'adopt(reign, entry)',
-        run: 'adopt(reign, entry); reign.reporters.set(entry.slot, [...(reign.reporters.get(entry.slot) ?? []), from])',
+        text: 'adopt(proposer, entry)',
+        run: 'adopt(proposer, entry); proposer.reporters.set(entry.slot, [...(proposer.reporters.get(entry.slot) ?? []), from])',
       },
       {
         file: 'src/managed/core/paxos/proposer.ts',
         text: 'state.log.put(entry)',
-        run: 'const slot = state.log.put(entry); for (const id of reign.reporters.get(entry.slot) ?? []) slot.acceptors |= state.history.at(entry.slot).bitOf(id)',
+        run: 'const slot = state.log.put(entry); for (const id of proposer.reporters.get(entry.slot) ?? []) slot.acceptors |= state.history.at(entry.slot).bitOf(id)',
       },
-      { file: 'src/managed/core/paxos/proposer.ts', text: 'answer.ballot !== reign.ballot', instead: 'false' },
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'response.ballot !== proposer.ballot', instead: 'false' },
     ],
   },
   {
@@ -184,11 +190,11 @@ export const PLANTED_PAXOS_BUGS = [
         file: 'src/managed/core/paxos/phase-one.ts',
         text: 'stepDown(state, `${from} has promised a later ballot`)',
         run: `
-        if (!reign.isLeading) return stepDown(state, 'preempted')
+        if (!proposer.isLeading) return stepDown(state, 'preempted')
         const slot = state.log.chosen + 1
-        state.reign = new Reign(ballotAbove(refusal.promised, state.ordinal ?? 0), slot, reign.sinceTick, 0)
-        Object.assign(state.reign, { reports: reign.reports, isLeading: true, isPrepared: true, nextSlot: slot, startSlot: slot })
-        state.promise(state.reign.ballot)
+        state.proposer = new ProposerState(ballotAbove(refusal.promised, state.ordinal ?? 0), slot, proposer.sinceTick, 0)
+        Object.assign(state.proposer, { reports: proposer.reports, isLeading: true, isPrepared: true, nextSlot: slot, startSlot: slot })
+        state.promise(state.proposer.ballot)
       `,
       },
     ],
@@ -266,8 +272,8 @@ export const PLANTED_PAXOS_BUGS = [
     edits: [
       {
         file: 'src/managed/core/paxos/proposer.ts',
-        text: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry })",
-        run: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry }); count(state, reign, state.id, entry.slot, entry.slot)",
+        text: "state.fact({ kind: 'proposed', ballot: proposer.ballot, entry })",
+        run: "state.fact({ kind: 'proposed', ballot: proposer.ballot, entry }); countAcceptances(state, proposer, state.id, entry.slot, entry.slot)",
       },
     ],
   },
@@ -281,13 +287,13 @@ export const PLANTED_PAXOS_BUGS = [
         file: 'src/managed/core/paxos/phase-one.ts',
         text: `state.sendDurable(id, {
       kind: 'prepare',
-      ballot: reign.ballot,
-      from: report?.next ?? reign.from,
-      released: reign.released,
+      ballot: proposer.ballot,
+      from: report?.next ?? proposer.from,
+      released: proposer.released,
     })`,
         run: `
-        state.send(id, { kind: 'prepare', ballot: reign.ballot, from: report?.next ?? reign.from, released: reign.released })
-        state.fact({ kind: 'asked', ballot: reign.ballot })
+        state.send(id, { kind: 'prepare', ballot: proposer.ballot, from: report?.next ?? proposer.from, released: proposer.released })
+        state.fact({ kind: 'asked', ballot: proposer.ballot })
       `,
       },
     ],
@@ -304,7 +310,7 @@ export const PLANTED_PAXOS_BUGS = [
     protocol: 'paxos',
     what: 'A leader answers reads without asking a quorum whether its ballot still stands.',
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
-    edits: [{ file: 'src/managed/core/paxos/read-service.ts', text: 'hasLease(state, reign)', instead: 'true' }],
+    edits: [{ file: 'src/managed/core/paxos/read-service.ts', text: 'hasLease(state, proposer)', instead: 'true' }],
   },
   {
     id: 'paxos/read-before-recovered',
@@ -314,7 +320,7 @@ export const PLANTED_PAXOS_BUGS = [
     edits: [
       {
         file: 'src/managed/core/paxos/read-service.ts',
-        text: 'state.log.chosen >= reign.recoveredTo && isWindowPrepared(state, reign)',
+        text: 'state.log.chosen >= proposer.recoveredTo && isWindowPrepared(state, proposer)',
         instead: 'true',
       },
     ],
@@ -329,7 +335,7 @@ export const PLANTED_PAXOS_BUGS = [
         file: 'src/managed/core/paxos/paxos.ts',
         text: "if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }",
         run: `
-        if (state.options.reads === 'lease' && state.lastReign && state.ticks < state.reignEndedTick + state.options.leaseTicks) {
+        if (state.options.reads === 'lease' && state.lastProposer && state.ticks < state.steppedDownTick + state.options.leaseTicks) {
           state.fact({ kind: 'read-begun', ballot: 0, round: token })
           state.fact({ kind: 'read-safe', ballot: 0, round: token, index: state.log.chosen })
           state.safeReads.push({ index: state.log.chosen, tokens: [token] })
@@ -349,7 +355,7 @@ export const PLANTED_PAXOS_BUGS = [
     edits: [
       {
         file: 'src/managed/core/paxos/read-service.ts',
-        text: 'reign.roundTicks.get(round) ?? -1',
+        text: 'proposer.roundTicks.get(round) ?? -1',
         instead: 'state.ticks',
       },
     ],
@@ -389,7 +395,7 @@ export const PLANTED_PAXOS_BUGS = [
     edits: [
       {
         file: 'src/managed/core/paxos/read-service.ts',
-        text: 'reign.hasForfeitedLease || reign.handover',
+        text: 'proposer.hasForfeitedLease || proposer.handover',
         instead: 'false',
       },
     ],
@@ -400,7 +406,7 @@ export const PLANTED_PAXOS_BUGS = [
     what: 'A leader proposes in the slots of a new configuration without the promises of a majority of it.',
     violates: 'Safety of proposals; consistency.',
     edits: [
-      { file: 'src/managed/core/paxos/proposer.ts', text: 'reign.isPreparedFor(history.at(slot))', instead: 'true' },
+      { file: 'src/managed/core/paxos/proposer.ts', text: 'proposer.isPreparedFor(history.at(slot))', instead: 'true' },
     ],
   },
   {

@@ -1,6 +1,6 @@
 /**
- * Planted bugs of PBFT, each at one place of src/managed/core/pbft. Most show only with a liar in the group;
- * `request-not-authenticated` only where clients' commands can be told from invented ones.
+ * Planted bugs of PBFT: source mutations that the simulator must detect (see edits.ts). Most show only with a Byzantine
+ * replica, and `request-not-authenticated` only if clients sign their commands.
  */
 export const PLANTED_PBFT_BUGS = [
   {
@@ -52,7 +52,7 @@ export const PLANTED_PBFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/pbft/view-entry.ts',
-        text: "state.out.controls.push({ token: asked.token, outcome: { kind: 'done' } })\n}",
+        text: "state.out.controls.push({ token: pending.token, outcome: { kind: 'done' } })\n}",
         add: `
         function uncheckedPlan(state, { view, viewChanges }) {
           const found = viewChanges.map((frame) => decodeFrame(frame))
@@ -148,7 +148,7 @@ export const PLANTED_PBFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/pbft/checkpoints.ts',
-        text: 'kept ?? state.window.encode()',
+        text: 'savedWindow ?? state.window.encode()',
         instead: 'new Uint8Array(0)',
       },
     ],
@@ -162,7 +162,7 @@ export const PLANTED_PBFT_BUGS = [
       {
         file: 'src/managed/core/pbft/ordering.ts',
         text: 'if (state.group.isProposal(message)) reportEquivocation(state, slot.proposal, message)\n    return',
-        run: 'slot.isAnswered = false; slot.isPrepared = false',
+        run: 'slot.hasVoted = false; slot.isPrepared = false',
       },
     ],
   },
@@ -192,10 +192,10 @@ export const PLANTED_PBFT_BUGS = [
     violates:
       'Convergence: after a cut it stands alone in the next view, where the others have no reason to follow it.',
     edits: [
-      { file: 'src/managed/core/pbft/timers.ts', text: '!isInTouch(state)', instead: 'false' },
+      { file: 'src/managed/core/pbft/timers.ts', text: '!isQuorumConnected(state)', instead: 'false' },
       {
         file: 'src/managed/core/pbft/suspicions.ts',
-        text: 'if (isSaid && state.ticks % state.config.timing.heartbeatTicks !== 0) return',
+        text: 'if (isAlreadySent && state.ticks % state.config.timing.heartbeatTicks !== 0) return',
         run: 'return startViewChange(state, state.view + 1, why, [])',
       },
     ],
@@ -266,13 +266,13 @@ export const PLANTED_PBFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/pbft/machine.ts',
-        text: 'this.#state.group.positionOf(from) !== found.sender',
+        text: 'this.#state.group.positionOf(from) !== decoded.sender',
         instead: 'this.#state.group.positionOf(from) === null',
       },
       {
         file: 'src/managed/core/pbft/machine.ts',
-        text: 'this.#dispatch(found, bytes)',
-        run: "const sender = this.#state.group.idOf(found.sender); if (from !== sender) this.#state.note({ kind: 'relayed', from, sender }); this.#dispatch(found, bytes)",
+        text: 'this.#dispatch(decoded, bytes)',
+        run: "const sender = this.#state.group.idOf(decoded.sender); if (from !== sender) this.#state.note({ kind: 'relayed', from, sender }); this.#dispatch(decoded, bytes)",
       },
     ],
   },
@@ -348,7 +348,7 @@ export const PLANTED_PBFT_BUGS = [
       {
         file: 'src/managed/core/pbft/ordering.ts',
         text: "state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'durable')",
-        run: "state.noteSaid('prepare', proposal); state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'now')",
+        run: "state.noteSent('prepare', proposal); state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'now')",
       },
     ],
   },
@@ -420,7 +420,7 @@ export const PLANTED_PBFT_BUGS = [
   },
 ] as const
 
-/** Of an option that is off unless someone turns it on. */
+/** Bugs of tentative execution, which is off by default. */
 export const PLANTED_TENTATIVE_BUGS = [
   {
     id: 'pbft/tentative-reply-by-f-plus-one',
@@ -430,8 +430,8 @@ export const PLANTED_TENTATIVE_BUGS = [
     edits: [
       {
         file: 'src/managed/core/pbft/reply-quorum.ts',
-        text: 'givers.size >= this.#quorum.size',
-        instead: 'givers.size >= this.#quorum.weakSize',
+        text: 'senders.size >= this.#quorum.size',
+        instead: 'senders.size >= this.#quorum.weakSize',
       },
     ],
   },

@@ -1,6 +1,6 @@
 /**
- * Planted bugs of Raft, each at one place of src/managed/core/raft. Those of the log on disk, of sessions and of snapshots of
- * the state are elsewhere.
+ * Planted bugs of Raft: source mutations that the simulator must detect (see edits.ts). Those of the write-ahead log,
+ * sessions and state machine snapshots are in other files.
  */
 export const PLANTED_RAFT_BUGS = [
   {
@@ -171,7 +171,11 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A late acknowledgement takes the match index of a follower back.',
     violates: 'Monotonic Match, Next Above Match.',
     edits: [
-      { file: 'src/managed/core/raft/progress.ts', text: 'if (isNews) this.match = index', run: 'this.match = index' },
+      {
+        file: 'src/managed/core/raft/progress.ts',
+        text: 'if (hasAdvanced) this.match = index',
+        run: 'this.match = index',
+      },
     ],
   },
   {
@@ -195,7 +199,7 @@ export const PLANTED_RAFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/raft/election.ts',
-        text: '!isOfThisTry',
+        text: '!isForThisCampaign',
         instead: "state.role !== 'candidate' && state.role !== 'pre-candidate'",
       },
     ],
@@ -340,7 +344,7 @@ export const PLANTED_RAFT_BUGS = [
     protocol: 'raft',
     what: 'A leader goes on to answer by lease after it told another to stand. Groups with reads by lease.',
     violates: 'Leader Lease, Read Index; linearizability: stale reads after a hand-over.',
-    edits: [{ file: 'src/managed/core/raft/transfer.ts', text: 'state.lease.void()', run: '' }],
+    edits: [{ file: 'src/managed/core/raft/transfer.ts', text: 'state.lease.revoke()', run: '' }],
   },
   {
     id: 'raft/follower-read-from-own-commit',
@@ -351,7 +355,7 @@ export const PLANTED_RAFT_BUGS = [
       {
         file: 'src/managed/core/raft/reads.ts',
         text: "state.send(state.leaderId, { kind: 'read-request', term: state.term, id })",
-        run: 'becameSafe(state, state.log.committed, state.remoteReads.answered(id)?.tokens ?? [], state.readsAsked)',
+        run: 'markSafe(state, state.log.committed, state.remoteReads.answered(id)?.tokens ?? [], state.readCount)',
       },
     ],
   },
@@ -363,8 +367,8 @@ export const PLANTED_RAFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/raft/reads.ts',
-        text: 'becameSafe(state, response.index, batch.tokens, batch.asked)',
-        instead: 'becameSafe(state, 0, batch.tokens, batch.asked)',
+        text: 'markSafe(state, response.index, batch.tokens, batch.readCount)',
+        instead: 'markSafe(state, 0, batch.tokens, batch.readCount)',
       },
     ],
   },
@@ -383,7 +387,7 @@ export const PLANTED_RAFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/raft/membership.ts',
-        text: 'state.placed.index > state.log.committed || state.placed.configuration.outgoing !== null',
+        text: 'state.membership.index > state.log.committed || state.membership.configuration.outgoing !== null',
         instead: 'false',
       },
     ],
@@ -502,7 +506,7 @@ export const PLANTED_RAFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/raft/raft.ts',
-        text: "import { toClaims } from './configuration'",
+        text: "import { toReportedMembers } from './configuration'",
         add: "import { toConfiguration } from './configuration'",
       },
       {
@@ -545,11 +549,11 @@ export const PLANTED_RAFT_BUGS = [
     what: 'A member that starts again does not heed that its log began anew behind a received snapshot.',
     violates: 'Crash Recovery: entries are missing; Log Matching.',
     edits: [
-      { file: 'src/managed/core/raft/recovery.ts', text: 'this.#foundBase(record)', instead: 'ok()' },
+      { file: 'src/managed/core/raft/recovery.ts', text: 'this.#replayBase(record)', instead: 'ok()' },
       {
         file: 'src/managed/core/raft/recovery.ts',
-        text: 'this.#goesOnBehind(start)',
-        instead: 'this.#lastIndex > start.index || this.#goesOnBehind(start)',
+        text: 'this.#continuesFrom(start)',
+        instead: 'this.#lastIndex > start.index || this.#continuesFrom(start)',
       },
     ],
   },

@@ -1,15 +1,13 @@
-/**
- * Binary form of a run of consecutive entries: count, first index, then per entry term, kind and data under its length.
- */
+/** Encoding of consecutive log entries: count, first index, then each entry's term, kind and length-prefixed data. */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { Entry, EntryKind } from './entry'
 
-/** The type of the records that hold a run of entries. */
+/** Record type for a run of consecutive entries. */
 export const ENTRIES_RECORD = 2
-/** The order is the format: only ever append. */
+/** The array index is the encoded value: append only. */
 const KINDS: readonly EntryKind[] = ['command', 'no-op', 'configuration', 'stripped']
 const CODES = { command: 0, 'no-op': 1, configuration: 2, stripped: 3 } as const satisfies Record<EntryKind, number>
-/** Term, kind and length of an entry, at least. */
+/** Smallest encoded entry: term, kind and length. */
 const ENTRY_BYTES_MIN = 3
 
 export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): ByteWriter {
@@ -19,7 +17,7 @@ export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): Byt
   return writer
 }
 
-/** Null where the bytes are no entries. Data are views. */
+/** Returns null if the bytes are malformed. Entry data is a view of the input, not a copy. */
 export function readEntries(reader: ByteReader): Entry[] | null {
   const count = reader.varint()
   if (count === 0) return reader.failed ? null : []

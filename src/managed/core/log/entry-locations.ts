@@ -1,53 +1,56 @@
-/** Where the entries of the replicated log lie in storage: one location per record, which holds a run of entries. */
+/**
+ * Maps log indexes to records in storage, so that entries evicted from memory can be read back. There is one location
+ * per record, and a record holds a run of consecutive entries.
+ */
 import { assert, present, readWhole } from '#core/base'
 import type { RecordLocation, RecordReader } from '../machine'
 import { entryBytes, type Entry, type LogReader } from './entry'
 import { ENTRIES_RECORD, readEntries } from './entry-codec'
 
 /**
- * What a record means for finding entries again: a run that begins at `index`, a new begin of the log behind it, or
- * nothing.
+ * How a record affects the map: `entries` start at `index`; `base` resets the log to start after `index`; null has no
+ * effect.
  */
 export type RecordMark = { readonly kind: 'entries' | 'base'; readonly index: number } | null
 
-/** The dropped head is given back when it is at least this long and half of the array. */
+/** The arrays' unused prefix is freed once it has this length and is more than half of the array. */
 const HEAD_MAX = 1024
 
 export class EntryLocations implements LogReader {
   readonly #storage: RecordReader
-  /** The first index of each record, rising. A record counts up to the first index of the next. */
+  /** The first index of each record, ascending. A record is valid up to the first index of the next one. */
   #firstIndexes: number[] = []
   #locations: RecordLocation[] = []
-  /** Records before this place of the arrays are forgotten. */
+  /** Array position of the oldest record still in use. */
   #head = 0
-  /** The record of the place that the log begins behind, while no snapshot says the same. */
+  /** The record of the last log reset. It is needed until a snapshot covers its index. */
   #base: { readonly index: number; readonly location: RecordLocation } | null = null
 
   constructor(storage: RecordReader) {
     this.#storage = storage
   }
 
-  /** The records of one write lie at `locations`, in order. */
+  /** Registers the records of one write. `marks` and `locations` are parallel arrays. */
   noteAll(marks: readonly RecordMark[], locations: readonly RecordLocation[]): void {
     for (const [i, mark] of marks.entries()) {
       const location = locations[i] as RecordLocation
       if (mark?.kind === 'entries') this.note(mark.index, location)
-      else if (mark?.kind === 'base') this.noteBase(mark.index, location)
+      else if (mark?.kind === 'base') this.addBase(mark.index, location)
     }
   }
 
-  /** A record was written that the log begins anew behind `index`. */
-  noteBase(index: number, location: RecordLocation): void {
+  /** Registers a record that resets the log to start after `index`. */
+  addBase(index: number, location: RecordLocation): void {
     this.clear()
     this.#base = { index, location }
   }
 
-  /** A snapshot at `index` is durable, and what it says needs no record of its own. */
-  hasSnapshot(index: number): void {
+  /** Releases the base record if the durable snapshot at `index` covers it. */
+  snapshotDurable(index: number): void {
     if (this.#base !== null && this.#base.index <= index) this.#base = null
   }
 
-  /** A record with entries from `firstIndex` on was written, and replaces all from there on. */
+  /** Registers a record whose entries start at `firstIndex`. It supersedes all entries from that index on. */
   note(firstIndex: number, location: RecordLocation): void {
     while (this.#firstIndexes.length > this.#head && (this.#firstIndexes.at(-1) as number) >= firstIndex) {
       this.#firstIndexes.pop()
@@ -57,7 +60,7 @@ export class EntryLocations implements LogReader {
     this.#locations.push(location)
   }
 
-  /** Entries before `index` are not asked for any more. */
+  /** Drops the records that hold only entries before `index`. */
   forgetBefore(index: number): void {
     while (this.#head + 1 < this.#firstIndexes.length && (this.#firstIndexes[this.#head + 1] as number) <= index)
       this.#head++
@@ -68,7 +71,7 @@ export class EntryLocations implements LogReader {
     }
   }
 
-  /** No entry is known any more: the log begins anew behind a snapshot. */
+  /** Drops all locations, when a snapshot replaces the log. */
   clear(): void {
     this.#firstIndexes = []
     this.#locations = []
@@ -76,7 +79,7 @@ export class EntryLocations implements LogReader {
     this.#base = null
   }
 
-  /** The oldest record that may still be asked for; null where none is. */
+  /** The oldest record that is still needed, or null. */
   oldest(): RecordLocation | null {
     return this.#base?.location ?? this.#locations[this.#head] ?? null
   }

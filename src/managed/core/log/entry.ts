@@ -1,9 +1,6 @@
-/**
- * An entry of a replicated log. Its `term` is the reign in which it was appended: a term of Raft, or the epoch of a
- * configuration.
- */
+/** An entry of a replicated log. `term` is the Raft term, or the configuration epoch, in which it was appended. */
 
-/** `stripped` is a command as a witness keeps it: its place and term, without its data. */
+/** `stripped` is a command as a witness stores it: index and term, without the data. */
 export type EntryKind = 'command' | 'no-op' | 'configuration' | 'stripped'
 
 export interface Entry {
@@ -13,18 +10,18 @@ export interface Entry {
   readonly data: Uint8Array
 }
 
-/** Reads committed or far-behind entries that have left memory. Synchronous; entries are there by contract. */
+/** Synchronously reads entries that were evicted from memory. Callers request only entries that are in storage. */
 export interface LogReader {
-  /** Entries from `from` up to but not including `to`, cut after `bytesMax`, but at least one. */
+  /** Returns the entries in [from, to), limited to `bytesMax`, but at least one. */
   read(from: number, to: number, bytesMax: number): readonly Entry[]
 }
 
-/** What an entry costs beside its data, for every limit in bytes. */
+/** Added to an entry's data length in every byte limit. */
 export const ENTRY_OVERHEAD_BYTES = 24
 
 export const entryBytes = (entry: Entry): number => entry.data.length + ENTRY_OVERHEAD_BYTES
 
-/** Cuts entries into runs of at most `bytesMax`. One entry always fits. */
+/** Splits entries into runs of at most `bytesMax`. An oversized entry gets a run of its own. */
 export function runsOf(entries: readonly Entry[], bytesMax: number): (readonly Entry[])[] {
   const runs: (readonly Entry[])[] = []
   for (let from = 0, to = 1; from < entries.length; from = to++) {

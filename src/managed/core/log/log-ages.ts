@@ -1,4 +1,4 @@
-/** When the log had which length, so that a follower's lag can be told in seconds. One sample per tick. */
+/** Records the log's last index over time, at most once per tick, to express a follower's lag in seconds. */
 const SAMPLES_MAX = 4096
 
 export class LogAges {
@@ -6,7 +6,7 @@ export class LogAges {
   readonly #lastIndexes = new Float64Array(SAMPLES_MAX)
   #count = 0
 
-  /** At `tick` the log ended at `lastIndex`. Only growth is kept: an idle leader keeps old samples. */
+  /** Records the last index at `tick`. An unchanged index is skipped, so an idle leader retains its old samples. */
   sample(tick: number, lastIndex: number): void {
     if (this.#count > 0 && this.#lastIndexes[(this.#count - 1) % SAMPLES_MAX] === lastIndex) return
     this.#ticks[this.#count % SAMPLES_MAX] = tick
@@ -19,8 +19,8 @@ export class LogAges {
   }
 
   /**
-   * For how long entries after `match` have existed, in seconds, to the precision of a tick; null where the first of
-   * them is older than the samples kept.
+   * Returns the age in seconds of the first entry after `match`, accurate to a tick. Null if that entry is older than
+   * the retained samples.
    */
   secondsBehind(match: number, lastIndex: number, tick: number, tickMs: number): number | null {
     if (match >= lastIndex) return 0

@@ -1,12 +1,12 @@
 /**
- * A member's view of its log: which index has which term, what is persisted, committed and applied, and a window of
- * recent entries in memory. Everything older than the window is persisted and applied, and is read back when a follower
- * that is far behind needs it.
+ * A member's replicated log: the term of each index, the persisted, commit and applied indexes, and an in-memory window
+ * of recent entries. Entries before the window are persisted and applied, and are read back from storage when a lagging
+ * follower needs them.
  */
 import { assert } from '#core/base'
 import { entryBytes, type Entry, type LogReader } from './entry'
 
-/** The dropped head of the window is given back when it is at least this long and half of the array. */
+/** The window's evicted prefix is freed once it has this length and is more than half of the array. */
 const WINDOW_HEAD_MAX = 1024
 const NONE: readonly Entry[] = []
 
@@ -16,47 +16,44 @@ export interface Place {
   readonly term: number
 }
 
-/** What storage holds at start. */
+/** The log as recovered from storage at startup. */
 export interface FoundLog {
   readonly firstIndex: number
   readonly lastIndex: number
   readonly committed: number
   readonly appliedIndex: number
-  /** Where each term begins. The first covers `firstIndex - 1`. */
+  /** The first index of each term. The first element covers `firstIndex - 1`. */
   readonly terms: readonly Place[]
 }
 
 export class EntryLog {
-  /** The first index that can still be given to a follower; the term of the entry before it is known. */
+  /** The first index that can still be sent to a follower. The term of the preceding entry is known. */
   firstIndex: number
   lastIndex: number
   committed: number
   applied: number
-  /** Durable up to here, as the entries now stand in this log. */
+  /** The log's current entries are durable up to this index. */
   persisted: number
-  /**
-   * Rises whenever entries are replaced or the log is reset; `replacedFrom` is the first index of the latest such
-   * change.
-   */
+  /** Incremented on every truncation or reset. `replacedFrom` is the first index that the latest one affected. */
   version = 0
   replacedFrom = 0
   readonly #reader: LogReader
   readonly #windowBytesMax: number
-  #runs: Place[]
+  #termRuns: Place[]
   #window: Entry[] = []
-  /** Position in #window of the entry #windowFirst. */
+  /** Position in #window of the entry with index #windowFirst. */
   #head = 0
   #windowFirst: number
   #windowBytes = 0
-  /** Entries before this index were handed out to be written. */
+  /** The first index that `takeUnpersisted` has not returned yet. */
   #nextToPersist: number
-  /** Entries before this index were handed out to be applied. */
+  /** The first index that `takeCommitted` has not returned yet. */
   #nextToApply: number
 
   constructor(recovered: FoundLog, reader: LogReader, windowBytesMax: number) {
     this.#reader = reader
     this.#windowBytesMax = windowBytesMax
-    this.#runs = [...recovered.terms]
+    this.#termRuns = [...recovered.terms]
     this.firstIndex = recovered.firstIndex
     this.lastIndex = recovered.lastIndex
     this.persisted = recovered.lastIndex
@@ -72,18 +69,18 @@ export class EntryLog {
   }
 
   get lastTerm(): number {
-    return this.#runs.at(-1)?.term ?? 0
+    return this.#termRuns.at(-1)?.term ?? 0
   }
 
-  /** The term of an index, 0 for the place before the log, undefined outside of it. */
+  /** Returns the term at `index`: 0 for index 0, undefined outside [firstIndex - 1, lastIndex]. */
   term(index: number): number | undefined {
     if (index < this.firstIndex - 1 || index > this.lastIndex) return undefined
-    return this.#runs[this.#runOf(index)]?.term ?? 0
+    return this.#termRuns[this.#runOf(index)]?.term ?? 0
   }
 
-  /** Position of the run that holds `index`; -1 before the first. The last run is nearly always the answer. */
+  /** Position of the same-term run that contains `index`, or -1. The last run is the common case. */
   #runOf(index: number): number {
-    const runs = this.#runs
+    const runs = this.#termRuns
     let high = runs.length - 1
     if (high < 0 || (runs[high] as Place).index <= index) return high
     let low = -1
@@ -95,18 +92,21 @@ export class EntryLog {
     return low
   }
 
-  /** The largest index up to `index` whose term is at most `term`: where two logs may agree at best (section 5.3). */
+  /**
+   * Returns the largest index up to `index` whose term is at most `term`: the last index at which the two logs can
+   * match (Raft, section 5.3).
+   */
   agreementBound(index: number, term: number): number {
     let bound = Math.min(index, this.lastIndex)
-    for (let run = this.#runOf(bound); run >= 0 && (this.#runs[run] as Place).term > term; run--) {
-      bound = (this.#runs[run] as Place).index - 1
+    for (let run = this.#runOf(bound); run >= 0 && (this.#termRuns[run] as Place).term > term; run--) {
+      bound = (this.#termRuns[run] as Place).index - 1
     }
     return bound
   }
 
   append(entry: Entry): void {
     assert(entry.index === this.lastIndex + 1 && entry.term >= this.lastTerm, 'an entry follows the last one')
-    if (entry.term !== this.lastTerm) this.#runs.push({ index: entry.index, term: entry.term })
+    if (entry.term !== this.lastTerm) this.#termRuns.push({ index: entry.index, term: entry.term })
     this.#window.push(entry)
     this.#windowBytes += entryBytes(entry)
     this.lastIndex = entry.index
@@ -122,25 +122,25 @@ export class EntryLog {
       this.lastIndex--
     }
     if (this.lastIndex >= from) {
-      // What was recovered never was in the window.
+      // Entries recovered from storage were never in the window.
       this.lastIndex = from - 1
       this.#windowFirst = from
     }
-    while ((this.#runs.at(-1)?.index ?? 0) > this.lastIndex) this.#runs.pop()
+    while ((this.#termRuns.at(-1)?.index ?? 0) > this.lastIndex) this.#termRuns.pop()
     this.persisted = Math.min(this.persisted, this.lastIndex)
     this.#nextToPersist = Math.min(this.#nextToPersist, from)
   }
 
-  /** A snapshot of `index` is durable: forgets what lies more than `trailing` entries before it. */
+  /** Discards the entries covered by the durable snapshot at `index`, except for the last `trailing`. */
   compact(index: number, trailing: number): void {
     assert(index <= this.applied, 'a snapshot holds what was applied')
     const first = Math.min(index, this.persisted) - trailing + 1
     if (first <= this.firstIndex) return
     this.firstIndex = first
     const keep = this.#runOf(first - 1)
-    if (keep > 0) this.#runs.splice(0, keep)
+    if (keep > 0) this.#termRuns.splice(0, keep)
     while (this.#windowFirst < first) this.#evictOne()
-    this.#giveBackHead()
+    this.#trimWindow()
   }
 
   /** Resets the log to start after `base`, which is committed and durable. */
@@ -148,7 +148,7 @@ export class EntryLog {
     assert(base.index > this.committed, 'a log is never reset to before what was committed')
     this.version++
     this.replacedFrom = 0
-    this.#runs = [{ index: base.index, term: base.term }]
+    this.#termRuns = [{ index: base.index, term: base.term }]
     this.#window = []
     this.#head = 0
     this.#windowBytes = 0
@@ -170,8 +170,8 @@ export class EntryLog {
   }
 
   /**
-   * A write that ended at `index` with an entry of `logTerm` is durable. Says nothing where that entry was replaced
-   * since.
+   * Advances `persisted` after a write whose last entry was (`index`, `logTerm`). Returns false if the completion is
+   * stale, for example because that entry has since been replaced.
    */
   persistedTo(index: number, logTerm: number): boolean {
     if (index <= this.persisted || this.term(index) !== logTerm) return false
@@ -189,7 +189,7 @@ export class EntryLog {
   #evict(): void {
     const evictable = Math.min(this.applied, this.persisted)
     while (this.#windowBytes > this.#windowBytesMax && this.#windowFirst <= evictable) this.#evictOne()
-    this.#giveBackHead()
+    this.#trimWindow()
   }
 
   #evictOne(): void {
@@ -198,14 +198,14 @@ export class EntryLog {
     this.#windowFirst++
   }
 
-  #giveBackHead(): void {
+  #trimWindow(): void {
     if (this.#head >= WINDOW_HEAD_MAX && this.#head * 2 > this.#window.length) {
       this.#window = this.#window.slice(this.#head)
       this.#head = 0
     }
   }
 
-  /** Entries that were never handed out to be written. */
+  /** Returns the entries to write, each only once. */
   takeUnpersisted(): readonly Entry[] {
     const from = this.#nextToPersist
     if (from > this.lastIndex) return NONE
@@ -213,7 +213,7 @@ export class EntryLog {
     return this.#window.slice(this.#head + from - this.#windowFirst)
   }
 
-  /** Committed entries not yet handed out, cut after `bytesMax`. */
+  /** Returns the next committed entries to apply, each only once, limited to `bytesMax`. */
   takeCommitted(bytesMax: number): readonly Entry[] {
     if (!this.hasToApply) return NONE
     const entries = this.slice(this.#nextToApply, this.committed + 1, bytesMax)
@@ -230,8 +230,8 @@ export class EntryLog {
   }
 
   /**
-   * Entries from `from` up to but not including `to`, cut after `bytesMax`, at least one; fewer at the edge of the
-   * window.
+   * Returns the entries in [from, to), limited to `bytesMax`, but at least one. A read from storage stops at the start
+   * of the window.
    */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     assert(from >= this.firstIndex && from < to && to <= this.lastIndex + 1, 'a slice lies within the log')
@@ -244,14 +244,14 @@ export class EntryLog {
     return this.#window.slice(start, end)
   }
 
-  /** Undefined where it is not in the log, or has left memory. */
+  /** Returns undefined if the entry is outside the log or was evicted. */
   inMemory(index: number): Entry | undefined {
     return index < this.#windowFirst || index > this.lastIndex
       ? undefined
       : this.#window[this.#head + index - this.#windowFirst]
   }
 
-  /** Bytes of the entries after `index`, or null where some of them have left memory. */
+  /** Total size of the entries after `index`, or null if some were evicted. */
   bytesAfter(index: number): number | null {
     if (index + 1 < this.#windowFirst) return null
     let bytes = 0

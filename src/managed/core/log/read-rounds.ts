@@ -1,12 +1,13 @@
 /**
- * ReadIndex (Ongaro's thesis, section 6.4): reads that arrive in one turn share a round; a round is safe once a quorum
- * has answered a heartbeat that carried it or a later one, and may then be served from any state that has applied the
- * commit index noted when the round began.
+ * The leader's side of ReadIndex (Ongaro's thesis, section 6.4). Reads that arrive in the same turn (between two
+ * `drain` calls) share a numbered round. A round is confirmed once a quorum has acknowledged a heartbeat with that
+ * number or a higher one. Its reads may then be served by any member that has applied the commit index recorded at the
+ * start of the round.
  */
 import type { Quorum } from '#core/quorum'
 
-/** A follower that waits for a read index. */
-export interface Asker {
+/** A follower's pending request for a read index. */
+export interface Requester {
   readonly to: string
   readonly id: number
 }
@@ -16,42 +17,42 @@ export interface Round {
   readonly index: number
   readonly startedAtTick: number
   readonly tokens: readonly number[]
-  readonly askers: readonly Asker[]
-  /** How many reads this node had been asked for when the last of these was. */
-  readonly asked: number
+  readonly askers: readonly Requester[]
+  /** Sequence number of the last of these reads among all that this node received. For invariant checks. */
+  readonly readCount: number
 }
 
 export class ReadRounds {
-  /** The newest round begun in this reign; 0 for none. */
+  /** The latest round started in this leader term; 0 if none. */
   newest = 0
   #tokens: number[] = []
-  #asked = 0
-  #askers: Asker[] = []
+  #readCount = 0
+  #requesters: Requester[] = []
   readonly #rounds: Round[] = []
   #waiting = 0
 
-  /** Reads that are not yet safe. */
+  /** Number of reads that are not confirmed yet. */
   get waiting(): number {
     return this.#waiting
   }
 
   get hasCollected(): boolean {
-    return this.#tokens.length > 0 || this.#askers.length > 0
+    return this.#tokens.length > 0 || this.#requesters.length > 0
   }
 
-  /** The newest round that is not confirmed; 0 for none. Heartbeats carry it, so that a lost one is made up for. */
+  /** The latest unconfirmed round; 0 if none. Every heartbeat carries it, which makes up for lost heartbeats. */
   get unconfirmed(): number {
     return this.#rounds.at(-1)?.number ?? 0
   }
 
-  add(token: number, asked: number): void {
+  add(token: number, readCount: number): void {
     this.#tokens.push(token)
-    this.#asked = asked
+    this.#readCount = readCount
     this.#waiting++
   }
 
-  ask(asker: Asker): void {
-    this.#askers.push(asker)
+  ask(requester: Requester): void {
+    this.#requesters.push(requester)
     this.#waiting++
   }
 
@@ -59,14 +60,14 @@ export class ReadRounds {
     this.newest++
     this.#rounds.push({ number: this.newest, index: commitIndex, startedAtTick: tick, ...this.#collected })
     this.#tokens = []
-    this.#askers = []
+    this.#requesters = []
   }
 
-  get #collected(): Pick<Round, 'tokens' | 'askers' | 'asked'> {
-    return { tokens: this.#tokens, askers: this.#askers, asked: this.#asked }
+  get #collected(): Pick<Round, 'tokens' | 'askers' | 'readCount'> {
+    return { tokens: this.#tokens, askers: this.#requesters, readCount: this.#readCount }
   }
 
-  /** A round without reads, which a quorum's answer makes the begin of a lease. */
+  /** Starts a round without reads. Its confirmation renews the lease. */
   beginEmpty(commitIndex: number, tick: number): void {
     this.newest++
     this.#rounds.push({
@@ -75,20 +76,20 @@ export class ReadRounds {
       startedAtTick: tick,
       tokens: [],
       askers: [],
-      asked: 0,
+      readCount: 0,
     })
   }
 
-  /** Takes the reads of this turn, which need no round. */
-  takeCollected(): Pick<Round, 'tokens' | 'askers' | 'asked'> {
+  /** Removes and returns this turn's reads without starting a round, as when a lease covers them. */
+  takeCollected(): Pick<Round, 'tokens' | 'askers' | 'readCount'> {
     const taken = this.#collected
     this.#tokens = []
-    this.#askers = []
+    this.#requesters = []
     this.#waiting -= taken.tokens.length + taken.askers.length
     return taken
   }
 
-  /** Takes the rounds that a quorum has confirmed, given what each voter has, oldest first. */
+  /** Removes and returns the confirmed rounds, oldest first. `acked` gives a voter's latest acknowledged round. */
   takeConfirmed(quorum: Quorum, acked: (id: string) => number | undefined): readonly Round[] {
     return this.#rounds.length === 0 ? [] : this.takeUpTo(quorum.committed(acked))
   }
@@ -101,12 +102,12 @@ export class ReadRounds {
     return taken
   }
 
-  /** Ends the reign: gives back the tokens of all reads that did not become safe. */
+  /** Resets on loss of leadership. Returns the tokens of all unconfirmed reads. */
   drop(): number[] {
     const tokens = [...this.#rounds.flatMap((round) => round.tokens), ...this.#tokens]
     this.#rounds.length = 0
     this.#tokens = []
-    this.#askers = []
+    this.#requesters = []
     this.#waiting = 0
     this.newest = 0
     return tokens

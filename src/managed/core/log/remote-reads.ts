@@ -1,23 +1,23 @@
 /**
- * Follower reads (Ongaro's thesis, section 6.4): reads of a turn ask the leader for one index, and are answered here
- * once that is applied.
+ * The follower's side of follower reads (Ongaro's thesis, section 6.4). The reads of one turn share a request for the
+ * leader's read index, and are served locally once that index is applied.
  */
 import type { Random } from '#core/base'
 
 interface Batch {
   readonly tokens: readonly number[]
-  /** How many reads this node had been asked for when the last of these was. */
-  readonly asked: number
-  readonly askedAtTick: number
+  /** Sequence number of the last of these reads among all that this node received. For invariant checks. */
+  readonly readCount: number
+  readonly sentAtTick: number
 }
 
 const FIRST_ID_MAX = 2 ** 45
 
 export class RemoteReads {
   #collected: number[] = []
-  readonly #asked = new Map<number, Batch>()
+  readonly #inFlight = new Map<number, Batch>()
   readonly #random: Random
-  /** Drawn at first use, so that a late answer to a question from before a restart is none to a new one. */
+  /** Starts at a random value, so that a late response from before a restart matches no new request. */
   #lastId = 0
   #waiting = 0
 
@@ -38,29 +38,29 @@ export class RemoteReads {
     this.#waiting++
   }
 
-  /** The id under which the reads of this turn are asked for. */
-  ask(tick: number, asked: number): number {
+  /** Puts this turn's reads in flight as one batch, and returns its request id. */
+  ask(tick: number, readCount: number): number {
     if (this.#lastId === 0) this.#lastId = Math.floor(this.#random.next() * FIRST_ID_MAX)
     this.#lastId++
-    this.#asked.set(this.#lastId, { tokens: this.#collected, asked, askedAtTick: tick })
+    this.#inFlight.set(this.#lastId, { tokens: this.#collected, readCount, sentAtTick: tick })
     this.#collected = []
     return this.#lastId
   }
 
-  /** The reads of batch `id`; null where it is not waited for any more. */
-  answered(id: number): Pick<Batch, 'tokens' | 'asked'> | null {
-    const batch = this.#asked.get(id)
+  /** Removes and returns batch `id`; null if it is no longer pending. */
+  answered(id: number): Pick<Batch, 'tokens' | 'readCount'> | null {
+    const batch = this.#inFlight.get(id)
     if (batch === undefined) return null
-    this.#asked.delete(id)
+    this.#inFlight.delete(id)
     this.#waiting -= batch.tokens.length
     return batch
   }
 
-  /** Gives up on what was asked before `tick`: the question or the answer is lost. */
+  /** Times out the batches sent before `tick`, and appends their tokens to `into`. */
   expire(tick: number, into: number[]): void {
-    for (const [id, batch] of this.#asked) {
-      if (batch.askedAtTick >= tick) break
-      this.#asked.delete(id)
+    for (const [id, batch] of this.#inFlight) {
+      if (batch.sentAtTick >= tick) break
+      this.#inFlight.delete(id)
       this.#waiting -= batch.tokens.length
       into.push(...batch.tokens)
     }
@@ -68,9 +68,9 @@ export class RemoteReads {
 
   drop(into: number[]): void {
     if (this.#waiting === 0) return
-    for (const batch of this.#asked.values()) into.push(...batch.tokens)
+    for (const batch of this.#inFlight.values()) into.push(...batch.tokens)
     into.push(...this.#collected)
-    this.#asked.clear()
+    this.#inFlight.clear()
     this.#collected = []
     this.#waiting = 0
   }

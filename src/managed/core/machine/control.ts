@@ -1,14 +1,11 @@
-/** What an operator may ask of a running group, beside reading and writing. */
+/** Administrative requests to a running group (leadership transfer, membership change), and their outcomes. */
 
-/** A voter counts for everything; a learner for nothing; a witness votes and acknowledges, and keeps no data. */
+/** A voter is a full member. A learner is in no quorum. A witness votes and acknowledges, but stores no data. */
 export const MEMBER_KINDS = ['voter', 'learner', 'witness'] as const
 export type MemberKind = (typeof MEMBER_KINDS)[number]
 
 export type MemberChange =
-  /**
-   * Adds a member, or changes what an existing one is. `promote`: a learner that becomes a voter by itself once it has
-   * caught up.
-   */
+  /** Adds or updates a member. `promote`: a learner is promoted to voter automatically once it has caught up. */
   | {
       readonly kind: 'set'
       readonly id: string
@@ -16,13 +13,13 @@ export type MemberChange =
       readonly member: MemberKind
       readonly promote: boolean
     }
-  /** `isRunning`: its process is alive. Where each member takes writes, it is then not given up for its silence. */
+  /** `isRunning`: the member's process is alive, so a leaderless group does not treat its silence as loss. */
   | { readonly kind: 'remove'; readonly id: string; readonly isRunning?: boolean }
 
 export type Control =
-  /** To the most up-to-date voter where `to` is null. */
+  /** If `to` is null, the most up-to-date voter is chosen. */
   | { readonly kind: 'transfer-leadership'; readonly to: string | null }
-  /** `joint` for any set of changes at once; `single` for exactly one; `auto` takes the simpler one that is safe. */
+  /** `joint` makes any number of changes at once, `single` exactly one; `auto` picks the simplest safe mode. */
   | {
       readonly kind: 'change-members'
       readonly changes: readonly MemberChange[]
@@ -42,8 +39,8 @@ export type ControlOutcome =
         | 'would-lose-quorum'
         | 'nothing-to-do'
         | 'not-ready'
-      /** A sentence for a person. */
+      /** Human-readable reason. */
       readonly message: string
     }
-  /** It was begun, and its fate is not known here. */
+  /** The request was started, but this node does not know its outcome. */
   | { readonly kind: 'unknown'; readonly why: 'leadership-lost' | 'stopped' | 'timed-out' }

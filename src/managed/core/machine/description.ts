@@ -1,12 +1,12 @@
 /**
- * What a protocol is to its operators and to the programs around it, as data: nobody else asks for the name of a
- * protocol.
+ * Declarative description of a protocol: group sizes, traits and options. Other code reads these fields instead of
+ * branching on the protocol's name.
  */
 import type { Epoch, ReplicationRoute } from '#core/observation'
 import type { MemberKind } from './control'
 import type { Level } from './levels'
 
-/** What can be asked of a running group beside reading and writing. */
+/** Administrative operations on a group. */
 export type Operation = 'change-members' | 'transfer-leadership' | 'recover' | 'restart-terms'
 
 /** Why a protocol does not support something, and what to do instead. */
@@ -18,23 +18,23 @@ export interface Unsupported {
 export type OptionValue = string | number | boolean | readonly string[]
 
 /**
- * One option that an operator chooses when a cluster is created, and can change later. Forms, flags, schemas and tables
- * are made of this.
+ * An option that is set when a cluster is created, and can be changed later. Forms, flags, schemas and tables are
+ * generated from it.
  */
 export type OptionDescription = {
   /** The name of the option on the command line and in events. */
   readonly notation: string
-  /** One line for the help of the command line. The catalogues of the window have words of their own. */
+  /** One line of command-line help. The UI has its own translated texts. */
   readonly help: string
   /**
-   * `rolling`: members may differ for a while, so they restart one at a time. `stopped`: all members change together,
-   * while none runs.
+   * `rolling`: members may differ temporarily, so they restart one at a time. `stopped`: the option changes on all
+   * members at once, while the cluster is stopped.
    */
   readonly changes: 'rolling' | 'stopped'
 } & (
   | { readonly kind: 'choice'; readonly choices: readonly string[]; readonly default: string }
   | { readonly kind: 'switch'; readonly default: boolean }
-  /** A number with the name of a limit of the driver (runtime/driver/limits.ts) sets that limit. */
+  /** A numeric option named after a driver limit (runtime/driver/limits.ts) sets that limit. */
   | {
       readonly kind: 'number'
       readonly unit: 'entries' | 'bytes' | 'members' | 'milliseconds'
@@ -42,7 +42,7 @@ export type OptionDescription = {
       readonly max: number
       readonly default: number
     }
-  /** Names of members in an order, each once. */
+  /** An ordered list of distinct member names. */
   | { readonly kind: 'members'; readonly max: number; readonly default: readonly string[] }
 )
 type OptionDescriptions = Readonly<Record<string, OptionDescription>>
@@ -56,10 +56,7 @@ type ValueOf<Option extends OptionDescription> = Option extends { readonly choic
       : readonly string[]
 export type ValuesOf<Options extends OptionDescriptions> = { readonly [Name in keyof Options]: ValueOf<Options[Name]> }
 
-/**
- * The value of every option: the chosen one, or else the default. Values of options that are not described are left
- * out.
- */
+/** Returns every option's chosen value, or else its default. Unknown options are dropped. */
 export const withDefaults = <Options extends OptionDescriptions>(
   options: Options,
   chosen: Readonly<Partial<Record<string, OptionValue>>>,
@@ -68,7 +65,7 @@ export const withDefaults = <Options extends OptionDescriptions>(
     Object.entries(options).map(([name, option]) => [name, chosen[name] ?? option.default]),
   ) as ValuesOf<Options>
 
-/** Options of protocols whose leader answers clients alone. */
+/** Options of the protocols in which clients trust the leader's reply. */
 export const LEADER_OPTIONS = {
   reads: {
     kind: 'choice',
@@ -96,8 +93,8 @@ export const LEADER_OPTIONS = {
     help: 'take a snapshot each time the log has grown by this many entries',
   },
   /**
-   * Heartbeats wait for the entries that were sent before them. On a slow link a large window delays them until the
-   * member stands for election.
+   * Heartbeats queue behind the entries sent before them. On a slow link, a large window delays them until the follower
+   * starts an election.
    */
   inflightBytesMax: {
     kind: 'number',
@@ -109,7 +106,7 @@ export const LEADER_OPTIONS = {
     changes: 'rolling',
     help: 'send a member at most this many bytes of entries that it has not confirmed; less suits slow links',
   },
-  /** With leases, all members must have the same: the console then changes it only while they are stopped. */
+  /** With leases it must be equal on all members, so the console then changes it only while they are stopped. */
   electionTimeoutMs: {
     kind: 'number',
     unit: 'milliseconds',
@@ -125,56 +122,56 @@ export const LEADER_OPTIONS = {
 /** A snapshot is also taken each time the log has grown by this many bytes. */
 export const SNAPSHOT_AFTER_BYTES = 64 * 1024 * 1024
 /**
- * How many entries stay in the log after a snapshot, for members that are a little late: a tenth of those between two
- * snapshots, at most 10,000.
+ * Number of entries retained after a snapshot for slightly lagging members: a tenth of the snapshot interval, at most
+ * 10,000.
  */
 export const entriesKept = (snapshotAfterEntries: number): number =>
   Math.min(10_000, Math.floor(snapshotAfterEntries / 10))
 
 export interface ProtocolDescription {
-  /** The name of the protocol in sentences. */
+  /** Display name. */
   readonly title: string
   /** How many members a new group may have. The second size is the smallest that tolerates a failure. */
   readonly sizes: readonly [number, number, ...number[]]
   /**
-   * True: members may lie. Clients count f + 1 equal answers and sign their commands, members sign their messages, and
-   * a quorum is larger than a majority. False: members crash at worst, and the answer of one member counts.
+   * True: tolerates Byzantine members. Clients sign their commands and wait for f + 1 matching replies, members sign
+   * their messages, and a quorum is larger than a majority. False: tolerates only crashes, and one reply suffices.
    */
   readonly mayLie: boolean
-  /** True: every member takes writes, and no log orders them. */
+  /** True: every member accepts writes, and no log orders them. */
   readonly leaderless?: boolean
   /**
-   * Returns how few disks may hold an acknowledged write. Left out if the group itself refuses a change of members that
-   * could lose one.
+   * Returns the minimum number of disks that hold an acknowledged write. Omitted if the group itself refuses membership
+   * changes that could lose a write.
    */
   readonly copiesMin?: (options: Readonly<Partial<Record<string, OptionValue>>>, members: number) => number
   /**
-   * True: one member on an older copy of its folder could overwrite what the others hold, so it does not start (ADR
-   * 12).
+   * True: a member refuses to start from an old copy of its data directory, because it could overwrite the others' data
+   * (ADR 12).
    */
   readonly refusesOldCopies?: boolean
-  /** True: a Raft group in the same processes says who belongs. Witnesses vote in that group alone. */
+  /** True: a Raft group in the same processes decides the membership. Witnesses vote only in that group. */
   readonly configurationGroup?: boolean
   /** A cluster can spread its keys over several groups of this protocol. */
   readonly mayShard?: true
-  /** How entries travel from the member that takes writes. Left out: a star. */
+  /** Replication topology, starting at the member that accepts writes. Default: a star. */
   readonly route?: ReplicationRoute
   /**
-   * Says why a group with these options and this many members cannot give a level; null if it can. Left out: it gives
-   * every level.
+   * Returns why a group with these options and this size cannot provide a consistency level, or null if it can. Omitted
+   * if every level is supported.
    */
   readonly refusesLevel?: (
     level: Level,
     options: Readonly<Partial<Record<string, OptionValue>>>,
     members: number,
   ) => (Unsupported & { readonly code: 'needs-agreement' | 'level-refused' }) | null
-  /** Operations a second that a whole cluster on one small machine carries with ease. The load begins with it. */
+  /** Operations per second that a cluster on one small machine easily sustains. The load generator's initial rate. */
   readonly easyRatePerSecond: number
   /** The kinds of members that a group may have. */
   readonly members: readonly MemberKind[]
-  /** What orders the reigns of its leaders. */
+  /** The kind of number that orders successive leaders, such as term, ballot or view. */
   readonly epoch: Epoch['kind']
-  /** The protocol's own words for a leader and its followers, if they are others. */
+  /** The protocol's names for leader and follower, if they differ. */
   readonly roles: Readonly<Partial<Record<string, 'primary' | 'replica'>>>
   /** Operations that the protocol does not support. */
   readonly unsupported: Readonly<Partial<Record<Operation, Unsupported>>>

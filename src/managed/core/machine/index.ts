@@ -48,7 +48,7 @@ export type {
 } from './machine'
 export type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 export { MACHINE_RECORD_TYPE_MAX } from './records'
-export { EPOCH_END, EPOCHS_RISE, frameRefused, INDEXES_RISE, Reach, type FrameRefusal, type Rise } from './refusals'
+export { EPOCH_END, EPOCHS_RISE, frameRefused, INDEXES_RISE, Reach, type FrameRefusal, type Headroom } from './refusals'
 export type { Signer } from './signer'
 export type { ReceivedSnapshot, SnapshotHead, SnapshotSource } from './snapshot'
 export type { StoreConfig, StoreMachine, StoreOutput } from './store'

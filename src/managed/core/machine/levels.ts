@@ -1,65 +1,64 @@
-/** Consistency levels, and the positions by which a session gets them (Terry and others, Session Guarantees, 1994). */
+/** Consistency levels, and the positions that a session tracks to get them (Terry et al., Session Guarantees, 1994). */
 
 /** The strongest first. */
 export const LEVELS = ['strong', 'causal', 'read-your-writes', 'eventual'] as const
 export type Level = (typeof LEVELS)[number]
 
-/** Numbers by name; a missing name counts as 0. The store that gives out a vector decides what its names mean. */
+/** A version vector; a missing key counts as 0. The leaderless protocol that issues it defines the keys. */
 export type PositionVector = ReadonlyMap<string, number>
 
 /**
- * The name under which a vector may carry the clock of a store. A session sends it at every level but `eventual`: else
- * its own write could lose to a value that it has read before.
+ * The key under which a vector may carry a member's timestamp. A session sends it at every level except `eventual`;
+ * otherwise its own write could lose to a value that it read earlier.
  */
 export const POSITION_STAMP = '@stamp'
 
 /**
- * How far a member has come: an index of the log, or a vector where there is no order. Positions of two lineages cannot
- * be compared.
+ * A member's progress: a log index, or a vector in a leaderless group. Positions of different lineages (see
+ * `lineageOf`) are not comparable.
  */
 export type Position =
   | { readonly lineage: string; readonly index: number }
   | { readonly lineage: string; readonly vector: PositionVector }
 
-/** What a client asks of one request. */
+/** The consistency that a client requires for one request. */
 export interface Demand {
   readonly level: Level
-  /** The member must have reached this position before it answers. Null if any state will do. */
+  /** The member must reach this position before it replies. Null if any state will do. */
   readonly after: Position | null
 }
 
-/** What a member says about the state that its answer came from. */
+/** Describes the state from which a reply was served. */
 export interface Standing {
   readonly position: Position
-  /** The answer holds every write that was acknowledged more than this long ago. Null if the member cannot tell. */
+  /** Staleness bound: the reply reflects every write acknowledged more than this long ago. Null if unknown. */
   readonly ageMs: number | null
 }
 
 /**
- * Why a member did nothing about a demand. `not-yet`: it has not reached the position, or too few others answer it.
- * `other-lineage`: the position is of another history. `no-data`: it is a witness. `level-refused`: this cluster never
- * gives that level.
+ * Why a member rejected a request without executing it. `not-yet`: it has not reached the position, or too few peers
+ * respond. `other-lineage`: the position belongs to another history. `no-data`: it is a witness. `level-refused`: this
+ * cluster never provides that level.
  */
 export type DemandRefusal = 'not-yet' | 'other-lineage' | 'no-data' | 'level-refused'
 
 /**
- * Names the history of a group. A forced recovery may lose writes and use their indexes again, so it begins a new
- * lineage.
+ * Identifies a group's history. A forced recovery may lose writes and reuse their indexes, so it starts a new lineage.
  */
 export const lineageOf = (groupId: string, recoveries = 0): string =>
   recoveries === 0 ? groupId : `${groupId}+${recoveries}`
 
 /**
- * Returns the lowest position that covers both. Keeps `kept` if they cannot be compared, so that members go on refusing
- * it.
+ * Returns the least upper bound of two positions. If they are not comparable it returns `current`, so that members
+ * continue to reject the session's position.
  */
-export function joinPositions(kept: Position | null, next: Position | null): Position | null {
-  if (kept === null || next === null) return kept ?? next
-  if (kept.lineage !== next.lineage) return kept
-  if ('index' in kept) return 'index' in next && next.index > kept.index ? next : kept
-  if ('index' in next) return kept
-  const higher = [...next.vector].filter(([name, number]) => number > (kept.vector.get(name) ?? 0))
-  return higher.length === 0 ? kept : { lineage: kept.lineage, vector: new Map([...kept.vector, ...higher]) }
+export function joinPositions(current: Position | null, next: Position | null): Position | null {
+  if (current === null || next === null) return current ?? next
+  if (current.lineage !== next.lineage) return current
+  if ('index' in current) return 'index' in next && next.index > current.index ? next : current
+  if ('index' in next) return current
+  const higher = [...next.vector].filter(([name, number]) => number > (current.vector.get(name) ?? 0))
+  return higher.length === 0 ? current : { lineage: current.lineage, vector: new Map([...current.vector, ...higher]) }
 }
 
 /** What a session has written and seen so far. */
@@ -69,7 +68,7 @@ export class SessionPositions {
   /** Covers its writes and its reads. */
   seen: Position | null = null
 
-  /** Returns what the next request of this level must ask for. */
+  /** Returns the requirement for the session's next request at `level`. */
   demand(level: Level): Demand {
     if (level === 'eventual') return { level, after: null }
     return { level, after: level === 'read-your-writes' ? this.written : this.seen }

@@ -1,11 +1,12 @@
 /**
- * The one contract of all protocol machines, after the asynchronous-storage variant of etcd-io/raft. A machine is
- * synchronous and deterministic: the inputs of a turn are stepped in, then `drain` gives what must be done. It speaks
- * in bytes (frames to other members, records to its own disk), so that a driver carries out any protocol without
- * knowing it.
+ * The interface that every protocol implements, modelled on etcd-io/raft with asynchronous storage writes.
  *
- * Tokens are positive safe integers that the driver gives to proposals, reads and controls, and gets back with their
- * outcome. A token comes back exactly once.
+ * A machine is synchronous and deterministic. In each _turn_, the driver feeds it a batch of inputs, then calls `drain`
+ * for the effects to execute. Its output is opaque bytes (_frames_ for other members, _records_ for its own disk), so
+ * one driver runs any protocol.
+ *
+ * A _token_ is a positive safe integer by which the driver identifies a proposal, read or control request. The machine
+ * returns each token exactly once, with the outcome.
  */
 import type { Random, Result } from '#core/base'
 import type { Alarm, GroupObservation, ReportedMember } from '#core/observation'
@@ -18,7 +19,7 @@ import type { StoreAnswer, StoreRequest, StoreState } from './store-requests'
 export type ProtocolName = 'raft' | 'paxos' | 'pbft' | 'primary-backup' | 'chain' | 'quorum' | 'multi-primary'
 
 export interface Timing {
-  /** Wall time of one tick in milliseconds; only used to express silence and lag in `describe()`, and leases. */
+  /** Duration of one tick. Used only for leases, and to report silence and lag in `describe()`. */
   readonly tickMs: number
   /** An election (a view change) starts after `electionTicks` to `2 * electionTicks - 1` ticks of silence. */
   readonly electionTicks: number
@@ -26,68 +27,68 @@ export interface Timing {
 }
 
 export interface MachineLimits {
-  /** One command; bounds the largest frame together with `appendBytesMax`. */
+  /** Size of one command. With `appendBytesMax`, it bounds the frame size. */
   readonly commandBytesMax: number
   readonly readsWaitingMax: number
-  /** Entries of one message and of one log record. One entry always fits. */
+  /** Size of the entries in one message or log record. A single entry may exceed it. */
   readonly appendBytesMax: number
   readonly inflightMessagesMax: number
   readonly inflightBytesMax: number
-  /** Taken in by the leader and not yet committed; while it is less, one more command of any size is. */
+  /** Size of the leader's uncommitted commands. Below the limit, one more command of any size is accepted. */
   readonly uncommittedBytesMax: number
-  /** Entries kept in memory behind the applied index; older ones are read back from storage. */
+  /** Size of the applied entries cached in memory. Older ones are read back from storage. */
   readonly logWindowBytesMax: number
-  /** Committed entries applied before messages are looked at again. */
+  /** Size of the committed entries applied in one turn, before messages are handled again. */
   readonly applyBytesMax: number
-  /** Entries kept behind a snapshot, so that a member that is a little behind needs no snapshot. */
+  /** Entries retained before a snapshot's index, so that a slightly lagging member needs no snapshot. */
   readonly trailingEntriesMax: number
   /** One chunk of a snapshot on the wire and on disk. */
   readonly snapshotChunkBytes: number
-  /** A snapshot that another member offers is refused above this. */
+  /** Larger snapshots from other members are refused. */
   readonly snapshotBytesMax: number
 }
 
 export interface MachineConfig {
   readonly groupId: string
   readonly nodeId: string
-  /** The members the group was created with, itself included. What is in the log or in a snapshot replaces them. */
+  /** The initial members, including this node. A configuration in the log or in a snapshot overrides them. */
   readonly members: readonly ReportedMember[]
   readonly timing: Timing
-  /** What others must not guess is drawn from it too: in a real process it is the system's secure source. */
+  /** Also generates values that must be unguessable, so real processes pass a cryptographically secure source. */
   readonly random: Random
   readonly storage: RecordReader
   readonly snapshots: SnapshotSource
   readonly limits: MachineLimits
-  /** The wall clock. Only stores read it. */
+  /** The wall clock. Only leaderless protocols read it. */
   readonly wallMs?: (() => number) | undefined
 }
 
-/** A protocol with its options, ready to be opened on what a node's storage holds. */
+/** A protocol with its options. It creates a machine from a node's storage. */
 export interface Protocol<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly name: ProtocolName
   /**
-   * True: snapshots are taken only where the machine asks for them by `checkpoint`. Else the driver takes them by its
-   * limits too.
+   * True: snapshots are taken only when the machine sets `checkpoint`. Otherwise the driver also takes them at its own
+   * thresholds.
    */
   readonly takesCheckpoints?: boolean
   recover(config: MachineConfig): MachineRecovery<Machine>
 }
 
-/** Fed with all that was found at start, in the order written. */
+/** Rebuilds a machine at startup. Receives all stored records and snapshots, in write order. */
 export interface MachineRecovery<Machine extends ProtocolMachine = ProtocolMachine> {
-  /** A store keeps its own state: the driver uses it in place of the state machine. */
+  /** A leaderless protocol owns its state, which the driver uses instead of the state machine. */
   readonly state?: StoreState
-  /** A record that this machine once asked to persist. */
+  /** A record that this machine persisted earlier. */
   record(record: RecoveredRecord): Result<undefined, 'corrupt'>
-  /** A complete snapshot: one taken here, or one received. */
+  /** A complete snapshot, either taken locally or received. */
   snapshot(head: SnapshotHead): Result<undefined, 'corrupt'>
-  /** The driver has restored the state of the newest snapshot before entries are applied. */
+  /** Returns the machine. The driver restores the latest snapshot before it applies any entry. */
   finish(): Result<Machine, 'corrupt'>
 }
 
 export interface Frame {
   readonly to: string
-  /** The kind of message, for counts and for drawing it. */
+  /** The message kind, for metrics and visualisation. */
   readonly kind: string
   readonly bytes: Uint8Array
 }
@@ -97,37 +98,37 @@ export interface Persist {
   readonly records: readonly LogRecord[]
   /** To be sent only once this write and all before it are durable. */
   readonly thenSend: readonly Frame[]
-  /** The machine's name for this write: given back in `located` and in `persisted`. */
+  /** Opaque handle for this write, passed back to `located` and `persisted`. */
   readonly completion: unknown
 }
 
 /** A decided command, in the order in which all members apply them. Several may share one index (a batch). */
 export interface Committed {
   readonly index: number
-  /** Null where the index holds nothing for the state machine (a no-op, a change of members). */
+  /** Null if the index holds nothing for the state machine (a no-op or a membership change). */
   readonly command: Uint8Array | null
-  /** The proposal of this node that it settles; 0 for none. */
+  /** Token of the local proposal that this completes; 0 if none. */
   readonly token: number
 }
 
 /**
- * Commands that may be executed before they are decided (Castro and Liskov 1999, section 5.1.2): all before `index` is
- * decided and executed. A permission: an owner whose state machine cannot take commands back waits for their decision.
+ * Commands that may be executed before they commit (Castro and Liskov 1999, section 5.1.2). Everything before `index`
+ * is committed and executed. Optional: a driver whose state machine cannot roll back waits for the commit.
  */
 export interface Tentative {
   readonly index: number
-  /** In which they are to be decided: part of the answer to a client. */
+  /** The view in which they are expected to commit. It is part of the reply to the client. */
   readonly term: LeadershipTerm
-  /** In order; what holds nothing for the state machine is left out. Tokens come back with the decision. */
+  /** In execution order, without no-ops. The tokens are returned only when the commands commit. */
   readonly commands: readonly { readonly command: Uint8Array; readonly token: number }[]
 }
 
 export type ProposalRefusal =
-  /** Nothing was appended: ask `leaderId` instead; null where no leader is known, so wait and ask anyone. */
+  /** Nothing was appended: retry at `leaderId`. If that is null, wait and retry at any member. */
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
-  /** Nothing was appended: a named limit is reached. Try later. */
+  /** Nothing was appended because a limit was reached. Retry later. */
   | { readonly kind: 'busy' }
-  /** Appended or sent, and its fate is not known to this node. Only a session makes a retry safe. */
+  /** Appended or forwarded, but this node does not know the outcome. A retry is safe only within a session. */
   | { readonly kind: 'unknown'; readonly why: 'leadership-lost' | 'stopped' | 'timed-out' }
 
 export interface RefusedProposal {
@@ -136,7 +137,7 @@ export interface RefusedProposal {
 }
 
 export interface SafeReads {
-  /** May be answered from a state that has applied at least `index`. */
+  /** The reads may be served from a state that has applied at least this index. */
   readonly index: number
   readonly tokens: readonly number[]
 }
@@ -154,16 +155,16 @@ export type MachineEvent =
   | { readonly kind: 'term-changed'; readonly term: LeadershipTerm }
   | { readonly kind: 'leader-changed'; readonly leaderId: string | null; readonly term: LeadershipTerm }
   | { readonly kind: 'members-changed'; readonly members: readonly ReportedMember[]; readonly index: number }
-  /** This node is no member any more, and will not be again under this id unless it is added. */
+  /** This node was removed from the group, and stays out unless it is added again. */
   | { readonly kind: 'removed'; readonly index: number }
   /**
-   * This node has lost data, by the word of its leader: it had acknowledged everything up to `index`, and its log ends
-   * before that. Its owner tells an operator. It goes on, since no word of another member may end it.
+   * According to the leader, this node lost data: it acknowledged entries up to `index`, but its log ends earlier. The
+   * driver alerts the operator. The node keeps running, because no message from a peer may terminate it.
    */
   | { readonly kind: 'forgot'; readonly index: number; readonly lastIndex: number }
   /**
-   * Another member broke the protocol: what it did, in words. `proof`: whoever has the keys of the group can check it;
-   * absent where it is this node's word alone. `refusal`: why a frame of it was dropped.
+   * Another member violated the protocol. `what`: a description. `proof`: evidence that anyone with the group's public
+   * keys can verify; absent if it is only this node's claim. `refusal`: why the member's frame was dropped.
    */
   | {
       readonly kind: 'misbehaviour'
@@ -174,41 +175,38 @@ export type MachineEvent =
     }
 
 /**
- * Asks the configuration group to hold `next` if it holds `expected`; null if it holds nothing yet. The request may be
- * lost, doubled or very late.
+ * A compare-and-set on the configuration group: store `next` if it holds `expected` (null: nothing yet). The request
+ * may be lost, duplicated or long delayed.
  */
 export interface Reconfiguration {
   readonly expected: Uint8Array | null
   readonly next: Uint8Array
 }
 
-/** What the owner must do after the inputs of one turn, in this order. */
+/** What the driver must do at the end of a turn, in this order. */
 export interface Effects {
   readonly persist: Persist | null
   readonly send: readonly Frame[]
   readonly reconfigure?: Reconfiguration | null
   /**
-   * True: what was executed tentatively is taken back. Where it is not, the next of `apply` are the same commands, now
-   * decided.
+   * True: roll back the tentative execution. Otherwise the next commands in `apply` are the tentative ones, now
+   * committed.
    */
   readonly undoTentative?: boolean
-  /** Comes before `apply`: entries in this turn follow it. */
+  /** A snapshot to install before `apply`. This turn's entries follow it. */
   readonly install: ReceivedSnapshot | null
   readonly apply: readonly Committed[]
-  /**
-   * True: take a snapshot of the state as it is after the last of `apply` (a checkpoint that the protocol wants at
-   * exactly this index).
-   */
+  /** True: take a snapshot after the last entry of `apply`. The protocol needs a checkpoint at exactly that index. */
   readonly checkpoint: boolean
   readonly refused: readonly RefusedProposal[]
-  /** Outcomes of the requests to a store. */
+  /** Outcomes of requests to a leaderless protocol. */
   readonly answers?: readonly StoreAnswer[]
   readonly safeReads: readonly SafeReads[]
-  /** Reads that will never become safe here. */
+  /** Tokens of reads that this node will never be able to serve. */
   readonly droppedReads: readonly number[]
   readonly controls: readonly { readonly token: number; readonly outcome: ControlOutcome }[]
   readonly events: readonly MachineEvent[]
-  /** Comes last: snapshots and answers of this turn are of what is decided. At most one stands at a time. */
+  /** Executed last, so that this turn's snapshots and replies see only committed state. At most one is outstanding. */
   readonly tentative?: Tentative | null
 }
 
@@ -220,90 +218,84 @@ export interface MachineStatus {
   /** The first entry that the log still holds. */
   readonly firstIndex: number
   readonly lastIndex: number
-  /** Of the last entry; absent where the protocol does not tell by it which of two logs holds more. */
+  /** Term of the last entry. Absent if the protocol does not compare logs by it. */
   readonly lastTerm?: LeadershipTerm
-  /** The highest one in which anything in the log was proposed; absent where that is of no use to anybody. */
+  /** The highest term in which any entry of the log was proposed. Absent if the protocol has no use for it. */
   readonly highestTerm?: number
   readonly persistedIndex: number
   readonly committedIndex: number
   readonly appliedIndex: number
 }
 
-/** One place of the log, for people: a log drawn side by side with those of the other members. */
+/** One log entry, for display next to the other members' logs. */
 export interface LogEntryView {
   readonly index: number
   readonly term: LeadershipTerm
-  /** The protocol's own word: command, no-op, members, batch. */
+  /** Protocol-specific: command, no-op, members, batch. */
   readonly kind: string
-  /** Null where it holds none, or where this member does not have the data. */
+  /** Null if the entry has no command, or this member lacks its data. */
   readonly command: Uint8Array | null
 }
 
 export interface ProtocolMachine {
   tick(): void
-  /** The kind of the message, for counts; null where the bytes are none. `bytes` may be kept as views. */
+  /** Returns the message kind, for metrics, or null if malformed. The machine may retain views of `bytes`. */
   receive(from: string, bytes: Uint8Array): string | null
-  /**
-   * Every token comes back in `apply` or in `refused`. When the node ends, the driver answers for those that the
-   * machine still holds.
-   */
+  /** Every token is returned in `apply` or `refused`. On shutdown, the driver completes those still outstanding. */
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void
   /**
-   * A linearizable read: `token` comes back in `safeReads` or `droppedReads`, unless the answer is a refusal. `here`: a
-   * member that would send the client to the leader asks the leader for its index instead.
+   * Starts a linearizable read. Unless it is refused at once, `token` is returned in `safeReads` or `droppedReads`.
+   * `here`: a follower requests a read index from the leader instead of redirecting the client.
    */
   read(token: number, here?: boolean): ReadAnswer
   /**
-   * Stores have this in place of `propose` and `read`. Returns false if the store is busy; else the token comes back in
+   * Replaces `propose` and `read` in leaderless protocols. Returns false if busy; otherwise the token is returned in
    * `answers`.
    */
   request?(request: StoreRequest): boolean
   control(token: number, control: Control): void
-  /** The configuration group holds this, or once held it. */
+  /** Delivers a configuration that the configuration group committed. It may be stale. */
   told?(configuration: Uint8Array): void
   /**
-   * A hint that the process of this member has ended, so that nobody need wait for its timeout. The hint may be wrong,
-   * late or repeated.
+   * Hints that a member's process has exited, which saves waiting for a timeout. The hint may be wrong, late or
+   * repeated.
    */
   gone?(memberId: string): void
-  /** True: the ticks of all members may slow down while nothing happens. Never where ticks measure a lease. */
+  /** True: an idle group may quiesce, which slows all members' ticks. Never true if ticks measure a lease. */
   readonly mayRest?: boolean
-  /** The write is queued and its records will lie here, in order. Called before `persisted`. */
+  /** Reports the storage locations of a queued write's records, in order. Called before `persisted`. */
   located(completion: unknown, locations: readonly RecordLocation[]): void
   /** The write and all before it are durable. */
   persisted(completion: unknown): void
   /** All of `apply` up to `index` is applied. */
   applied(index: number): void
-  /** The protocol's part of a snapshot taken at `index`, which is applied. `state` is there for a digest only. */
+  /** Returns the protocol's metadata for a snapshot at the applied `index`. `state` is only for computing a digest. */
   snapshotMeta(index: number, state: Uint8Array): Uint8Array
-  /**
-   * True: what it hands out to apply leaves no state here (a witness). A snapshot that is taken has none either, and no
-   * read is answered.
-   */
+  /** True for a witness: applied entries leave no state, its snapshots are empty, and it serves no reads. */
   readonly isStateless?: boolean
-  /** A snapshot taken here is durable: entries before it may be forgotten, but for `trailingEntriesMax`. */
+  /** A local snapshot is durable. The log may be compacted, retaining `trailingEntriesMax` entries. */
   snapshotDurable(head: SnapshotHead): void
-  /** A snapshot that came by `install` is durable and the state restored from it. */
+  /** The snapshot from `install` is durable, and the state has been restored from it. */
   installed(head: SnapshotHead): void
   /**
-   * A snapshot that came by `install` does not restore to the state that its head says: the old state stands, and the
-   * machine may ask for another. A machine that bears this hands out nothing to apply between `install` and the answer.
+   * The snapshot from `install` does not match its header. The state is unchanged, and the machine may request another.
+   * A machine that implements this must emit nothing to apply while an install is pending.
    */
   installRefused?(head: SnapshotHead): void
-  /** Records that must lie behind the next snapshot in storage, since older ones go with it: terms, votes, promises. */
+  /** Hard state (terms, votes, promises) to rewrite after the next snapshot, because older records are then freed. */
   hardRecords(): readonly LogRecord[]
-  /** The oldest record that is still needed: everything before it may go. Null where none is. */
+  /** The oldest record that is still needed, or null. Everything before it may be freed. */
   oldestNeeded(): RecordLocation | null
-  /** True while `drain` would give something. */
+  /** True if `drain` would return any effect. */
   readonly hasEffects: boolean
-  /** Takes the effects of all inputs since the last call. Every one of them must be carried out. */
+  /** Returns the effects of all inputs since the last call. The driver must execute all of them. */
   drain(): Effects
   /** The members as this node now knows them. */
   readonly members: readonly ReportedMember[]
   status(): MachineStatus
   describe(): GroupObservation
-  /** What an operator should know of this member's input. */
+  /** Problems with this member's input that the operator should see. */
   alarms?(): readonly Alarm[]
-  /** What the log holds from `from` up to but not including `to`, as far as it is in memory or in storage. */
+  /** Returns the entries in [from, to) that are still in memory or storage. */
   entries(from: number, to: number): readonly LogEntryView[]
 }

@@ -1,20 +1,18 @@
-/** Records of a node's own durable log, as a machine writes them and finds them again. */
+/** Records of a node's write-ahead log, as a protocol machine writes and recovers them. */
 
-/** Types up to here belong to the machine's codec; the ones above to the driver (snapshots). */
+/** Record types up to this one belong to the protocol; higher ones to the driver (snapshots). */
 export const MACHINE_RECORD_TYPE_MAX = 199
 
 export interface LogRecord {
-  /** What the payload is; assigned by the protocol's codec. 0 to 255. */
+  /** Payload type, 0 to 255, assigned by the protocol's codec. */
   readonly type: number
   readonly payload: Uint8Array
 }
 
-/**
- * Where a record lies, so that it can be read again. Opaque to the caller; a safe integer that rises with every record.
- */
+/** A record's address in storage: an opaque safe integer that increases with every record. */
 export type RecordLocation = number
 
-/** What was found at start, in the order it was written. */
+/** A record read at startup. Records are replayed in write order. */
 export interface RecoveredRecord extends LogRecord {
   readonly location: RecordLocation
 }

@@ -1,6 +1,6 @@
 /**
- * What a Byzantine protocol needs of cryptography. Pure code asks for it by this port: Ed25519 (RFC 8032) and SHA-256
- * in a process; in the simulator a cheap scheme in which only the holder of a key can sign.
+ * The cryptography that a Byzantine protocol needs, injected to keep the core pure. Real processes use Ed25519 (RFC
+ * 8032) and SHA-256; the simulator uses a cheap scheme in which only a key's holder can sign.
  */
 export interface Signer {
   /** Signs as this node. */

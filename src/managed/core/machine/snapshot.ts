@@ -1,9 +1,9 @@
-/** The state of the state machine as of an index, and what the protocol must know to go on from there. */
+/** Snapshots: the state machine's state at an index, plus the metadata that the protocol needs to resume from there. */
 
 export interface SnapshotHead {
-  /** Everything up to here is in it. */
+  /** The last index that the snapshot includes. */
   readonly index: number
-  /** The machine's own: last term and members, a checkpoint certificate. */
+  /** Protocol metadata, such as last term and members, or a checkpoint certificate. */
   readonly meta: Uint8Array
   readonly stateBytes: number
   /** The state hash of the state machine at `index`; equal on every replica. */
@@ -11,19 +11,15 @@ export interface SnapshotHead {
   readonly chunks: number
 }
 
-/** The newest durable snapshot of this node, for those who lack what the log no longer holds. Synchronous. */
+/** Synchronous access to this node's latest durable snapshot, for peers that need compacted entries. */
 export interface SnapshotSource {
   latest(): SnapshotHead | null
-  /**
-   * A part of the state of the newest snapshot; `chunk` is 0 to `head.chunks - 1`. Null where a newer one has replaced
-   * it.
-   */
+  /** Returns chunk 0 to `head.chunks - 1`, or null if a newer snapshot has replaced this one. */
   read(head: SnapshotHead, chunk: number): Uint8Array | null
 }
 
 /**
- * A whole snapshot that came from another member. The driver makes it durable, restores the state from it and says
- * `installed`.
+ * A complete snapshot from another member. The driver persists it, restores the state from it, and calls `installed`.
  */
 export interface ReceivedSnapshot {
   readonly head: SnapshotHead

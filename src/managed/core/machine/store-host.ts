@@ -1,6 +1,7 @@
 /**
- * Makes a store a machine of the one driver. The host numbers the store's records, which gives snapshots their index,
- * and holds back all that the store says until the records before it are durable.
+ * Adapts a leaderless protocol (`StoreMachine`) to `ProtocolMachine`, so that the common driver can run it. The adapter
+ * numbers the protocol's records, which gives snapshots an index, and withholds all messages and replies until the
+ * records written before them are durable.
  */
 import { ByteReader, ByteWriter, fail, ok, present } from '#core/base'
 import type { Alarm, GroupObservation, ReportedMember } from '#core/observation'
@@ -20,11 +21,11 @@ import type { SnapshotHead } from './snapshot'
 import type { StoreConfig, StoreMachine, StoreOutput } from './store'
 import type { StoreAnswer, StoreRequest } from './store-requests'
 
-/** Bytes that may wait for the disk. Above this the store gets no inputs. */
+/** Backpressure: while more bytes than this wait for the disk, the protocol gets no inputs. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024
-/** What a frame or an answer weighs in memory beside its bytes. */
+/** Memory cost of a frame or reply, in addition to its payload. */
 const OVERHEAD_BYTES = 128
-const ALARM_LASTS_MS = 60_000
+const ALARM_TTL_MS = 60_000
 const NONE: readonly never[] = []
 const NO_CONTROL: ControlOutcome = {
   kind: 'refused',
@@ -34,7 +35,7 @@ const NO_CONTROL: ControlOutcome = {
 
 type OpenStore<Store> = (config: StoreConfig, out: StoreOutput) => Store
 
-/** What a store wrote and said in one turn. */
+/** The records, messages and replies produced between two `drain` calls. */
 class Turn {
   readonly records: LogRecord[] = []
   readonly frames: Frame[] = []
@@ -47,14 +48,14 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
   readonly store: Store
   readonly #config: StoreConfig
   #turn = new Turn()
-  /** Durable turns whose answers the driver has not taken yet. */
+  /** Durable turns whose replies the driver has not drained yet. */
   #released: Turn[] = []
   #events: MachineEvent[] = []
   readonly #alarms = new Map<string, { readonly text: string; readonly untilTick: number }>()
   #ticks = 0
   #hasInputs = false
   #heldBytes = 0
-  /** Numbers of records: the last one written, the last durable one, and the last one in a snapshot. */
+  /** Record numbers: the last written, the last durable, and the last included in a snapshot. */
   #written = 0
   #durable = 0
   #compacted = 0
@@ -78,28 +79,28 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
         this.#events.push(event)
       },
       alarm: (code, text) => {
-        this.#alarms.set(code, { text, untilTick: this.#ticks + ALARM_LASTS_MS / config.timing.tickMs })
+        this.#alarms.set(code, { text, untilTick: this.#ticks + ALARM_TTL_MS / config.timing.tickMs })
       },
     })
   }
 
-  /** Records lie between the chunks of a snapshot, so only their numbers tell which of them it holds. */
+  /** Records are interleaved with a snapshot's chunks, so only their numbers show which of them it includes. */
   recovery(): MachineRecovery<this> {
-    let found: (LogRecord & { readonly index: number })[] = []
+    let recovered: (LogRecord & { readonly index: number })[] = []
     return {
       state: this.store,
       record: ({ type, payload }) => {
         const reader = new ByteReader(payload)
-        found.push({ type, index: reader.varint(), payload: reader.raw(reader.left) })
+        recovered.push({ type, index: reader.varint(), payload: reader.raw(reader.left) })
         return ok()
       },
       snapshot: (head) => {
-        found = found.filter(({ index }) => index > head.index)
+        recovered = recovered.filter(({ index }) => index > head.index)
         this.#written = this.#compacted = head.index
         return ok()
       },
       finish: () => {
-        if (!found.splice(0).every((record) => record.index === ++this.#written && this.store.replay(record))) {
+        if (!recovered.splice(0).every((record) => record.index === ++this.#written && this.store.replay(record))) {
           return fail(
             'corrupt',
             `Record ${this.#written} of the log is missing or cannot be read.`,
@@ -188,7 +189,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
     return this.store.members ?? this.#config.members
   }
 
-  /** The indexes count this member's own records: those of two members cannot be compared. */
+  /** The indexes count this member's own records, and are not comparable between members. */
   status(): MachineStatus {
     return {
       role: 'replica',
@@ -211,19 +212,19 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
     return [...this.#alarms].flatMap(([code, { text, untilTick }]) => (this.#ticks < untilTick ? [{ code, text }] : []))
   }
 
-  // The rest of the contract is about an ordered log, which a store does not have.
-  readonly propose = nothing
+  // The remaining methods concern a replicated log, which a leaderless group does not have.
+  readonly propose = noop
   readonly read = () => ({ kind: 'busy' }) as const
-  readonly located = nothing
-  readonly applied = nothing
-  readonly installed = nothing
+  readonly located = noop
+  readonly applied = noop
+  readonly installed = noop
   readonly snapshotMeta = () => new Uint8Array(0)
   readonly hardRecords = () => NONE
   readonly oldestNeeded = () => null
   readonly entries = () => NONE
 }
 
-const nothing = (): void => undefined
+const noop = (): void => undefined
 
 export const hostStore = <Store extends StoreMachine>(
   name: ProtocolName,

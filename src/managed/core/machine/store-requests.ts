@@ -1,31 +1,28 @@
-/**
- * What a driver exchanges with a store beside frames and records: requests, their outcomes, and the state for
- * snapshots.
- */
+/** Client requests to a member of a leaderless group (see store.ts), their outcomes, and its state for snapshots. */
 import type { Result } from '#core/base'
 import type { Level, PositionVector } from './levels'
 
 export interface StoreRequest {
   readonly token: number
   readonly kind: 'command' | 'query'
-  /** In the form of core/statemachine. */
+  /** Encoded as defined in core/statemachine. */
   readonly bytes: Uint8Array
   readonly level: Level
-  /** The position of the session; empty if any state will do. Its names and numbers are the client's word. */
+  /** The session's position; empty if any state will do. It comes from the client, and is untrusted. */
   readonly after: PositionVector
 }
 
 export type StoreOutcome =
-  /** `ageMs`: see `Standing`. */
+  /** `ageMs`: see `Freshness`. */
   | {
       readonly kind: 'answered'
       readonly reply: Uint8Array
       readonly vector: PositionVector
       readonly ageMs: number | null
     }
-  /** Nothing was done. */
+  /** Rejected without effect. */
   | { readonly kind: 'busy' | 'not-yet' | 'level-refused' | 'other-lineage' }
-  /** The command was begun, and may show up later. */
+  /** The command was started, and may still take effect. */
   | { readonly kind: 'unknown' }
 
 export interface StoreAnswer {
@@ -34,11 +31,11 @@ export interface StoreAnswer {
 }
 
 export interface StoreState {
-  /** Answers a query from this member's memory alone. Total. */
+  /** Serves a query from local memory only. Never throws. */
   query(query: Uint8Array): Uint8Array
-  /** All that the records written so far have brought about. */
+  /** The state that results from all records written so far. */
   snapshot(): Uint8Array
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'>
-  /** Of the data alone: equal on members that have converged. */
+  /** Covers only the data, so it is equal on members that have converged. */
   hash(): string
 }

@@ -1,10 +1,10 @@
 /**
- * The contract of stores: groups without an order of commands, in which every member takes requests and answers them
- * itself (ADR 23).
+ * The interface of leaderless protocols (ADR 23). Commands have no total order, and every member accepts requests and
+ * replies itself. A `StoreMachine` is one member of such a group.
  *
- * A store changes its memory at once and writes a record of the change. Nothing that it says, to a member or to a
- * client, leaves before all that it wrote until the end of that turn is durable. So nobody ever hears of a state, a
- * number or a stamp that a crash could take back.
+ * It updates its memory immediately, and writes a record of the change. No message or reply is sent until all records
+ * up to the end of that turn are durable. So no peer or client sees a state, counter or timestamp that a crash could
+ * roll back.
  */
 import type { GroupObservation } from '#core/observation'
 import type { Control, ControlOutcome } from './control'
@@ -16,37 +16,34 @@ export interface StoreConfig extends Pick<
   MachineConfig,
   'groupId' | 'nodeId' | 'members' | 'timing' | 'random' | 'limits'
 > {
-  /** The wall clock of this member, in whole milliseconds. It may jump, also back. */
+  /** This member's wall clock, in whole milliseconds. It may jump in either direction. */
   readonly wallMs: () => number
 }
 
 export interface StoreOutput {
   write(record: LogRecord): void
   send(frame: Frame): void
-  /** Exactly once for each request. */
+  /** Must be called exactly once per request. */
   answer(token: number, outcome: StoreOutcome): void
   tell(event: MachineEvent): void
-  /** Raises an alarm, which lapses unless it is raised again. */
+  /** Raises an alarm, which expires unless it is raised again. */
   alarm(code: string, text: string): void
 }
 
-/**
- * At its start a store gets `restore` if there is a snapshot, `replay` for each record after the snapshot, then
- * `start`.
- */
+/** Startup order: `restore` if there is a snapshot, `replay` for each later record, then `start`. */
 export interface StoreMachine extends StoreState {
-  /** Makes the change of a record again. Returns false if the record cannot be read. */
+  /** Reapplies a record. Returns false if it is malformed. */
   replay(record: LogRecord): boolean
   start(): void
   tick(): void
-  /** Returns the kind of the message, for counts; null if the bytes are no message. */
+  /** Returns the message kind, for metrics, or null if the bytes are malformed. */
   receive(from: string, bytes: Uint8Array): string | null
   request(request: StoreRequest): void
-  /** Called after the inputs of a turn, so that they can share a message. */
+  /** Called after all inputs of a turn, so that their messages can be batched. */
   endTurn?(): void
-  /** Left out: the store supports no control. */
+  /** Omitted if the protocol supports no control requests. */
   control?(control: Control): ControlOutcome
-  /** Left out: the members are those that the group was created with. */
+  /** If omitted, the initial members apply. */
   readonly members?: MachineConfig['members']
   describe(): GroupObservation
 }

@@ -1,6 +1,6 @@
 /**
- * The acceptor (Paxos Made Simple, section 2.2): promises and accepts, one ballot for all slots. What it says of its
- * own state leaves only when that is durable; a refusal claims nothing and leaves at once.
+ * The acceptor (Paxos Made Simple, section 2.2), with one promised ballot for all slots. Promises and acceptances are
+ * sent only once they are durable. A refusal guarantees nothing, and is sent immediately.
  */
 import { followLeader, isTrusting } from './ballot-election'
 import { entryBytes } from './slot-log'
@@ -9,22 +9,22 @@ import { preempted } from './phase-one'
 import type { PaxosState } from './state'
 import type { Accept, Accepted, Confirm, Prepare } from './types'
 
-/** A member that lags keeps at most so many windows of accepted values that it cannot apply yet. */
+/** A lagging member buffers at most this many log windows of accepted values that it cannot apply yet. */
 const AHEAD_WINDOWS_MAX = 2
 
 /** Phase 1b. */
 export function receivePrepare(state: PaxosState, from: string, prepare: Prepare): void {
   const { ballot } = prepare
-  state.saw(ballot)
+  state.observeBallot(ballot)
   if (ballot < state.promised) {
     state.send(from, { kind: 'refusal', ballot, promised: state.promised })
     return
   }
-  // Whatever is promised by then: an accept may have been of a configuration in which the holder of the lease has no
-  // say.
-  if (state.isLeaseInTheWay(ballot, prepare.released)) return
+  // The lease applies even if this ballot is already promised: that promise may stem from an accept in a configuration
+  // in which the lease holder has no vote.
+  if (state.isBlockedByLease(ballot, prepare.released)) return
   if (ballot > state.promised) {
-    // Who serves a good leader helps no one to depose it, unless it has handed over itself.
+    // Protect a healthy leader from disruption, unless that leader itself is handing over.
     const isHandover = prepare.released > 0 && prepare.released === state.election.leaderBallot
     const isOwnLeader = from === state.election.leaderId && ballot === state.election.leaderBallot
     if (isTrusting(state) && !isHandover && !isOwnLeader) return
@@ -37,7 +37,7 @@ export function receivePrepare(state: PaxosState, from: string, prepare: Prepare
   state.sendDurable(from, { kind: 'promise', ballot, from: prepare.from, next, chosen: state.log.chosen, entries })
 }
 
-/** One page of what is accepted and not known to be chosen, from `from` on. */
+/** Returns one page of the values that are accepted but not known to be chosen, starting at slot `from`. */
 export function report(state: PaxosState, from: number): { entries: Accepted[]; next: number } {
   const { log } = state
   const entries: Accepted[] = []
@@ -56,7 +56,7 @@ export function report(state: PaxosState, from: number): { entries: Accepted[]; 
 export function receiveAccept(state: PaxosState, from: string, accept: Accept): void {
   const { ballot, entries } = accept
   const { log } = state
-  state.saw(ballot)
+  state.observeBallot(ballot)
   if (ballot < state.promised) {
     state.send(from, { kind: 'refusal', ballot, promised: state.promised })
     return
@@ -74,7 +74,7 @@ export function receiveAccept(state: PaxosState, from: string, accept: Accept): 
     last > log.chosen + state.options.alpha
   if (!isFull && !log.isTooFar(last)) {
     for (const entry of entries) acceptEntry(state, ballot, entry)
-    if (state.options.isWatched) noteAcceptances(state, ballot, entries)
+    if (state.options.isWatched) recordAcceptances(state, ballot, entries)
     state.sendDurable(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })
   }
   learnChosen(state, from, ballot, accept.chosen)
@@ -83,13 +83,13 @@ export function receiveAccept(state: PaxosState, from: string, accept: Accept): 
 function acceptEntry(state: PaxosState, ballot: number, entry: Accepted): void {
   const { log } = state
   if (entry.slot <= log.chosen) return
-  const held = log.get(entry.slot)
-  // In one ballot a slot has one value; a later acceptance is not undone by a message that was late.
-  if (held && held.accepted.ballot >= ballot) return
+  const existing = log.get(entry.slot)
+  // A slot has one value per ballot, and a delayed message must not undo a later acceptance.
+  if (existing && existing.accepted.ballot >= ballot) return
   log.put(entry)
 }
 
-function noteAcceptances(state: PaxosState, asked: number, entries: readonly Accepted[]): void {
+function recordAcceptances(state: PaxosState, asked: number, entries: readonly Accepted[]): void {
   for (const { slot } of entries) {
     const entry = state.log.get(slot)?.accepted
     if (entry) state.acceptances.push({ asked, entry })
@@ -97,8 +97,8 @@ function noteAcceptances(state: PaxosState, asked: number, entries: readonly Acc
 }
 
 /**
- * True to what this member has promised at this moment, so that it needs no write. A lease is granted on a promise that
- * is durable: by it alone the next incarnation knows that it may have granted one.
+ * Confirms that no higher ballot has been promised, which needs no write. A lease is granted only once the promise is
+ * durable, because only that shows a restarted acceptor that it may have granted one.
  */
 export function receiveConfirm(state: PaxosState, from: string, { ballot, round }: Confirm): void {
   if (ballot < state.promised) {
@@ -106,7 +106,7 @@ export function receiveConfirm(state: PaxosState, from: string, { ballot, round 
     return
   }
   if (state.options.reads === 'lease') {
-    if (state.isLeaseInTheWay(ballot, 0)) return
+    if (state.isBlockedByLease(ballot, 0)) return
     preempted(state, ballot, `${from} leads in a later ballot`)
     state.promise(ballot)
     state.lease = { ballot, untilTick: state.ticks + state.options.leaseTicks }

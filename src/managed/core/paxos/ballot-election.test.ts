@@ -6,7 +6,7 @@ const FIVE = ['a', 'b', 'c', 'd', 'e']
 const roundsOf = (group: PaxosGroup): number =>
   Math.max(...[...group.nodes.values()].map(({ machine }) => roundOf(machine.inspect.promised)))
 
-describe('a quiet group', () => {
+describe('an idle group', () => {
   it('elects one leader and keeps it', () => {
     const group = paxosGroup({ ids: FIVE })
     const leader = group.elect()
@@ -25,7 +25,7 @@ describe('a quiet group', () => {
     expect(group.outcomes.get(token as number)).toMatchObject({ kind: 'applied', reply: '0' })
   })
 
-  it('replaces a leader that is gone', () => {
+  it('replaces a crashed leader', () => {
     const group = paxosGroup({ ids: FIVE })
     const first = group.elect()
     group.node(first).crash()
@@ -72,7 +72,7 @@ describe('under partial connectivity', () => {
     expect(group.node(hub).state.valueOf('x')).toBe('2')
   })
 
-  it('two members that do not hear each other do not depose each other for ever (chained)', () => {
+  it('two disconnected members do not depose each other forever (chained)', () => {
     const group = paxosGroup({ ids: ['a', 'b', 'c'] })
     const first = group.elect()
     const [middle, end] = ['a', 'b', 'c'].filter((id) => id !== first) as [string, string]
@@ -86,7 +86,7 @@ describe('under partial connectivity', () => {
     const [token] = group.propose(leaders[0] as string, 'x=1')
     group.run(30)
     expect(group.outcomes.get(token as number)?.kind).toBe('applied')
-    // Who does not hear the leader learns from who does.
+    // A member that cannot reach the leader learns from one that can.
     for (const id of [first, middle, end]) expect(group.node(id).state.valueOf('x')).toBe('1')
   })
 
@@ -106,7 +106,7 @@ describe('under partial connectivity', () => {
     expect(roundsOf(group)).toBe(rounds)
   })
 
-  it('a leader in a minority steps down and says so', () => {
+  it('a leader in a minority steps down', () => {
     const group = paxosGroup({ ids: FIVE })
     const first = group.elect()
     const other = FIVE.find((id) => id !== first) as string

@@ -1,44 +1,45 @@
 /**
- * Ballot leader election, after OmniPaxos (Ng, Haridi and Carbone, EuroSys 2023, section 5): members exchange
- * heartbeats with everyone, each saying whether it is connected to a quorum. Only a member that is may lead, and a
- * leader that is not is trusted by no one, so that a leader is found under partial connectivity too (quorum loss,
- * constrained election, chained links). A member campaigns only where a quorum trusts no leader, so that one who cannot
- * hear a good leader does not depose it.
+ * Ballot leader election, as in OmniPaxos (Ng, Haridi and Carbone, EuroSys 2023, section 5). All members exchange
+ * heartbeats that state whether the sender is quorum-connected. Only such a member may lead or be trusted as leader, so
+ * elections also succeed under partial connectivity (the quorum-loss, constrained-election and chained scenarios). A
+ * member campaigns only if a quorum trusts no leader, so one that is cut off from a healthy leader cannot depose it.
  */
 import { EPOCH_END, ticksUntilTurn } from '../machine'
 import { campaign, stepDown } from './phase-one'
-import type { Reign } from './reign'
+import type { ProposerState } from './proposer-state'
 import type { PaxosState } from './state'
 import type { Heartbeat } from './types'
 
 export function isQuorumConnected(state: PaxosState): boolean {
   const { election, id, ticks } = state
-  return state.window.every((each) => each.isQuorum((member) => member === id || election.isConnected(member, ticks)))
+  return state.activeConfigurations.every((each) =>
+    each.isQuorum((member) => member === id || election.isConnected(member, ticks)),
+  )
 }
 
 /**
- * True while this member leads, or has lately heard of a leader with a quorum, and has promised nothing above its
- * ballot.
+ * True if this member has completed phase 1 itself, or recently heard from a quorum-connected leader and has promised
+ * no higher ballot.
  */
 export function isTrusting(state: PaxosState): boolean {
-  const { election, reign, ticks } = state
-  if (reign) return reign.isPrepared
+  const { election, proposer, ticks } = state
+  if (proposer) return proposer.isPrepared
   return (
     election.leaderId !== null &&
     election.leaderBallot >= state.promised &&
     election.isLeaderConnected &&
-    ticks - election.leaderHeardTick < state.config.timing.electionTicks
+    ticks - election.leaderContactTick < state.config.timing.electionTicks
   )
 }
 
 export function tickElection(state: PaxosState): void {
-  const { election, reign } = state
-  if (reign?.isPrepared) {
+  const { election, proposer } = state
+  if (proposer?.isPrepared) {
     if (!isQuorumConnected(state)) stepDown(state, 'no quorum was heard of for an election timeout')
-    else if ((!reign.isLeading || reign.isBehindReports) && isStuck(state, reign))
+    else if ((!proposer.isLeading || proposer.isBehindReports) && isStuck(state, proposer))
       stepDown(state, 'what an acceptor reported as chosen could not be learned')
-  } else if (reign) {
-    if (state.ticks - reign.sinceTick >= election.timeoutTicks) {
+  } else if (proposer) {
+    if (state.ticks - proposer.sinceTick >= election.timeoutTicks) {
       election.failures++
       stepDown(state, 'no quorum promised in time')
     }
@@ -53,21 +54,24 @@ export function tickElection(state: PaxosState): void {
 }
 
 /**
- * A follower stops trusting a leader that is said to be gone, and its timer ends at its turn. It still campaigns only
- * if a quorum trusts no leader.
+ * Handles a hint that a member's process has exited. If that is the leader, this follower forgets it and shortens its
+ * timer to expire at its turn. It still campaigns only if a quorum trusts no leader.
  */
 export function memberGone(state: PaxosState, memberId: string): void {
   const { election } = state
-  if (state.reign || memberId !== election.leaderId || state.options.reads === 'lease') return
-  const order = (state.window[0]?.quorum.voters ?? []).filter((id) => id !== memberId).sort()
+  if (state.proposer || memberId !== election.leaderId || state.options.reads === 'lease') return
+  const order = (state.activeConfigurations[0]?.quorum.voters ?? []).filter((id) => id !== memberId).sort()
   state.setLeader(null, 0)
   election.sinceTick = state.ticks + ticksUntilTurn(order, state.id) - election.timeoutTicks
   sendHeartbeats(state)
 }
 
-/** Who reported slots as chosen may be gone: others report what they accepted in them to the next ballot. */
-function isStuck(state: PaxosState, reign: Reign): boolean {
-  const progressTick = Math.max(reign.sinceTick, state.learnTick, state.transfer.incoming?.progressTick ?? 0)
+/**
+ * True if the proposer is making no progress in learning slots that were reported as chosen. The reporter may have
+ * failed; in the next ballot, other acceptors will report their values for those slots.
+ */
+function isStuck(state: PaxosState, proposer: ProposerState): boolean {
+  const progressTick = Math.max(proposer.sinceTick, state.learnTick, state.transfer.incoming?.progressTick ?? 0)
   return !state.isInstalling && state.ticks - progressTick >= state.election.timeoutTicks
 }
 
@@ -76,54 +80,54 @@ function mayCampaign(state: PaxosState): boolean {
   if (Math.max(state.promised, state.highestSeen) > EPOCH_END) return false
   if (!state.isVoter || state.isInstalling || isTrusting(state) || state.isLeaseGranted) return false
   const others = state.peerIds
-    .map((peer) => election.heard.get(peer)?.heartbeat)
+    .map((peer) => election.lastContact.get(peer)?.heartbeat)
     .filter((heartbeat) => heartbeat !== undefined && heartbeat !== null)
-  // Whoever has more comes first: it has less to learn before it can lead.
+  // Let more up-to-date members go first: they have less to learn before they can lead.
   const isBehind = others.some((heartbeat) => heartbeat.chosen > state.log.last)
   const timeout = election.timeoutTicks + (isBehind ? state.config.timing.electionTicks : 0)
   if (ticks - election.sinceTick < timeout || !isQuorumConnected(state)) return false
   const trustsNoOne = (member: string): boolean =>
     member === id ||
-    (election.isConnected(member, ticks) && !(election.heard.get(member)?.heartbeat?.isTrusting ?? true))
-  return state.window.every((each) => each.isQuorum(trustsNoOne))
+    (election.isConnected(member, ticks) && !(election.lastContact.get(member)?.heartbeat?.isTrusting ?? true))
+  return state.activeConfigurations.every((each) => each.isQuorum(trustsNoOne))
 }
 
 export function sendHeartbeats(state: PaxosState): void {
-  const { election, reign, ticks } = state
+  const { election, proposer, ticks } = state
   election.heartbeatElapsed = 0
   election.isHeartbeatDue = false
   const common = {
     kind: 'heartbeat' as const,
-    leads: reign?.isPrepared ? reign.ballot : 0,
+    leads: proposer?.isPrepared ? proposer.ballot : 0,
     isQuorumConnected: isQuorumConnected(state),
     isTrusting: isTrusting(state),
-    leader: reign?.isPrepared ? reign.ballot : election.leaderId === null ? 0 : election.leaderBallot,
+    leader: proposer?.isPrepared ? proposer.ballot : election.leaderId === null ? 0 : election.leaderBallot,
     chosen: state.log.chosen,
     last: state.log.last,
   }
-  for (const id of state.peerIds) state.send(id, { ...common, hearsYou: election.hears(id, ticks) })
+  for (const id of state.peerIds) state.send(id, { ...common, hearsYou: election.isAlive(id, ticks) })
 }
 
 export function receiveHeartbeat(state: PaxosState, from: string, heartbeat: Heartbeat): void {
   const { election, ticks } = state
-  election.heard.set(from, { tick: ticks, heartbeat })
-  state.saw(Math.max(heartbeat.leads, heartbeat.leader))
-  state.reign?.flows.get(from)?.heard(heartbeat.chosen, ticks)
-  state.noteChosen(heartbeat.chosen, from)
+  election.lastContact.set(from, { tick: ticks, heartbeat })
+  state.observeBallot(Math.max(heartbeat.leads, heartbeat.leader))
+  state.proposer?.flows.get(from)?.recordChosen(heartbeat.chosen, ticks)
+  state.observeChosen(heartbeat.chosen, from)
   if (heartbeat.leads > 0 && heartbeat.leads >= state.promised && heartbeat.leads >= election.leaderBallot) {
     followLeader(state, from, heartbeat.leads, heartbeat.isQuorumConnected)
   } else if (heartbeat.leads === 0 && election.leaderId === from) {
-    // It has stepped down.
+    // The leader has stepped down.
     state.setLeader(null, 0)
   } else if (election.leaderId === null && heartbeat.isTrusting) {
     election.hint = state.ownerOf(heartbeat.leader)
   }
 }
 
-/** `from` leads in `ballot`, and nothing later is promised here. */
+/** Adopts `from` as the leader of `ballot`, unless a higher ballot is known. */
 export function followLeader(state: PaxosState, from: string, ballot: number, isConnected: boolean): void {
-  if (state.reign && state.reign.ballot < ballot) stepDown(state, `${from} leads in a later ballot`)
-  if (state.reign || ballot < state.promised || ballot < state.election.leaderBallot) return
+  if (state.proposer && state.proposer.ballot < ballot) stepDown(state, `${from} leads in a later ballot`)
+  if (state.proposer || ballot < state.promised || ballot < state.election.leaderBallot) return
   state.setLeader(from, ballot)
   state.election.isLeaderConnected = isConnected
   if (isConnected) state.election.resetTimer(state.ticks)

@@ -1,18 +1,18 @@
 /**
- * Ballots (Paxos Made Simple, section 2.2; Paxos Made Moderately Complex, section 2.2): a round and the node that leads
- * it, as one safe integer that orders them. The node stands in it by its ordinal, which the configuration gives to a
- * member once and never to another, so that no two proposers ever own the same ballot. 0 is below all ballots.
+ * A ballot (Paxos Made Simple, section 2.2; Paxos Made Moderately Complex, section 2.2) is a (round, proposer) pair,
+ * packed into one ordered safe integer. The proposer is identified by its ordinal, which the configuration assigns once
+ * and never reuses, so no two proposers share a ballot. 0 is below all ballots.
  */
 import { assert } from '#core/base'
-import { EPOCHS_RISE, type Rise } from '../machine'
+import { EPOCHS_RISE, type Headroom } from '../machine'
 
 export type Ballot = number
 
-/** How many ordinals there are: members over the whole life of a group. */
+/** The number of ordinals, which limits the members over a group's lifetime. */
 export const ORDINALS_MAX = 1024
 
-/** How far ballots rise on the word of others: each election takes a round. */
-export const BALLOTS_RISE: Rise = {
+/** How far peers can raise the ballot (see `Ceiling`). Each election uses one round. */
+export const BALLOT_HEADROOM: Headroom = {
   atOnce: EPOCHS_RISE.atOnce * ORDINALS_MAX,
   eachTick: EPOCHS_RISE.eachTick * ORDINALS_MAX,
 }

@@ -38,7 +38,7 @@ const make = (
 const run = fc
   .tuple(positive, positive, fc.array(value, { minLength: 1, maxLength: 6 }))
   .map(([first, ballot, values]) => values.map((each, i) => make(first + i, ballot, each)))
-/** Slots that rise, with gaps, of any ballots up to `max`. */
+/** Ascending slots with gaps, in any ballots up to `max`. */
 const scattered = (after: number, max: number): fc.Arbitrary<Accepted[]> =>
   fc
     .array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: Math.max(1, max) }), value), {
@@ -141,7 +141,7 @@ const configuration = fc.uniqueArray(member, { maxLength: 8, selector: ({ id }) 
 const plain = ({ members, nextOrdinal }: Configuration): unknown => ({ members, nextOrdinal })
 
 describe('messages', () => {
-  it('come back from their bytes', () => {
+  it('round-trip', () => {
     const seen = new Set<string>()
     fc.assert(
       fc.property(message, (each) => {
@@ -153,7 +153,7 @@ describe('messages', () => {
     expect([...seen].sort()).toEqual([...MESSAGE_KINDS].sort())
   })
 
-  it('are null for anything else, and never throw', () => {
+  it('decode to null if malformed, and never throw', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => void decodeMessage(garbage)),
       { numRuns: 2000 },
@@ -172,7 +172,7 @@ describe('messages', () => {
     )
   })
 
-  it('of an accept are of one ballot and of slots without a gap', () => {
+  it('of kind accept must have consecutive slots of one ballot', () => {
     const entry = (slot: number, ballot: number): Accepted => ({
       slot,
       ballot,
@@ -189,7 +189,7 @@ describe('messages', () => {
 })
 
 describe('records', () => {
-  it('come back from their bytes', () => {
+  it('round-trip', () => {
     fc.assert(
       fc.property(run, number, number, (entries, promised, chosen) => {
         expect(decodeAccepted(acceptedRecord(entries).payload)).toEqual(entries)
@@ -208,7 +208,7 @@ describe('records', () => {
     )
   })
 
-  it('of configurations come back from their bytes', () => {
+  it('of configurations round-trip', () => {
     fc.assert(
       fc.property(
         configuration,

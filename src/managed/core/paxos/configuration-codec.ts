@@ -1,4 +1,4 @@
-/** Binary form of configurations: the value of a change of members, and the protocol's part of a snapshot. */
+/** Encoding of Paxos configurations, for membership-change values and snapshot metadata. */
 import { ByteReader, ByteWriter, readWhole } from '#core/base'
 import { ORDINALS_MAX } from './ballot'
 import { Configuration, VOTERS_MAX, type ConfigurationStep, type Member } from './configuration'
@@ -49,7 +49,7 @@ export const decodeConfiguration = (bytes: Uint8Array): Configuration | null => 
 
 export interface SnapshotMeta {
   readonly alpha: number
-  /** Those of the slots after the snapshot, as far as the slots in it decide. */
+  /** The configurations of the slots after the snapshot, as decided by the slots that it includes. */
   readonly steps: readonly ConfigurationStep[]
 }
 

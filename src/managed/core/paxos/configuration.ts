@@ -1,8 +1,8 @@
 /**
- * Who the members are, and from which slot on. A change of members is a command like any other: chosen in slot i, it is
- * in force from slot i + alpha on (Lamport, Malkhi and Zhou, "Reconfiguring a State Machine", 2010, section 3; Paxos
- * Made Moderately Complex, section 4.1). Each slot thus has one configuration, known before anything is proposed in it,
- * and any set of changes is safe at once.
+ * Paxos configurations, and the slots to which each applies. A membership change is an ordinary command: chosen in slot
+ * i, it takes effect at slot i + alpha (Lamport, Malkhi and Zhou, "Reconfiguring a State Machine", 2010, section 3;
+ * Paxos Made Moderately Complex, section 4.1). So each slot has one configuration, known before anything is proposed in
+ * it, and any set of changes is safe in one step.
  */
 import { assert } from '#core/base'
 import type { ReportedMember } from '#core/observation'
@@ -17,31 +17,31 @@ export interface Member {
   readonly name: string
   readonly address: string
   readonly voter: boolean
-  /** A learner that becomes a voter by itself once it has caught up. */
+  /** A learner to be promoted to voter automatically once it has caught up. */
   readonly promote: boolean
-  /** Its part of a ballot: given once, never to another. */
+  /** Identifies the member within its ballots. Never reused. */
   readonly ordinal: number
 }
 
-/** The addresses of all that are left, by their ids. */
+/** In a forced recovery after quorum loss: the address of each surviving node, by id. */
 export type Survivors = ReadonlyMap<string, string>
 
 export class Configuration {
-  /** In the order of their ids. */
+  /** Sorted by id. */
   readonly members: readonly Member[]
   /** For the next member that is added. */
   readonly nextOrdinal: number
   readonly quorum: MajorityQuorum | AllQuorum
-  /** Where only some of its members are left: all of them. */
-  readonly #whole: Configuration | null
+  /** If this configuration was restricted to survivors: the original one. */
+  readonly #unrestricted: Configuration | null
   readonly #bits = new Map<string, number>()
 
-  constructor(members: readonly Member[], nextOrdinal: number, whole: Configuration | null = null) {
-    this.#whole = whole
+  constructor(members: readonly Member[], nextOrdinal: number, unrestricted: Configuration | null = null) {
+    this.#unrestricted = unrestricted
     this.members = [...members].sort((one, other) => (one.id < other.id ? -1 : 1))
     this.nextOrdinal = nextOrdinal
     const voters = this.members.filter((member) => member.voter).map((member) => member.id)
-    this.quorum = whole === null ? new MajorityQuorum(voters) : new AllQuorum(voters)
+    this.quorum = unrestricted === null ? new MajorityQuorum(voters) : new AllQuorum(voters)
     assert(
       this.quorum.voters.length <= VOTERS_MAX && nextOrdinal <= ORDINALS_MAX,
       'a configuration keeps to its limits',
@@ -49,9 +49,9 @@ export class Configuration {
     for (const [i, id] of this.quorum.voters.entries()) this.#bits.set(id, 1 << i)
   }
 
-  /** That of a new group: ordinals in the order of ids, so that all members give the same. */
-  static initial(claims: readonly ReportedMember[]): Configuration {
-    const sorted = [...claims].sort((one, other) => (one.id < other.id ? -1 : 1))
+  /** The configuration of a new group. Ordinals follow the order of ids, so that all members agree on them. */
+  static initial(reportedMembers: readonly ReportedMember[]): Configuration {
+    const sorted = [...reportedMembers].sort((one, other) => (one.id < other.id ? -1 : 1))
     return new Configuration(
       sorted.map(({ id, name, address, voter }, ordinal) => ({ id, name, address, voter, promote: false, ordinal })),
       sorted.length,
@@ -59,10 +59,10 @@ export class Configuration {
   }
 
   /**
-   * What is left of it where the others are lost for good. Only all of these together know what any of them knows,
-   * learners too.
+   * Restricts the configuration to the survivors of a quorum loss. The quorum is then all of them, including learners,
+   * because any one may hold the only copy of a value.
    */
-  among(survivors: Survivors): Configuration {
+  restrictTo(survivors: Survivors): Configuration {
     return new Configuration(
       this.members.filter(({ id }) => survivors.has(id)).map((member) => ({ ...member, voter: true })),
       this.nextOrdinal,
@@ -70,10 +70,10 @@ export class Configuration {
     )
   }
 
-  /** Those who are left, as the members: each is what it was, unless nobody would vote. */
+  /** Turns a restricted configuration into a normal one. Members keep their kinds, unless no voter would remain. */
   withoutLost(): Configuration {
-    const left = (this.#whole ?? this).members.filter(({ id }) => this.member(id) !== undefined)
-    return new Configuration(left.some(({ voter }) => voter) ? left : this.members, this.nextOrdinal)
+    const remaining = (this.#unrestricted ?? this).members.filter(({ id }) => this.member(id) !== undefined)
+    return new Configuration(remaining.some(({ voter }) => voter) ? remaining : this.members, this.nextOrdinal)
   }
 
   member(id: string): Member | undefined {
@@ -84,7 +84,7 @@ export class Configuration {
     return this.#bits.has(id)
   }
 
-  /** The bit of a voter in the acceptances of a slot; 0 for who is none. */
+  /** A voter's bit in a slot's acceptor mask; 0 for non-voters. */
   bitOf(id: string): number {
     return this.#bits.get(id) ?? 0
   }
@@ -95,19 +95,19 @@ export class Configuration {
     return count >= this.quorum.size
   }
 
-  /** True where a majority of the voters is so. */
+  /** True if the predicate holds for a quorum of voters. */
   isQuorum(holds: (id: string) => boolean): boolean {
     return this.quorum.voters.length > 0 && this.quorum.vote((id) => holds(id) || undefined) === 'won'
   }
 
-  /** The lost are members until a change without them is in force. */
-  claims(): ReportedMember[] {
-    return (this.#whole ?? this).members.map(({ id, name, address, voter }) => ({ id, name, address, voter }))
+  /** Lost members are still listed until a change that removes them takes effect. */
+  reportedMembers(): ReportedMember[] {
+    return (this.#unrestricted ?? this).members.map(({ id, name, address, voter }) => ({ id, name, address, voter }))
   }
 }
 
 export interface ConfigurationStep {
-  /** The first slot in which it is in force. */
+  /** The first slot to which the configuration applies. */
   readonly from: number
   readonly configuration: Configuration
 }
@@ -115,13 +115,13 @@ export interface ConfigurationStep {
 /** The configurations of all slots that still matter. */
 export class ConfigurationHistory {
   #steps: ConfigurationStep[]
-  /** Who owns a ballot, as far as it was ever known here. */
+  /** Member id by ordinal, for every member ever seen. Identifies a ballot's proposer. */
   readonly #owners = new Map<number, string>()
-  /** Rises with every change. */
+  /** Incremented on every change. */
   version = 0
   /**
-   * Where a majority was lost for good, the members that are left: until they have become the members by a change of
-   * their own, whatever configuration is in force means those of it who are left. Null but then.
+   * Non-null only during a forced recovery. Every configuration is then restricted to these nodes, until a membership
+   * change makes them the actual members.
    */
   survivors: Survivors | null
 
@@ -145,7 +145,7 @@ export class ConfigurationHistory {
     assert(from > (this.#steps.at(-1)?.from ?? -1), 'configurations follow each other')
     this.#steps.push({
       from,
-      configuration: this.survivors === null ? configuration : configuration.among(this.survivors),
+      configuration: this.survivors === null ? configuration : configuration.restrictTo(this.survivors),
     })
     this.version++
     for (const { ordinal, id } of configuration.members) this.#owners.set(ordinal, id)
@@ -159,7 +159,7 @@ export class ConfigurationHistory {
     return this.#stepAt(slot).configuration
   }
 
-  /** The first slot of the configuration that is in force in `slot`. */
+  /** The first slot of the configuration that applies to `slot`. */
   since(slot: number): number {
     return this.#stepAt(slot).from
   }
@@ -171,14 +171,14 @@ export class ConfigurationHistory {
     return steps[i] as ConfigurationStep
   }
 
-  /** The different configurations of the slots from `from` on. */
+  /** The configurations of `slot` and all later slots. */
   from(slot: number): Configuration[] {
-    const found = [this.at(slot)]
-    for (const step of this.#steps) if (step.from > slot) found.push(step.configuration)
-    return found
+    const configurations = [this.at(slot)]
+    for (const step of this.#steps) if (step.from > slot) configurations.push(step.configuration)
+    return configurations
   }
 
-  /** Forgets what is in force only before `slot`. */
+  /** Drops the configurations that apply only before `slot`. */
   trim(slot: number): void {
     while (this.#steps.length > 1 && (this.#steps[1] as ConfigurationStep).from <= slot) {
       this.#steps.shift()

@@ -1,4 +1,4 @@
-/** This member's own word on its group. */
+/** Builds the observation that a Paxos member reports to the console: role, ballot, log positions and peer lag. */
 import {
   unknown,
   type Epoch,
@@ -10,21 +10,21 @@ import {
 import { roundOf, type Ballot } from './ballot'
 import type { PeerFlow } from './flow'
 import { isWindowPrepared } from './read-service'
-import type { Reign } from './reign'
+import type { ProposerState } from './proposer-state'
 import { SLOT_OVERHEAD_BYTES } from './slot-log'
 import type { PaxosState } from './state'
 
-/** As people write it: round and leader. */
+/** Formats a ballot as `round.proposer`. */
 export const labelOf = (state: PaxosState, ballot: Ballot): string =>
   `${roundOf(ballot)}.${state.ownerOf(ballot) ?? '?'}`
 
 export const leaderIdOf = (state: PaxosState): string | null => state.election.leaderId ?? state.election.hint
 
 export function describe(state: PaxosState): GroupObservation {
-  const { log, reign } = state
-  // One that follows a leader without having been asked for a promise yet is in that leader's ballot all the same.
+  const { log, proposer } = state
+  // A follower reports its leader's ballot even if it has not promised that ballot yet.
   const ballot = Math.max(state.promised, state.election.leaderId === null ? 0 : state.election.leaderBallot)
-  const fence: Epoch = { kind: 'ballot', value: BigInt(ballot), label: labelOf(state, ballot) }
+  const epoch: Epoch = { kind: 'ballot', value: BigInt(ballot), label: labelOf(state, ballot) }
   const observed: LogObservation = {
     firstAvailable: position(state, log.first),
     last: position(state, log.last),
@@ -36,19 +36,25 @@ export function describe(state: PaxosState): GroupObservation {
   return {
     groupId: state.config.groupId,
     role: state.role,
-    fence: ballot === 0 ? unknown('not-measured') : fence,
+    fence: ballot === 0 ? unknown('not-measured') : epoch,
     leaderId: leaderIdOf(state),
-    members: state.history.newest.configuration.claims(),
+    members: state.history.newest.configuration.reportedMembers(),
     log: observed,
-    peers: reign?.isLeading ? state.peerIds.map((id) => describePeer(state, reign, id)) : [],
+    peers: proposer?.isLeading ? state.peerIds.map((id) => describePeer(state, proposer, id)) : [],
   }
 }
 
-/** A value that is chosen in a ballot is found by the phase 1 of every later one. */
+/**
+ * The ballot after which every leader must have this member's chosen values: phase 1 of any later ballot finds them.
+ */
 function keptAfter(state: PaxosState): Pick<LogObservation, 'keptAfter'> {
-  const { log, reign } = state
-  if (reign !== null && (!reign.isLeading || log.last < reign.recoveredTo || !isWindowPrepared(state, reign))) return {}
-  const ballot = reign?.ballot ?? log.chosenIn
+  const { log, proposer } = state
+  if (
+    proposer !== null &&
+    (!proposer.isLeading || log.last < proposer.recoveredTo || !isWindowPrepared(state, proposer))
+  )
+    return {}
+  const ballot = proposer?.ballot ?? log.chosenIn
   return ballot === null ? {} : { keptAfter: BigInt(ballot) }
 }
 
@@ -56,13 +62,13 @@ function position(state: PaxosState, index: number): Position {
   return { unit: 'entries', lineage: state.config.groupId, value: BigInt(index) }
 }
 
-function describePeer(state: PaxosState, reign: Reign, id: string): PeerObservation {
-  const flow = reign.flows.get(id)
-  // Until it has said how far it is in this reign, its place is not known.
-  const match = flow && flow.chosen !== null ? Math.min(placeOf(flow), state.log.last) : null
+function describePeer(state: PaxosState, proposer: ProposerState, id: string): PeerObservation {
+  const flow = proposer.flows.get(id)
+  // A peer's position is unknown until it has reported one in this ballot.
+  const match = flow && flow.chosen !== null ? Math.min(positionOf(flow), state.log.last) : null
   const ticks = match === null ? null : state.ages.ticksBehind(match, state.ticks)
   const bytes = match === null ? null : bytesAfter(state, match)
-  const heardAt = flow?.heardAtTick ?? null
+  const lastContactTick = flow?.lastContactTick ?? null
   return {
     id,
     stage: 'flushed',
@@ -71,15 +77,18 @@ function describePeer(state: PaxosState, reign: Reign, id: string): PeerObservat
       entries: match === null ? unknown('not-measured') : BigInt(state.log.last - match),
       bytes: bytes === null ? unknown('not-measured') : BigInt(bytes),
       seconds: ticks === null ? unknown('not-measured') : (ticks * state.config.timing.tickMs) / 1000,
-      silentForMs: heardAt === null ? unknown('not-measured') : (state.ticks - heardAt) * state.config.timing.tickMs,
+      silentForMs:
+        lastContactTick === null
+          ? unknown('not-measured')
+          : (state.ticks - lastContactTick) * state.config.timing.tickMs,
       basis: 'leader-progress',
     },
     flow: flow?.state ?? unknown('not-measured'),
   }
 }
 
-/** What it lacks of earlier reigns counts before what it has of this one. */
-const placeOf = (flow: PeerFlow): number =>
+/** If the peer lacks slots from earlier ballots, its position is its chosen index, whatever it has accepted since. */
+const positionOf = (flow: PeerFlow): number =>
   flow.chosen !== null && flow.chosen + 1 < flow.start ? flow.chosen : flow.match
 
 function bytesAfter(state: PaxosState, match: number): number | null {

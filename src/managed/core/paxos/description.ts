@@ -1,8 +1,9 @@
+/** Multi-Paxos's traits and operator-facing options (see `ProtocolDescription`). */
 import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescription } from '../machine'
 import type { PaxosOptions } from './types'
 
 export const PAXOS = {
-  // No witnesses: every acceptor keeps the values that it accepts.
+  // No witnesses: every acceptor stores the values that it accepts.
   title: 'Multi-Paxos',
   sizes: [1, 3, 5, 7],
   mayLie: false,
@@ -14,7 +15,7 @@ export const PAXOS = {
   options: LEADER_OPTIONS,
 } as const satisfies ProtocolDescription
 
-/** The options of an operator as the machine takes them. */
+/** Converts operator-facing options to the machine's. */
 export function paxosOptionsOf(chosen: Readonly<Partial<Record<string, OptionValue>>>): Partial<PaxosOptions> {
   const { reads, forwarding } = withDefaults(PAXOS.options, chosen)
   return { reads: reads === 'lease' ? 'lease' : 'quorum', forwarding }

@@ -1,39 +1,39 @@
-/** What a member has lately heard of the others, for the ballot leader election. Nothing of it survives a restart. */
+/** Volatile state of the ballot leader election (ballot-election.ts): peer liveness, the current leader, and timers. */
 import { backoff, type Random } from '#core/base'
 import type { Timing } from '../machine'
 import type { Ballot } from './ballot'
 import type { ConfigurationHistory } from './configuration'
 import type { Heartbeat } from './types'
 
-/** Members that were removed hear of it for so many election timeouts. */
+/** Election timeouts for which removed members still get messages, so that they learn of their removal. */
 const LINGERING_TIMEOUTS = 4
-/** The timeout is at most 2 to this power of what it begins with. */
+/** How often the election timeout can double. */
 const DOUBLINGS_MAX = 3
 
-export interface Heard {
+export interface PeerContact {
   tick: number
   heartbeat: Heartbeat | null
 }
 
 export class Election {
-  readonly heard = new Map<string, Heard>()
+  readonly lastContact = new Map<string, PeerContact>()
   leaderId: string | null = null
   leaderBallot: Ballot = 0
-  leaderHeardTick = 0
-  /** The leader says that it is connected to a quorum. */
+  leaderContactTick = 0
+  /** The leader reports that it is quorum-connected. */
   isLeaderConnected = false
-  /** Whom others follow, where this member itself hears no leader. */
+  /** The leader that peers follow, if this member has none. */
   hint: string | null = null
-  /** The timer of this member's own candidacy runs since here. */
+  /** The tick at which the election timer started. */
   sinceTick = 0
   timeoutTicks = 0
   /**
-   * Ballots of this member that no quorum promised in time, since it last knew a leader. Each doubles the timeout: the
-   * network may be slower than was thought.
+   * Campaigns that timed out since this member last had a leader. Each doubles the timeout, in case the network is
+   * slower than assumed.
    */
   failures = 0
   heartbeatElapsed = 0
-  /** Something changed that others should hear of at once. */
+  /** A state change calls for an immediate heartbeat. */
   isHeartbeatDue = true
   wasTrusting = false
   readonly #timing: Timing
@@ -54,38 +54,35 @@ export class Election {
     this.timeoutTicks = shortest + this.#random.integer(0, shortest)
   }
 
-  /**
-   * Gives the candidate that this member has promised one more timeout: the promise has to travel there, and the first
-   * heartbeat back.
-   */
+  /** After a promise, waits an extra timeout for it to reach the candidate and for the first heartbeat to return. */
   waitForCandidate(tick: number): void {
     this.resetTimer(tick + this.#timing.electionTicks)
   }
 
-  hears(id: string, tick: number): boolean {
-    const heard = this.heard.get(id)
-    return heard !== undefined && tick - heard.tick < this.#timing.electionTicks
+  isAlive(id: string, tick: number): boolean {
+    const lastContact = this.lastContact.get(id)
+    return lastContact !== undefined && tick - lastContact.tick < this.#timing.electionTicks
   }
 
-  /** Both hear the other. */
+  /** True if messages recently flowed in both directions. */
   isConnected(id: string, tick: number): boolean {
-    return this.hears(id, tick) && (this.heard.get(id)?.heartbeat?.hearsYou ?? false)
+    return this.isAlive(id, tick) && (this.lastContact.get(id)?.heartbeat?.hearsYou ?? false)
   }
 
-  /** True where that is news. */
+  /** Returns true if the leader or its ballot changed. */
   setLeader(id: string | null, ballot: Ballot, tick: number): boolean {
-    const isNews = id !== this.leaderId || (id !== null && ballot !== this.leaderBallot)
+    const hasChanged = id !== this.leaderId || (id !== null && ballot !== this.leaderBallot)
     this.leaderId = id
     this.hint = null
     if (id !== null) {
       this.failures = 0
       this.leaderBallot = ballot
-      this.leaderHeardTick = tick
+      this.leaderContactTick = tick
     }
-    return isNews
+    return hasChanged
   }
 
-  /** Every other member, and for a while those that were removed. */
+  /** All other members, plus those recently removed. */
   peers(history: ConfigurationHistory, self: string, tick: number): readonly string[] {
     for (const [id, until] of this.#lingering) {
       if (tick < until) continue

@@ -1,18 +1,18 @@
 /**
- * Binary form of accepted values. A run is consecutive slots of one ballot: count, first slot, ballot, then for each
- * the distance to its origin, its kind and, but for a no-op, its data under a length. A list is a count of runs and the
- * runs, in rising slots.
+ * Encoding of accepted values. A _run_ is consecutive slots of one ballot: count, first slot and ballot, then for each
+ * value `ballot - origin`, its kind and (except for no-ops) length-prefixed data. A list is a count followed by runs in
+ * ascending slot order.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { Accepted, ValueKind } from './types'
 
-/** The order is the format: only ever append. */
+/** The array index is the encoded value: append only. */
 const KINDS: readonly ValueKind[] = ['command', 'no-op', 'members', 'forwarded']
 const CODES = Object.fromEntries(KINDS.map((kind, i) => [kind, i])) as Record<ValueKind, number>
 const NO_DATA = new Uint8Array(0)
-/** Origin and kind, at least. */
+/** Smallest encoded entry: origin and kind. */
 const ENTRY_BYTES_MIN = 2
-/** Count, slot, ballot and one entry, at least. */
+/** Smallest encoded run: count, slot, ballot and one entry. */
 const RUN_BYTES_MIN = 5
 
 export function writeRun(writer: ByteWriter, run: readonly Accepted[]): ByteWriter {
@@ -25,7 +25,7 @@ export function writeRun(writer: ByteWriter, run: readonly Accepted[]): ByteWrit
   return writer
 }
 
-/** At least one entry; null where the bytes are no run. Data are views. */
+/** Returns null if the run is malformed or empty. Entry data is a view of the input, not a copy. */
 export function readRun(reader: ByteReader): Accepted[] | null {
   const count = reader.varint()
   const first = reader.varint()
@@ -50,7 +50,7 @@ export function readRun(reader: ByteReader): Accepted[] | null {
   return run
 }
 
-/** Cuts entries in rising slots into runs. */
+/** Splits entries, sorted by slot, into runs. */
 export function runsOf(entries: readonly Accepted[]): (readonly Accepted[])[] {
   const runs: (readonly Accepted[])[] = []
   let start = 0

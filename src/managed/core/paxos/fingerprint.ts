@@ -1,12 +1,12 @@
 /**
- * All that decides what a member will do, but for its clocks and for what heartbeats told it: two members with equal
- * fingerprints answer every message of the protocol alike. For searches through all states; reads, forwarding,
- * hand-overs, changes of members and snapshots under way are not in it.
+ * A canonical string of a member's state, by which the model checker detects states that it has visited. Members with
+ * equal fingerprints respond identically to every protocol message. It excludes timers, heartbeat state, reads,
+ * forwarding, handovers, membership changes and snapshots in flight.
  */
 import { toHex } from '#core/base'
 import { isTrusting } from './ballot-election'
 import type { PeerFlow } from './flow'
-import type { Reign } from './reign'
+import type { ProposerState } from './proposer-state'
 import type { PaxosState } from './state'
 import type { Accepted } from './types'
 
@@ -33,7 +33,7 @@ export function fingerprintOf(state: PaxosState, rename: (id: string) => string)
     state.isChosenHintDue,
     state.proposals.waiting,
     state.proposals.bytes,
-    state.reign ? reignOf(state.reign, rename) : '-',
+    state.proposer ? proposerOf(state.proposer, rename) : '-',
   ].join('/')
 }
 
@@ -41,7 +41,7 @@ function slotsOf({ log }: PaxosState): string[] {
   const slots: string[] = []
   for (let at = log.first; at <= log.last; at++) {
     const slot = log.get(at)
-    // What is chosen, applied and durable may have left memory.
+    // A slot that is chosen, applied and durable may have been evicted from memory.
     const accepted = slot?.accepted ?? (at <= log.chosen ? log.read(at, at, 0)[0] : undefined)
     slots.push(
       accepted
@@ -55,25 +55,25 @@ function slotsOf({ log }: PaxosState): string[] {
 const valueOf = ({ slot, ballot, origin, kind, data }: Accepted): string =>
   `${slot}:${ballot}:${origin}${kind}${toHex(data)}`
 
-function reignOf(reign: Reign, rename: (id: string) => string): string {
-  const reports = [...reign.reports]
+function proposerOf(proposer: ProposerState, rename: (id: string) => string): string {
+  const reports = [...proposer.reports]
     .map(([id, { next, isComplete }]) => `${rename(id)}${next}${isComplete ? '+' : ''}`)
     .sort()
-  const adopted = [...reign.adopted.values()].map(valueOf).sort()
-  const flows = [...reign.flows.values()].map((flow) => flowOf(flow, rename)).sort()
+  const adopted = [...proposer.adopted.values()].map(valueOf).sort()
+  const flows = [...proposer.flows.values()].map((flow) => flowOf(flow, rename)).sort()
   return [
-    reign.ballot,
-    reign.from,
-    reign.released,
+    proposer.ballot,
+    proposer.from,
+    proposer.released,
     reports.join(','),
     adopted.join(','),
-    reign.reportedChosen,
-    reign.reportedBy === null ? '-' : rename(reign.reportedBy),
-    reign.isLeading,
-    reign.isPrepared,
-    reign.recoveredTo,
-    reign.nextSlot,
-    reign.startSlot,
+    proposer.reportedChosen,
+    proposer.reportedBy === null ? '-' : rename(proposer.reportedBy),
+    proposer.isLeading,
+    proposer.isPrepared,
+    proposer.recoveredTo,
+    proposer.nextSlot,
+    proposer.startSlot,
     flows.join(','),
   ].join(' ')
 }

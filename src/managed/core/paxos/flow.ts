@@ -1,4 +1,4 @@
-/** What a leader knows of one other member in its reign, and how fast it may send to it. */
+/** The leader's replication progress and flow control for one peer, during one ballot. */
 import { type Inflights } from '#core/base'
 
 export type FlowState = 'replicate' | 'catch-up' | 'snapshot'
@@ -6,20 +6,20 @@ export type FlowState = 'replicate' | 'catch-up' | 'snapshot'
 export class PeerFlow {
   readonly id: string
   readonly inflights: Inflights
-  /** The first slot of this reign. */
+  /** The first slot proposed in this ballot. */
   readonly start: number
   /** The next slot to send. */
   next: number
-  /** Every slot of this reign up to here is accepted and durable there. */
+  /** The peer has durably accepted all of this ballot's slots up to here. */
   match: number
-  /** Chosen up to here, on its own word; null before it said so in this reign. */
+  /** The chosen index that the peer reported; null until its first report in this ballot. */
   chosen: number | null = null
-  /** The largest chosen index sent to it. */
+  /** The highest chosen index sent to the peer. */
   chosenSent = 0
-  heardAtTick: number | null = null
-  /** The last tick at which `match` moved or something was first sent. */
+  lastContactTick: number | null = null
+  /** The last tick at which `match` advanced, or at which sending started with nothing in flight. */
   progressTick = 0
-  /** The newest round of confirmations that it answered. */
+  /** The latest read round that the peer confirmed. */
   roundConfirmed = 0
   /** The tick at which the newest confirmed round was sent; -1 for none. */
   leaseTick = -1
@@ -39,7 +39,7 @@ export class PeerFlow {
     this.next = lastSlot + 1
   }
 
-  /** `from` to `to` are durable there. Answers may come in any order. */
+  /** Handles the acceptance of slots `from` to `to`. Responses may arrive out of order. */
   accepted(from: number, to: number, tick: number): void {
     if (from > this.match + 1 || to <= this.match) return
     this.match = to
@@ -48,16 +48,16 @@ export class PeerFlow {
     this.inflights.freeTo(to)
   }
 
-  /** It has all up to `chosen`, whoever it has it from. */
-  heard(chosen: number, tick: number): void {
-    this.heardAtTick = tick
+  /** Records the peer's chosen index. It may have learnt those values from any member. */
+  recordChosen(chosen: number, tick: number): void {
+    this.lastContactTick = tick
     this.chosen = Math.max(this.chosen ?? 0, chosen)
     if (this.chosen > this.match) this.accepted(this.match + 1, this.chosen, tick)
     if (this.state === 'snapshot' && this.chosen >= this.match) this.state = 'replicate'
   }
 
-  /** Nothing moved for too long: what is under way is taken for lost. */
-  sendAgain(tick: number): void {
+  /** Treats everything in flight as lost, after too long without progress. */
+  retransmit(tick: number): void {
     this.next = this.match + 1
     this.inflights.clear()
     this.progressTick = tick

@@ -4,8 +4,8 @@ import { paxosGroup, paxosOf, type PaxosGroup } from '#test/group/paxos'
 
 const FIVE = ['a', 'b', 'c', 'd', 'e']
 
-/** The others are gone for good: `id` goes on with `survivors`. */
-function goOn(
+/** Restarts `id` with a forced recovery among `survivors`. */
+function forceStart(
   group: PaxosGroup,
   id: string,
   survivors: readonly string[],
@@ -35,11 +35,8 @@ function put(group: PaxosGroup, id: string, command: string): void {
 const votersAt = (group: PaxosGroup, id: string): readonly string[] =>
   group.node(id).machine.inspect.history.newest.configuration.quorum.voters
 
-/**
- * Five members, of which the leader and two more are lost, after each of the two others missed writes that the other
- * one has.
- */
-function halfKnown(): { group: PaxosGroup; left: readonly [string, string] } {
+/** Five members, of which the leader and two others are lost. Each survivor has a write that the other missed. */
+function groupAfterQuorumLoss(): { group: PaxosGroup; left: readonly [string, string] } {
   const group = paxosGroup({ ids: FIVE })
   const leader = group.elect()
   const [one, two, ...others] = FIVE.filter((id) => id !== leader) as [string, string, string, string]
@@ -55,27 +52,27 @@ function halfKnown(): { group: PaxosGroup; left: readonly [string, string] } {
     expect(group.outcomes.get(token)?.kind).toBe('applied')
   }
   for (const id of [leader, ...others]) group.node(id).crash()
-  const held = (id: string) =>
+  const commandsAt = (id: string) =>
     group
       .node(id)
       .machine.entries(1, 10)
       .flatMap(({ command }) => (command === null ? [] : [utf8Decode(command)]))
-  expect([held(one), held(two)]).toEqual([
+  expect([commandsAt(one), commandsAt(two)]).toEqual([
     ['first=1', 'one=1'],
     ['first=1', 'two=1'],
   ])
   return { group, left: [one, two] }
 }
 
-describe('a group that lost its majority for good', () => {
-  it('goes on with those who are left, and with all that any of them holds', () => {
+describe('a group that permanently lost its majority', () => {
+  it('recovers with the survivors, and with every value that any of them holds', () => {
     const {
       group,
       left: [one, two],
-    } = halfKnown()
+    } = groupAfterQuorumLoss()
     group.run(60)
     expect(group.leaders()).toEqual([])
-    goOn(group, one, [one, two])
+    forceStart(group, one, [one, two])
     group.run(60)
     expect(group.leaders()).toEqual([one])
     for (const id of [one, two]) {
@@ -84,12 +81,12 @@ describe('a group that lost its majority for good', () => {
     }
   })
 
-  it('does so once: from then on it is a group like any other', () => {
+  it('behaves normally after the recovery', () => {
     const {
       group,
       left: [one, two],
-    } = halfKnown()
-    goOn(group, one, [one, two])
+    } = groupAfterQuorumLoss()
+    forceStart(group, one, [one, two])
     group.run(60)
     for (const id of [one, two]) group.node(id).crash()
     for (const id of [one, two]) group.node(id).restart()
@@ -108,7 +105,7 @@ describe('a group that lost its majority for good', () => {
     expect(group.node('f').state.valueOf('x')).toBe('2')
   })
 
-  it('does so while a change of members is under way', () => {
+  it('recovers while a membership change is in flight', () => {
     const group = paxosGroup({ ids: FIVE, options: { alpha: 32 } })
     const leader = group.elect()
     put(group, leader, 'x=1')
@@ -118,7 +115,7 @@ describe('a group that lost its majority for good', () => {
       changes: [{ kind: 'set', id: 'f', address: 'memory:f', member: 'voter', promote: false }],
       mode: 'auto',
     })
-    // The change is accepted by all, and nobody hears that it is chosen.
+    // All members accept the change, but none learns that it is chosen.
     group.node(leader).flush()
     const accepts = group.packets.splice(0)
     for (const packet of accepts) group.deliver(packet)
@@ -126,26 +123,26 @@ describe('a group that lost its majority for good', () => {
     const [one, two, ...others] = FIVE.filter((id) => id !== leader) as [string, string, string, string]
     for (const id of others) group.node(id).crash()
     group.run(20)
-    goOn(group, one, [one, two], undefined, 32)
+    forceStart(group, one, [one, two], undefined, 32)
     group.run(80)
     expect(group.leaders()).toEqual([one])
     expect(votersAt(group, two)).toEqual([one, two].sort())
     put(group, one, 'x=2')
   })
 
-  it('takes in who was about to join', () => {
+  it('admits a node that was about to join', () => {
     const {
       group,
       left: [one, two],
-    } = halfKnown()
+    } = groupAfterQuorumLoss()
     group.join('f')
-    goOn(group, one, [one, two, 'f'])
+    forceStart(group, one, [one, two, 'f'])
     group.run(120)
     for (const id of [one, two, 'f']) expect(votersAt(group, id)).toEqual([one, two, 'f'].sort())
     expect(group.node('f').state.valueOf('two')).toBe('1')
   })
 
-  it('asks learners too: what one of them has learned of the lost is kept', () => {
+  it('retains values that only a learner has', () => {
     const group = paxosGroup({ ids: ['a', 'b', 'c'], learners: ['l'] })
     const leader = group.elect()
     const [behind, other] = ['a', 'b', 'c'].filter((id) => id !== leader) as [string, string]
@@ -153,24 +150,24 @@ describe('a group that lost its majority for good', () => {
     put(group, leader, 'x=1')
     for (const id of [leader, other]) group.node(id).crash()
     group.node(behind).restart()
-    goOn(group, behind, [behind, 'l'])
+    forceStart(group, behind, [behind, 'l'])
     group.run(80)
     expect(group.leaders()).toEqual([behind])
     for (const id of [behind, 'l']) expect(group.node(id).state.commands).toEqual(['x=1'])
     expect(votersAt(group, 'l')).toEqual([behind])
   })
 
-  it('refuses a log that holds less than the operator saw, and who is no member', () => {
+  it('refuses a log shorter than the operator saw, and a node that is not a member', () => {
     const {
       group,
       left: [one, two],
-    } = halfKnown()
+    } = groupAfterQuorumLoss()
     const { lastIndex } = group.node(one).machine.status()
     expect(() => {
-      goOn(group, one, [one, two], lastIndex + 1)
+      forceStart(group, one, [one, two], lastIndex + 1)
     }).toThrow(/ends at/)
     expect(() => {
-      goOn(group, two, [one])
+      forceStart(group, two, [one])
     }).toThrow(/Only a member/)
     expect(present(group.nodes.get(one), 'it is known').isUp).toBe(false)
   })

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { TAKEN_MAX, TakenNumbers } from './forwards'
-import { ABC, led, paxosGroup, type PaxosGroup } from '#test/group/paxos'
+import { REMEMBERED_MAX, DuplicateFilter } from './forwards'
+import { ABC, groupWithLeader, paxosGroup, type PaxosGroup } from '#test/group/paxos'
 
 function forwarding(): { group: PaxosGroup; leader: string; other: string } {
-  const { group, leader } = led({ options: { forwarding: true } })
+  const { group, leader } = groupWithLeader({ options: { forwarding: true } })
   group.run(4)
   return { group, leader, other: ABC.find((id) => id !== leader) as string }
 }
 
-describe('a proposal at a member that does not lead', () => {
-  it('is settled there when that member applies it', () => {
+describe('a proposal at a follower', () => {
+  it('completes when that follower applies it', () => {
     const { group, other } = forwarding()
     const tokens = group.propose(other, 'x=1', 'x=2')
     group.run(5)
@@ -25,7 +25,7 @@ describe('a proposal at a member that does not lead', () => {
     ).toEqual(['command', 'command'])
   })
 
-  it('is taken once, though its frame comes twice', () => {
+  it('is proposed once even if its message is duplicated', () => {
     const { group, leader, other } = forwarding()
     group.propose(other, 'x=1')
     group.node(other).flush()
@@ -39,7 +39,7 @@ describe('a proposal at a member that does not lead', () => {
     expect(group.node(leader).state.commands.length).toBe(1)
   })
 
-  it('is refused where the leader has stepped down, and never taken afterwards', () => {
+  it('is refused if the leader has stepped down, and never proposed later', () => {
     const { group, leader, other } = forwarding()
     const [token] = group.propose(other, 'x=1')
     group.node(other).flush()
@@ -55,7 +55,7 @@ describe('a proposal at a member that does not lead', () => {
     expect(group.node(other).state.commands.length).toBe(0)
   })
 
-  it('is unknown where nothing is heard of it', () => {
+  it('has an unknown outcome if its message is lost', () => {
     const { group, other } = forwarding()
     const [token] = group.propose(other, 'x=1')
     group.node(other).flush()
@@ -64,7 +64,7 @@ describe('a proposal at a member that does not lead', () => {
     expect(group.outcomes.get(token as number)).toEqual({ kind: 'unknown', why: 'timed-out' })
   })
 
-  it('is refused at once where no leader is known', () => {
+  it('is refused immediately if no leader is known', () => {
     const group = paxosGroup({ ids: ABC, options: { forwarding: true } })
     const [token] = group.propose('a', 'x=1')
     group.settle()
@@ -72,9 +72,9 @@ describe('a proposal at a member that does not lead', () => {
   })
 })
 
-it('a leader remembers only so many of the numbers that it took, and takes none twice', () => {
-  const taken = new TakenNumbers()
-  for (let number = 1; number <= TAKEN_MAX + 2; number++) expect(taken.add(number)).toBe(true)
-  for (const number of [1, 2, 3, TAKEN_MAX, TAKEN_MAX + 2]) expect(taken.add(number)).toBe(false)
-  expect(taken.add(TAKEN_MAX + 3)).toBe(true)
+it('the duplicate filter is bounded, yet admits no sequence number twice', () => {
+  const filter = new DuplicateFilter()
+  for (let number = 1; number <= REMEMBERED_MAX + 2; number++) expect(filter.add(number)).toBe(true)
+  for (const number of [1, 2, 3, REMEMBERED_MAX, REMEMBERED_MAX + 2]) expect(filter.add(number)).toBe(false)
+  expect(filter.add(REMEMBERED_MAX + 3)).toBe(true)
 })

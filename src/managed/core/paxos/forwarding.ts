@@ -1,17 +1,17 @@
 /**
- * Proposals of a member that does not lead, sent to the leader in its ballot; the member settles them itself when it
- * applies them.
+ * Forwarding of proposals and reads from a follower to the leader of a given ballot. The follower completes a proposal
+ * itself when it applies the chosen command.
  */
 import type { PaxosState } from './state'
-import { TakenNumbers } from './forwards'
+import { DuplicateFilter } from './forwards'
 import { encodeForwarded } from './record-codec'
 import { SLOT_OVERHEAD_BYTES } from './slot-log'
 import type { Forward, ForwardRefused } from './types'
 
-/** What was forwarded is unknown after so many election timeouts. */
+/** Election timeouts after which a forwarded request's outcome is unknown. */
 const TIMEOUTS_MAX = 4
 
-/** False where no leader is known: the caller refuses. */
+/** Returns false if forwarding is off or no leader is known. The caller then refuses the proposals. */
 export function forwardProposals(
   state: PaxosState,
   commands: readonly Uint8Array[],
@@ -57,31 +57,35 @@ export function forwardRead(state: PaxosState, token: number): boolean {
 }
 
 /**
- * A frame may come twice, so each command is taken at most once in a ballot, and refused only where it never was and
- * never will be: in the present reign, or in the last one, which is over.
+ * Messages may be duplicated, so each command is admitted at most once per ballot. A refusal guarantees that the
+ * command never was and never will be proposed, which is known only for this member's current and previous ballot.
  */
 export function receiveForward(
   state: PaxosState,
   from: string,
   { ballot, incarnation, sequence, commands }: Forward,
 ): void {
-  const { reign, proposals } = state
-  const book =
-    reign?.ballot === ballot ? reign.taken : state.lastReign?.ballot === ballot ? state.lastReign.taken : null
-  if (!book) return
+  const { proposer, proposals } = state
+  const filters =
+    proposer?.ballot === ballot
+      ? proposer.forwardFilters
+      : state.lastProposer?.ballot === ballot
+        ? state.lastProposer.forwardFilters
+        : null
+  if (!filters) return
   const key = `${incarnation}/${from}`
-  let taken = book.get(key)
-  if (!taken) book.set(key, (taken = new TakenNumbers()))
-  const isLeading = reign?.isLeading === true && reign.ballot === ballot
+  let filter = filters.get(key)
+  if (!filter) filters.set(key, (filter = new DuplicateFilter()))
+  const isLeading = proposer?.isLeading === true && proposer.ballot === ballot
   for (const [i, command] of commands.entries()) {
     const number = sequence + i
-    if (!taken.add(number)) continue
-    const isTaken =
+    if (!filter.add(number)) continue
+    const isAdmitted =
       isLeading &&
-      !reign.handover &&
+      !proposer.handover &&
       proposals.hasRoom(state.config.limits) &&
       command.length <= state.config.limits.commandBytesMax
-    if (!isTaken) {
+    if (!isAdmitted) {
       state.send(from, { kind: 'forward-refused', incarnation, sequence: number, count: 1, isBusy: isLeading })
     } else {
       proposals.enqueue({

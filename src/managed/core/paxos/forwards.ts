@@ -1,28 +1,28 @@
 /**
- * Proposals and reads of this member that are with the leader. Each is sent once; what is not heard of again is
- * unknown.
+ * Bookkeeping for forwarding.ts: a follower's pending requests to the leader, and the leader's duplicate filter. Each
+ * request is sent once, and its outcome is unknown if it times out.
  */
 export interface ForwardedProposal {
   readonly token: number
   readonly sinceTick: number
 }
 
-/** Of one sender and incarnation, a leader remembers so many numbers: far more than can be under way at once. */
-export const TAKEN_MAX = 65_536
+/** Sequence numbers remembered per sender and incarnation: far more than can be in flight. */
+export const REMEMBERED_MAX = 65_536
 
 /**
- * The numbers of forwarded commands that were taken or refused. What is older than all that is remembered counts as one
- * of them.
+ * The sequence numbers of forwarded commands already admitted or refused. Numbers older than those remembered count as
+ * duplicates.
  */
-export class TakenNumbers {
+export class DuplicateFilter {
   readonly #numbers = new Set<number>()
   #floor = 0
 
-  /** False where it was there before, or may have been. */
+  /** Returns false if the number is, or may be, a duplicate. */
   add(number: number): boolean {
     if (number < this.#floor || this.#numbers.has(number)) return false
     this.#numbers.add(number)
-    if (this.#numbers.size <= TAKEN_MAX) return true
+    if (this.#numbers.size <= REMEMBERED_MAX) return true
     for (const first of this.#numbers) {
       this.#numbers.delete(first)
       this.#floor = Math.max(this.#floor, first + 1)
@@ -32,8 +32,8 @@ export class TakenNumbers {
   }
 }
 
-export class Forwards {
-  /** Names this process: an answer to an earlier one means nothing. */
+export class PendingForwards {
+  /** Identifies this process, so that responses from before a restart are ignored. */
   readonly incarnation: number
   readonly proposals = new Map<number, ForwardedProposal>()
   readonly reads = new Map<number, ForwardedProposal>()
@@ -43,21 +43,21 @@ export class Forwards {
     this.incarnation = incarnation
   }
 
-  /** The first of `count` consecutive numbers. */
+  /** Reserves `count` consecutive sequence numbers, and returns the first. */
   sequence(count: number): number {
     const first = this.#nextSequence
     this.#nextSequence += count
     return first
   }
 
-  /** Takes away one that is settled. Its token, or 0. */
+  /** Removes a completed request. Returns its token, or 0. */
   take(kind: 'proposals' | 'reads', sequence: number): number {
     const token = this[kind].get(sequence)?.token ?? 0
     this[kind].delete(sequence)
     return token
   }
 
-  /** Takes away those that were sent before `tick`. */
+  /** Removes the requests sent before `tick`, and returns their tokens. */
   expire(kind: 'proposals' | 'reads', tick: number): number[] {
     const tokens: number[] = []
     for (const [sequence, { token, sinceTick }] of this[kind]) {

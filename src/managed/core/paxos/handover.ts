@@ -1,7 +1,7 @@
-/** Handing the leadership over: the old leader stops proposing and asks another member to run phase 1 at once. */
+/** Leadership transfer: the leader stops proposing, and asks another voter to run phase 1 immediately. */
 import type { ControlOutcome } from '../machine'
 import { campaign } from './phase-one'
-import type { Reign } from './reign'
+import type { ProposerState } from './proposer-state'
 import type { PaxosState } from './state'
 import type { TakeOver } from './types'
 
@@ -11,15 +11,15 @@ export function transferLeadership(state: PaxosState, token: number, to: string 
 }
 
 function beginHandover(state: PaxosState, token: number, to: string | null): ControlOutcome | null {
-  const { reign } = state
-  if (!reign?.isLeading) return { kind: 'not-leader', leaderId: state.election.leaderId }
-  if (reign.handover)
+  const { proposer } = state
+  if (!proposer?.isLeading) return { kind: 'not-leader', leaderId: state.election.leaderId }
+  if (proposer.handover)
     return { kind: 'refused', code: 'change-in-flight', message: 'The leadership is already being handed over.' }
-  const target = to ?? bestSuccessor(state, reign)
+  const target = to ?? bestSuccessor(state, proposer)
   if (target === null)
     return { kind: 'refused', code: 'not-ready', message: 'No other voter is connected to this leader.' }
   if (target === state.id) return { kind: 'done' }
-  const configurations = state.window
+  const configurations = state.activeConfigurations
   if (!configurations.some((each) => each.member(target)))
     return { kind: 'refused', code: 'no-such-member', message: `${target} is no member.` }
   if (!configurations.every((each) => each.isVoter(target)))
@@ -27,34 +27,34 @@ function beginHandover(state: PaxosState, token: number, to: string | null): Con
   if (!state.election.isConnected(target, state.ticks)) {
     return { kind: 'refused', code: 'not-ready', message: `${target} is not connected to this leader.` }
   }
-  reign.handover = { token, to: target, isAsked: false, sinceTick: state.ticks }
-  tickHandover(state, reign)
+  proposer.handover = { token, to: target, isTakeOverSent: false, sinceTick: state.ticks }
+  tickHandover(state, proposer)
   return null
 }
 
-/** The connected voter that has the most. */
-export function bestSuccessor(state: PaxosState, reign: Reign): string | null {
-  const configurations = state.window
-  const able = state.peerIds.filter(
+/** The most up-to-date connected voter. */
+export function bestSuccessor(state: PaxosState, proposer: ProposerState): string | null {
+  const configurations = state.activeConfigurations
+  const eligible = state.peerIds.filter(
     (id) => state.election.isConnected(id, state.ticks) && configurations.every((each) => each.isVoter(id)),
   )
-  const matchOf = (id: string): number => reign.flows.get(id)?.match ?? 0
-  return able.sort((one, other) => matchOf(other) - matchOf(one))[0] ?? null
+  const matchOf = (id: string): number => proposer.flows.get(id)?.match ?? 0
+  return eligible.sort((one, other) => matchOf(other) - matchOf(one))[0] ?? null
 }
 
-export function tickHandover(state: PaxosState, reign: Reign): void {
-  const { handover } = reign
+export function tickHandover(state: PaxosState, proposer: ProposerState): void {
+  const { handover } = proposer
   if (!handover) return
   const { electionTicks } = state.config.timing
   const waited = state.ticks - handover.sinceTick
-  const hasAll = (reign.flows.get(handover.to)?.match ?? 0) >= reign.nextSlot - 1
-  if (!handover.isAsked && (hasAll || waited * 2 >= electionTicks)) {
-    handover.isAsked = true
-    // The target's prepare may arrive at any later time, and acceptors will not hold it to the lease.
-    reign.hasForfeitedLease = true
-    state.send(handover.to, { kind: 'take-over', ballot: reign.ballot })
+  const isCaughtUp = (proposer.flows.get(handover.to)?.match ?? 0) >= proposer.nextSlot - 1
+  if (!handover.isTakeOverSent && (isCaughtUp || waited * 2 >= electionTicks)) {
+    handover.isTakeOverSent = true
+    // The target's prepare may arrive at any later time, and acceptors will let it bypass the lease.
+    proposer.hasForfeitedLease = true
+    state.send(handover.to, { kind: 'take-over', ballot: proposer.ballot })
   } else if (waited >= 2 * electionTicks) {
-    reign.handover = null
+    proposer.handover = null
     state.controls.push({ token: handover.token, outcome: { kind: 'unknown', why: 'timed-out' } })
   }
 }
@@ -62,7 +62,7 @@ export function tickHandover(state: PaxosState, reign: Reign): void {
 export function receiveTakeOver(state: PaxosState, from: string, { ballot }: TakeOver): void {
   const { election } = state
   if (
-    state.reign ||
+    state.proposer ||
     !state.isVoter ||
     state.isInstalling ||
     from !== election.leaderId ||
@@ -73,7 +73,7 @@ export function receiveTakeOver(state: PaxosState, from: string, { ballot }: Tak
   campaign(state, ballot, `${from} hands over`)
 }
 
-/** A reign ended while it was being handed over: who leads now tells whether that went well. */
+/** Completes a handover after this member has stepped down. It succeeded if the new leader is the target. */
 export function tickEndedHandover(state: PaxosState): void {
   const ended = state.endedHandover
   if (!ended) return

@@ -1,4 +1,4 @@
-/** What the checks of invariants may see of a member. Getters over the living state: nothing is copied. */
+/** A read-only view of a Paxos member for invariant checks. The getters read live state without copying. */
 import type { Ballot } from './ballot'
 import { isTrusting } from './ballot-election'
 import type { Configuration, ConfigurationHistory } from './configuration'
@@ -33,9 +33,9 @@ export class PaxosInspector {
   get snapshotIndex(): number {
     return this.#state.config.snapshots.latest()?.index ?? 0
   }
-  /** The ballot of this member's reign; 0 for none. */
+  /** The ballot in which this member is candidate or leader; 0 if none. */
   get reigns(): Ballot {
-    return this.#state.reign?.ballot ?? 0
+    return this.#state.proposer?.ballot ?? 0
   }
   /** The ballot in which this acceptor last granted a lease; 0 for none. */
   get grants(): Ballot {
@@ -43,8 +43,8 @@ export class PaxosInspector {
   }
 
   get holdsLease(): boolean {
-    const { reign } = this.#state
-    return reign?.isLeading === true && hasLease(this.#state, reign)
+    const { proposer } = this.#state
+    return proposer?.isLeading === true && hasLease(this.#state, proposer)
   }
 
   /** Returns what the acceptor holds in `slot`, from memory or from storage. */
@@ -56,7 +56,7 @@ export class PaxosInspector {
   }
 
   isPreparedFor(configuration: Configuration): boolean {
-    return this.#state.reign?.isPreparedFor(configuration) ?? false
+    return this.#state.proposer?.isPreparedFor(configuration) ?? false
   }
 
   fingerprint(rename: (id: string) => string): string {

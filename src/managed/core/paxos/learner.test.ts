@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '#test/group/memory-disk'
-import { ABC, led, paxosGroup, type PaxosGroup } from '#test/group/paxos'
+import { ABC, groupWithLeader, paxosGroup, type PaxosGroup } from '#test/group/paxos'
 
 function withOneBehind(writes: number, limits = {}): { group: PaxosGroup; leader: string; behind: string } {
   const {
     group,
     leader,
     others: [behind],
-  } = led({ limits })
+  } = groupWithLeader({ limits })
   group.partition(
     [behind],
     ABC.filter((id) => id !== behind),
@@ -20,7 +20,7 @@ function withOneBehind(writes: number, limits = {}): { group: PaxosGroup; leader
 }
 
 describe('a member that missed slots', () => {
-  it('asks for them and catches up from the log, in memory or on disk', () => {
+  it('requests them and catches up from the log, in memory or on disk', () => {
     const { group, leader, behind } = withOneBehind(120)
     group.heal()
     group.run(60)
@@ -28,7 +28,7 @@ describe('a member that missed slots', () => {
     expect(group.node(behind).state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it('is given a snapshot where the log is trimmed, chunk by chunk, and then the slots after it', () => {
+  it('receives a snapshot if the log is trimmed, and then the slots after it', () => {
     const { group, leader, behind } = withOneBehind(60)
     for (const id of ABC) if (id !== behind) group.node(id).snapshot()
     group.settle()
@@ -39,14 +39,14 @@ describe('a member that missed slots', () => {
     const node = group.node(behind)
     expect(node.driver.statistics().snapshots.installed).toBe(1)
     expect(node.state.commands).toEqual(group.node(leader).state.commands)
-    // And it is there after a restart.
+    // The state survives a restart.
     node.crash()
     node.restart()
     group.run(30)
     expect(node.state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it("begins again where the sender's snapshot was replaced under way", () => {
+  it('starts over if the snapshot is replaced during the transfer', () => {
     const { group, leader, behind } = withOneBehind(60)
     for (const id of ABC) if (id !== behind) group.node(id).snapshot()
     group.settle()
@@ -68,7 +68,7 @@ describe('a member that missed slots', () => {
     expect(group.node(behind).state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it('that stopped in the middle of all this goes on from its disk', () => {
+  it('resumes from its disk after crashes during catch-up', () => {
     const { group, leader, behind } = withOneBehind(50)
     group.heal()
     for (let i = 0; i < 8; i++) {
@@ -80,18 +80,18 @@ describe('a member that missed slots', () => {
     expect(group.node(behind).state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it('keeps a change of members that it learns while a snapshot from before it is on its way to the disk', () => {
+  it('retains a membership change that it learns while an older snapshot is being written', () => {
     const {
       group,
       leader,
       others: [source, behind],
-    } = led({ options: { alpha: 2 }, limits: { logWindowBytesMax: 1_000_000 } })
+    } = groupWithLeader({ options: { alpha: 2 }, limits: { logWindowBytesMax: 1_000_000 } })
     group.partition([behind], [leader, source])
     for (let i = 0; i < 20; i++) group.propose(leader, `x=${i}`)
     group.run(5)
     group.node(source).snapshot()
     group.settle()
-    // Only the one that has trimmed its log can be asked.
+    // Only the member that has trimmed its log is reachable.
     group.heal()
     group.cutLink(leader, behind)
     const { disk } = group.node(behind)
@@ -126,26 +126,26 @@ describe('a member that missed slots', () => {
     expect(group.node(behind).state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it("votes for no one's loss: what it accepted itself and was chosen without its knowledge is learned, not guessed", () => {
+  it('recovers a value that it accepted but never saw chosen', () => {
     const {
       group,
       leader,
-      others: [heir, third],
-    } = led()
+      others: [successor, third],
+    } = groupWithLeader()
     group.propose(leader, 'x=1')
     group.run(1)
-    // The third accepts in the old ballot and hears nothing of the choice.
+    // The followers accept in the old ballot, but never learn that the value is chosen.
     group.propose(leader, 'x=2')
     group.node(leader).flush()
     group.deliverAll()
-    for (const id of [heir, third]) {
+    for (const id of [successor, third]) {
       group.node(id).flush()
       group.node(id).sync()
     }
     group.packets = []
     group.node(leader).crash()
     group.run(60)
-    expect(group.node(heir).state.valueOf('x')).toBe('2')
+    expect(group.node(successor).state.valueOf('x')).toBe('2')
     expect(group.node(third).state.valueOf('x')).toBe('2')
   })
 })
@@ -153,21 +153,21 @@ describe('a member that missed slots', () => {
 it('nobody learns from a member that returns with values which a majority has lost', () => {
   const {
     group,
-    leader: knowing,
+    leader: oldLeader,
     others: [wiped, away],
-  } = led()
+  } = groupWithLeader()
   group.node(away).crash()
-  for (let i = 0; i < 20; i++) group.propose(knowing, `lost=${i}`)
+  for (let i = 0; i < 20; i++) group.propose(oldLeader, `lost=${i}`)
   group.run(10)
-  for (const id of [knowing, wiped]) group.node(id).crash()
+  for (const id of [oldLeader, wiped]) group.node(id).crash()
   group.node(wiped).disk = new MemoryDisk()
   for (const id of [wiped, away]) group.node(id).restart()
   group.run(60)
-  group.node(knowing).restart()
+  group.node(oldLeader).restart()
   group.run(60)
   group.propose(group.leader.id, 'x=1')
   group.run(10)
-  expect([knowing, wiped, away].map((id) => group.node(id).state.valueOf('lost') !== undefined)).toEqual([
+  expect([oldLeader, wiped, away].map((id) => group.node(id).state.valueOf('lost') !== undefined)).toEqual([
     true,
     false,
     false,
@@ -176,7 +176,7 @@ it('nobody learns from a member that returns with values which a majority has lo
 })
 
 describe('the log', () => {
-  it('is trimmed behind a snapshot, but for the entries kept for members that are a little behind', () => {
+  it('is trimmed after a snapshot, except for the trailing entries', () => {
     const group = paxosGroup({ ids: ['a'], limits: { trailingEntriesMax: 10 } })
     const leader = group.elect()
     for (let i = 0; i < 40; i++) {
@@ -198,8 +198,8 @@ describe('the log', () => {
     expect(group.node(leader).state.valueOf('x')).toBe('39')
     expect(group.node(leader).machine.status()).toMatchObject({ committedIndex: 40, appliedIndex: 40 })
   })
-  it('is given back on the disk, and all members go on from there when they stop at once', () => {
-    const { group, leader } = led({ limits: { snapshotAfterEntries: 20, snapshotExpansion: 0 } })
+  it('is freed on disk, and the group recovers after all members crash at once', () => {
+    const { group, leader } = groupWithLeader({ limits: { snapshotAfterEntries: 20, snapshotExpansion: 0 } })
     for (let i = 0; i < 70; i++) {
       group.propose(leader, `x=${i}`)
       group.run()

@@ -1,6 +1,6 @@
 /**
- * The learner: knows which slots are chosen, and asks for the values that it lacks. What is chosen never changes, so
- * anyone may be asked; a member that has trimmed the slots offers its snapshot instead.
+ * The learner: tracks which slots are chosen, and fetches missing values. Chosen values never change, so any member can
+ * serve them. One that has trimmed the slots offers its snapshot instead.
  */
 import { assert } from '#core/base'
 import type { Ballot } from './ballot'
@@ -8,38 +8,38 @@ import { decodeConfiguration } from './configuration-codec'
 import { preempted, windowMoved } from './phase-one'
 import { offerSnapshot } from './snapshot-transfer'
 import type { PaxosState } from './state'
-import { checkMembership, memberChosen } from './reconfiguration'
+import { checkMembership, configurationChosen } from './reconfiguration'
 import { followLeader } from './ballot-election'
 import type { Chosen, Decided, Learn } from './types'
 import type { Accepted } from './types'
 
-/** Messages that answer one request. */
-const ANSWERS_MAX = 4
-/** A gap may close by what is under way: nothing is asked for before so many ticks without progress. */
-const PATIENCE_TICKS = 2
+/** The most `decided` messages sent in response to one `learn`. */
+const RESPONSES_MAX = 4
+/** Ticks without progress before values are requested. Messages in flight may still fill the gap. */
+const GAP_TIMEOUT_TICKS = 2
 
-/** The leader of `ballot` says so: what is accepted here in its ballot is what was chosen. */
+/** The leader of `ballot` reports slots up to `index` as chosen, so values accepted here in that ballot are chosen. */
 export function learnChosen(state: PaxosState, from: string, ballot: number, index: number): void {
-  state.noteChosen(index, from)
+  state.observeChosen(index, from)
   if (index <= state.log.chosen) return
   state.log.markChosen(ballot, index)
   advanceChosen(state)
 }
 
 export function receiveChosen(state: PaxosState, from: string, { ballot, chosen }: Chosen): void {
-  state.saw(ballot)
+  state.observeBallot(ballot)
   if (ballot >= state.promised) followLeader(state, from, ballot, true)
-  // True whoever leads by now.
+  // This remains true even if the sender no longer leads.
   learnChosen(state, from, ballot, chosen)
 }
 
-/** Goes on over all slots that are now known to be chosen. */
+/** Advances the chosen index over all consecutive slots known to be chosen. */
 export function advanceChosen(state: PaxosState): void {
   const { log } = state
   const before = log.chosen
   for (let accepted = log.advance(); accepted; accepted = log.advance()) {
     state.fact({ kind: 'chosen', entry: accepted })
-    if (accepted.kind === 'members') memberChosen(state, accepted.slot, readConfiguration(accepted))
+    if (accepted.kind === 'members') configurationChosen(state, accepted.slot, readConfiguration(accepted))
   }
   if (log.chosen === before) return
   state.learnTick = state.ticks
@@ -58,15 +58,15 @@ export function tickLearner(state: PaxosState): void {
   const { log } = state
   if (state.knownChosen <= log.chosen || state.isInstalling || state.transfer.incoming) return
   const isWaiting =
-    state.learnAskedTick >= 0 && state.ticks - state.learnAskedTick < 2 * state.config.timing.heartbeatTicks
-  if (!isWaiting && state.ticks - state.learnTick >= PATIENCE_TICKS) state.askToLearn()
+    state.learnSentTick >= 0 && state.ticks - state.learnSentTick < 2 * state.config.timing.heartbeatTicks
+  if (!isWaiting && state.ticks - state.learnTick >= GAP_TIMEOUT_TICKS) state.sendLearn()
 }
 
 export function receiveLearn(state: PaxosState, from: string, learn: Learn): void {
   const { log } = state
   if (learn.from < log.first) return offerSnapshot(state, from)
   let next = learn.from
-  for (let i = 0; i < ANSWERS_MAX && next <= log.chosen; i++) {
+  for (let i = 0; i < RESPONSES_MAX && next <= log.chosen; i++) {
     const entries = log.read(next, log.chosen, state.config.limits.appendBytesMax)
     state.send(from, { kind: 'decided', entries, chosen: log.chosen })
     next += entries.length
@@ -74,10 +74,10 @@ export function receiveLearn(state: PaxosState, from: string, learn: Learn): voi
 }
 
 /**
- * What is recorded as accepted in a ballot is promised with it. A leader of an earlier ballot ends its reign before
- * anyone hears from it that the slot is chosen: others may hold what it proposed there itself.
+ * Recording a value as accepted in a ballot implies promising that ballot. A leader of a lower ballot must step down
+ * before it announces the slot as chosen, or followers would take its own proposal for the chosen value.
  */
-function promiseOf(state: PaxosState, from: string, ballot: Ballot): void {
+function promiseLearnedBallot(state: PaxosState, from: string, ballot: Ballot): void {
   if (ballot <= state.promised) return
   preempted(state, ballot, `${from} knows of a choice in a later ballot`)
   state.promise(ballot)
@@ -85,20 +85,20 @@ function promiseOf(state: PaxosState, from: string, ballot: Ballot): void {
 
 export function receiveDecided(state: PaxosState, from: string, { entries, chosen }: Decided): void {
   const { log } = state
-  state.noteChosen(chosen, from)
+  state.observeChosen(chosen, from)
   if (state.isInstalling) return
   for (const entry of entries) {
     if (entry.slot <= log.chosen || log.isTooFar(entry.slot)) continue
-    promiseOf(state, from, entry.ballot)
-    const held = log.get(entry.slot)
-    // The value is the same; the higher ballot stands for it.
-    const slot = held && held.accepted.ballot >= entry.ballot ? held : log.put(entry)
+    promiseLearnedBallot(state, from, entry.ballot)
+    const existing = log.get(entry.slot)
+    // Both have the same value: retain the one with the higher ballot.
+    const slot = existing && existing.accepted.ballot >= entry.ballot ? existing : log.put(entry)
     slot.isChosen = true
   }
   const before = log.chosen
   advanceChosen(state)
   if (log.chosen === before) return
-  state.learnAskedTick = -1
+  state.learnSentTick = -1
   const isLast = log.chosen >= (entries.at(-1)?.slot ?? 0)
-  if (isLast && state.knownChosen > log.chosen + state.options.alpha) state.askToLearn()
+  if (isLast && state.knownChosen > log.chosen + state.options.alpha) state.sendLearn()
 }

@@ -1,6 +1,4 @@
-/**
- * When the log had which length, so that a member's lag can be told in seconds. One sample a tick, of a leader's reign.
- */
+/** Records the leader's last slot over time, at most once per tick, to express a peer's lag in seconds. */
 const SAMPLES_MAX = 2048
 
 interface Sample {
@@ -21,7 +19,7 @@ export class LogAges {
     this.#samples = []
   }
 
-  /** For how many ticks slots after `match` have existed; null where the first of them is older than the samples. */
+  /** Returns the age in ticks of the first slot after `match`; null if it is older than the samples. */
   ticksBehind(match: number, tick: number): number | null {
     const at = this.#samples.findIndex(({ last }) => last > match)
     if (at < 0) return 0

@@ -1,12 +1,12 @@
 /**
- * Binary form of messages between members: one byte of kind, then varints, flags, texts and entries. Decoding is total:
- * null for anything that is not exactly one message. Data of a decoded message are views of the frame, not copies.
+ * Wire format of Paxos messages: one byte for the kind, then varints, flags, strings and entries. Decoding never
+ * throws: it returns null unless the frame is exactly one message. Decoded data is a view of the frame, not a copy.
  */
 import { ByteWriter, readWhole, unreachable, type ByteReader } from '#core/base'
 import { readRuns, runsOf, writeRun } from './entry-codec'
 import type { Accepted, Heartbeat, Message, MessageKind } from './types'
 
-/** The order is the wire format: only ever append. The first is 1, so that a frame of zeros means nothing. */
+/** The order defines the wire codes: append only. Codes start at 1, so that an all-zero frame is invalid. */
 export const MESSAGE_KINDS: readonly MessageKind[] = [
   'prepare',
   'promise',
@@ -30,7 +30,7 @@ export const MESSAGE_KINDS: readonly MessageKind[] = [
 ]
 const CODES = Object.fromEntries(MESSAGE_KINDS.map((kind, i) => [kind, i + 1])) as Record<MessageKind, number>
 
-/** The fields that are plain numbers, in their order on the wire, before all others. */
+/** Each message's numeric fields, in wire order. They precede all other fields. */
 const NUMBERS = {
   prepare: ['ballot', 'from', 'released'],
   promise: ['ballot', 'from', 'next', 'chosen'],
@@ -86,7 +86,7 @@ export function encodeMessage(message: Message): Uint8Array {
   }
 }
 
-/** The message, or null where the frame is none. */
+/** Returns null if the frame is malformed. */
 export const decodeMessage = (frame: Uint8Array): Message | null =>
   readWhole(frame, (reader) => {
     const kind = MESSAGE_KINDS[reader.byte() - 1]
@@ -98,7 +98,7 @@ export const decodeMessage = (frame: Uint8Array): Message | null =>
             kind,
             NUMBERS[kind].map(() => reader.varint()),
           )
-    return message !== null && !reader.failed && isSound(message) ? message : null
+    return message !== null && !reader.failed && isWellFormed(message) ? message : null
   })
 
 function readBody(reader: ByteReader, kind: MessageKind, numbers: readonly number[]): Message | null {
@@ -172,8 +172,8 @@ function readHeartbeat(
   }
 }
 
-/** What a correct member can have sent. */
-function isSound(message: Message): boolean {
+/** Structural checks that every message from a correct member passes. */
+function isWellFormed(message: Message): boolean {
   switch (message.kind) {
     case 'prepare':
     case 'learn':

@@ -1,13 +1,16 @@
 /**
- * Multi-Paxos as a pure machine: inputs of one turn are stepped in, then `drain` gives what must be done. Inputs of a
- * turn share a write and a message, which is where throughput comes from.
+ * Multi-Paxos as a pure `ProtocolMachine`. In each turn the driver feeds in inputs, then calls `drain` for the effects.
+ * Inputs of a turn share one write and its messages; this batching provides the throughput.
  *
- * Safety rests on five rules. A promise or an acceptance leaves only when the write that it speaks of is durable
- * (`persist.thenSend`). A ballot has one proposer, and no incarnation of it uses a ballot again: it asks for promises
- * only once its own is durable. A proposer puts into a slot what phase 1 found there with the highest ballot. A slot is
- * chosen by a majority of its own configuration, all in one ballot, the proposer's own acceptor counted once durable. A
- * value in a slot is named by the ballot it was first proposed in, so that a client's proposal is settled by its own
- * value and no other.
+ * Safety depends on five rules:
+ *
+ * - A promise or acceptance is sent only after its write is durable (`persist.thenSend`).
+ * - A ballot has one proposer, which never reuses it after a restart: prepares wait until its own promise is durable.
+ * - In each slot, the proposer proposes the highest-ballot value that phase 1 reported.
+ * - A value is chosen by a majority of the slot's configuration in one ballot. The proposer's own acceptor counts only
+ *   once its write is durable.
+ * - A value is identified by its slot and the ballot that first proposed it, so a client's proposal is completed only
+ *   by its own value.
  */
 import { assert, unreachable } from '#core/base'
 import { frameRefused } from '../machine'
@@ -34,7 +37,7 @@ import { forwardProposals, forwardRead, tickForwards } from './forwarding'
 import { tickEndedHandover, tickHandover, transferLeadership } from './handover'
 import { PaxosInspector } from './inspect'
 import { advanceChosen, tickLearner } from './learner'
-import { receive } from './machine-inputs'
+import { receive } from './dispatch'
 import { decodeMessage } from './message-codec'
 import { ownPromiseDurable, stepDown, windowMoved } from './phase-one'
 import { canFillSlots, fillSlots, ownAcceptDurable, replicate, tickProposer } from './proposer'
@@ -47,15 +50,15 @@ import { tickSnapshotTransfer } from './snapshot-transfer'
 import type { PaxosState } from './state'
 import type { Accepted, PaxosFact } from './types'
 
-/** A proposal whose slot is not known to be decided is given up so many election timeouts after the reign. */
+/** Election timeouts after stepping down until proposals in undecided slots are reported as unknown. */
 const SETTLE_TIMEOUTS = 4
 
-/** The machine's name for one write. */
+/** The completion handle of one write: what becomes durable with it. */
 interface Write {
   readonly promised: Ballot
-  /** The chosen index in it; 0 where it holds none. */
+  /** The chosen index that the write records; 0 if none. */
   readonly chosen: number
-  /** For each record the slots in it, null where it holds none. */
+  /** Each record's slots; null for a record without any. */
   readonly slots: readonly ({ readonly from: number; readonly to: number; readonly ballot: Ballot } | null)[]
   readonly acceptances: readonly { readonly asked: Ballot; readonly entry: Accepted }[]
 }
@@ -63,7 +66,7 @@ interface Write {
 export class PaxosMachine implements ProtocolMachine {
   readonly #state: PaxosState
   readonly inspect: PaxosInspector
-  /** What happened in the last turn that was drained; empty outside of checked builds. */
+  /** The events of the last drained turn, for invariant checks. Empty unless `isWatched` is set. */
   facts: readonly PaxosFact[] = []
 
   constructor(state: PaxosState) {
@@ -80,19 +83,19 @@ export class PaxosMachine implements ProtocolMachine {
     tickSnapshotTransfer(state)
     tickForwards(state)
     tickEndedHandover(state)
-    const { reign } = state
-    if (reign) {
-      tickProposer(state, reign)
-      if (reign.isLeading) {
+    const { proposer } = state
+    if (proposer) {
+      tickProposer(state, proposer)
+      if (proposer.isLeading) {
         state.ages.sample(state.ticks, state.log.last)
-        tickReads(state, reign)
-        tickHandover(state, reign)
-        tickMembers(state, reign)
+        tickReads(state, proposer)
+        tickHandover(state, proposer)
+        tickMembers(state, proposer)
         checkMembership(state)
       }
     } else if (
       state.proposals.hasPlaced &&
-      state.ticks - state.reignEndedTick >= SETTLE_TIMEOUTS * state.config.timing.electionTicks
+      state.ticks - state.steppedDownTick >= SETTLE_TIMEOUTS * state.config.timing.electionTicks
     ) {
       state.proposals.forget(Number.MAX_SAFE_INTEGER, 'leadership-lost')
     }
@@ -117,30 +120,30 @@ export class PaxosMachine implements ProtocolMachine {
 
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
     const state = this.#state
-    const { proposals, reign } = state
-    if (!reign?.isLeading) {
-      if (!reign && forwardProposals(state, commands, tokens)) return
+    const { proposals, proposer } = state
+    if (!proposer?.isLeading) {
+      if (!proposer && forwardProposals(state, commands, tokens)) return
       for (const token of tokens) proposals.refuse(token, { kind: 'not-leader', leaderId: leaderIdOf(state) })
       return
     }
     for (const [i, data] of commands.entries()) {
       const token = tokens[i] as number
-      if (reign.handover || !proposals.hasRoom(state.config.limits)) proposals.refuse(token, { kind: 'busy' })
+      if (proposer.handover || !proposals.hasRoom(state.config.limits)) proposals.refuse(token, { kind: 'busy' })
       else proposals.enqueue({ kind: 'command', data, token })
     }
   }
 
   read(token: number, here = false): ReadAnswer {
     const state = this.#state
-    const { reign } = state
+    const { proposer } = state
     const { readsWaitingMax } = state.config.limits
-    if (reign?.isLeading) {
-      if (reign.reads.waiting >= readsWaitingMax) return { kind: 'busy' }
-      reign.reads.add({ kind: 'own', token })
+    if (proposer?.isLeading) {
+      if (proposer.reads.waiting >= readsWaitingMax) return { kind: 'busy' }
+      proposer.reads.add({ kind: 'own', token })
       return { kind: 'waiting' }
     }
     if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }
-    if (!reign && (here || state.options.forwarding) && forwardRead(state, token)) return { kind: 'waiting' }
+    if (!proposer && (here || state.options.forwarding) && forwardRead(state, token)) return { kind: 'waiting' }
     return { kind: 'not-leader', leaderId: leaderIdOf(state) }
   }
 
@@ -169,7 +172,7 @@ export class PaxosMachine implements ProtocolMachine {
     }
     for (const run of slots) if (run) state.log.persisted(run.from, run.to, run.ballot)
     for (const { asked, entry } of acceptances) state.fact({ kind: 'accepted', asked, entry })
-    if (state.reign && state.promisedDurable >= state.reign.ballot) ownPromiseDurable(state)
+    if (state.proposer && state.promisedDurable >= state.proposer.ballot) ownPromiseDurable(state)
     for (const run of slots) if (run) ownAcceptDurable(state, run.from, run.to, run.ballot)
     state.chosenDurable = Math.max(state.chosenDurable, chosen)
   }
@@ -182,10 +185,10 @@ export class PaxosMachine implements ProtocolMachine {
   snapshotMeta(index: number, _state: Uint8Array): Uint8Array {
     const { history, options, log } = this.#state
     assert(index <= log.applied, 'a snapshot is of what is applied')
-    const inForce = history.at(index + 1)
-    // What slots after `index` decide is not in it.
+    const current = history.at(index + 1)
+    // Exclude configurations that were chosen in slots after `index`.
     const steps = history.steps.filter(
-      ({ from, configuration }) => configuration === inForce || (from > index + 1 && from <= index + options.alpha),
+      ({ from, configuration }) => configuration === current || (from > index + 1 && from <= index + options.alpha),
     )
     return encodeSnapshotMeta({ alpha: options.alpha, steps })
   }
@@ -201,32 +204,32 @@ export class PaxosMachine implements ProtocolMachine {
     if (head.index <= state.log.applied) return
     const meta = decodeSnapshotMeta(head.meta)
     assert(meta !== null, 'a snapshot that was accepted can be read')
-    const { reign, log, history } = state
-    // It does not say in which ballots its slots were chosen: where this leader proposed in them, perhaps in later ones
-    // than its own.
-    if (reign?.isLeading && reign.nextSlot > log.chosen + 1 && head.index > log.chosen)
+    const { proposer, log, history } = state
+    // A snapshot does not record the ballots of its slots. This leader's proposals in them may have lost to a higher
+    // ballot.
+    if (proposer?.isLeading && proposer.nextSlot > log.chosen + 1 && head.index > log.chosen)
       stepDown(state, 'others chose without this leader')
     state.proposals.forget(head.index, 'leadership-lost')
     log.installed(head.index)
-    // Slots behind it may have been learned while it was on its way.
+    // Later slots may have been learnt while the snapshot was being installed.
     const later = history.steps.filter(({ from }) => from > head.index + state.options.alpha)
     history.reset([...meta.steps, ...later])
     state.events.push({
       kind: 'members-changed',
-      members: state.history.newest.configuration.claims(),
+      members: state.history.newest.configuration.reportedMembers(),
       index: head.index,
     })
     state.learnTick = state.ticks
-    state.learnAskedTick = -1
+    state.learnSentTick = -1
     checkMembership(state)
     advanceChosen(state)
     windowMoved(state)
   }
 
-  /** The driver could not use it: another one is asked for. */
+  /** The driver rejected the snapshot, so another one will be requested. */
   installRefused(_head: SnapshotHead): void {
     this.#state.isInstalling = false
-    this.#state.learnAskedTick = this.#state.ticks
+    this.#state.learnSentTick = this.#state.ticks
   }
 
   hardRecords(): readonly LogRecord[] {
@@ -259,14 +262,14 @@ export class PaxosMachine implements ProtocolMachine {
 
   drain(): Effects {
     const state = this.#state
-    const { reign } = state
-    if (reign?.isLeading) {
-      fillSlots(state, reign)
-      replicate(state, reign)
-      serveReads(state, reign)
+    const { proposer } = state
+    if (proposer?.isLeading) {
+      fillSlots(state, proposer)
+      replicate(state, proposer)
+      serveReads(state, proposer)
     }
     if (state.election.isHeartbeatDue) sendHeartbeats(state)
-    // Settling a proposal may refuse it, so what is applied comes first.
+    // Comes first, because a proposal that lost its slot is added to `refused`.
     const apply = this.#takeChosen()
     const persist = this.#takePersist()
     const effects: Effects = {
@@ -304,7 +307,7 @@ export class PaxosMachine implements ProtocolMachine {
       slots.push(null)
     }
     for (const run of runsOf(state.log.takeUnwritten())) {
-      for (const part of cut(run, state.config.limits.appendBytesMax)) {
+      for (const part of splitRun(run, state.config.limits.appendBytesMax)) {
         const first = part[0] as Accepted
         records.push(acceptedRecord(part))
         slots.push({ from: first.slot, to: first.slot + part.length - 1, ballot: first.ballot })
@@ -343,7 +346,7 @@ export class PaxosMachine implements ProtocolMachine {
   }
 
   get members(): readonly ReportedMember[] {
-    return this.#state.history.newest.configuration.claims()
+    return this.#state.history.newest.configuration.reportedMembers()
   }
 
   status(): MachineStatus {
@@ -384,8 +387,8 @@ function viewOf({ slot, ballot, kind, data }: Accepted): LogEntryView {
   return { index: slot, term: ballot, kind: kind === 'forwarded' ? 'command' : kind, command }
 }
 
-/** Parts of a run of at most `bytesMax`, each at least one entry. */
-function cut(run: readonly Accepted[], bytesMax: number): (readonly Accepted[])[] {
+/** Splits a run into parts of at most `bytesMax`, but at least one entry each. */
+function splitRun(run: readonly Accepted[], bytesMax: number): (readonly Accepted[])[] {
   const parts: (readonly Accepted[])[] = []
   let start = 0
   let bytes = 0

@@ -1,153 +1,151 @@
 /**
- * The proposer's phase 1 (Paxos Made Simple, section 2.2; the scout of Paxos Made Moderately Complex, section 2.2):
- * once for a reign, for all slots from the first one that is not known to be chosen. A report comes in pages, so that
- * no frame grows with the backlog.
+ * The proposer's phase 1 (Paxos Made Simple, section 2.2; the scout of Paxos Made Moderately Complex, section 2.2). It
+ * runs once per ballot, for all slots not known to be chosen. An acceptor's report (phase 1b) is paginated, so that
+ * message size does not grow with the backlog.
  */
 import { ballotAbove, type Ballot } from './ballot'
-import { Reign, type Report } from './reign'
+import { ProposerState, type Report } from './proposer-state'
 import { refuseReaders } from './read-service'
 import type { PaxosState } from './state'
 import type { Accepted, Promise, Refusal } from './types'
 
-/** Begins a reign of this member. `released` is the ballot whose leader asked it to; 0 for none. */
+/** Starts phase 1 with a new ballot. `released` is the ballot whose leader is handing over; 0 if none. */
 export function campaign(state: PaxosState, released: Ballot, why: string): void {
   const { ordinal } = state
-  if (ordinal === null || !state.isVoter || state.isLeaseInTheWay(0, released)) return
-  // Whoever hands over does not rely on the lease any more.
+  if (ordinal === null || !state.isVoter || state.isBlockedByLease(0, released)) return
+  // A leader that hands over no longer relies on its lease.
   state.lease = { ballot: 0, untilTick: 0 }
   const ballot = ballotAbove(Math.max(state.promised, state.highestSeen), ordinal)
   state.setLeader(null, 0)
   state.promise(ballot)
   state.election.resetTimer(state.ticks)
-  state.reign = new Reign(ballot, state.log.chosen + 1, state.ticks, released)
+  state.proposer = new ProposerState(ballot, state.log.chosen + 1, state.ticks, released)
   state.setRole('candidate', why)
-  askForPromises(state, state.reign)
+  sendPrepares(state, state.proposer)
 }
 
 /**
- * Asks every voter in the window that has not answered in full. A ballot that was sent is never used again, not even
- * after a crash: the own promise is durable before anyone hears of it.
+ * Sends phase 1a to every voter of the current and pending configurations whose report is incomplete. The messages wait
+ * until this member's own promise is durable, so a ballot is never reused, even after a crash.
  */
-export function askForPromises(state: PaxosState, reign: Reign): void {
-  const ids = new Set(state.window.flatMap((configuration) => configuration.quorum.voters))
+export function sendPrepares(state: PaxosState, proposer: ProposerState): void {
+  const ids = new Set(state.activeConfigurations.flatMap((configuration) => configuration.quorum.voters))
   ids.delete(state.id)
   for (const id of ids) {
-    const report = reign.reports.get(id)
+    const report = proposer.reports.get(id)
     if (report?.isComplete) continue
     state.sendDurable(id, {
       kind: 'prepare',
-      ballot: reign.ballot,
-      from: report?.next ?? reign.from,
-      released: reign.released,
+      ballot: proposer.ballot,
+      from: report?.next ?? proposer.from,
+      released: proposer.released,
     })
   }
 }
 
-/** The own promise is durable: this member's acceptor reports like any other. */
+/** Once its own promise is durable, this member's acceptor reports like any other. */
 export function ownPromiseDurable(state: PaxosState): void {
-  const { reign, log } = state
-  if (!reign || reign.reports.has(state.id)) return
-  state.fact({ kind: 'asked', ballot: reign.ballot })
-  reign.reports.set(state.id, { next: 0, isComplete: true })
+  const { proposer, log } = state
+  if (!proposer || proposer.reports.has(state.id)) return
+  state.fact({ kind: 'asked', ballot: proposer.ballot })
+  proposer.reports.set(state.id, { next: 0, isComplete: true })
   for (let slot = log.chosen + 1; slot <= log.last; slot++) {
     const accepted = log.get(slot)?.accepted
-    if (accepted) adopt(reign, accepted)
+    if (accepted) adopt(proposer, accepted)
   }
-  advanceReign(state)
+  tryBecomeLeader(state)
 }
 
 export function receivePromise(state: PaxosState, from: string, promise: Promise): void {
-  const { reign } = state
-  state.saw(promise.ballot)
-  if (!reign || promise.ballot !== reign.ballot) return
-  const report: Report = reign.reports.get(from) ?? { next: reign.from, isComplete: false }
+  const { proposer } = state
+  state.observeBallot(promise.ballot)
+  if (!proposer || promise.ballot !== proposer.ballot) return
+  const report: Report = proposer.reports.get(from) ?? { next: proposer.from, isComplete: false }
   if (report.isComplete || promise.from !== report.next || state.log.isTooFar(promise.entries.at(-1)?.slot ?? 0)) return
-  for (const entry of promise.entries) adopt(reign, entry)
-  if (promise.chosen > reign.reportedChosen) {
-    reign.reportedChosen = promise.chosen
-    reign.reportedBy = from
+  for (const entry of promise.entries) adopt(proposer, entry)
+  if (promise.chosen > proposer.reportedChosen) {
+    proposer.reportedChosen = promise.chosen
+    proposer.reportedBy = from
   }
-  state.noteChosen(promise.chosen, from)
+  state.observeChosen(promise.chosen, from)
   report.isComplete = promise.next === 0
   report.next = promise.next
-  reign.reports.set(from, report)
+  proposer.reports.set(from, report)
   if (!report.isComplete)
-    state.send(from, { kind: 'prepare', ballot: reign.ballot, from: promise.next, released: reign.released })
-  else advanceReign(state)
+    state.send(from, { kind: 'prepare', ballot: proposer.ballot, from: promise.next, released: proposer.released })
+  else tryBecomeLeader(state)
 }
 
-/** Of the values reported for a slot, that of the highest ballot may have been chosen, and no other. */
-function adopt(reign: Reign, entry: Accepted): void {
-  if (entry.slot < reign.nextSlot) return
-  const held = reign.adopted.get(entry.slot)
-  if (held && held.ballot >= entry.ballot) return
-  reign.adopted.set(entry.slot, entry)
-  reign.recoveredTo = Math.max(reign.recoveredTo, entry.slot)
+/** Of the values reported for a slot, only the one with the highest ballot may have been chosen. */
+function adopt(proposer: ProposerState, entry: Accepted): void {
+  if (entry.slot < proposer.nextSlot) return
+  const existing = proposer.adopted.get(entry.slot)
+  if (existing && existing.ballot >= entry.ballot) return
+  proposer.adopted.set(entry.slot, entry)
+  proposer.recoveredTo = Math.max(proposer.recoveredTo, entry.slot)
 }
 
-/**
- * Goes as far as the promises and the chosen values allow: to lead, all that was reported as chosen must be known here.
- */
-export function advanceReign(state: PaxosState): void {
-  const { reign, log } = state
-  if (!reign) return
+/** Becomes leader once a quorum has promised, and all slots that it reported as chosen have been learnt. */
+export function tryBecomeLeader(state: PaxosState): void {
+  const { proposer, log } = state
+  if (!proposer) return
   const current = state.history.at(log.chosen + 1)
-  if (!reign.isPreparedFor(current)) return
-  if (!reign.isPrepared) {
-    reign.isPrepared = true
-    state.fact({ kind: 'prepared', ballot: reign.ballot })
+  if (!proposer.isPreparedFor(current)) return
+  if (!proposer.isPrepared) {
+    proposer.isPrepared = true
+    state.fact({ kind: 'prepared', ballot: proposer.ballot })
     state.election.isHeartbeatDue = true
   }
-  reign.recoveredTo = Math.max(reign.recoveredTo, reign.reportedChosen)
-  if (reign.isLeading) return
-  if (log.chosen < reign.reportedChosen) {
-    state.askToLearn()
+  proposer.recoveredTo = Math.max(proposer.recoveredTo, proposer.reportedChosen)
+  if (proposer.isLeading) return
+  if (log.chosen < proposer.reportedChosen) {
+    state.sendLearn()
     return
   }
-  reign.isLeading = true
-  reign.nextSlot = log.chosen + 1
-  reign.startSlot = reign.nextSlot
+  proposer.isLeading = true
+  proposer.nextSlot = log.chosen + 1
+  proposer.startSlot = proposer.nextSlot
   state.setRole('leader', 'a quorum promised')
-  state.setLeader(state.id, reign.ballot)
+  state.setLeader(state.id, proposer.ballot)
 }
 
-/** Some acceptor has promised a later ballot: this reign is over. */
+/** Steps down if an acceptor has promised a higher ballot. */
 export function receiveRefusal(state: PaxosState, from: string, refusal: Refusal): void {
-  state.saw(refusal.promised)
-  const { reign } = state
-  if (!reign || refusal.ballot !== reign.ballot || refusal.promised <= reign.ballot) return
+  state.observeBallot(refusal.promised)
+  const { proposer } = state
+  if (!proposer || refusal.ballot !== proposer.ballot || refusal.promised <= proposer.ballot) return
   stepDown(state, `${from} has promised a later ballot`)
 }
 
 export function preempted(state: PaxosState, ballot: Ballot, why: string): void {
-  if (state.reign && state.reign.ballot < ballot) stepDown(state, why)
+  if (state.proposer && state.proposer.ballot < ballot) stepDown(state, why)
 }
 
-/** Ends the reign. What was proposed may still be chosen: its tokens wait for their slots. */
+/** Abandons the ballot. Proposed values may still be chosen, so their tokens remain pending. */
 export function stepDown(state: PaxosState, why: string): void {
-  const { reign } = state
-  if (!reign) return
-  state.reign = null
-  state.lastReign = { ballot: reign.ballot, taken: reign.taken }
+  const { proposer } = state
+  if (!proposer) return
+  state.proposer = null
+  state.lastProposer = { ballot: proposer.ballot, forwardFilters: proposer.forwardFilters }
   state.proposals.refuseQueued({ kind: 'not-leader', leaderId: null })
-  state.reignEndedTick = state.ticks
-  refuseReaders(state, reign.reads.drop())
-  if (reign.handover) {
-    const { token, to } = reign.handover
+  state.steppedDownTick = state.ticks
+  refuseReaders(state, proposer.reads.drop())
+  if (proposer.handover) {
+    const { token, to } = proposer.handover
     state.endedHandover = { token, to, untilTick: state.ticks + 2 * state.config.timing.electionTicks }
   }
-  if (reign.change)
-    state.controls.push({ token: reign.change.token, outcome: { kind: 'unknown', why: 'leadership-lost' } })
+  if (proposer.change)
+    state.controls.push({ token: proposer.change.token, outcome: { kind: 'unknown', why: 'leadership-lost' } })
   state.election.resetTimer(state.ticks)
   state.election.isHeartbeatDue = true
   state.setRole('follower', why)
   state.setLeader(null, 0)
 }
 
-/** Called when the chosen prefix grew: it may bring a configuration into the window that has not promised yet. */
+/** Called when the chosen index advances, which may activate a configuration that has not promised yet. */
 export function windowMoved(state: PaxosState): void {
-  const { reign, log } = state
-  if (!reign) return
-  for (const slot of reign.adopted.keys()) if (slot <= log.chosen) reign.adopted.delete(slot)
-  advanceReign(state)
+  const { proposer, log } = state
+  if (!proposer) return
+  for (const slot of proposer.adopted.keys()) if (slot <= log.chosen) proposer.adopted.delete(slot)
+  tryBecomeLeader(state)
 }

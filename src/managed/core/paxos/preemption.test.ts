@@ -1,15 +1,14 @@
-/** A leader that others have left behind, and does not know it yet. */
+/** Tests of a leader that was preempted and does not know it yet. */
 import { describe, expect, it } from 'vitest'
 import { paxosGroup, type PaxosGroup } from '#test/group/paxos'
 
 const FIVE = ['a', 'b', 'c', 'd', 'e']
 
 /**
- * The first leader's last value reached only one member. The others elected another leader while the first one stood
- * still, and that one's value is chosen in the same slot. The first leader hears of it from everyone but the new
- * leader.
+ * The old leader's last value reached only one follower. While it was paused, the others elected a new leader, whose
+ * value was chosen in the same slot. The old leader can then reach every member except the new leader.
  */
-function leftBehind(snapshots: boolean): {
+function groupWithStaleLeader(snapshots: boolean): {
   group: PaxosGroup
   old: string
   loyal: string
@@ -40,12 +39,12 @@ function leftBehind(snapshots: boolean): {
   return { group, old, loyal, rest, lost }
 }
 
-describe('a leader that was deposed without hearing of it', () => {
+describe('a leader that was deposed without noticing', () => {
   it.each([
     ['from the log', false],
     ['by a snapshot', true],
-  ])('and learns what was chosen after it %s tells no one that its own value was', (_, snapshots) => {
-    const { group, old, loyal, rest, lost } = leftBehind(snapshots)
+  ])('and learns a later choice %s does not announce its own value as chosen', (_, snapshots) => {
+    const { group, old, loyal, rest, lost } = groupWithStaleLeader(snapshots)
     for (let i = 0; i < 4; i++) {
       for (const id of rest) group.node(id).tick()
       group.settle()

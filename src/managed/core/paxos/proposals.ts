@@ -1,5 +1,5 @@
 /**
- * The proposals of clients at this member: those that wait for a slot, and those in a slot whose fate is not yet known.
+ * This member's pending client proposals: those queued for a slot, and those placed in a slot that is not chosen yet.
  */
 import type { MachineLimits, ProposalRefusal, RefusedProposal } from '../machine'
 import type { Ballot } from './ballot'
@@ -9,7 +9,7 @@ import type { ValueKind } from './types'
 export interface QueuedValue {
   readonly kind: ValueKind
   readonly data: Uint8Array
-  /** 0 where no proposal of this member's clients is settled by it. */
+  /** 0 if no local client waits for this value. */
   readonly token: number
 }
 
@@ -24,7 +24,7 @@ export class Proposals {
   #queueHead = 0
   /** Tokens by the slot they were proposed in. */
   readonly #placed = new Map<number, Placed>()
-  /** Queued, or in a slot and not yet settled. */
+  /** Total size of the queued and placed proposals. */
   bytes = 0
   refused: RefusedProposal[] = []
 
@@ -32,7 +32,7 @@ export class Proposals {
     return this.#queue.length - this.#queueHead
   }
 
-  /** For one more, whatever its size: a large one that had to fit would wait for ever while small ones pass it. */
+  /** True if one more proposal fits. Its size is ignored; otherwise small commands could starve a large one. */
   hasRoom({ uncommittedBytesMax }: Pick<MachineLimits, 'uncommittedBytesMax'>): boolean {
     return this.bytes < uncommittedBytesMax
   }
@@ -64,7 +64,10 @@ export class Proposals {
     this.#placed.set(slot, { token, ballot, bytes })
   }
 
-  /** The value of a slot is known. The token that it settles; a proposal that lost its slot will never take effect. */
+  /**
+   * Handles a chosen slot. Returns the token of the local proposal if it won, or else 0. A proposal that lost its slot
+   * will never take effect, and is refused.
+   */
   settle(slot: number, origin: Ballot, leaderId: string | null): number {
     const placed = this.#placed.get(slot)
     if (!placed) return 0
@@ -75,7 +78,7 @@ export class Proposals {
     return 0
   }
 
-  /** What was never proposed can be proposed elsewhere. */
+  /** Refuses the queued proposals. They were never proposed, so a retry elsewhere is safe. */
   refuseQueued(refusal: ProposalRefusal): void {
     for (let value = this.dequeue(); value; value = this.dequeue()) this.refuse(value.token, refusal)
   }
@@ -84,7 +87,7 @@ export class Proposals {
     return this.#placed.size > 0
   }
 
-  /** Gives up on proposals in slots up to `slot`, whose values this member may never see. */
+  /** Reports proposals up to `slot` as unknown, because this member may never see those slots' values. */
   forget(slot: number, why: 'leadership-lost' | 'timed-out'): void {
     for (const [at, placed] of this.#placed) {
       if (at > slot) continue

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { decodeMessage } from './message-codec'
 import { ballotOf, roundOf } from './ballot'
 import type { Packet } from '#test/group/group'
-import { ABC, led, paxosGroup } from '#test/group/paxos'
+import { ABC, groupWithLeader, paxosGroup } from '#test/group/paxos'
 
 describe('a leader', () => {
   it('runs phase 1 once, and phase 2 for every slot after it', () => {
@@ -37,8 +37,8 @@ describe('a leader', () => {
     ])
   })
 
-  it('keeps to the window: it proposes alpha slots beyond what is chosen, and the rest waits', () => {
-    const { group, leader } = led({ options: { alpha: 4 } })
+  it('proposes at most alpha slots beyond the chosen index, and queues the rest', () => {
+    const { group, leader } = groupWithLeader({ options: { alpha: 4 } })
     group.partition(
       [leader],
       ABC.filter((id) => id !== leader),
@@ -51,8 +51,8 @@ describe('a leader', () => {
     expect(tokens.map((token) => group.outcomes.get(token)?.kind)).toEqual(tokens.map(() => 'applied'))
   })
 
-  it('sends again what was lost', () => {
-    const { group, leader } = led()
+  it('retransmits lost accepts', () => {
+    const { group, leader } = groupWithLeader()
     const tokens = group.propose(leader, 'x=1', 'x=2')
     group.node(leader).flush()
     group.packets = []
@@ -60,12 +60,12 @@ describe('a leader', () => {
     expect(tokens.map((token) => group.outcomes.get(token)?.kind)).toEqual(['applied', 'applied'])
   })
 
-  it('refuses what goes beyond its limit of bytes, and tells who leads where it does not', () => {
+  it('refuses proposals over its byte limit, and followers redirect to it', () => {
     const {
       group,
       leader,
       others: [other],
-    } = led({ limits: { uncommittedBytesMax: 100 } })
+    } = groupWithLeader({ limits: { uncommittedBytesMax: 100 } })
     const [first, second] = group.propose(leader, `x=${'1'.repeat(90)}`, 'x=2')
     const [third] = group.propose(other, 'x=3')
     group.run(5)
@@ -75,12 +75,12 @@ describe('a leader', () => {
   })
 
   it.each([{ forwarding: false }, { forwarding: true }])(
-    'takes a large command where it would take a small one (forwarding: $forwarding)',
+    'admits commands regardless of size (forwarding: $forwarding)',
     ({ forwarding }) => {
-      const { group, leader } = led({ options: { forwarding }, limits: { uncommittedBytesMax: 100 } })
+      const { group, leader } = groupWithLeader({ options: { forwarding }, limits: { uncommittedBytesMax: 100 } })
       group.run(4)
-      const asked = forwarding ? (ABC.find((id) => id !== leader) as string) : leader
-      const tokens = group.propose(asked, 'x=1', `x=${'2'.repeat(200)}`, 'x=3')
+      const target = forwarding ? (ABC.find((id) => id !== leader) as string) : leader
+      const tokens = group.propose(target, 'x=1', `x=${'2'.repeat(200)}`, 'x=3')
       group.run(5)
       expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([
         { kind: 'applied' },
@@ -92,13 +92,13 @@ describe('a leader', () => {
 })
 
 describe('a new leader', () => {
-  /** A leader whose accepts reach only some slots at one other member, and that then is gone. */
-  function leftBehind() {
+  /** The leader's accepts for slots 1 and 3, but not 2, reach one follower. */
+  function groupWithGap() {
     const {
       group,
       leader,
-      others: [heir, third],
-    } = led({ limits: { appendBytesMax: 1 } })
+      others: [successor, third],
+    } = groupWithLeader({ limits: { appendBytesMax: 1 } })
     group.cutLink(leader, third)
     const tokens = group.propose(leader, 'x=1', 'x=2', 'x=3')
     group.node(leader).flush()
@@ -108,18 +108,18 @@ describe('a new leader', () => {
     })
     group.packets = group.packets.filter((packet) => !lost.includes(packet))
     group.deliverAll()
-    group.node(heir).flush()
-    group.node(heir).sync()
+    group.node(successor).flush()
+    group.node(successor).sync()
     group.packets = []
-    return { group, leader, heir, third, tokens }
+    return { group, leader, heir: successor, third, tokens }
   }
 
   it('adopts what it finds and fills the gaps with no-ops', () => {
-    const { group, leader, heir, third } = leftBehind()
+    const { group, leader, heir: successor, third } = groupWithGap()
     group.node(leader).crash()
     group.run(60)
     const next = group.leaders()[0] as string
-    expect([heir, third]).toContain(next)
+    expect([successor, third]).toContain(next)
     const kinds = group
       .node(next)
       .machine.entries(1, 4)
@@ -128,9 +128,9 @@ describe('a new leader', () => {
     expect(group.node(next).state.commands).toEqual(['x=1', 'x=3'])
   })
 
-  it("settles the old leader's proposals each by its own slot: taken over or lost for certain", () => {
-    const { group, leader, heir, third, tokens } = leftBehind()
-    group.partition([leader], [heir, third])
+  it('resolves each proposal of the old leader by its slot: adopted, or definitely lost', () => {
+    const { group, leader, heir: successor, third, tokens } = groupWithGap()
+    group.partition([leader], [successor, third])
     group.node(leader).sync()
     group.run(30)
     group.heal()
@@ -139,15 +139,15 @@ describe('a new leader', () => {
     expect(outcomes.map((outcome) => outcome?.kind)).toEqual(['applied', 'not-leader', 'applied'])
   })
 
-  it('that cannot learn what a dead acceptor reported as chosen tries again with those who are there', () => {
+  it('that cannot learn what a dead acceptor reported as chosen retries with the live ones', () => {
     const {
       group,
       leader,
-      others: [heir, third],
-    } = led()
+      others: [successor, third],
+    } = groupWithLeader()
     group.run(5)
-    // The old leader and the third have chosen a value; only the old leader knows, and the heir has not heard of it.
-    group.cutLink(leader, heir)
+    // The old leader and the third member accept a value. Only the old leader knows that it is chosen.
+    group.cutLink(leader, successor)
     group.propose(leader, 'x=1')
     for (let i = 0; i < 4; i++) {
       group.deliverAll()
@@ -159,11 +159,11 @@ describe('a new leader', () => {
     expect(group.node(leader).machine.status().committedIndex).toBe(1)
     group.heal()
     group.packets = []
-    const isAsking = ({ kind, from }: Packet): boolean =>
-      kind === 'learn' && from === heir && group.node(heir).machine.status().role === 'candidate'
-    group.control(leader, { kind: 'transfer-leadership', to: heir })
-    for (let i = 0; i < 30 && !group.packets.some(isAsking); i++) {
-      // The third is there, but the prepare does not reach it, nor does it tell what it has accepted.
+    const isLearnRequest = ({ kind, from }: Packet): boolean =>
+      kind === 'learn' && from === successor && group.node(successor).machine.status().role === 'candidate'
+    group.control(leader, { kind: 'transfer-leadership', to: successor })
+    for (let i = 0; i < 30 && !group.packets.some(isLearnRequest); i++) {
+      // The third member is alive, but gets no prepare, so it does not report what it accepted.
       for (const packet of group.packets.splice(0)) {
         if (packet.kind === 'learn' || (packet.to === third && packet.kind !== 'heartbeat')) continue
         group.deliver(packet)
@@ -175,17 +175,17 @@ describe('a new leader', () => {
         group.node(id).flush()
       }
     }
-    expect(group.packets.some(isAsking)).toBe(true)
+    expect(group.packets.some(isLearnRequest)).toBe(true)
     group.packets = []
     group.node(leader).crash()
     group.heal()
     group.run(120)
     expect(group.leaders()).toHaveLength(1)
-    for (const id of [heir, third]) expect(group.node(id).state.valueOf('x')).toBe('1')
+    for (const id of [successor, third]) expect(group.node(id).state.valueOf('x')).toBe('1')
   })
 
-  it('takes a later round than any it has heard of', () => {
-    const { group, leader: first } = led()
+  it('uses a higher round than any it has seen', () => {
+    const { group, leader: first } = groupWithLeader()
     const before = group.node(first).machine.inspect.promised
     group.node(first).crash()
     group.run(60)

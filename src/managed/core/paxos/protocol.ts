@@ -1,11 +1,11 @@
-/** Multi-Paxos with its options, ready to be opened on what a node's storage holds. */
+/** The Multi-Paxos `Protocol`: default options, their validation, and recovery of a machine from storage. */
 import { assert } from '#core/base'
 import type { Protocol } from '../machine'
 import type { PaxosMachine } from './paxos'
 import { PaxosRecovery } from './recovery'
 import type { PaxosOptions } from './types'
 
-/** Lease times are of an election timeout of ten ticks or more. */
+/** The lease defaults assume an election timeout of at least ten ticks. */
 export const PAXOS_OPTIONS: PaxosOptions = {
   alpha: 1024,
   reads: 'quorum',

@@ -1,107 +1,109 @@
 /**
- * What the leader does for linearizable reads, with and without a lease; and what another member does with a read of
- * its clients.
+ * Linearizable reads in Paxos. The leader confirms its ballot with a quorum (reads.ts) or relies on its lease; a
+ * follower requests a read index from the leader.
  */
 import type { Reader, ReadRound } from './reads'
-import type { Reign } from './reign'
+import type { ProposerState } from './proposer-state'
 import type { PaxosState } from './state'
 import type { Confirmed, ReadIndex, ReadRequest } from './types'
 
-/** True where every configuration in the window has promised, so that nothing of earlier ballots is unknown. */
-export function isWindowPrepared(state: PaxosState, reign: Reign): boolean {
-  return state.window.every((configuration) => reign.isPreparedFor(configuration))
+/** True if a quorum of each current and pending configuration has promised, so no earlier choice can be missed. */
+export function isWindowPrepared(state: PaxosState, proposer: ProposerState): boolean {
+  return state.activeConfigurations.every((configuration) => proposer.isPreparedFor(configuration))
 }
 
 /**
- * The leader knows of everything that was chosen before its reign: phase 1 is done for the window, and all it found is
- * chosen.
+ * True once the leader knows every value chosen in earlier ballots: phase 1 is complete for all configurations, and all
+ * that it reported is chosen.
  */
-export function knowsThePast(state: PaxosState, reign: Reign): boolean {
-  return state.log.chosen >= reign.recoveredTo && isWindowPrepared(state, reign)
+export function isRecoveryComplete(state: PaxosState, proposer: ProposerState): boolean {
+  return state.log.chosen >= proposer.recoveredTo && isWindowPrepared(state, proposer)
 }
 
 export function canServeReads(state: PaxosState): boolean {
-  const { reign } = state
-  return reign !== null && reign.isLeading && reign.reads.hasCollected && knowsThePast(state, reign)
+  const { proposer } = state
+  return proposer !== null && proposer.isLeading && proposer.reads.hasCollected && isRecoveryComplete(state, proposer)
 }
 
-/** Begins a round for the reads of this turn, or answers them at once where a lease stands. */
-export function serveReads(state: PaxosState, reign: Reign): void {
+/** Starts a round for this turn's reads, or releases them immediately under a lease. */
+export function serveReads(state: PaxosState, proposer: ProposerState): void {
   if (!canServeReads(state)) return
   const index = state.log.chosen
-  if (hasLease(state, reign)) {
-    state.fact({ kind: 'read-begun', ballot: reign.ballot, round: 0 })
-    return answer(state, reign, { number: 0, index, readers: reign.reads.takeCollected() })
+  if (hasLease(state, proposer)) {
+    state.fact({ kind: 'read-begun', ballot: proposer.ballot, round: 0 })
+    return releaseReads(state, proposer, { number: 0, index, readers: proposer.reads.takeCollected() })
   }
-  const round = reign.reads.begin(index, state.window)
-  state.fact({ kind: 'read-begun', ballot: reign.ballot, round })
-  askToConfirm(state, reign)
-  confirmReads(state, reign)
+  const round = proposer.reads.begin(index, state.activeConfigurations)
+  state.fact({ kind: 'read-begun', ballot: proposer.ballot, round })
+  sendConfirms(state, proposer)
+  confirmReads(state, proposer)
 }
 
 /**
- * A quorum of acceptors refuses other ballots until this leader's own clock says so, less the bound of the drift;
- * counted from when the leader asked, which is before any of them granted (Paxos Made Live, section 5.2).
+ * True while a quorum of acceptors is bound to refuse other ballots. The leader measures the lease on its own clock
+ * from when it sent the request, which precedes every grant, minus the drift bound (Paxos Made Live, section 5.2).
  */
-export function hasLease(state: PaxosState, reign: Reign): boolean {
+export function hasLease(state: PaxosState, proposer: ProposerState): boolean {
   const { reads, leaseTicks, leaseDriftTicks } = state.options
-  if (reads !== 'lease' || reign.hasForfeitedLease || reign.handover) return false
+  if (reads !== 'lease' || proposer.hasForfeitedLease || proposer.handover) return false
   const holds = (id: string): boolean => {
     if (id === state.id) return true
-    const grantedAt = reign.flows.get(id)?.leaseTick ?? -1
+    const grantedAt = proposer.flows.get(id)?.leaseTick ?? -1
     return grantedAt >= 0 && state.ticks < grantedAt + leaseTicks - leaseDriftTicks
   }
-  return state.window.every((each) => each.isQuorum(holds))
+  return state.activeConfigurations.every((each) => each.isQuorum(holds))
 }
 
-function askToConfirm(state: PaxosState, reign: Reign): void {
-  const round = reign.reads.newest
-  if (!reign.roundTicks.has(round)) reign.roundTicks.set(round, state.ticks)
-  const ids = new Set(state.window.flatMap((each) => each.quorum.voters))
+function sendConfirms(state: PaxosState, proposer: ProposerState): void {
+  const round = proposer.reads.newest
+  if (!proposer.roundTicks.has(round)) proposer.roundTicks.set(round, state.ticks)
+  const ids = new Set(state.activeConfigurations.flatMap((each) => each.quorum.voters))
   ids.delete(state.id)
-  for (const id of ids) state.send(id, { kind: 'confirm', ballot: reign.ballot, round })
+  for (const id of ids) state.send(id, { kind: 'confirm', ballot: proposer.ballot, round })
 }
 
-/** With every heartbeat: renews the lease, or asks again about rounds whose answers were lost. */
-export function tickReads(state: PaxosState, reign: Reign): void {
+/** On every heartbeat, renews the lease or retransmits unconfirmed rounds. */
+export function tickReads(state: PaxosState, proposer: ProposerState): void {
   const { options, ticks } = state
-  if ((ticks - reign.sinceTick) % state.config.timing.heartbeatTicks !== 0) return
-  for (const [round, tick] of reign.roundTicks)
-    if (tick + 2 * options.leaseTicks < ticks) reign.roundTicks.delete(round)
-  reign.reads.beginAgainUnless((id) => state.window.some(({ quorum }) => quorum.voters.includes(id)))
-  if (options.reads === 'lease' && !reign.hasForfeitedLease) {
-    reign.reads.newest++
-    askToConfirm(state, reign)
-  } else if (reign.reads.hasRounds) {
-    askToConfirm(state, reign)
+  if ((ticks - proposer.sinceTick) % state.config.timing.heartbeatTicks !== 0) return
+  for (const [round, tick] of proposer.roundTicks)
+    if (tick + 2 * options.leaseTicks < ticks) proposer.roundTicks.delete(round)
+  proposer.reads.restartIfVotersLeft((id) =>
+    state.activeConfigurations.some(({ quorum }) => quorum.voters.includes(id)),
+  )
+  if (options.reads === 'lease' && !proposer.hasForfeitedLease) {
+    proposer.reads.newest++
+    sendConfirms(state, proposer)
+  } else if (proposer.reads.hasRounds) {
+    sendConfirms(state, proposer)
   }
 }
 
 export function receiveConfirmed(state: PaxosState, from: string, { ballot, round }: Confirmed): void {
-  const { reign } = state
-  if (!reign || ballot !== reign.ballot || round > reign.reads.newest) return
-  const flow = reign.flow(from, state.config.limits, state.ticks)
-  flow.heardAtTick = state.ticks
+  const { proposer } = state
+  if (!proposer || ballot !== proposer.ballot || round > proposer.reads.newest) return
+  const flow = proposer.flow(from, state.config.limits, state.ticks)
+  flow.lastContactTick = state.ticks
   flow.roundConfirmed = Math.max(flow.roundConfirmed, round)
-  flow.leaseTick = Math.max(flow.leaseTick, reign.roundTicks.get(round) ?? -1)
-  confirmReads(state, reign)
+  flow.leaseTick = Math.max(flow.leaseTick, proposer.roundTicks.get(round) ?? -1)
+  confirmReads(state, proposer)
 }
 
-function confirmReads(state: PaxosState, reign: Reign): void {
-  const { reads } = reign
+function confirmReads(state: PaxosState, proposer: ProposerState): void {
+  const { reads } = proposer
   const confirmed = reads.takeConfirmed((id) =>
-    id === state.id ? reads.newest : (reign.flows.get(id)?.roundConfirmed ?? 0),
+    id === state.id ? reads.newest : (proposer.flows.get(id)?.roundConfirmed ?? 0),
   )
-  for (const round of confirmed) answer(state, reign, round)
+  for (const round of confirmed) releaseReads(state, proposer, round)
 }
 
-function answer(
+function releaseReads(
   state: PaxosState,
-  reign: Reign,
+  proposer: ProposerState,
   { number: round, index, readers }: Omit<ReadRound, 'configurations'>,
 ): void {
   const tokens: number[] = []
-  state.fact({ kind: 'read-safe', ballot: reign.ballot, round, index })
+  state.fact({ kind: 'read-safe', ballot: proposer.ballot, round, index })
   for (const reader of readers) {
     if (reader.kind === 'own') tokens.push(reader.token)
     else
@@ -116,7 +118,7 @@ function answer(
   if (tokens.length > 0) state.safeReads.push({ index, tokens })
 }
 
-/** Reads that will not become safe in this reign. */
+/** Fails reads that this ballot will not serve. */
 export function refuseReaders(state: PaxosState, readers: readonly Reader[]): void {
   for (const reader of readers) {
     if (reader.kind === 'own') state.droppedReads.push(reader.token)
@@ -131,17 +133,17 @@ export function refuseReaders(state: PaxosState, readers: readonly Reader[]): vo
   }
 }
 
-/** From a member that has a read of its clients. */
+/** Handles a follower's request for a read index. */
 export function receiveReadRequest(
   state: PaxosState,
   from: string,
   { ballot, incarnation, sequence }: ReadRequest,
 ): void {
-  const { reign } = state
+  const { proposer } = state
   const reader: Reader = { kind: 'peer', id: from, incarnation, sequence }
   const isServed =
-    reign?.isLeading && reign.ballot === ballot && reign.reads.waiting < state.config.limits.readsWaitingMax
-  if (isServed) reign.reads.add(reader)
+    proposer?.isLeading && proposer.ballot === ballot && proposer.reads.waiting < state.config.limits.readsWaitingMax
+  if (isServed) proposer.reads.add(reader)
   else refuseReaders(state, [reader])
 }
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { ballotOf } from './ballot'
 import { encodeMessage } from './message-codec'
 import type { Message } from './types'
-import { ABC, led, paxosGroup, type PaxosGroup } from '#test/group/paxos'
+import { ABC, groupWithLeader, paxosGroup, type PaxosGroup } from '#test/group/paxos'
 
-/** Reads at `leader` succeed at first, and none does any more once another one leads. */
+/** Asserts that reads at `leader` succeed at first, and stop before another leader is elected. */
 function expectReadsToEndBeforeAnotherLeads(group: PaxosGroup, leader: string): void {
   let lastRead = 0
   let firstOther = 0
@@ -20,7 +20,7 @@ function expectReadsToEndBeforeAnotherLeads(group: PaxosGroup, leader: string): 
 
 describe('a read', () => {
   it('sees every write that was acknowledged before it', () => {
-    const { group, leader } = led()
+    const { group, leader } = groupWithLeader()
     const [write] = group.propose(leader, 'x=1')
     group.run(2)
     const read = group.read(leader)
@@ -29,8 +29,8 @@ describe('a read', () => {
     expect(group.outcomes.get(read)).toEqual({ kind: 'answered', reply: '1' })
   })
 
-  it('is not answered by a leader that a quorum does not confirm', () => {
-    const { group, leader } = led()
+  it('is not served by a leader that a quorum does not confirm', () => {
+    const { group, leader } = groupWithLeader()
     group.partition(
       [leader],
       ABC.filter((id) => id !== leader),
@@ -42,8 +42,8 @@ describe('a read', () => {
     expect(group.outcomes.get(read)).toMatchObject({ kind: 'dropped' })
   })
 
-  it('asks again where the answers were lost', () => {
-    const { group, leader } = led()
+  it('is confirmed again if messages are lost', () => {
+    const { group, leader } = groupWithLeader()
     const read = group.read(leader)
     group.node(leader).flush()
     group.packets = []
@@ -55,23 +55,23 @@ describe('a read', () => {
     const {
       group,
       leader: first,
-      others: [heir, third],
-    } = led()
+      others: [successor, third],
+    } = groupWithLeader()
     group.propose(first, 'x=1')
     group.node(first).flush()
     group.deliverAll()
-    for (const id of [heir, third]) {
+    for (const id of [successor, third]) {
       group.node(id).flush()
       group.node(id).sync()
     }
-    // It is chosen, and only the acceptors know; the leader is gone before it hears of it.
+    // The value is chosen, but the leader crashes before it learns that.
     group.packets = []
     group.node(first).crash()
     let read: number | null = null
     for (let i = 0; i < 80 && read === null; i++) {
-      for (const id of [heir, third]) group.node(id).tick()
+      for (const id of [successor, third]) group.node(id).tick()
       group.deliverAll()
-      for (const id of [heir, third]) {
+      for (const id of [successor, third]) {
         group.node(id).flush()
         group.node(id).sync()
         if (group.node(id).machine.status().isLeader) read ??= group.read(id)
@@ -82,12 +82,12 @@ describe('a read', () => {
     expect(group.outcomes.get(read as number)).toEqual({ kind: 'answered', reply: '1' })
   })
 
-  it('goes from any member to the leader, where forwarding is on', () => {
+  it('is forwarded to the leader if forwarding is on', () => {
     const {
       group,
       leader,
       others: [other],
-    } = led({ options: { forwarding: true } })
+    } = groupWithLeader({ options: { forwarding: true } })
     group.propose(leader, 'x=1')
     group.run(5)
     const read = group.read(other)
@@ -95,8 +95,8 @@ describe('a read', () => {
     expect(group.outcomes.get(read)).toEqual({ kind: 'answered', reply: '1' })
   })
 
-  it('is refused beyond the limit of those that wait', () => {
-    const { group, leader } = led({ limits: { readsWaitingMax: 2 } })
+  it('is refused beyond the limit of pending reads', () => {
+    const { group, leader } = groupWithLeader({ limits: { readsWaitingMax: 2 } })
     const reads = [1, 2, 3].map(() => group.read(leader))
     expect(reads.map((read) => group.outcomes.get(read))).toEqual([undefined, undefined, { kind: 'busy' }])
   })
@@ -105,8 +105,8 @@ describe('a read', () => {
 describe('with leases', () => {
   const options = { reads: 'lease', leaseTicks: 10, leaseDriftTicks: 3 } as const
 
-  it('a read takes no message', () => {
-    const { group, leader } = led({ options })
+  it('a read needs no message', () => {
+    const { group, leader } = groupWithLeader({ options })
     group.run(6)
     group.partition(
       [leader],
@@ -117,8 +117,8 @@ describe('with leases', () => {
     expect(group.outcomes.get(read)).toMatchObject({ kind: 'answered' })
   })
 
-  it('a leader that hears no one stops answering before any other can lead', () => {
-    const { group, leader } = led({ options })
+  it('an isolated leader stops serving reads before any other can lead', () => {
+    const { group, leader } = groupWithLeader({ options })
     group.run(6)
     group.partition(
       [leader],
@@ -127,8 +127,8 @@ describe('with leases', () => {
     expectReadsToEndBeforeAnotherLeads(group, leader)
   })
 
-  it('an acceptor that comes back refuses others for as long as it may have granted', () => {
-    const { group, leader, others } = led({ options })
+  it('a restarted acceptor waits out any lease that it may have granted', () => {
+    const { group, leader, others } = groupWithLeader({ options })
     group.run(6)
     group.partition([leader], others)
     for (const id of others) {
@@ -141,12 +141,12 @@ describe('with leases', () => {
     expect(group.leaders()).toHaveLength(1)
   })
 
-  it('an acceptor that comes back remembers a leader that it granted a lease and was never asked to promise', () => {
+  it('a restarted acceptor honours a lease for a leader that never sent it a prepare', () => {
     const group = paxosGroup({ ids: ABC, options })
     group.partition(['a', 'b'], ['c'])
     const leader = group.elect()
     const [other] = ['a', 'b'].filter((id) => id !== leader) as [string]
-    // From here on the lease is that of the third, which had no part in the election.
+    // From here on the lease depends on c, which took no part in the election.
     group.heal()
     group.cutLink(leader, other)
     group.run(12)
@@ -157,14 +157,14 @@ describe('with leases', () => {
   })
 
   it.each([
-    ['it has heard of as its leader', []],
+    ['it follows', []],
     ['it has accepted from', ['accept']],
-  ] as const)('an acceptor keeps the lease that it granted even from a later leader that %s', (_, more) => {
+  ] as const)('an acceptor honours its lease even against a later leader that %s', (_, more) => {
     const group = paxosGroup({ ids: ABC, options })
     const { machine } = group.node('c')
     const heartbeat = { isQuorumConnected: true, isTrusting: true, hearsYou: true, chosen: 0, last: 0 }
     const [ballot, later] = [ballotOf(1, 0), ballotOf(2, 1)]
-    const hear = (from: string, ...messages: Message[]): string[] => {
+    const deliver = (from: string, ...messages: Message[]): string[] => {
       for (const message of messages) machine.receive(from, encodeMessage(message))
       group.node('c').flush()
       group.node('c').sync()
@@ -174,35 +174,35 @@ describe('with leases', () => {
         .map(({ kind }) => kind)
     }
     expect(
-      hear(
+      deliver(
         'a',
         { kind: 'heartbeat', ...heartbeat, leads: ballot, leader: ballot },
         { kind: 'confirm', ballot, round: 1 },
       ),
     ).toContain('confirmed')
-    // Prepared by members of an earlier configuration, among which the lease holder has no say.
+    // The later ballot was prepared in an earlier configuration, in which the lease holder has no vote.
     const accept: Message = {
       kind: 'accept',
       ballot: later,
       chosen: 0,
       entries: [{ slot: 1, ballot: later, origin: later, kind: 'no-op', data: new Uint8Array(0) }],
     }
-    hear('b', { kind: 'heartbeat', ...heartbeat, leads: later, leader: later }, ...more.map(() => accept))
+    deliver('b', { kind: 'heartbeat', ...heartbeat, leads: later, leader: later }, ...more.map(() => accept))
     const prepare = { kind: 'prepare', ballot: later, from: 1, released: 0 } as const
     for (let tick = 0; tick < options.leaseTicks; tick++) {
-      const heard = hear('b', { kind: 'confirm', ballot: later, round: 1 }, prepare)
-      expect(heard.filter((kind) => kind === 'promise' || kind === 'confirmed')).toEqual([])
+      const responses = deliver('b', { kind: 'confirm', ballot: later, round: 1 }, prepare)
+      expect(responses.filter((kind) => kind === 'promise' || kind === 'confirmed')).toEqual([])
       machine.tick()
     }
-    expect(hear('b', prepare)).toContain('promise')
+    expect(deliver('b', prepare)).toContain('promise')
   })
 
-  it('a handover gives the lease up at once and for good', () => {
+  it('a handover forfeits the lease immediately and permanently', () => {
     const {
       group,
       leader,
       others: [to],
-    } = led({ options })
+    } = groupWithLeader({ options })
     group.run(6)
     const token = group.control(leader, { kind: 'transfer-leadership', to })
     const read = group.read(leader)

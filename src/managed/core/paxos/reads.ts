@@ -1,12 +1,12 @@
 /**
- * Linearizable reads: reads of one turn share a round. The leader notes what is chosen, then asks acceptors whether
- * they have promised a later ballot. When a quorum of every configuration in the window has not, nothing unknown to the
- * leader was chosen before the round began, and the noted index is safe (ReadIndex of Ongaro's thesis, section 6.4,
- * with ballots for terms).
+ * ReadIndex (Ongaro's thesis, section 6.4) with ballots in place of terms. Reads that arrive together share a round.
+ * The leader records its chosen index, then asks the acceptors to confirm that they have promised no higher ballot.
+ * Once a quorum of each current and pending configuration confirms, nothing unknown to the leader was chosen before the
+ * round, and the reads are safe at that index.
  */
 import type { Configuration } from './configuration'
 
-/** Who asked: a token of this member, or another member's read. */
+/** The origin of a read: a local token, or a follower's request. */
 export type Reader =
   | { readonly kind: 'own'; readonly token: number }
   | { readonly kind: 'peer'; readonly id: string; readonly incarnation: number; readonly sequence: number }
@@ -19,7 +19,7 @@ export interface ReadRound {
 }
 
 export class ReadRounds {
-  /** The newest round begun in this reign; 0 for none. Confirmations for leases have rounds too. */
+  /** The latest round started in this ballot; 0 if none. Lease renewals also use round numbers. */
   newest = 0
   #collected: Reader[] = []
   readonly #rounds: ReadRound[] = []
@@ -52,7 +52,7 @@ export class ReadRounds {
     return this.newest
   }
 
-  /** Rounds that are confirmed, oldest first. `confirmedBy` gives the newest round that a member has confirmed. */
+  /** Removes and returns the confirmed rounds, oldest first. `confirmedBy` gives a member's latest confirmed round. */
   takeConfirmed(confirmedBy: (id: string) => number): ReadRound[] {
     const confirmed: ReadRound[] = []
     for (let round = this.#rounds[0]; round; round = this.#rounds[0]) {
@@ -65,16 +65,13 @@ export class ReadRounds {
     return confirmed
   }
 
-  /**
-   * Voters that have left the window may never answer. If the oldest round waits for one, all reads go into the next
-   * round.
-   */
-  beginAgainUnless(isVoter: (id: string) => boolean): void {
+  /** Removed voters may never respond. If the oldest round includes one, all reads move to the next round. */
+  restartIfVotersLeft(isVoter: (id: string) => boolean): void {
     if (this.#rounds[0]?.configurations.every(({ quorum }) => quorum.voters.every(isVoter)) !== false) return
     for (const reader of this.drop()) this.add(reader)
   }
 
-  /** Ends the reign: all readers whose reads did not become safe. */
+  /** Removes and returns all unconfirmed reads. */
   drop(): Reader[] {
     const readers = [...this.#rounds.flatMap((round) => round.readers), ...this.#collected]
     this.#rounds.length = 0

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { MemberChange } from '../machine'
 import { decodeMessage, encodeMessage } from './message-codec'
-import { ABC, led, paxosGroup, type PaxosGroup } from '#test/group/paxos'
+import { ABC, groupWithLeader, paxosGroup, type PaxosGroup } from '#test/group/paxos'
 
 const set = (id: string, member: 'voter' | 'learner' | 'witness' = 'voter', promote = false): MemberChange => ({
   kind: 'set',
@@ -12,7 +12,7 @@ const set = (id: string, member: 'voter' | 'learner' | 'witness' = 'voter', prom
 })
 const remove = (id: string): MemberChange => ({ kind: 'remove', id })
 
-function changed(group: PaxosGroup, at: string, ...changes: MemberChange[]): unknown {
+function changeMembers(group: PaxosGroup, at: string, ...changes: MemberChange[]): unknown {
   const token = group.control(at, { kind: 'change-members', changes, mode: 'auto' })
   group.run(20)
   return group.outcomes.get(token)
@@ -24,10 +24,10 @@ const votersAt = (group: PaxosGroup, id: string): string[] => {
 }
 
 describe('a change of members', () => {
-  it('is in force alpha slots after the one it is chosen in, and no-ops bring it there', () => {
-    const { group, leader } = led({ options: { alpha: 5 } })
+  it('takes effect alpha slots after it is chosen, padded with no-ops', () => {
+    const { group, leader } = groupWithLeader({ options: { alpha: 5 } })
     group.join('d')
-    expect(changed(group, leader, set('d'))).toEqual({ kind: 'done' })
+    expect(changeMembers(group, leader, set('d'))).toEqual({ kind: 'done' })
     const { machine } = group.node(leader)
     expect(machine.entries(1, 100).map(({ kind }) => kind)).toEqual(['members', 'no-op', 'no-op', 'no-op', 'no-op'])
     expect(machine.inspect.history.newest.from).toBe(6)
@@ -35,22 +35,22 @@ describe('a change of members', () => {
   })
 
   it('gives a new member all that was chosen before it came', () => {
-    const { group, leader } = led()
+    const { group, leader } = groupWithLeader()
     for (let i = 0; i < 30; i++) {
       group.propose(leader, `x=${i}`)
       group.run(1)
     }
     group.join('d')
-    changed(group, leader, set('d', 'learner'))
+    changeMembers(group, leader, set('d', 'learner'))
     expect(group.node('d').state.valueOf('x')).toBe('29')
     expect(group.node('d').machine.status().role).toBe('learner')
   })
 
   it('may replace all members at once', () => {
-    const { group, leader } = led()
+    const { group, leader } = groupWithLeader()
     group.propose(leader, 'x=1')
     for (const id of ['d', 'e', 'f']) group.join(id)
-    changed(group, leader, set('d'), set('e'), set('f'), ...ABC.map(remove))
+    changeMembers(group, leader, set('d'), set('e'), set('f'), ...ABC.map(remove))
     group.run(80)
     const next = group.leaders()[0] as string
     expect(['d', 'e', 'f']).toContain(next)
@@ -61,9 +61,9 @@ describe('a change of members', () => {
     expect(group.node(next).state.valueOf('x')).toBe('2')
   })
 
-  it('tells a member that it is removed, and the leader hands over when it is the one', () => {
-    const { group, leader } = led()
-    expect(changed(group, leader, remove(leader))).toEqual({ kind: 'done' })
+  it('notifies a removed member, and a removed leader hands over', () => {
+    const { group, leader } = groupWithLeader()
+    expect(changeMembers(group, leader, remove(leader))).toEqual({ kind: 'done' })
     expect(group.node(leader).events.some(({ kind }) => kind === 'removed')).toBe(true)
     group.run(40)
     expect(group.leaders()).toHaveLength(1)
@@ -73,18 +73,18 @@ describe('a change of members', () => {
     expect(group.node(group.leaders()[0] as string).machine.inspect.promised).toBe(rounds)
   })
 
-  it('promotes a learner by itself once it has caught up', () => {
-    const { group, leader } = led()
+  it('promotes a learner automatically once it has caught up', () => {
+    const { group, leader } = groupWithLeader()
     for (let i = 0; i < 30; i++) group.propose(leader, `x=${i}`)
     group.join('d')
-    changed(group, leader, set('d', 'learner', true))
+    changeMembers(group, leader, set('d', 'learner', true))
     group.run(30)
     expect(votersAt(group, leader)).toEqual(['a', 'b', 'c', 'd'])
     expect(group.node('d').machine.status().role).toBe('follower')
   })
 
-  it('goes on under the next leader where the first one is gone', () => {
-    const { group, leader } = led()
+  it('completes under the next leader if the first one crashes', () => {
+    const { group, leader } = groupWithLeader()
     group.join('d')
     const token = group.control(leader, { kind: 'change-members', changes: [set('d')], mode: 'auto' })
     const node = group.node(leader)
@@ -113,29 +113,29 @@ describe('a change of members', () => {
           [ids, 'another'],
         ] as const,
     ),
-  )('of %j leaves %s alone, and a restart does not ask for those who left', (ids, who) => {
+  )('of %j leaves only %s, which restarts without the removed members', (ids, who) => {
     const group = paxosGroup({ ids, options: { alpha: 64 } })
     const leader = group.elect()
     group.propose(leader, 'x=1')
     group.run(20)
-    const left = who === 'the leader' ? leader : (ids.find((id) => id !== leader) as string)
-    const gone = ids.filter((id) => id !== left)
+    const remaining = who === 'the leader' ? leader : (ids.find((id) => id !== leader) as string)
+    const removed = ids.filter((id) => id !== remaining)
     const token = group.control(leader, {
       kind: 'change-members',
-      changes: gone.map((id) => ({ kind: 'remove' as const, id })),
+      changes: removed.map((id) => ({ kind: 'remove' as const, id })),
       mode: 'auto',
     })
     for (let i = 0; i < 100 && !group.outcomes.has(token); i++) group.run(1)
     expect(group.outcomes.get(token)).toMatchObject({ kind: 'done' })
-    for (const id of gone) group.node(id).crash()
-    group.node(left).crash()
-    group.node(left).restart()
+    for (const id of removed) group.node(id).crash()
+    group.node(remaining).crash()
+    group.node(remaining).restart()
     group.run(100)
-    expect(group.leaders()).toEqual([left])
+    expect(group.leaders()).toEqual([remaining])
   })
 
-  it('brings voters who may know of choices that the leader does not: it learns those, and proposes nothing against them', () => {
-    const { group, leader } = led({ options: { alpha: 4 } })
+  it('proposes nothing in slots that a new voter reports as chosen', () => {
+    const { group, leader } = groupWithLeader({ options: { alpha: 4 } })
     group.join('d')
     const send = group.send.bind(group)
     group.send = (packet) => {
@@ -152,40 +152,40 @@ describe('a change of members', () => {
     expect(group.node(leader).machine.status().lastIndex).toBe(lastIndex)
   })
 
-  it('is refused for a reason that is said', () => {
+  it('is refused with a specific reason', () => {
     const {
       group,
       leader,
       others: [other],
-    } = led()
-    expect(changed(group, other, set('d'))).toEqual({ kind: 'not-leader', leaderId: leader })
-    expect(changed(group, leader, remove('z'))).toMatchObject({ code: 'no-such-member' })
-    expect(changed(group, leader, set('a'))).toMatchObject({ code: 'nothing-to-do' })
-    expect(changed(group, leader, set('d', 'witness'))).toMatchObject({ code: 'not-supported' })
-    expect(changed(group, leader, ...ABC.map(remove))).toMatchObject({ code: 'would-lose-quorum' })
+    } = groupWithLeader()
+    expect(changeMembers(group, other, set('d'))).toEqual({ kind: 'not-leader', leaderId: leader })
+    expect(changeMembers(group, leader, remove('z'))).toMatchObject({ code: 'no-such-member' })
+    expect(changeMembers(group, leader, set('a'))).toMatchObject({ code: 'nothing-to-do' })
+    expect(changeMembers(group, leader, set('d', 'witness'))).toMatchObject({ code: 'not-supported' })
+    expect(changeMembers(group, leader, ...ABC.map(remove))).toMatchObject({ code: 'would-lose-quorum' })
     group.control(leader, { kind: 'change-members', changes: [set('d', 'learner')], mode: 'auto' })
-    expect(changed(group, leader, set('e'))).toMatchObject({ code: 'change-in-flight' })
+    expect(changeMembers(group, leader, set('e'))).toMatchObject({ code: 'change-in-flight' })
     group.node(other).crash()
     group.run(15)
     const third = ABC.find((id) => id !== leader && id !== other) as string
-    expect(changed(group, leader, remove(third))).toMatchObject({ code: 'would-lose-quorum' })
+    expect(changeMembers(group, leader, remove(third))).toMatchObject({ code: 'would-lose-quorum' })
   })
 
-  it('never gives an ordinal twice, so that ballots stay unique', () => {
+  it('never reuses an ordinal, so that ballots stay unique', () => {
     const group = paxosGroup({ ids: ABC })
     let leader = group.elect()
     const out = ABC.find((id) => id !== leader) as string
-    changed(group, leader, remove(out))
+    changeMembers(group, leader, remove(out))
     group.run(20)
     leader = group.elect()
-    changed(group, leader, set(out))
+    changeMembers(group, leader, set(out))
     group.run(20)
     const { members } = group.node(leader).machine.inspect.history.newest.configuration
     expect(members.find(({ id }) => id === out)?.ordinal).toBe(3)
   })
 
-  it('survives in snapshots, also while it is not yet in force', () => {
-    const { group, leader } = led({ options: { alpha: 6 } })
+  it('survives in snapshots, even before it takes effect', () => {
+    const { group, leader } = groupWithLeader({ options: { alpha: 6 } })
     group.join('d')
     group.control(leader, { kind: 'change-members', changes: [set('d', 'learner')], mode: 'auto' })
     const node = group.node(leader)
@@ -203,24 +203,24 @@ describe('a change of members', () => {
 })
 
 describe('a handover', () => {
-  it('goes to whom it is asked to, without a pause of an election', () => {
+  it('goes to the given target without waiting for an election timeout', () => {
     const {
       group,
       leader,
       others: [to],
-    } = led()
+    } = groupWithLeader()
     const token = group.control(leader, { kind: 'transfer-leadership', to })
     group.run(2)
     expect(group.leaders()).toEqual([to])
     expect(group.outcomes.get(token)).toEqual({ kind: 'done' })
   })
 
-  it('is given up where the target is gone, and the leader goes on', () => {
+  it('times out if the target is down, and the leader resumes', () => {
     const {
       group,
       leader,
       others: [to],
-    } = led()
+    } = groupWithLeader()
     group.node(to).crash()
     const token = group.control(leader, { kind: 'transfer-leadership', to })
     const [busy] = group.propose(leader, 'x=1')
@@ -232,16 +232,16 @@ describe('a handover', () => {
     expect(group.outcomes.get(later as number)?.kind).toBe('applied')
   })
 
-  it('is refused to who cannot lead', () => {
-    const { group, leader } = led({ learners: ['l'] })
+  it('is refused for a target that cannot lead', () => {
+    const { group, leader } = groupWithLeader({ learners: ['l'] })
     group.run(10)
-    const ask = (to: string): unknown => {
+    const transferTo = (to: string): unknown => {
       const token = group.control(leader, { kind: 'transfer-leadership', to })
       group.settle()
       return group.outcomes.get(token)
     }
-    expect(ask('z')).toMatchObject({ code: 'no-such-member' })
-    expect(ask('l')).toMatchObject({ code: 'not-a-voter' })
-    expect(ask(leader)).toMatchObject({ kind: 'done' })
+    expect(transferTo('z')).toMatchObject({ code: 'no-such-member' })
+    expect(transferTo('l')).toMatchObject({ code: 'not-a-voter' })
+    expect(transferTo(leader)).toMatchObject({ kind: 'done' })
   })
 })

@@ -1,7 +1,4 @@
-/**
- * Binary form of what a member writes to its own disk, and of a forwarded command. Types and layouts are part of the
- * format.
- */
+/** Encoding of Paxos's write-ahead log records and of forwarded commands. Types and layouts are the on-disk format. */
 import { ByteWriter, readWhole } from '#core/base'
 import type { LogRecord } from '../machine'
 import { readRun, writeRun } from './entry-codec'
@@ -23,7 +20,7 @@ export const acceptedRecord = (run: readonly Accepted[]): LogRecord => ({
   payload: writeRun(new ByteWriter(), run).bytes,
 })
 
-/** Null where the payload is none. Data are views of the payload. */
+/** Returns null if the payload is malformed. Entry data is a view of the payload. */
 export const decodeAccepted = (payload: Uint8Array): readonly Accepted[] | null => readWhole(payload, readRun)
 
 export interface Forwarded {

@@ -12,7 +12,7 @@ import { SMALL } from '#test/group/paxos'
 
 const B1 = ballotOf(1, 0)
 const B2 = ballotOf(2, 1)
-const claims = ['a', 'b', 'c'].map((id) => ({ id, name: id, address: id, voter: true }))
+const initialMembers = ['a', 'b', 'c'].map((id) => ({ id, name: id, address: id, voter: true }))
 const entry = (slot: number, ballot: number, text = 'x', kind: ValueKind = 'command'): Accepted => ({
   slot,
   ballot,
@@ -22,51 +22,51 @@ const entry = (slot: number, ballot: number, text = 'x', kind: ValueKind = 'comm
 })
 const head = (index: number, alpha = 8): SnapshotHead => ({
   index,
-  meta: encodeSnapshotMeta({ alpha, steps: [{ from: 0, configuration: Configuration.initial(claims) }] }),
+  meta: encodeSnapshotMeta({ alpha, steps: [{ from: 0, configuration: Configuration.initial(initialMembers) }] }),
   stateBytes: 0,
   stateHash: '',
   chunks: 1,
 })
 
-type Found = LogRecord | { readonly snapshot: SnapshotHead }
+type Stored = LogRecord | { readonly snapshot: SnapshotHead }
 
-function recovered(...found: Found[]): PaxosMachine | string {
+function recovered(...stored: Stored[]): PaxosMachine | string {
   const records: LogRecord[] = []
   const recovery = paxosProtocol({ alpha: 8 }).recover({
     groupId: 'group',
     nodeId: 'a',
-    members: claims,
+    members: initialMembers,
     timing: { tickMs: 10, electionTicks: 10, heartbeatTicks: 3 },
     random: seededRandom(1),
     limits: SMALL,
     storage: { read: (location) => records[location] as LogRecord },
     snapshots: { latest: () => null, read: () => null },
   })
-  for (const item of found) {
-    const fed =
+  for (const item of stored) {
+    const result =
       'snapshot' in item
         ? recovery.snapshot(item.snapshot)
         : recovery.record({ ...item, location: records.push(item) - 1 })
-    if (!fed.ok) return fed.error.message
+    if (!result.ok) return result.error.message
   }
   const machine = recovery.finish()
   return machine.ok ? machine.value : machine.error.message
 }
 
-function machineOf(...found: Found[]): PaxosMachine {
-  const machine = recovered(...found)
+function machineOf(...stored: Stored[]): PaxosMachine {
+  const machine = recovered(...stored)
   if (typeof machine === 'string') throw new Error(machine)
   return machine
 }
 
 const hard = (promised: number, chosen = 0): LogRecord => hardStateRecord({ promised, chosen })
 
-describe('an acceptor that starts', () => {
-  it('on nothing has promised nothing', () => {
+describe('a recovering acceptor', () => {
+  it('has promised nothing if its storage is empty', () => {
     expect(machineOf().status()).toMatchObject({ term: 0, lastIndex: 0, committedIndex: 0, role: 'follower' })
   })
 
-  it('takes the last value written in a slot, and the highest promise', () => {
+  it('restores the last value written in a slot, and the highest promise', () => {
     const { inspect } = machineOf(
       hard(B1),
       acceptedRecord([entry(1, B1, 'old'), entry(2, B1)]),
@@ -78,12 +78,12 @@ describe('an acceptor that starts', () => {
     expect(inspect.accepted(2)).toEqual(entry(2, B1))
   })
 
-  it('keeps values that lie behind a gap', () => {
+  it('retains values after a gap', () => {
     const machine = machineOf(hard(B1), acceptedRecord([entry(7, B1)]))
     expect(machine.status()).toMatchObject({ lastIndex: 7, committedIndex: 0, persistedIndex: 0 })
   })
 
-  it('goes on from what it knew to be chosen, and reads it back to apply it', () => {
+  it('restores its chosen index, and reads the values back to apply them', () => {
     const machine = machineOf(
       hard(B1),
       acceptedRecord([entry(1, B1, 'one'), entry(2, B1, 'two'), entry(3, B1, 'three')]),
@@ -94,10 +94,10 @@ describe('an acceptor that starts', () => {
     expect(apply.map(({ command }) => new TextDecoder().decode(command ?? undefined))).toEqual(['one', 'two'])
   })
 
-  it('finds the members that the chosen values decided', () => {
+  it('restores chosen membership changes', () => {
     const next = new Configuration(
       [
-        ...Configuration.initial(claims).members,
+        ...Configuration.initial(initialMembers).members,
         { id: 'd', name: 'd', address: 'd', voter: true, promote: false, ordinal: 3 },
       ],
       4,
@@ -109,7 +109,7 @@ describe('an acceptor that starts', () => {
     expect(machine.inspect.history.at(8).quorum.voters).toEqual(['a', 'b', 'c'])
   })
 
-  it('behind a snapshot does not take for chosen what it had accepted before that came from another member', () => {
+  it('discards unchosen values that a received snapshot covers', () => {
     const machine = machineOf(
       hard(B1),
       acceptedRecord([entry(1, B1), entry(2, B1)]),
@@ -122,7 +122,7 @@ describe('an acceptor that starts', () => {
     expect(machine.inspect.accepted(2)).toBeNull()
   })
 
-  it('keeps slots before its own snapshot for others, where it knew them to be chosen', () => {
+  it('retains chosen slots before its own snapshot for lagging peers', () => {
     const machine = machineOf(
       hard(B1),
       acceptedRecord([1, 2, 3, 4].map((slot) => entry(slot, B1))),
@@ -133,14 +133,14 @@ describe('an acceptor that starts', () => {
     expect(machine.status()).toMatchObject({ firstIndex: 1, committedIndex: 4, appliedIndex: 3 })
   })
 
-  it('needs no record that its snapshot stands for', () => {
+  it('needs no record that its snapshot covers', () => {
     expect(machineOf(acceptedRecord([entry(4, B1)]), hard(B1, 4), { snapshot: head(3) }).status()).toMatchObject({
       committedIndex: 4,
       appliedIndex: 3,
     })
   })
 
-  it('says what is wrong with its disk', () => {
+  it('reports corruption', () => {
     expect(recovered(hard(B1, 3))).toBe('Slot 3 was chosen and is missing.')
     expect(recovered({ type: 1, payload: new Uint8Array(0) })).toContain('cannot be read')
     expect(recovered({ type: 2, payload: new Uint8Array(3) })).toContain('cannot be read')
@@ -152,10 +152,10 @@ describe('an acceptor that starts', () => {
   })
 })
 
-it('a node that knows members only of later slots writes that once, and then waits', () => {
+it('a node that knows only the configuration of later slots does not rewrite its hard state forever', () => {
   const later = {
     ...head(5),
-    meta: encodeSnapshotMeta({ alpha: 8, steps: [{ from: 20, configuration: Configuration.initial(claims) }] }),
+    meta: encodeSnapshotMeta({ alpha: 8, steps: [{ from: 20, configuration: Configuration.initial(initialMembers) }] }),
   }
   const machine = machineOf(hardStateRecord({ promised: B1, chosen: 5 }), { snapshot: later })
   machine.drain()

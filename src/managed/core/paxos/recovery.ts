@@ -1,6 +1,6 @@
 /**
- * Rebuilds an acceptor from its records, in the order written: a later acceptance of a slot replaces an earlier one,
- * and a promise never goes back. What was known to be chosen must be there, in a record or in a snapshot.
+ * Rebuilds a Paxos member by replaying its records in write order. A later acceptance of a slot replaces an earlier
+ * one, and the promise never decreases. Every slot recorded as chosen must be in a record or a snapshot.
  */
 import { fail, ok, type Result } from '#core/base'
 import {
@@ -29,9 +29,9 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
   #hardState: HardState = { promised: 0, chosen: 0 }
   #snapshot: { readonly index: number; readonly meta: SnapshotMeta } | null = null
   readonly #located = new Map<number, RecordLocation>()
-  /** Accepted after what is known to be chosen. */
+  /** Accepted values after the chosen index. */
   readonly #accepted = new Map<number, Accepted>()
-  /** Chosen changes of members, after the snapshot. */
+  /** Membership changes chosen after the snapshot. */
   readonly #memberChanges = new Map<number, Accepted>()
 
   constructor(config: MachineConfig, options: PaxosOptions) {
@@ -40,25 +40,25 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
   }
 
   record(record: RecoveredRecord): Result<undefined, 'corrupt'> {
-    if (record.type === RECORD_TYPES.hardState) return this.#hardStateFound(record)
-    if (record.type === RECORD_TYPES.accepted) return this.#acceptedFound(record)
+    if (record.type === RECORD_TYPES.hardState) return this.#replayHardState(record)
+    if (record.type === RECORD_TYPES.accepted) return this.#replayAccepted(record)
     return corrupt(`The log holds a record of type ${record.type}, which this version does not know.`)
   }
 
-  #hardStateFound(record: RecoveredRecord): Result<undefined, 'corrupt'> {
-    const found = decodeHardState(record.payload)
-    if (!found) return corrupt('A record of the promised ballot cannot be read.')
-    const chosen = Math.max(this.#hardState.chosen, found.chosen)
+  #replayHardState(record: RecoveredRecord): Result<undefined, 'corrupt'> {
+    const decoded = decodeHardState(record.payload)
+    if (!decoded) return corrupt('A record of the promised ballot cannot be read.')
+    const chosen = Math.max(this.#hardState.chosen, decoded.chosen)
     for (let slot = this.#hardState.chosen + 1; slot <= chosen; slot++) {
       const accepted = this.#accepted.get(slot)
       this.#chosenIn = accepted?.ballot ?? null
       this.#accepted.delete(slot)
       if (accepted?.kind === 'members') this.#memberChanges.set(slot, accepted)
-      // A snapshot that has it may come later, since records before one are given back.
+      // Not an error yet: the record may have been freed, and a snapshot that covers it may follow.
       if (!accepted) this.#missing = slot
     }
     const before = this.#hardState.promised
-    this.#hardState = { promised: before > EPOCH_END ? found.promised : Math.max(before, found.promised), chosen }
+    this.#hardState = { promised: before > EPOCH_END ? decoded.promised : Math.max(before, decoded.promised), chosen }
     return ok()
   }
 
@@ -68,12 +68,12 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
   /** The last chosen slot of which no record was found. */
   #missing = 0
 
-  #acceptedFound(record: RecoveredRecord): Result<undefined, 'corrupt'> {
+  #replayAccepted(record: RecoveredRecord): Result<undefined, 'corrupt'> {
     const run = decodeAccepted(record.payload)
     if (!run) return corrupt('A record of accepted values cannot be read.')
     this.#highestBallot = Math.max(this.#highestBallot, (run[0] as Accepted).ballot)
     for (const accepted of run) {
-      // Known to be chosen, or in a snapshot: written before a crash tore what came after.
+      // Already chosen or in a snapshot: this record was written before a crash tore the writes after it.
       if (accepted.slot <= this.#hardState.chosen) continue
       this.#accepted.set(accepted.slot, accepted)
       this.#located.set(accepted.slot, record.location)
@@ -92,7 +92,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
     this.#snapshot = { index: head.index, meta }
     for (const slot of this.#memberChanges.keys()) if (slot <= head.index) this.#memberChanges.delete(slot)
     if (head.index > this.#hardState.chosen) {
-      // Not known to be chosen when it came from another member: whatever was accepted up to it may be something else.
+      // The snapshot came from a peer. Values accepted here up to its index may differ from the chosen ones.
       for (const slot of [...this.#accepted.keys()]) if (slot <= head.index) this.#accepted.delete(slot)
       for (const slot of [...this.#located.keys()]) if (slot <= head.index) this.#located.delete(slot)
       this.#hardState = { ...this.#hardState, chosen: head.index }
@@ -105,9 +105,9 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
     const applied = this.#snapshot?.index ?? 0
     if (this.#missing > applied) return corrupt(`Slot ${this.#missing} was chosen and is missing.`)
     const { forced } = this.#options
-    const founded = [{ from: 0, configuration: Configuration.initial(this.#config.members) }]
+    const initialSteps = [{ from: 0, configuration: Configuration.initial(this.#config.members) }]
     const history = new ConfigurationHistory(
-      this.#snapshot?.meta.steps ?? founded,
+      this.#snapshot?.meta.steps ?? initialSteps,
       forced && new Map(forced.survivors.map(({ id, address }) => [id, address])),
     )
     for (const [slot, accepted] of [...this.#memberChanges].sort(([one], [other]) => one - other)) {
@@ -135,10 +135,10 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
     if (isRestarted && this.#highestBallot > restartedBallot)
       return corrupt(`The log holds values of a later ballot than ${restartedBallot}.`)
     if (isRestarted) promised = restartedBallot
-    // To accept in a ballot is to promise it.
+    // Accepting in a ballot implies promising it.
     for (const { ballot } of this.#accepted.values()) promised = Math.max(promised, ballot)
     const state = new PaxosState(this.#config, this.#options, history, log, { ...this.#hardState, promised })
-    // The next one, so that it is written before anything is said of it.
+    // Promise the next ballot, so that the reset is persisted before any message carries it.
     if (isRestarted) state.promise(promised + 1)
     return ok(new PaxosMachine(state))
   }

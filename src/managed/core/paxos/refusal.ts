@@ -1,4 +1,4 @@
-/** What no correct member can say to this one now. It is dropped, whatever else it says. */
+/** Validates incoming Paxos messages. One that no correct member could have sent is dropped entirely. */
 import type { FrameRefusal } from '../machine'
 import type { Ballot } from './ballot'
 import { decodeConfiguration, decodeSnapshotMeta } from './configuration-codec'
@@ -6,13 +6,13 @@ import type { PaxosState } from './state'
 import type { Accepted, Message, SnapshotOffer } from './types'
 
 export function refusalOf(state: PaxosState, from: string, message: Message): FrameRefusal | null {
-  const { ballots, slots, log, ticks } = state
-  // It has learned nothing yet, and was not there when the group began.
+  const { ballotCeiling: ballots, slotCeiling: slots, log, ticks } = state
+  // A non-voter with an empty log has no basis for bounding ballots or slots.
   const isJoining = log.last === 0 && !state.isVoter
   if (!ballots.has(highestBallot(message), ticks, isJoining)) return 'epoch-out-of-reach'
   if (!slots.has(highestSlot(message), ticks, isJoining)) return 'index-out-of-reach'
-  if (isOfAnother(state, from, proposedIn(message))) return 'second-leader'
-  return isPossible(state, message) ? null : 'contradiction'
+  if (isOwnedByAnother(state, from, claimedBallot(message))) return 'second-leader'
+  return isConsistent(state, message) ? null : 'contradiction'
 }
 
 function highestBallot(message: Message): Ballot {
@@ -28,7 +28,7 @@ function highestBallot(message: Message): Ballot {
   }
 }
 
-/** Entries come in rising slots. */
+/** Entries are sorted by slot. */
 function highestSlot(message: Message): number {
   switch (message.kind) {
     case 'promise':
@@ -49,8 +49,8 @@ function highestSlot(message: Message): number {
   }
 }
 
-/** The ballot that only its own proposer speaks so of; 0 for none. */
-function proposedIn(message: Message): Ballot {
+/** The ballot of which the message claims that its sender is the proposer; 0 if none. */
+function claimedBallot(message: Message): Ballot {
   switch (message.kind) {
     case 'prepare':
     case 'accept':
@@ -65,41 +65,41 @@ function proposedIn(message: Message): Ballot {
   }
 }
 
-function isOfAnother({ reign, election }: PaxosState, from: string, ballot: Ballot): boolean {
+function isOwnedByAnother({ proposer, election }: PaxosState, from: string, ballot: Ballot): boolean {
   if (ballot === 0) return false
   return (
-    ballot === reign?.ballot ||
+    ballot === proposer?.ballot ||
     (ballot === election.leaderBallot && election.leaderId !== null && election.leaderId !== from)
   )
 }
 
-function isPossible(state: PaxosState, message: Message): boolean {
+function isConsistent(state: PaxosState, message: Message): boolean {
   switch (message.kind) {
     case 'promise':
-      return (message.next === 0 || message.next > message.from) && message.entries.every(canStand)
+      return (message.next === 0 || message.next > message.from) && message.entries.every(isValidValue)
     case 'accept':
     case 'decided':
-      return message.entries.every(canStand)
-    // Nobody knows more slots to be chosen than it has.
+      return message.entries.every(isValidValue)
+    // A member's chosen index cannot exceed its last slot.
     case 'heartbeat':
       return message.chosen <= message.last
     case 'snapshot-offer':
-      return canGoOnFrom(state, message)
+      return isValidOffer(state, message)
     default:
       return true
   }
 }
 
-function canStand({ kind, data }: Accepted): boolean {
+function isValidValue({ kind, data }: Accepted): boolean {
   return kind !== 'members' || (decodeConfiguration(data)?.quorum.voters.length ?? 0) > 0
 }
 
-/** Its slots decide about those up to alpha after them, and there is always somebody who can. */
-function canGoOnFrom({ options }: PaxosState, { index, meta }: SnapshotOffer): boolean {
-  const found = decodeSnapshotMeta(meta)
+/** A snapshot can decide configurations at most alpha slots ahead, and each must have a voter. */
+function isValidOffer({ options }: PaxosState, { index, meta }: SnapshotOffer): boolean {
+  const decoded = decodeSnapshotMeta(meta)
   return (
-    found !== null &&
-    found.steps.every(
+    decoded !== null &&
+    decoded.steps.every(
       ({ from, configuration }) => from <= index + options.alpha && configuration.quorum.voters.length > 0,
     )
   )

@@ -1,4 +1,4 @@
-/** Where the accepted values lie in storage, slot by slot, and how they are read back once they have left memory. */
+/** Maps slots to records in storage, to read back accepted values that were evicted from memory. */
 import { assert, present } from '#core/base'
 import type { RecordLocation, RecordReader } from '../machine'
 import { decodeAccepted, RECORD_TYPES } from './record-codec'
@@ -11,7 +11,7 @@ export class SlotLocations {
   #locations: number[] = []
   /** The slot of #locations[0]. */
   #first = 1
-  /** Records hold many slots, and slots are read in order: the last one read. */
+  /** The last record read. A record holds many slots, and slots are read in order. */
   #cached: { readonly location: RecordLocation; readonly run: readonly Accepted[] } | null = null
 
   constructor(storage: RecordReader) {
@@ -25,7 +25,7 @@ export class SlotLocations {
     this.#locations[at] = location
   }
 
-  /** Slots before `slot` are forgotten. */
+  /** Drops the locations of the slots before `slot`. */
   trim(slot: number): void {
     if (slot <= this.#first) return
     this.#locations.splice(0, slot - this.#first)
@@ -39,7 +39,7 @@ export class SlotLocations {
     return oldest
   }
 
-  /** What was last written in `slot`. */
+  /** Returns the value last written in `slot`. */
   read(slot: number): Accepted {
     const location = this.#locations[slot - this.#first] ?? NOWHERE
     assert(location !== NOWHERE, 'a slot that left memory is in storage')

@@ -13,11 +13,11 @@ const entry = (slot: number, ballot: number, bytes = 0): Accepted => ({
   data: Uint8Array.from({ length: bytes }, () => ballot % 256),
 })
 
-/** A log on records in memory, written slot by slot. */
+/** Creates a log over in-memory storage, with one record per slot. */
 function make(windowBytesMax = 1_000_000) {
   const records: LogRecord[] = []
   const log = new SlotLog({ read: (location) => records[location] as LogRecord }, windowBytesMax)
-  /** Writes what is accepted; it is durable once the answer is called. */
+  /** Writes the pending values. Calling the returned function makes them durable. */
   const write = (): (() => void) => {
     const entries = log.takeUnwritten()
     for (const each of entries) {
@@ -42,7 +42,7 @@ describe('slots', () => {
     expect([log.advance()?.slot, log.advance()?.slot, log.advance()]).toEqual([3, 4, null])
   })
 
-  it('that were accepted in another ballot than the leader speaks of are not taken for chosen', () => {
+  it('are not marked chosen by the leader of a different ballot', () => {
     const { log } = make()
     log.put(entry(1, 10))
     log.put(entry(2, 11))
@@ -53,7 +53,7 @@ describe('slots', () => {
     expect([log.advance()?.slot, log.advance()?.slot]).toEqual([1, 2])
   })
 
-  it('that are accepted anew are not durable by the word of the write before', () => {
+  it('that are accepted again are not made durable by the earlier write', () => {
     const { log, write } = make()
     log.put(entry(1, 10))
     const first = write()
@@ -65,7 +65,7 @@ describe('slots', () => {
     expect(log.durable).toBe(1)
   })
 
-  it('are read back when they have left memory, and only what is chosen, applied and durable leaves', () => {
+  it('are evicted only once chosen, applied and durable, and can be read back', () => {
     const step = fc.record({
       count: fc.integer({ min: 1, max: 6 }),
       bytes: fc.nat(80),
@@ -95,7 +95,7 @@ describe('slots', () => {
               if (held) held.isChosen = true
             }
           while (log.advance()) {
-            /* all that can be */
+            /* advance as far as possible */
           }
           if (applies)
             for (let taken = log.takeChosen(150); taken.length > 0; taken = log.takeChosen(150))
@@ -119,7 +119,7 @@ describe('slots', () => {
     write()()
     log.markChosen(3, 6)
     while (log.advance()) {
-      /* all */
+      /* advance as far as possible */
     }
     log.takeChosen(1_000_000)
     log.appliedTo(6)

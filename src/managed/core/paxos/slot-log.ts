@@ -1,7 +1,7 @@
 /**
- * A member's slots: what it has accepted in each as an acceptor, and which of them it knows to be chosen as a learner.
- * Recent slots are in memory, and all that are not chosen, applied and durable; older ones are read back from storage.
- * Slots may have gaps.
+ * The Paxos log: the value that this member has accepted in each slot, and which slots it knows to be chosen. There may
+ * be gaps. An in-memory window holds recent slots, including all that are not yet chosen, applied and durable; older
+ * ones are read back from storage.
  */
 import { assert, present } from '#core/base'
 import type { RecordLocation, RecordReader } from '../machine'
@@ -9,12 +9,12 @@ import type { Ballot } from './ballot'
 import { SlotLocations } from './slot-locations'
 import type { Accepted } from './types'
 
-/** What a slot costs beside its data, for every limit in bytes. */
+/** Added to a value's data length in every byte limit. */
 export const SLOT_OVERHEAD_BYTES = 24
-/** The dropped head of the window is given back when it is at least this long and half of the array. */
+/** The window's evicted prefix is freed once it has this length and is more than half of the array. */
 const WINDOW_HEAD_MAX = 1024
 
-/** A slot that lies further after the chosen ones is not taken in: the window has a place for every slot before it. */
+/** Slots further than this beyond the chosen index are rejected, because the window is a dense array. */
 const SLOTS_AHEAD_MAX = 2 ** 20
 
 export const entryBytes = (entry: { readonly data: Uint8Array }): number => entry.data.length + SLOT_OVERHEAD_BYTES
@@ -23,23 +23,23 @@ export interface Slot {
   readonly accepted: Accepted
   isDurable: boolean
   isChosen: boolean
-  /** Who accepted it in the ballot of this member's reign: bits of the voters of the slot's configuration. */
+  /** Bit mask of the voters that accepted it in this member's own ballot (see `Configuration.bitOf`). */
   acceptors: number
 }
 
 export class SlotLog {
-  /** The first slot that can still be given to others. */
+  /** The first slot that can still be served to peers. */
   first = 1
   /** Every slot up to here is chosen, and its value is here (or in a snapshot). */
   chosen = 0
-  /** The ballot in which the value of slot `chosen` was accepted here; null where it came in a snapshot. */
+  /** The ballot in which slot `chosen` was accepted here; null if it came in a snapshot. */
   chosenIn: Ballot | null = null
   applied = 0
   /** The highest slot in which anything is accepted. */
   last = 0
-  /** The highest ballot in which anything was accepted here, as far as the log goes back. */
+  /** The highest ballot of any accepted value in the retained log. */
   highestBallot: Ballot = 0
-  /** Every slot up to here is durable as it now stands. */
+  /** The current values of all slots up to here are durable. */
   durable = 0
   readonly locations: SlotLocations
   readonly #windowBytesMax: number
@@ -48,11 +48,11 @@ export class SlotLog {
   #head = 0
   #windowFirst = 1
   windowBytes = 0
-  /** Slots accepted and not yet handed out to be written. */
+  /** Accepted slots that `takeUnwritten` has not returned yet. */
   readonly #unwritten = new Set<number>()
-  /** Slots before this one were handed out to be applied. */
+  /** The first slot that `takeChosen` has not returned yet. */
   #nextToApply = 1
-  /** Slots up to here were compared with #scannedBallot. */
+  /** `markChosen` has already scanned up to this slot for #scannedBallot. */
   #scanned = 0
   #scannedBallot: Ballot = 0
 
@@ -61,12 +61,12 @@ export class SlotLog {
     this.#windowBytesMax = windowBytesMax
   }
 
-  /** Undefined where nothing is accepted, or where it has left memory. */
+  /** Returns undefined if the slot is empty or was evicted. */
   get(slot: number): Slot | undefined {
     return slot < this.#windowFirst ? undefined : this.#window[this.#head + slot - this.#windowFirst]
   }
 
-  /** Nothing is put there before this member has learned more. */
+  /** True if the slot cannot be stored until the chosen index advances. */
   isTooFar(slot: number): boolean {
     return slot > this.chosen + SLOTS_AHEAD_MAX
   }
@@ -99,8 +99,7 @@ export class SlotLog {
   }
 
   /**
-   * The leader of `ballot` says that all slots up to `index` are chosen: those accepted in its ballot hold what was
-   * chosen.
+   * The leader of `ballot` reports all slots up to `index` as chosen. Marks those that were accepted in that ballot.
    */
   markChosen(ballot: Ballot, index: number): void {
     if (ballot !== this.#scannedBallot) {
@@ -115,7 +114,7 @@ export class SlotLog {
     this.#scanned = Math.max(this.#scanned, to)
   }
 
-  /** Goes on to the next slot where that is known to be chosen, and gives it. */
+  /** Advances the chosen index by one slot and returns its value, or null if that slot is not known to be chosen. */
   advance(): Accepted | null {
     const entry = this.get(this.chosen + 1)
     if (!entry?.isChosen) return null
@@ -124,10 +123,7 @@ export class SlotLog {
     return entry.accepted
   }
 
-  /**
-   * Consecutive slots in memory from `from` up to but not including `to`, cut after `bytesMax`; at least one where
-   * there is one.
-   */
+  /** Returns consecutive in-memory values in [from, to), limited to `bytesMax`, but at least one if available. */
   slice(from: number, to: number, bytesMax: number): Accepted[] {
     const found: Accepted[] = []
     let bytes = 0
@@ -141,7 +137,7 @@ export class SlotLog {
     return found
   }
 
-  /** Chosen values from `from` up to and including `to`, wherever they lie, cut after `bytesMax`; at least one. */
+  /** Returns the chosen values in [from, to] from memory or storage, limited to `bytesMax`, but at least one. */
   read(from: number, to: number, bytesMax: number): Accepted[] {
     assert(from >= this.first && to <= this.chosen, 'chosen slots that were not trimmed are read')
     const found: Accepted[] = []
@@ -159,7 +155,7 @@ export class SlotLog {
     return this.#unwritten.size > 0
   }
 
-  /** What is accepted and was never handed out to be written, in rising slots. */
+  /** Returns the accepted values to write, in slot order, each only once. */
   takeUnwritten(): Accepted[] {
     if (this.#unwritten.size === 0) return []
     const slots = [...this.#unwritten].sort((one, other) => one - other)
@@ -171,7 +167,7 @@ export class SlotLog {
     for (let slot = Math.max(from, this.first); slot <= to; slot++) this.locations.set(slot, location)
   }
 
-  /** A write of these slots, accepted in `ballot`, is durable. Says nothing of those that were accepted anew since. */
+  /** Marks the slots written in `ballot` as durable, except those since accepted in another ballot. */
   persisted(from: number, to: number, ballot: Ballot): void {
     for (let slot = from; slot <= to; slot++) {
       const entry = this.get(slot)
@@ -185,7 +181,7 @@ export class SlotLog {
     return this.#nextToApply <= this.chosen
   }
 
-  /** Chosen values not yet handed out to be applied, cut after `bytesMax`. */
+  /** Returns the next chosen values to apply, each only once, limited to `bytesMax`. */
   takeChosen(bytesMax: number): Accepted[] {
     if (!this.hasToApply) return []
     const entries = this.read(this.#nextToApply, this.chosen, bytesMax)
@@ -220,7 +216,7 @@ export class SlotLog {
     this.#head = 0
   }
 
-  /** Slots before `slot` are in a snapshot and are given to no one any more. */
+  /** Discards the slots before `slot`, which a snapshot covers. */
   trim(slot: number): void {
     assert(slot <= this.chosen + 1, 'only what is chosen is trimmed')
     if (slot <= this.first) return
@@ -228,12 +224,12 @@ export class SlotLog {
     while (this.#windowFirst < Math.min(slot, this.applied + 1)) this.#drop()
     this.#compact()
     this.locations.trim(slot)
-    // The snapshot that has them is durable.
+    // The snapshot that covers them is durable.
     this.durable = Math.max(this.durable, slot - 1)
     while (this.get(this.durable + 1)?.isDurable) this.durable++
   }
 
-  /** A snapshot stands for everything up to `index`. What was accepted after it stays. */
+  /** Skips to an installed snapshot at `index`. Values accepted after it are retained. */
   installed(index: number): void {
     assert(index > this.applied, 'a snapshot is installed where it brings something')
     while (this.#windowFirst <= index && this.#head < this.#window.length) this.#drop()
@@ -251,7 +247,7 @@ export class SlotLog {
     this.#scanned = Math.max(this.#scanned, index)
   }
 
-  /** At start: what was found on disk. */
+  /** Initialises the log from storage at startup. */
   restore({ applied, chosen, chosenIn, located, accepted }: RestoredSlots): void {
     this.applied = applied
     this.#nextToApply = applied + 1
@@ -273,10 +269,10 @@ export class SlotLog {
 export interface RestoredSlots {
   /** The index of the snapshot that the state was restored from; 0 for none. */
   readonly applied: number
-  /** All slots up to here are chosen and lie in storage, or in the snapshot. */
+  /** All slots up to here are chosen, and are in storage or in the snapshot. */
   readonly chosen: number
   readonly chosenIn: Ballot | null
   readonly located: ReadonlyMap<number, RecordLocation>
-  /** What is accepted after `chosen`. */
+  /** The values accepted after `chosen`. */
   readonly accepted: Iterable<Accepted>
 }

@@ -1,22 +1,19 @@
-/**
- * A snapshot on its way to this member: it asks for the chunks it lacks, a few at a time, so that the sender keeps no
- * state.
- */
+/** Pull-based snapshot transfer. The receiver requests a few chunks at a time, so the sender needs no state. */
 import type { ReceivedSnapshot } from '../machine'
 import type { PaxosState } from './state'
 import type { IncomingSnapshot, SnapshotChunk, SnapshotOffer, SnapshotRequest } from './types'
 import { decodeSnapshotMeta } from './configuration-codec'
 
-/** Chunks asked for and not yet here. */
+/** The most outstanding chunk requests. */
 const CHUNKS_IN_FLIGHT_MAX = 4
 
-/** Answers one who asks for slots that are trimmed here. */
+/** Responds to a peer that requested trimmed slots. */
 export function offerSnapshot(state: PaxosState, to: string): void {
   const head = state.config.snapshots.latest()
   if (head === null) return
   const { index, stateBytes, chunks, stateHash, meta } = head
   state.send(to, { kind: 'snapshot-offer', index, stateBytes, chunks, stateHash, meta })
-  const flow = state.reign?.flows.get(to)
+  const flow = state.proposer?.flows.get(to)
   if (flow) flow.state = 'snapshot'
 }
 
@@ -24,7 +21,7 @@ export function receiveSnapshotOffer(state: PaxosState, from: string, offer: Sna
   const { limits } = state.config
   const { incoming } = state.transfer
   if (offer.index <= state.log.chosen || state.isInstalling || offer.stateBytes > limits.snapshotBytesMax) return
-  // One at a time; a newer one only where the old one's sender has gone on to it.
+  // One transfer at a time. Only a newer snapshot from the same sender replaces it.
   if (incoming && (incoming.from !== from || offer.index <= incoming.head.index)) return
   if (offer.chunks > Math.max(1, offer.stateBytes) || decodeSnapshotMeta(offer.meta)?.alpha !== state.options.alpha)
     return
@@ -35,22 +32,25 @@ export function receiveSnapshotOffer(state: PaxosState, from: string, offer: Sna
     chunks: [],
     received: 0,
     bytes: 0,
-    nextToAsk: 0,
+    nextToRequest: 0,
     progressTick: state.ticks,
   }
-  askForChunks(state)
+  requestChunks(state)
 }
 
-function askForChunks(state: PaxosState): void {
+function requestChunks(state: PaxosState): void {
   const { incoming } = state.transfer
   if (!incoming) return
   if (incoming.received === incoming.head.chunks) return finish(state, incoming)
-  while (incoming.nextToAsk < incoming.head.chunks && incoming.nextToAsk - incoming.received < CHUNKS_IN_FLIGHT_MAX) {
-    ask(state, incoming, incoming.nextToAsk++)
+  while (
+    incoming.nextToRequest < incoming.head.chunks &&
+    incoming.nextToRequest - incoming.received < CHUNKS_IN_FLIGHT_MAX
+  ) {
+    requestChunk(state, incoming, incoming.nextToRequest++)
   }
 }
 
-function ask(state: PaxosState, incoming: IncomingSnapshot, chunk: number): void {
+function requestChunk(state: PaxosState, incoming: IncomingSnapshot, chunk: number): void {
   state.send(incoming.from, { kind: 'snapshot-request', index: incoming.head.index, chunk })
 }
 
@@ -59,7 +59,7 @@ export function receiveSnapshotRequest(state: PaxosState, from: string, request:
   const head = snapshots.latest()
   if (head === null || request.chunk >= head.chunks) return
   const data = head.index === request.index ? snapshots.read(head, request.chunk) : null
-  // Another snapshot has replaced it: begin again with that one.
+  // A newer snapshot has replaced the requested one: offer that instead.
   if (data === null) return offerSnapshot(state, from)
   state.send(from, { kind: 'snapshot-chunk', index: request.index, chunk: request.chunk, data })
 }
@@ -82,7 +82,7 @@ export function receiveSnapshotChunk(state: PaxosState, from: string, { index, c
   incoming.received++
   incoming.bytes += data.length
   incoming.progressTick = state.ticks
-  askForChunks(state)
+  requestChunks(state)
 }
 
 function finish(state: PaxosState, incoming: IncomingSnapshot): void {
@@ -99,9 +99,10 @@ export function tickSnapshotTransfer(state: PaxosState): void {
   const { electionTicks, heartbeatTicks } = state.config.timing
   const silentTicks = state.ticks - incoming.progressTick
   if (incoming.head.index <= state.log.chosen || silentTicks >= 2 * electionTicks) {
-    // The slots came another way, or the sender is gone: whoever is asked next may offer another.
+    // The slots were learnt otherwise, or the sender is down. The next `learn` may yield another offer.
     state.transfer.incoming = null
   } else if (silentTicks > 0 && silentTicks % (2 * heartbeatTicks) === 0) {
-    for (let chunk = 0; chunk < incoming.nextToAsk; chunk++) if (!incoming.chunks[chunk]) ask(state, incoming, chunk)
+    for (let chunk = 0; chunk < incoming.nextToRequest; chunk++)
+      if (!incoming.chunks[chunk]) requestChunk(state, incoming, chunk)
   }
 }

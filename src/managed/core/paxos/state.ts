@@ -1,7 +1,4 @@
-/**
- * The state of one member; acceptor.ts, proposer.ts, learner.ts, ballot-election.ts and the files beside them act on
- * it.
- */
+/** The mutable state of one Paxos member, shared by its acceptor, proposer, learner and election modules. */
 import { assert } from '#core/base'
 import {
   INDEXES_RISE,
@@ -13,14 +10,14 @@ import {
   type ControlOutcome,
   type Frame,
 } from '../machine'
-import { BALLOTS_RISE, ordinalOf, type Ballot } from './ballot'
+import { BALLOT_HEADROOM, ordinalOf, type Ballot } from './ballot'
 import type { Configuration, ConfigurationHistory } from './configuration'
 import { Election } from './election-state'
-import { Forwards, type TakenNumbers } from './forwards'
+import { PendingForwards, type DuplicateFilter } from './forwards'
 import { LogAges } from './log-ages'
 import { encodeMessage } from './message-codec'
 import { Proposals } from './proposals'
-import type { Reign } from './reign'
+import type { ProposerState } from './proposer-state'
 import type { SlotLog } from './slot-log'
 import type { Accepted, HardState, IncomingSnapshot, Message, PaxosFact, PaxosOptions, PaxosRole } from './types'
 
@@ -37,42 +34,42 @@ export class PaxosState {
   readonly history: ConfigurationHistory
   readonly election: Election
   readonly proposals = new Proposals()
-  readonly forwards: Forwards
+  readonly forwards: PendingForwards
   readonly transfer: { incoming: IncomingSnapshot | null } = { incoming: null }
   readonly ages = new LogAges()
   /** The highest ballot promised, durable or not. */
   promised: Ballot
   /** The highest promise that is durable. */
   promisedDurable: Ballot
-  /** By what is on disk, every slot up to here is chosen: who the members are after a restart. */
+  /** The persisted chosen index. It determines the configuration after a restart. */
   chosenDurable: number
-  /** How far ballots and slots that others speak of are believed. */
-  readonly ballots: Reach
-  readonly slots: Reach
-  /** No ballot above this one was ever seen. */
+  /** The highest ballots and slots accepted from peers. */
+  readonly ballotCeiling: Reach
+  readonly slotCeiling: Reach
+  /** The highest ballot seen in any message. */
   highestSeen: Ballot
   role: PaxosRole = 'follower'
-  /** While candidate or leader. */
-  reign: Reign | null = null
+  /** Non-null while this member is candidate or leader. */
+  proposer: ProposerState | null = null
   ticks = 0
-  /** The largest chosen index that anyone told of, and who. */
+  /** The highest chosen index that any peer reported, and which peer. */
   knownChosen = 0
   knownBy: string | null = null
-  /** The tick at which `log.chosen` last moved, or something was last asked for. */
+  /** The tick at which `log.chosen` last advanced. */
   learnTick = 0
-  /** The tick of the last request for chosen values; -1 for none under way. */
-  learnAskedTick = -1
-  /** Lease granted by this acceptor: other ballots are refused until this tick. Ballot 0: to whom is not known. */
+  /** The tick of the last `learn` request; -1 if none is in flight. */
+  learnSentTick = -1
+  /** The lease that this acceptor granted: it refuses other ballots until `untilTick`. Ballot 0: holder unknown. */
   lease: { ballot: Ballot; untilTick: number } = { ballot: 0, untilTick: 0 }
-  /** A snapshot was handed out to be installed: nothing is applied until it is. */
+  /** The driver is installing a snapshot. Nothing is applied meanwhile. */
   isInstalling = false
   isRemoved = false
   isChosenHintDue = false
-  reignEndedTick = 0
-  /** What became of the leadership is told to whoever asked to hand it over. */
+  steppedDownTick = 0
+  /** A handover whose outcome is still to be reported, after this member stepped down. */
   endedHandover: { readonly token: number; readonly to: string; readonly untilTick: number } | null = null
-  /** The forwarded commands that the last reign took. */
-  lastReign: { readonly ballot: Ballot; readonly taken: Map<string, TakenNumbers> } | null = null
+  /** This member's previous ballot, with its duplicate filters for forwarded commands. */
+  lastProposer: { readonly ballot: Ballot; readonly forwardFilters: Map<string, DuplicateFilter> } | null = null
   sendNow: Outgoing[] = []
   sendWhenDurable: Outgoing[] = []
   safeReads: SafeReads[] = []
@@ -81,7 +78,7 @@ export class PaxosState {
   events: MachineEvent[] = []
   install: ReceivedSnapshot | null = null
   facts: PaxosFact[] = []
-  /** Accepted in this turn, for whoever checks the protocol: becomes a fact once it is durable. */
+  /** This turn's acceptances, for invariant checks. Each becomes a fact once it is durable. */
   acceptances: { readonly asked: Ballot; readonly entry: Accepted }[] = []
   #written: HardState
 
@@ -101,18 +98,17 @@ export class PaxosState {
     this.promisedDurable = hardState.promised
     this.chosenDurable = hardState.chosen
     this.highestSeen = hardState.promised
-    this.ballots = new Reach(hardState.promised, BALLOTS_RISE)
-    this.slots = new Reach(log.last, INDEXES_RISE)
+    this.ballotCeiling = new Reach(hardState.promised, BALLOT_HEADROOM)
+    this.slotCeiling = new Reach(log.last, INDEXES_RISE)
     this.#written = hardState
-    this.forwards = new Forwards(config.random.integer(1, Number.MAX_SAFE_INTEGER))
+    this.forwards = new PendingForwards(config.random.integer(1, Number.MAX_SAFE_INTEGER))
     this.election = new Election(config.timing, config.random)
-    // What this member granted before it stopped, and to whom, is not known: it waits for as long as any lease can
-    // last.
+    // A restarted acceptor does not know which lease it granted, so it waits for a full lease period.
     if (options.reads === 'lease' && hardState.promised > 0) this.lease = { ballot: 0, untilTick: options.leaseTicks }
     if (!this.isVoter) this.role = 'learner'
   }
 
-  /** Of this member, in the newest configuration that knows it. */
+  /** This member's ordinal, from the latest configuration that includes it. */
   get ordinal(): number | null {
     return (
       this.history.newest.configuration.member(this.id)?.ordinal ??
@@ -121,7 +117,7 @@ export class PaxosState {
     )
   }
 
-  /** In the configuration of the next slot. */
+  /** True if this member votes in the first unchosen slot. */
   get isVoter(): boolean {
     return this.history.at(this.log.chosen + 1).isVoter(this.id)
   }
@@ -131,58 +127,56 @@ export class PaxosState {
     return this.election.peers(this.history, this.id, this.ticks)
   }
 
-  /** The configurations that decide about the slots that this member would propose next. */
-  get window(): Configuration[] {
+  /** The current and pending configurations: those of all slots after the chosen index. */
+  get activeConfigurations(): Configuration[] {
     return this.history.from(this.log.chosen + 1)
   }
 
-  /** Someone says that all slots up to `index` are chosen. */
-  noteChosen(index: number, from: string): void {
+  /** Records a peer's report that all slots up to `index` are chosen. */
+  observeChosen(index: number, from: string): void {
     if (index < this.knownChosen || (index === this.knownChosen && this.knownBy !== null)) return
     this.knownChosen = index
     this.knownBy = from
   }
 
   /**
-   * The leader of the latest ballot, while it is heard and has all that was reported to it. It knows every choice, so a
-   * member that claims more holds values which a majority has lost. Learning those would spread its divergence.
+   * The only member to learn from, if any: the leader of the highest ballot, while it is alive and up to date. It knows
+   * every choice, so a member that claims more holds values that a majority has lost. Learning those would spread the
+   * divergence.
    */
   get #soleSource(): string | null {
     const { leaderId, leaderBallot } = this.election
     if (leaderId === null || leaderBallot < this.highestSeen) return null
-    const isUpToDate = this.reign ? !this.reign.isBehindReports : this.election.hears(leaderId, this.ticks)
+    const isUpToDate = this.proposer ? !this.proposer.isBehindReports : this.election.isAlive(leaderId, this.ticks)
     return isUpToDate ? leaderId : null
   }
 
-  /** Asks a member that is known to have more chosen slots, the leader first. */
-  askToLearn(): void {
+  /** Requests chosen values from a member known to have more, preferably the leader. */
+  sendLearn(): void {
     const { election, log, ticks } = this
     const has = (id: string | null): id is string =>
       id !== null &&
       id !== this.id &&
-      election.hears(id, ticks) &&
-      (election.heard.get(id)?.heartbeat?.chosen ?? 0) > log.chosen
-    const reportedBy = this.reign?.reportedBy ?? null
+      election.isAlive(id, ticks) &&
+      (election.lastContact.get(id)?.heartbeat?.chosen ?? 0) > log.chosen
+    const reportedBy = this.proposer?.reportedBy ?? null
     const source =
       [election.leaderId, reportedBy, this.knownBy, ...this.peerIds].find(has) ?? reportedBy ?? this.knownBy
     if (source === null || source === this.id || source !== (this.#soleSource ?? source)) return
-    this.learnAskedTick = ticks
+    this.learnSentTick = ticks
     this.send(source, { kind: 'learn', from: log.chosen + 1 })
   }
 
-  /**
-   * An acceptor that granted a lease promises nothing to others until the lease has run out, and does not campaign
-   * either.
-   */
+  /** Until a granted lease expires, this acceptor promises no other ballot, and does not campaign. */
   get isLeaseGranted(): boolean {
     return this.options.reads === 'lease' && this.ticks < this.lease.untilTick
   }
 
   /**
-   * Until then only the holder of the lease may have a promise, and the member that the holder hands over to:
-   * `released` is the ballot it did so in.
+   * True if a granted lease forbids promising `ballot`. The holder is exempt, and so is its successor in a handover,
+   * which passes the holder's ballot as `released`.
    */
-  isLeaseInTheWay(ballot: Ballot, released: Ballot): boolean {
+  isBlockedByLease(ballot: Ballot, released: Ballot): boolean {
     return (
       this.isLeaseGranted &&
       (this.lease.ballot === 0 || (this.lease.ballot !== ballot && this.lease.ballot !== released))
@@ -201,7 +195,7 @@ export class PaxosState {
     this.sendWhenDurable.push({ to, message })
   }
 
-  /** Members that keep up get the very same message: it is encoded once. */
+  /** Encodes messages. Consecutive sends of the same message object share one encoding. */
   frames(outgoing: readonly Outgoing[]): Frame[] {
     let last: Message | null = null
     let bytes: Uint8Array
@@ -216,7 +210,7 @@ export class PaxosState {
     if (this.options.isWatched) this.facts.push(fact)
   }
 
-  saw(ballot: Ballot): void {
+  observeBallot(ballot: Ballot): void {
     if (ballot > this.highestSeen) this.highestSeen = ballot
   }
 
@@ -225,14 +219,14 @@ export class PaxosState {
     assert(ballot >= this.promised, 'a promise never goes back')
     if (ballot === this.promised) return
     this.promised = ballot
-    this.saw(ballot)
+    this.observeBallot(ballot)
     this.events.push({ kind: 'term-changed', term: ballot })
   }
 
-  /** The hard state to write, or null where the last one written still stands. */
+  /** Returns the hard state to persist, or null if no write is needed. */
   takeHardState(isWriting: boolean): HardState | null {
     const isChanged = this.isHardStateChanged
-    // Only what is durable: a write that replaces values may be torn, and the hint must never speak for the old ones.
+    // Cap at the durable index: a write that replaces values may be torn, and the hint must not cover the old ones.
     const chosen = Math.min(this.log.chosen, this.log.durable)
     if (!isChanged && !(isWriting && this.isChosenHintDue && chosen > this.#written.chosen)) return null
     this.isChosenHintDue = false
@@ -240,7 +234,7 @@ export class PaxosState {
     return this.#written
   }
 
-  /** What is known for certain, for a record that stands behind a snapshot. */
+  /** The hard state to rewrite after a snapshot. */
   get hardState(): HardState {
     return { promised: this.promised, chosen: Math.min(this.log.chosen, this.log.durable) }
   }
@@ -250,13 +244,12 @@ export class PaxosState {
   }
 
   /**
-   * Other members have come into force since the chosen index was written. Those before them, who may be gone by then,
-   * would be asked after a restart.
+   * True if a new configuration took effect after the persisted chosen index. Without a write, a restart would need the
+   * old members, which may be gone by then.
    */
   get #areMembersUnwritten(): boolean {
     const { chosen } = this.hardState
-    // A node that joins may know members only of later slots: writing the same index again would change nothing,
-    // without end.
+    // A joining node may know only the configuration of later slots. The first condition prevents endless rewrites.
     return chosen > this.#written.chosen && this.history.since(chosen + 1) > this.#written.chosen + 1
   }
 
@@ -264,7 +257,7 @@ export class PaxosState {
     const next = role === 'follower' && !this.isVoter ? 'learner' : role
     if (this.role === next) return
     this.role = next
-    this.events.push({ kind: 'role-changed', role: next, term: this.reign?.ballot ?? this.promised, why })
+    this.events.push({ kind: 'role-changed', role: next, term: this.proposer?.ballot ?? this.promised, why })
   }
 
   setLeader(id: string | null, ballot: Ballot): void {

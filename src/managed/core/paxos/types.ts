@@ -1,12 +1,12 @@
 /**
- * The words of the Paxos machine. Slots are safe integers that start at 1; 0 is the place before the log. "Chosen up to
- * i" always means that every slot up to i is chosen and its value known.
+ * Messages, options and other types of Multi-Paxos. Slots are safe integers that start at 1; 0 precedes the log. A
+ * _chosen index_ i means that every slot up to i is chosen and its value known.
  */
 import type { SnapshotHead } from '../machine'
 import type { ReportedMember } from '#core/observation'
 import type { Ballot } from './ballot'
 
-/** A `forwarded` command carries the name that another member gave to it, so that this member can settle it. */
+/** A `forwarded` command carries an id from the follower that forwarded it, so that the follower can reply. */
 export type ValueKind = 'command' | 'no-op' | 'members' | 'forwarded'
 
 /** What an acceptor holds in a slot. */
@@ -25,18 +25,18 @@ export interface Prepare {
   readonly kind: 'prepare'
   readonly ballot: Ballot
   readonly from: number
-  /** The ballot whose leader handed over to the sender, and whose lease ends with that; 0 for none. */
+  /** In a handover, the previous leader's ballot, whose lease ends with it; otherwise 0. */
   readonly released: Ballot
 }
 
-/** Phase 1b: one page of what is accepted from `from` on. */
+/** Phase 1b: one page of accepted values, starting at slot `from`. */
 export interface Promise {
   readonly kind: 'promise'
   readonly ballot: Ballot
   readonly from: number
-  /** Where the next page starts; 0 where this is the last. */
+  /** The first slot of the next page; 0 if this is the last. */
   readonly next: number
-  /** Chosen up to here: slots up to it are not reported, but can be learned from the sender. */
+  /** The sender's chosen index. Slots up to it are not reported, but can be learnt from the sender. */
   readonly chosen: number
   readonly entries: readonly Accepted[]
 }
@@ -45,53 +45,53 @@ export interface Promise {
 export interface Accept {
   readonly kind: 'accept'
   readonly ballot: Ballot
-  /** Chosen up to here, at the leader. */
+  /** The leader's chosen index. */
   readonly chosen: number
   readonly entries: readonly Accepted[]
 }
 
 /** Phase 2b: `from` to `to` are accepted in this ballot, and durable. */
-export interface AcceptedAnswer {
+export interface AcceptResponse {
   readonly kind: 'accepted'
   readonly ballot: Ballot
   readonly from: number
   readonly to: number
-  /** Chosen up to here, at the sender. */
+  /** The sender's chosen index. */
   readonly chosen: number
 }
 
-/** A later ballot is promised. */
+/** A nack: the sender has promised a higher ballot. */
 export interface Refusal {
   readonly kind: 'refusal'
-  /** Of the message that is refused. */
+  /** The ballot of the refused message. */
   readonly ballot: Ballot
   readonly promised: Ballot
 }
 
-/** From every member to every other: the material of the ballot leader election. */
+/** Sent between all members, for the ballot leader election. */
 export interface Heartbeat {
   readonly kind: 'heartbeat'
-  /** The ballot that the sender leads, or takes over after a quorum promised; 0 where it does neither. */
+  /** The sender's own ballot, if a quorum has promised it; otherwise 0. */
   readonly leads: Ballot
   readonly isQuorumConnected: boolean
-  /** The sender has lately heard of a leader that is connected to a quorum. */
+  /** The sender recently heard from a quorum-connected leader. */
   readonly isTrusting: boolean
-  /** The sender has lately heard of the receiver. */
+  /** The sender recently heard from the receiver. */
   readonly hearsYou: boolean
-  /** The latest leader that the sender knows; 0 for none. */
+  /** The ballot of the latest leader that the sender knows; 0 if none. */
   readonly leader: Ballot
   readonly chosen: number
   readonly last: number
 }
 
-/** From the leader, where no accept carries the news. */
+/** The leader's chosen index, sent when there is no accept to carry it. */
 export interface Chosen {
   readonly kind: 'chosen'
   readonly ballot: Ballot
   readonly chosen: number
 }
 
-/** Asks whether the ballot still stands; with leases, also for a lease. */
+/** Requests confirmation that no higher ballot has been promised. With lease reads, it also requests a lease. */
 export interface Confirm {
   readonly kind: 'confirm'
   readonly ballot: Ballot
@@ -104,7 +104,7 @@ export interface Confirmed {
   readonly round: number
 }
 
-/** Asks for chosen values from `from` on. */
+/** Requests the chosen values starting at slot `from`. */
 export interface Learn {
   readonly kind: 'learn'
   readonly from: number
@@ -117,7 +117,7 @@ export interface Decided {
   readonly chosen: number
 }
 
-/** The slots asked for are trimmed: this snapshot has them. */
+/** The response to `learn` if the requested slots were trimmed. */
 export interface SnapshotOffer {
   readonly kind: 'snapshot-offer'
   readonly index: number
@@ -146,7 +146,7 @@ export interface TakeOver {
   readonly ballot: Ballot
 }
 
-/** Commands for the leader of `ballot`, named by the sender's incarnation and consecutive numbers. */
+/** Commands for the leader of `ballot`, identified by the sender's incarnation and consecutive sequence numbers. */
 export interface Forward {
   readonly kind: 'forward'
   readonly ballot: Ballot
@@ -155,7 +155,7 @@ export interface Forward {
   readonly commands: readonly Uint8Array[]
 }
 
-/** The leader did not take the commands `sequence` to `sequence + count - 1`, and never will. */
+/** The leader did not propose the commands `sequence` to `sequence + count - 1`, and never will. */
 export interface ForwardRefused {
   readonly kind: 'forward-refused'
   readonly incarnation: number
@@ -164,7 +164,7 @@ export interface ForwardRefused {
   readonly isBusy: boolean
 }
 
-/** Asks the leader up to where a linearizable read must have applied. */
+/** A follower's request for a read index. */
 export interface ReadRequest {
   readonly kind: 'read-request'
   readonly ballot: Ballot
@@ -176,7 +176,7 @@ export interface ReadIndex {
   readonly kind: 'read-index'
   readonly incarnation: number
   readonly sequence: number
-  /** False: this leader cannot say. */
+  /** False if the request was refused. */
   readonly isSafe: boolean
   readonly index: number
 }
@@ -185,7 +185,7 @@ export type Message =
   | Prepare
   | Promise
   | Accept
-  | AcceptedAnswer
+  | AcceptResponse
   | Refusal
   | Heartbeat
   | Chosen
@@ -211,76 +211,72 @@ export interface HardState {
 
 export interface PaxosOptions {
   /**
-   * The window (Paxos Made Moderately Complex, section 4.1): a slot is proposed only when all slots that lie `alpha` or
-   * more before it are chosen, and a change of members chosen in slot i is in force from slot i + alpha on. In slots;
-   * equal on all members.
+   * The pipeline window in slots (Paxos Made Moderately Complex, section 4.1). Slot i is proposed only when all slots
+   * up to i - alpha are chosen, and a membership change chosen in slot i takes effect at i + alpha. It must be equal on
+   * all members.
    */
   readonly alpha: number
-  /** `lease` answers reads without a round while clocks keep to the bound below; otherwise as `quorum`. */
+  /** `quorum` confirms each read with a round trip. `lease` skips that while a lease holds, assuming bounded drift. */
   readonly reads: 'quorum' | 'lease'
-  /** An acceptor that granted a lease refuses other ballots for so many of its ticks. */
+  /** An acceptor that grants a lease refuses other ballots for this many of its ticks. */
   readonly leaseTicks: number
   /**
-   * The leader stops trusting a lease so many of its ticks earlier. Safe while (leaseTicks - leaseDriftTicks) ticks of
-   * any member last less than (leaseTicks - 1) ticks of any other, pauses included.
+   * The leader stops using a lease this many ticks early. Safe while (leaseTicks - leaseDriftTicks) ticks of any member
+   * last less than (leaseTicks - 1) ticks of any other, pauses included.
    */
   readonly leaseDriftTicks: number
-  /** Proposals and reads at a member that does not lead go to the leader; otherwise they are refused with its name. */
+  /** Followers forward proposals and reads to the leader, instead of redirecting the client. */
   readonly forwarding: boolean
-  /** See RaftOptions.restartedTerm: the same for ballots that are used up. Null but for that start. */
+  /** Resets exhausted ballots, like `RaftOptions.restartedTerm`. Null on every other start. */
   readonly restartedBallot: Ballot | null
-  /** The only way on for a group that has lost its majority for good. Null but for that start. */
+  /** Recovers from permanent quorum loss. Null on every other start. */
   readonly forced: ForcedStart | null
-  /** Someone checks the protocol as it runs: what happened in each turn is kept for it. */
+  /** Record each turn's `PaxosFact`s for invariant checks. */
   readonly isWatched: boolean
 }
 
 /**
- * This member goes on with those that are left, on the operator's word that the others are lost. What none of them has
- * accepted is lost, acknowledged or not. Done on one member only, and the lost ones must never come back with their old
- * disks.
+ * Forced recovery: the operator declares all but `survivors` lost. Values that no survivor has accepted are lost, even
+ * if acknowledged. Use it on one member only. The lost members must never return with their old disks.
  */
 export interface ForcedStart {
-  /**
-   * Every node that is left, this one included. Those that are no members yet become learners, and are promoted by
-   * themselves.
-   */
+  /** All surviving nodes, including this one. Non-members join as learners, and are promoted automatically. */
   readonly survivors: readonly Pick<ReportedMember, 'id' | 'address'>[]
-  /** Where the log of this member ended when the operator looked. */
+  /** This member's last slot, as the operator saw it. */
   readonly lastIndex: number
   readonly acceptDataLoss: true
 }
 
 export type PaxosRole = 'follower' | 'candidate' | 'leader' | 'learner'
 
-/** What happened in a turn, for whoever checks the protocol. Kept only where `isWatched`. */
+/** A protocol event, for invariant checks. Recorded only if `isWatched` is set. */
 export type PaxosFact =
-  /** Durable, so that the answer may leave. */
+  /** The promise is durable, and may be sent. */
   | { readonly kind: 'promised'; readonly ballot: Ballot }
-  /** An accept is taken, with what was promised before it. */
+  /** An accept of ballot `asked` was admitted. `promised` is the promise before it. */
   | { readonly kind: 'granted'; readonly asked: Ballot; readonly promised: Ballot }
-  /** Durable. `asked` is the ballot of the accept that it answers. */
+  /** The acceptance is durable. `asked` is the ballot of the accept message. */
   | { readonly kind: 'accepted'; readonly asked: Ballot; readonly entry: Accepted }
-  /** A prepare leaves. */
+  /** A prepare is sent. */
   | { readonly kind: 'asked'; readonly ballot: Ballot }
   /** Phase 1 is done: a quorum promised. */
   | { readonly kind: 'prepared'; readonly ballot: Ballot }
   | { readonly kind: 'proposed'; readonly ballot: Ballot; readonly entry: Accepted }
   /** Known to be chosen, in the order of slots. */
   | { readonly kind: 'chosen'; readonly entry: Accepted }
-  /** A round of reads begins; round 0 is one that a lease answers at once. */
+  /** A read round starts. Round 0 is served immediately under a lease. */
   | { readonly kind: 'read-begun'; readonly ballot: Ballot; readonly round: number }
   | { readonly kind: 'read-safe'; readonly ballot: Ballot; readonly round: number; readonly index: number }
 
-/** A snapshot of which not all chunks are here yet. */
+/** A partially received snapshot. */
 export interface IncomingSnapshot {
   readonly from: string
   readonly head: SnapshotHead
   readonly chunks: (Uint8Array | undefined)[]
   received: number
   bytes: number
-  /** Chunks before this one were asked for. */
-  nextToAsk: number
-  /** The tick at which something last came, or was asked for again. */
+  /** Chunks before this one have been requested. */
+  nextToRequest: number
+  /** The tick at which the offer or the last chunk arrived. */
   progressTick: number
 }

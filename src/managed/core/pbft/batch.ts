@@ -1,16 +1,14 @@
-/**
- * Binary form of a batch, which is a list of items; the empty one is the null request of the paper. Decoding is total.
- */
+/** Encoding of a PBFT batch, which is a list of items. The empty batch is the paper's null request. */
 import { ByteReader, ByteWriter, toHex } from '#core/base'
 import type { Group } from './group'
 import { BATCH_ITEMS_MAX } from './limits'
 import type { Item, ItemKind } from './types'
 
-/** The order is the format: only ever append. */
+/** The array index is the encoded value: append only. */
 const KINDS: readonly ItemKind[] = ['command', 'marker', 'repeat']
-/** Bytes of a digest that make the identity of a request. */
+/** Length of the digest prefix that identifies a request. */
 export const ID_BYTES = 16
-/** Kind and length of an item, at most. */
+/** The most bytes that an item's kind and length take. */
 export const ITEM_OVERHEAD_BYTES = 9
 export const EMPTY_BATCH = Uint8Array.of(0)
 
@@ -23,7 +21,7 @@ export function encodeBatch(items: readonly Item[]): Uint8Array {
   return writer.list(items, ({ kind, data }) => writer.byte(KINDS.indexOf(kind)).sized(data)).bytes
 }
 
-/** Null where the bytes are no batch. Data are views. */
+/** Never throws, and returns null if the bytes are malformed. Item data is a view of the input, not a copy. */
 export function decodeBatch(group: Group, bytes: Uint8Array): Item[] | null {
   const reader = new ByteReader(bytes)
   const count = reader.varint()

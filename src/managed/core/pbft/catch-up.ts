@@ -1,6 +1,7 @@
 /**
- * Statuses (TOCS 2002, section 5.2): every replica says at each heartbeat what it has; the others send again what it
- * lacks of their own words. What is committed is fetched, with certificates that need nobody's word.
+ * Status-driven retransmission and catch-up (TOCS 2002, section 5.2). At each heartbeat, every replica broadcasts a
+ * summary of its state, and the others retransmit their own messages that it lacks. Committed batches are fetched with
+ * their commit certificates, so the source need not be trusted.
  */
 import { decodeBatch } from './batch'
 import { advanceStable, encodeCheckpoint, isStable, ownCheckpoint } from './checkpoints'
@@ -23,9 +24,9 @@ import {
   type Status,
 } from './types'
 
-/** Answers to one replica's fetches in one tick. */
-const ANSWERS_PER_TICK_MAX = 8
-/** What an entry takes on the wire beside its batch, and each signature of its certificate, at most with Ed25519. */
+/** Rate limit on responses to one replica's fetches. */
+const RESPONSES_PER_TICK_MAX = 8
+/** Upper bounds, with Ed25519, on the encoded size of an entry without its batch, and of each signature. */
 const ENTRY_BYTES = 64
 const SIGNATURE_BYTES = 67
 
@@ -65,7 +66,7 @@ export function receiveStatus(state: PbftState, sender: number, status: Status):
   peer.isChanging = status.isChanging
   peer.stable = status.stable
   peer.executed = status.executed
-  helpIntoView(state, sender, peer, status)
+  resendViewMessages(state, sender, peer, status)
   if (status.stable < state.stable.sequence) state.sendTo(sender, { kind: 'stable', certificate: state.stable })
   for (const index of state.ownCheckpoints.keys()) {
     if (index <= status.stable || index <= state.stable.sequence) continue
@@ -79,15 +80,18 @@ export function receiveStatus(state: PbftState, sender: number, status: Status):
   }
 }
 
-function helpIntoView(state: PbftState, sender: number, peer: PeerState, status: Status): void {
-  const isBefore = status.view < state.view || (status.view === state.view && status.isChanging)
-  // Proofs of views are long: not more than one a heartbeat, whatever a peer says.
-  if (!isBefore || (peer.helpedAtTick !== null && state.ticks - peer.helpedAtTick < state.config.timing.heartbeatTicks))
+function resendViewMessages(state: PbftState, sender: number, peer: PeerState, status: Status): void {
+  const isInEarlierView = status.view < state.view || (status.view === state.view && status.isChanging)
+  // View-change and new-view messages are large: send at most one per heartbeat, whatever the peer reports.
+  if (
+    !isInEarlierView ||
+    (peer.viewResentAtTick !== null && state.ticks - peer.viewResentAtTick < state.config.timing.heartbeatTicks)
+  )
     return
-  peer.helpedAtTick = state.ticks
+  peer.viewResentAtTick = state.ticks
   if (state.phase === 'active') {
     if (!state.newViewFrame) return
-    if (!state.isPrimary) return passOnView(state, sender, state.newViewFrame)
+    if (!state.isPrimary) return relayNewView(state, sender, state.newViewFrame)
     if (state.isNewViewDurable) state.sendFrame(sender, 'new-view', state.newViewFrame)
     return
   }
@@ -96,18 +100,15 @@ function helpIntoView(state: PbftState, sender: number, peer: PeerState, status:
     state.sendFrame(sender, 'view-change', state.ownViewChange)
 }
 
-/** The primary has had time to bring it: it may be a liar that leaves one out. */
-function passOnView(state: PbftState, to: number, frame: Uint8Array): void {
+/** A backup relays the new-view after a timeout, in case a Byzantine primary withholds it from some replica. */
+function relayNewView(state: PbftState, to: number, frame: Uint8Array): void {
   if (state.ticks - state.viewSinceTick >= state.timeoutTicks) state.sendTo(to, { kind: 'passed-on', frame })
 }
 
-/**
- * This replica's own statements on `slot` that `to` lacks. A status may be older than what is under way: only after a
- * while.
- */
+/** Retransmits this replica's messages for `slot` that `to` lacks. It waits first, because they may be in flight. */
 function resend(state: PbftState, to: number, slot: Slot, flags: number): void {
   const { proposal } = slot
-  if (proposal === null || !slot.isAnswered || (flags & SLOT_HAS.committed) !== 0) return
+  if (proposal === null || !slot.hasVoted || (flags & SLOT_HAS.committed) !== 0) return
   if (
     state.ticks - (slot.sentAtTick.get(to) ?? slot.sinceTick) <
     RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks
@@ -132,9 +133,7 @@ export function receiveStable(state: PbftState, certificate: Parameters<typeof i
   if (certificate.sequence > state.stable.sequence && isStable(state, certificate)) advanceStable(state, certificate)
 }
 
-/**
- * At every heartbeat: asks for what others have committed and this replica has not, when it does not come by itself.
- */
+/** At every heartbeat: if the commit index has stalled, fetches the entries that others have committed. */
 export function fetchMissing(state: PbftState): void {
   const isStuck = state.committed === state.committedAtHeartbeat
   state.committedAtHeartbeat = state.committed
@@ -148,7 +147,7 @@ export function fetchMissing(state: PbftState): void {
   state.sendTo(source, { kind: 'fetch', from: state.committed + 1 })
 }
 
-/** The next replica after the last one asked that `isFit`; any other where none is. */
+/** Picks the next peer, round-robin, that satisfies `isFit`, or else simply the next peer. */
 export function nextSource(state: PbftState, isFit: (replica: number) => boolean): number | null {
   const count = state.group.replicas.length
   const order = Array.from({ length: count }, (_, i) => (state.fetchSource + 1 + i) % count).filter(
@@ -160,7 +159,7 @@ export function nextSource(state: PbftState, isFit: (replica: number) => boolean
   return source
 }
 
-/** Batches of a new view whose digest alone is known here: at least f + 1 replicas hold one that was prepared. */
+/** Fetches batches that a new-view named only by digest. At least f + 1 replicas hold any prepared batch. */
 function fetchBatches(state: PbftState): void {
   for (const slot of state.slots.values()) {
     const { proposal } = slot
@@ -175,7 +174,7 @@ export function receiveFetchBatch(state: PbftState, sender: number, message: Fet
     entry && isSame(entry.digest, message.digest)
       ? entry.batch
       : state.slots.get(message.sequence)?.batch(message.digest)
-  if (batch && mayAnswer(state, sender)) state.sendTo(sender, { kind: 'batch', sequence: message.sequence, batch })
+  if (batch && mayRespond(state, sender)) state.sendTo(sender, { kind: 'batch', sequence: message.sequence, batch })
 }
 
 export function receiveBatch(state: PbftState, message: Batch): void {
@@ -184,15 +183,15 @@ export function receiveBatch(state: PbftState, message: Batch): void {
     addBatch(state, slot, message.batch)
 }
 
-export function mayAnswer(state: PbftState, sender: number): boolean {
+export function mayRespond(state: PbftState, sender: number): boolean {
   const peer = state.peers[sender]
-  if (!peer || peer.answered >= ANSWERS_PER_TICK_MAX) return false
-  peer.answered++
+  if (!peer || peer.responseCount >= RESPONSES_PER_TICK_MAX) return false
+  peer.responseCount++
   return true
 }
 
 export function receiveFetch(state: PbftState, sender: number, message: Fetch): void {
-  if (message.from > state.committed || !mayAnswer(state, sender)) return
+  if (message.from > state.committed || !mayRespond(state, sender)) return
   renewPin(state, sender)
   const entries: CommittedEntry[] = []
   let bytes = 0
@@ -215,6 +214,6 @@ export function receiveEntries(state: PbftState, sender: number, message: Entrie
     if (!isBound || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null) return
     acceptCommitted(state, entry)
   }
-  const isMore = state.committed > before && (state.peers[sender]?.executed ?? 0) > state.committed
-  if (isMore) state.sendTo(sender, { kind: 'fetch', from: state.committed + 1 })
+  const hasMore = state.committed > before && (state.peers[sender]?.executed ?? 0) > state.committed
+  if (hasMore) state.sendTo(sender, { kind: 'fetch', from: state.committed + 1 })
 }

@@ -1,5 +1,5 @@
 /**
- * Binary form of certificates, as they travel inside messages and lie in records. Reading is total: the reader fails.
+ * Encoding of PBFT certificates in messages and records. Malformed input marks the reader as failed; nothing throws.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { DIGEST_BYTES, NUMBER_MAX, SIGNATURE_BYTES_MAX } from './limits'
@@ -12,7 +12,7 @@ export function readNumber(reader: ByteReader): number {
   return value
 }
 
-/** A view of 32 bytes. */
+/** Returns 32 bytes of the input, without copying. */
 export const readDigest = (reader: ByteReader): Uint8Array => reader.raw(DIGEST_BYTES)
 
 export function readSignature(reader: ByteReader): Uint8Array {
@@ -27,7 +27,7 @@ export function writeSignatures(writer: ByteWriter, signatures: readonly Signatu
   return writer
 }
 
-/** Of distinct replicas in rising order. */
+/** The signatures must be from distinct replicas, in ascending order. */
 export function readSignatures(reader: ByteReader): SignatureOf[] {
   const count = reader.byte()
   const signatures: SignatureOf[] = []

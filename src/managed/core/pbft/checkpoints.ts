@@ -1,4 +1,4 @@
-/** Checkpoints, the watermarks that follow them, and the garbage that may go (OSDI 1999, section 4.3). */
+/** Checkpoints, watermarks and garbage collection (OSDI 1999, section 4.3). */
 import { assert, toHex } from '#core/base'
 import type { SnapshotHead } from '../machine'
 import { encodeStatementFrame } from './codec'
@@ -11,11 +11,14 @@ import { decodeSnapshotMeta, encodeSnapshotMeta } from './snapshot-meta'
 import type { PbftState } from './state'
 import type { Checkpoint, CheckpointCertificate, SignatureOf } from './types'
 
-/** The protocol's part of a snapshot: its digest is what this replica will sign. */
+/** Returns a snapshot's metadata, and records the checkpoint digest that this replica will sign. */
 export function snapshotMeta(state: PbftState, index: number, snapshot: Uint8Array): Uint8Array {
-  const kept = state.windowsAt.get(index)
-  assert(kept !== undefined || index === state.executed, 'a snapshot is of a checkpoint, or of the last executed index')
-  const window = kept ?? state.window.encode()
+  const savedWindow = state.windowsAt.get(index)
+  assert(
+    savedWindow !== undefined || index === state.executed,
+    'a snapshot is of a checkpoint, or of the last executed index',
+  )
+  const window = savedWindow ?? state.window.encode()
   const stateDigest = state.group.stateDigest(snapshot)
   const digest = state.group.checkpointDigest(index, stateDigest, window)
   state.ownCheckpoints.set(index, digest)
@@ -24,31 +27,31 @@ export function snapshotMeta(state: PbftState, index: number, snapshot: Uint8Arr
   return encodeSnapshotMeta({ sequence: index, stateDigest, window, certificate: null, stable })
 }
 
-/** Only a state that survives a crash is vouched for. */
+/** A checkpoint is announced only once its state would survive a crash. */
 export function snapshotDurable(state: PbftState, head: SnapshotHead): void {
   for (const index of state.windowsAt.keys()) if (index <= head.index) state.windowsAt.delete(index)
   state.durableSnapshot = head.index
   announceCheckpoint(state, head.index)
 }
 
-/** Tells all that this replica holds the state of `index`. */
+/** Broadcasts this replica's checkpoint message for `index`. */
 export function announceCheckpoint(state: PbftState, index: number): void {
   const checkpoint = ownCheckpoint(state, index)
   if (checkpoint === null) return
   state.broadcastFrame('checkpoint', encodeCheckpoint(state, checkpoint), 'now')
-  count(state, state.me, checkpoint)
+  countCheckpoint(state, state.me, checkpoint)
 }
 
 /**
- * After a restart. Without its own word, a bare quorum would never make that checkpoint stable. The others ask for it
- * with their statuses.
+ * Counts this replica's own checkpoint after a restart; without it, a bare quorum could never make it stable. The
+ * others get it in response to their status messages.
  */
 export function countOwnCheckpoint(state: PbftState): void {
   const checkpoint = ownCheckpoint(state, state.durableSnapshot)
-  if (checkpoint !== null) count(state, state.me, checkpoint)
+  if (checkpoint !== null) countCheckpoint(state, state.me, checkpoint)
 }
 
-/** Signed; null where this replica has none on its disk at `index`, or it is no sequence number of checkpoints. */
+/** Returns this replica's signed checkpoint; null if `index` is not a checkpoint or its snapshot is not durable. */
 export function ownCheckpoint(state: PbftState, index: number): Checkpoint | null {
   if (index > state.durableSnapshot) return null
   const digest = state.ownCheckpoints.get(index)
@@ -58,7 +61,7 @@ export function ownCheckpoint(state: PbftState, index: number): Checkpoint | nul
 }
 
 export function encodeCheckpoint(state: PbftState, { sequence, digest }: Checkpoint): Uint8Array {
-  state.noteVouched(sequence)
+  state.noteAnnounced(sequence)
   const { signed, signature } = state.statement('checkpoint', { view: 0, sequence, digest })
   return encodeStatementFrame(signed, signature, null)
 }
@@ -78,10 +81,10 @@ export function receiveCheckpoint(state: PbftState, sender: number, message: Che
       { ...about, digest, signature },
     )
   }
-  count(state, sender, message)
+  countCheckpoint(state, sender, message)
 }
 
-function count(state: PbftState, sender: number, checkpoint: Checkpoint): void {
+function countCheckpoint(state: PbftState, sender: number, checkpoint: Checkpoint): void {
   if (checkpoint.sequence <= state.stable.sequence) return
   const known = state.checkpoints.get(sender) ?? []
   if (!known.some(({ sequence }) => sequence === checkpoint.sequence)) {
@@ -94,7 +97,7 @@ function count(state: PbftState, sender: number, checkpoint: Checkpoint): void {
   if (certificate) advanceStable(state, certificate)
 }
 
-/** The checkpoints of at least `size` replicas for this state; null where there are fewer. */
+/** Returns a certificate of at least `size` matching checkpoint messages, or null if there are fewer. */
 export function certificateOf(
   state: PbftState,
   sequence: number,
@@ -120,7 +123,7 @@ export function isStable(state: PbftState, certificate: CheckpointCertificate): 
   )
 }
 
-/** Moves the low watermark. `certificate` is valid. */
+/** Advances the low watermark. The caller has validated `certificate`. */
 export function advanceStable(state: PbftState, certificate: CheckpointCertificate): void {
   const { sequence, digest } = certificate
   if (sequence <= state.stable.sequence) return
@@ -143,22 +146,19 @@ export function advanceStable(state: PbftState, certificate: CheckpointCertifica
   trimLog(state)
 }
 
-/**
- * Entries behind both the stable checkpoint and execution stay for replicas that are a little behind, within the
- * limits.
- */
+/** Discards entries that are both stable and applied, except for a bounded tail for slightly lagging replicas. */
 export function trimLog(state: PbftState): void {
   const { trailingEntriesMax, logWindowBytesMax } = state.config.limits
   const end = Math.min(state.stable.sequence, state.applied)
   for (const [sequence, entry] of state.log) {
-    const isKept = sequence > end - trailingEntriesMax && state.logBytes <= logWindowBytesMax
-    if (sequence > end || isKept || isEntryPinned(state, sequence)) return
+    const isRetained = sequence > end - trailingEntriesMax && state.logBytes <= logWindowBytesMax
+    if (sequence > end || isRetained || isEntryPinned(state, sequence)) return
     state.log.delete(sequence)
     state.logBytes -= entry.batch.length
   }
 }
 
-/** The certificates that lie in a snapshot's meta, as far as they are valid. */
+/** Adopts a snapshot's checkpoint and the valid certificates in its metadata. Returns false if that is malformed. */
 export function adoptMeta(state: PbftState, head: SnapshotHead): boolean {
   const meta = decodeSnapshotMeta(head.meta)
   if (meta === null || meta.sequence !== head.index) return false

@@ -18,13 +18,13 @@ import { RequestWindow } from './request-window'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './snapshot-meta'
 import type { Statement } from './types'
 
-/** A digest that is good enough to tell bytes apart. */
-const plain = (bytes: Uint8Array): Uint8Array => {
+/** A non-cryptographic digest, sufficient to distinguish inputs. */
+const toyDigest = (bytes: Uint8Array): Uint8Array => {
   const out = new Uint8Array(32)
   for (const [i, byte] of bytes.entries()) out[i % 32] = ((out[i % 32] ?? 0) * 31 + byte + i) & 0xff
   return out
 }
-const group = new Group('group', 'a', ['a', 'b', 'c', 'd'], { sign: plain, verify: () => true, digest: plain })
+const group = new Group('group', 'a', ['a', 'b', 'c', 'd'], { sign: toyDigest, verify: () => true, digest: toyDigest })
 
 const number = fc.oneof(fc.nat(300), fc.nat({ max: NUMBER_MAX - 1 }))
 const sequence = number.map((value) => Math.max(1, value))
@@ -79,8 +79,8 @@ const body: fc.Arbitrary<Unsigned> = fc.oneof(
   fc.record({ kind: kind('evidence'), one: proposal, other: proposal }),
   fc.record({ kind: kind('suspicion'), view: number }),
   fc.record({ kind: kind('passed-on'), frame: data }),
-  fc.record({ kind: kind('ask-view'), question: fc.uint8Array({ maxLength: 64 }) }),
-  fc.record({ kind: kind('tell-view'), question: fc.uint8Array({ maxLength: 64 }), view: number }),
+  fc.record({ kind: kind('ask-view'), nonce: fc.uint8Array({ maxLength: 64 }) }),
+  fc.record({ kind: kind('tell-view'), nonce: fc.uint8Array({ maxLength: 64 }), view: number }),
 )
 const statement: fc.Arbitrary<Statement> = fc
   .record({
@@ -97,7 +97,7 @@ const frameOf = (sender: number, message: Unsigned, by: Uint8Array): Uint8Array 
   encodeStatementFrame(encodeBody(sender, message), by, null)
 
 describe('the message codec', () => {
-  it('gives back every message, its sender, its signature, and what was signed', () => {
+  it('round-trips every message with its sender, signature and signed bytes', () => {
     fc.assert(
       fc.property(fc.nat(254), body, signature, (sender, message, by) => {
         const found = decodeFrame(frameOf(sender, message, by))
@@ -106,7 +106,7 @@ describe('the message codec', () => {
     )
   })
 
-  it('gives back the grounds of a view change, which are not in what it signs', () => {
+  it('round-trips the grounds of a view change, which its signature does not cover', () => {
     fc.assert(
       fc.property(signatures, signature, (grounds, by) => {
         const signed = encodeBody(1, { kind: 'view-change', view: 3, stable: null, prepared: [], grounds: [] })
@@ -116,7 +116,7 @@ describe('the message codec', () => {
     )
   })
 
-  it('gives back every statement; what is signed is the same wherever it stands', () => {
+  it('round-trips every statement, with the same signed bytes in any context', () => {
     fc.assert(
       fc.property(fc.nat(254), statement, signature, signature, (sender, given, by, tail) => {
         const signed = encodeStatement(sender, given)
@@ -142,7 +142,7 @@ describe('the message codec', () => {
     )
   })
 
-  it('takes any bytes without throwing', () => {
+  it('never throws on arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         decodeFrame(bytes)
@@ -157,7 +157,7 @@ describe('the message codec', () => {
     )
   })
 
-  it('refuses a frame that was cut or lengthened', () => {
+  it('rejects a frame that is truncated or has trailing bytes', () => {
     fc.assert(
       fc.property(body, signature, fc.nat(), (message, by, cut) => {
         const frame = frameOf(1, message, by)
@@ -173,7 +173,7 @@ describe('the message codec', () => {
     expect(decodeFrame(frameOf(1, { kind: 'stable', certificate }, Uint8Array.of(1)))).toBeNull()
   })
 
-  it('never believes a count that the frame cannot hold', () => {
+  it('rejects a count that exceeds the frame size', () => {
     // entries, sender 0, 2^42 of them.
     expect(decodeFrame(Uint8Array.of(10, 0, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1, 0))).toBeNull()
   })
@@ -205,13 +205,13 @@ describe('a signature', () => {
   const IDS = ['a', 'b', 'c', 'd']
   const KINDS = Array.from({ length: 256 }, (_, code) => kindOf(Uint8Array.of(code)) ?? []).flat()
   /** An ideal scheme: a signature is the number of an entry in this list, and holds for exactly that entry. */
-  const made: string[] = []
+  const issued: string[] = []
   const groupAt = (replica: number, groupId = 'group') =>
     new Group(groupId, IDS[replica] ?? '', IDS, {
-      sign: (bytes) => utf8Encode(String(made.push(`${IDS[replica]} ${toHex(bytes)}`))),
+      sign: (bytes) => utf8Encode(String(issued.push(`${IDS[replica]} ${toHex(bytes)}`))),
       verify: (id, bytes, by) =>
-        made[Number(/^[1-9]\d*$/.exec(utf8Decode(by) ?? '')?.[0]) - 1] === `${id} ${toHex(bytes)}`,
-      digest: plain,
+        issued[Number(/^[1-9]\d*$/.exec(utf8Decode(by) ?? '')?.[0]) - 1] === `${id} ${toHex(bytes)}`,
+      digest: toyDigest,
     })
   const receiver = groupAt(0)
   const isStatement = (message: Unsigned | Statement): message is Statement => 'digest' in message && 'view' in message
@@ -230,9 +230,9 @@ describe('a signature', () => {
   }
   const RUNS = { numRuns: 15 }
 
-  it('is tried below for every kind of message', () => {
-    const drawn = fc.sample(fc.oneof(body, statement), 2_000).map((each) => each.kind)
-    expect(new Set(drawn)).toEqual(new Set(KINDS))
+  it('is tested below for every kind of message', () => {
+    const sampled = fc.sample(fc.oneof(body, statement), 2_000).map((each) => each.kind)
+    expect(new Set(sampled)).toEqual(new Set(KINDS))
   })
 
   it.each(KINDS)('of %s fails once any field, the sender, the kind or the group is changed', (of) => {
@@ -264,10 +264,10 @@ describe('a signature', () => {
         expect(
           unbound({ at, batch }, (each) => toHex(receiver.batchDigest(each.at, each.batch)) === toHex(bound)),
         ).toEqual([])
-        const place = { view, sequence: at, digest: bound }
+        const subject = { view, sequence: at, digest: bound }
         const proposed = {
-          ...place,
-          signature: signatureOf(receiver.primaryOf(view), { ...place, kind: 'pre-prepare' }),
+          ...subject,
+          signature: signatureOf(receiver.primaryOf(view), { ...subject, kind: 'pre-prepare' }),
         }
         expect(unbound(proposed, (each) => receiver.isProposal(each))).toEqual([])
         const ground = { replica: 2, signature: signatureOf(2, { kind: 'suspicion', view }) }
@@ -279,23 +279,23 @@ describe('a signature', () => {
 
   it('in a certificate fails once any field of the certificate is changed', () => {
     fc.assert(
-      fc.property(fc.record({ view: number, sequence, digest }), (place) => {
-        const primary = receiver.primaryOf(place.view)
+      fc.property(fc.record({ view: number, sequence, digest }), (subject) => {
+        const primary = receiver.primaryOf(subject.view)
         const backups = [0, 1, 2, 3].filter((replica) => replica !== primary)
-        const signed = (replicas: readonly number[], said: Statement) =>
-          replicas.map((replica) => ({ replica, signature: signatureOf(replica, said) }))
+        const signed = (replicas: readonly number[], content: Statement) =>
+          replicas.map((replica) => ({ replica, signature: signatureOf(replica, content) }))
         const certificate = {
-          ...place,
-          proposal: signatureOf(primary, { ...place, kind: 'pre-prepare' }),
-          prepares: signed(backups.slice(1), { ...place, kind: 'prepare' }),
+          ...subject,
+          proposal: signatureOf(primary, { ...subject, kind: 'pre-prepare' }),
+          prepares: signed(backups.slice(1), { ...subject, kind: 'prepare' }),
         }
         expect(unbound(certificate, (each) => receiver.isPrepared(each))).toEqual([])
-        const committed = { ...place, commits: signed(backups, { ...place, kind: 'commit' }) }
+        const committed = { ...subject, commits: signed(backups, { ...subject, kind: 'commit' }) }
         expect(unbound(committed, (each) => receiver.isCommitted(each))).toEqual([])
         const stable = {
-          sequence: place.sequence,
-          digest: place.digest,
-          signatures: signed(backups, { ...place, view: 0, kind: 'checkpoint' }),
+          sequence: subject.sequence,
+          digest: subject.digest,
+          signatures: signed(backups, { ...subject, view: 0, kind: 'checkpoint' }),
         }
         expect(unbound(stable, (each) => receiver.isCheckpoint(each, 3))).toEqual([])
       }),
@@ -304,8 +304,8 @@ describe('a signature', () => {
   })
 })
 
-describe('records, batches and snapshot parts', () => {
-  it('come back as they were', () => {
+describe('records, batches and snapshot metadata', () => {
+  it('round-trip', () => {
     fc.assert(
       fc.property(prepared, (certificate) => {
         expect(decodeRecord(preparedRecord(certificate))).toEqual({ kind: 'prepared', certificate })
@@ -350,7 +350,7 @@ describe('records, batches and snapshot parts', () => {
     )
   })
 
-  it('take any bytes without throwing', () => {
+  it('never throw on arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.nat(9), fc.uint8Array({ maxLength: 120 }), (type, payload) => {
         decodeRecord({ type, payload })
@@ -364,7 +364,7 @@ describe('records, batches and snapshot parts', () => {
 })
 
 describe('the request window', () => {
-  it('remembers the last ones in order, and is the same after a transfer', () => {
+  it('remembers the latest ids in order, also after a state transfer', () => {
     const window = new RequestWindow(3)
     const ids = ['a', 'b', 'c', 'd'].map((letter) => makeItem(group, 'command', Uint8Array.of(letter.charCodeAt(0))).id)
     for (const id of ids) window.add(id)
@@ -374,7 +374,7 @@ describe('the request window', () => {
     copy?.add(ids[0] ?? '')
     expect(ids.map((id) => copy?.has(id))).toEqual([true, false, true, true])
     expect(RequestWindow.decode(new Uint8Array((REQUEST_WINDOW + 1) * 16))).toBeNull()
-    // One identity twice is no window.
+    // A window with a duplicate id is invalid.
     expect(RequestWindow.decode(new Uint8Array(32))).toBeNull()
   })
 })

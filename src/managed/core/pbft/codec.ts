@@ -1,8 +1,7 @@
 /**
- * Binary form of messages between replicas. A frame is the signed part (kind, sender, body), the signature under its
- * length, and what needs no signature of its own because a digest or another signature covers it: the batch of a
- * pre-prepare, the primary's signature in a prepare, the grounds of a view change. Decoding is total: null for anything
- * that is not exactly one message.
+ * Wire format of PBFT messages. A frame has the signed part (kind, sender, body), the length-prefixed signature, and an
+ * optional tail that a digest or other signatures cover: a pre-prepare's batch, the primary's signature in a prepare,
+ * or a view change's grounds. Decoding never throws: it returns null unless the frame is exactly one message.
  */
 import { ByteReader, ByteWriter, unreachable } from '#core/base'
 import {
@@ -20,10 +19,10 @@ import {
   writeProposal,
   writeSignatures,
 } from './certificate-codec'
-import { QUESTION_BYTES_MAX, SNAPSHOT_CHUNKS_MAX, STATUS_SLOTS_MAX } from './limits'
+import { NONCE_BYTES_MAX, SNAPSHOT_CHUNKS_MAX, STATUS_SLOTS_MAX } from './limits'
 import type { Message, MessageKind, SignatureOf, SignedMessage, Statement, StatementKind, Status } from './types'
 
-/** The order is the wire format: only ever append. The first is 1, so that a frame of zeros means nothing. */
+/** The order defines the wire codes: append only. Codes start at 1, so that an all-zero frame is invalid. */
 const KINDS: readonly MessageKind[] = [
   'pre-prepare',
   'prepare',
@@ -53,20 +52,17 @@ export const REPLICAS_MAX = 255
 /** A message before it is signed. */
 export type Unsigned = Exclude<Message, { readonly signature: Uint8Array }>
 
-/** The bytes that a replica signs for one of the four statements; equal to the signed part of its frame. */
+/** The signed part of a _statement_: a pre-prepare, prepare, commit or checkpoint. */
 export const encodeStatement = (sender: number, { kind, view, sequence, digest }: Statement): Uint8Array =>
   new ByteWriter().byte(CODES[kind]).byte(sender).varint(view).varint(sequence).raw(digest).bytes
 
-/**
- * A signed part with its signature; `tail` is the batch of a pre-prepare, the primary's signature of a prepare or the
- * grounds of a view change.
- */
+/** Assembles a frame from its signed part, signature and optional tail. */
 export function encodeStatementFrame(signed: Uint8Array, signature: Uint8Array, tail: Uint8Array | null): Uint8Array {
   const writer = new ByteWriter().raw(signed).sized(signature)
   return (tail === null ? writer : writer.sized(tail)).bytes
 }
 
-/** The signed part of a message that is no statement. */
+/** The signed part of any message other than a statement. */
 export const encodeBody = (sender: number, message: Unsigned): Uint8Array =>
   writeBody(new ByteWriter().byte(CODES[message.kind]).byte(sender), message).bytes
 
@@ -113,9 +109,9 @@ function writeBody(writer: ByteWriter, message: Unsigned): ByteWriter {
     case 'passed-on':
       return writer.sized(message.frame)
     case 'ask-view':
-      return writer.sized(message.question)
+      return writer.sized(message.nonce)
     case 'tell-view':
-      return writer.sized(message.question).varint(message.view)
+      return writer.sized(message.nonce).varint(message.view)
     default:
       return unreachable(message)
   }
@@ -138,7 +134,7 @@ const writeStatus = (
 
 export const kindOf = (frame: Uint8Array): MessageKind | null => KINDS[(frame[0] ?? 0) - 1] ?? null
 
-/** The message, or null where the frame is none. Byte arrays in it are views of the frame. */
+/** Returns null if the frame is malformed. Byte arrays in the result are views of the frame. */
 export function decodeFrame(frame: Uint8Array): SignedMessage | null {
   const kind = kindOf(frame)
   if (kind === null) return null
@@ -227,18 +223,18 @@ function readBody(reader: ByteReader, kind: Exclude<MessageKind, StatementKind>)
     case 'passed-on':
       return { kind, frame: reader.sized() }
     case 'ask-view':
-      return { kind, question: readQuestion(reader) }
+      return { kind, nonce: readNonce(reader) }
     case 'tell-view':
-      return { kind, question: readQuestion(reader), view: readNumber(reader) }
+      return { kind, nonce: readNonce(reader), view: readNumber(reader) }
     default:
       return unreachable(kind)
   }
 }
 
-function readQuestion(reader: ByteReader): Uint8Array {
-  const question = reader.sized()
-  if (question.length > QUESTION_BYTES_MAX) reader.fail()
-  return question
+function readNonce(reader: ByteReader): Uint8Array {
+  const nonce = reader.sized()
+  if (nonce.length > NONCE_BYTES_MAX) reader.fail()
+  return nonce
 }
 
 function readViewChange(reader: ByteReader): Message {

@@ -1,4 +1,4 @@
-/** This replica's own word on its group. */
+/** Builds the observation that a PBFT replica reports to the console: role, view, log positions and peer lag. */
 import type { LogEntryView } from '../machine'
 import { unknown, type GroupObservation, type PeerObservation, type Position } from '#core/observation'
 import { decodeBatch } from './batch'
@@ -6,7 +6,7 @@ import { VIEW_NEVER } from './limits'
 import type { PbftState } from './state'
 import { roleOf } from './suspicions'
 
-/** The words of the paper for what every protocol has. */
+/** Maps the generic roles to PBFT's. */
 const ROLES = { leader: 'primary', follower: 'replica', candidate: 'candidate' } as const
 
 export function describe(state: PbftState): GroupObservation {
@@ -14,9 +14,9 @@ export function describe(state: PbftState): GroupObservation {
   return {
     groupId: config.groupId,
     rule: 'byzantine',
-    role: state.isRefilling ? 'learner' : ROLES[roleOf(state)],
+    role: state.isRebuilding ? 'learner' : ROLES[roleOf(state)],
     fence: { kind: 'view', value: BigInt(state.view) },
-    leaderId: state.phase === 'active' && !state.isRefilling ? state.group.idOf(state.primary) : null,
+    leaderId: state.phase === 'active' && !state.isRebuilding ? state.group.idOf(state.primary) : null,
     members: config.members,
     log: {
       firstAvailable: position(state, firstIndex(state)),
@@ -26,13 +26,13 @@ export function describe(state: PbftState): GroupObservation {
       applied: position(state, state.applied),
     },
     peers: state.group.replicas.flatMap((_, i) => (i === state.me ? [] : [describePeer(state, i)])),
-    ...(state.isRefilling
-      ? { refill: state.speaksFrom === VIEW_NEVER ? 'others' : state.isSilent ? 'view' : 'checkpoint' }
+    ...(state.isRebuilding
+      ? { refill: state.votesFromView === VIEW_NEVER ? 'others' : state.isSilent ? 'view' : 'checkpoint' }
       : {}),
   }
 }
 
-/** The oldest entry that is kept; the next one where none is. */
+/** The oldest retained entry, or the next sequence number if the log is empty. */
 export function firstIndex(state: PbftState): number {
   for (const sequence of state.log.keys()) return sequence
   return state.committed + 1
@@ -40,10 +40,10 @@ export function firstIndex(state: PbftState): number {
 
 export const lastIndex = (state: PbftState): number => Math.max(state.highest, state.committed, state.stable.sequence)
 
-/** Up to here this replica's own word is on its disk. */
+/** Every sequence number up to this one is committed, or has a durable pre-prepare here. */
 export function persistedIndex(state: PbftState): number {
   let index = state.committed
-  while (state.slots.get(index + 1)?.isAnswered === true) index++
+  while (state.slots.get(index + 1)?.hasVoted === true) index++
   return index
 }
 
@@ -53,25 +53,25 @@ function position(state: PbftState, index: number): Position {
 
 function describePeer(state: PbftState, replica: number): PeerObservation {
   const peer = state.peers[replica]
-  const heardAtTick = peer?.heardAtTick ?? null
-  const isHeard = peer !== undefined && heardAtTick !== null
+  const lastContactTick = peer?.lastContactTick ?? null
+  const isKnown = peer !== undefined && lastContactTick !== null
   const none = unknown('not-measured')
   return {
     id: state.group.idOf(replica),
     stage: 'applied',
-    position: isHeard ? position(state, peer.executed) : none,
+    position: isKnown ? position(state, peer.executed) : none,
     lag: {
-      entries: isHeard ? BigInt(Math.max(0, state.committed - peer.executed)) : none,
+      entries: isKnown ? BigInt(Math.max(0, state.committed - peer.executed)) : none,
       bytes: none,
       seconds: none,
-      silentForMs: isHeard ? (state.ticks - heardAtTick) * state.config.timing.tickMs : none,
+      silentForMs: isKnown ? (state.ticks - lastContactTick) * state.config.timing.tickMs : none,
       basis: 'self-report-difference',
     },
-    flow: isHeard ? (peer.isChanging ? 'view-change' : peer.view < state.view ? 'earlier view' : 'normal') : none,
+    flow: isKnown ? (peer.isChanging ? 'view-change' : peer.view < state.view ? 'earlier view' : 'normal') : none,
   }
 }
 
-/** One line for each item of a batch; a null request is one that holds none. */
+/** Returns one row per batch item, and one for each null request (an empty batch). */
 export function entries(state: PbftState, from: number, to: number): LogEntryView[] {
   const views: LogEntryView[] = []
   for (let index = Math.max(1, from); index < Math.min(to, lastIndex(state) + 1); index++) {

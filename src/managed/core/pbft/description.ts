@@ -1,3 +1,4 @@
+/** PBFT's traits and operator-facing options (see `ProtocolDescription`). */
 import type { ProtocolDescription } from '../machine'
 
 export const PBFT = {
@@ -26,7 +27,7 @@ export const PBFT = {
       hint: 'Check the status of its members.',
     },
   },
-  // Its reads ask a quorum of replicas that may lie, and its checkpoints are its own.
+  // `LEADER_OPTIONS` do not apply: reads need a Byzantine quorum, and the protocol schedules its own checkpoints.
   options: {
     tentative: {
       kind: 'switch',

@@ -1,4 +1,4 @@
-/** Committed batches are executed in the order of their sequence numbers, each request once. */
+/** Executes committed PBFT batches in sequence order, skipping duplicate requests. */
 import { toHex } from '#core/base'
 import { decodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
 import { TIMEOUT_COMMITS_MIN } from './limits'
@@ -12,19 +12,19 @@ export function acceptCommitted(state: PbftState, entry: CommittedEntry): void {
   const { sequence } = entry
   if (sequence <= state.committed) return
   state.slot(sequence).committed = entry
-  // Not waited for: what is committed can be learnt again from any correct replica.
+  // Nothing waits for this write: a committed entry can be fetched again from any correct replica.
   state.out.record(committedRecord(entry), sequence)
   state.noteCertificate('committed', entry, entry.commits)
   advanceCommitted(state)
 }
 
-/** Moves committed entries into the log as far as there is no gap. */
+/** Moves committed entries into the log, up to the first gap. */
 export function advanceCommitted(state: PbftState): void {
   for (let entry = nextCommitted(state); entry !== null; entry = nextCommitted(state)) {
     state.committed++
     state.log.set(state.committed, entry)
     state.logBytes += entry.batch.length
-    // Fetched behind the low watermark: it was there for this step only.
+    // An entry fetched below the low watermark needed its slot only for this step.
     if (state.committed <= state.stable.sequence) state.slots.delete(state.committed)
   }
 }
@@ -35,7 +35,7 @@ const nextCommitted = (state: PbftState): CommittedEntry | null =>
 export const canExecute = (state: PbftState): boolean =>
   state.installing === null && !state.isDiskBehind && state.executed < state.committed
 
-/** Hands out entries up to the next checkpoint, whose state must be kept before anything follows. */
+/** Emits entries to apply, stopping at the next checkpoint so that its state can be snapshotted. */
 export function executeCommitted(state: PbftState): void {
   let bytes = 0
   while (canExecute(state) && bytes < state.config.limits.applyBytesMax) {
@@ -65,14 +65,14 @@ function execute(state: PbftState, entry: CommittedEntry): void {
   if (state.out.apply.length === before) state.out.apply.push({ index: entry.sequence, command: null, token: 0 })
   state.note({ kind: 'executed', sequence: entry.sequence, digest: toHex(entry.digest), requests })
   if (!isProgress) return
-  // Only real execution shows that the primary does its work (section 4.5.2 of TOCS 2002).
+  // Only the execution of a new request shows that the primary makes progress (TOCS 2002, section 4.5.2).
   state.timer = 0
   if (state.phase === 'active') shortenTimeout(state, entry.sequence)
 }
 
 /**
- * Takes back the doublings that the network does not need. A full reset on a slow network would end every view after
- * its first batches.
+ * Undoes the timeout doublings that the measured commit time does not need. On a slow network, a full reset would end
+ * every view after its first batches.
  */
 function shortenTimeout(state: PbftState, sequence: number): void {
   const slot = state.slots.get(sequence)
@@ -80,7 +80,7 @@ function shortenTimeout(state: PbftState, sequence: number): void {
   while (state.attempts > 0 && state.timeoutTicks / 2 >= TIMEOUT_COMMITS_MIN * state.commitTicks) state.attempts--
 }
 
-/** False where it is a duplicate. */
+/** Returns false for a duplicate. */
 function executeItem(state: PbftState, item: Item): boolean {
   if (item.kind === 'command') {
     if (state.window.has(item.id)) return false
@@ -94,7 +94,7 @@ function executeItem(state: PbftState, item: Item): boolean {
   }
   const [token = 0, ...others] = request?.tokens ?? []
   state.out.apply.push({ index: state.executed, command: item.data, token })
-  if (others.length > 0) askAgain(state, item, others)
+  if (others.length > 0) submitRepeat(state, item, others)
   return true
 }
 
@@ -105,28 +105,28 @@ function releaseReads(state: PbftState, tokens: readonly number[], index: number
 }
 
 /**
- * Has a command that was executed before ordered again, so that the state machine's sessions answer at one place for
- * all.
+ * Orders a retry of an executed command as a `repeat`, so that all replicas reply from the state machine's session
+ * table at the same sequence number.
  */
-export function askAgain(state: PbftState, item: Item, tokens: readonly number[]): void {
-  const again = state.pool.add(makeItem(state.group, 'repeat', item.data), state.me, state.ticks)
-  if (again) again.tokens.push(...tokens)
+export function submitRepeat(state: PbftState, item: Item, tokens: readonly number[]): void {
+  const repeat = state.pool.add(makeItem(state.group, 'repeat', item.data), state.me, state.ticks)
+  if (repeat) repeat.tokens.push(...tokens)
   else for (const token of tokens) state.out.refused.push({ token, refusal: { kind: 'unknown', why: 'timed-out' } })
 }
 
 /**
- * A snapshot took the place of execution: requests that it covers have no answer here yet. Markers are simply ordered
- * again. No snapshot lists what was asked again, so repeated requests that were sent already are given up: sent again
- * and again, they would change the state that this replica fetches.
+ * After a state transfer, resolves the pending requests that the snapshot covers, whose replies this replica never
+ * computed. Markers are simply ordered again. Snapshots do not list repeats, so those already sent are abandoned:
+ * retransmitting them would keep advancing the state that this replica is fetching.
  */
 export function settleCovered(state: PbftState): void {
   for (const request of [...state.pool.values()]) {
     const { item, tokens, sentAtTick } = request
-    const isOnItsWay = item.kind === 'repeat' && sentAtTick !== null
-    if (!isOnItsWay && !state.window.has(request.item.id)) continue
+    const isInFlight = item.kind === 'repeat' && sentAtTick !== null
+    if (!isInFlight && !state.window.has(request.item.id)) continue
     state.pool.take(item.id)
-    if (isOnItsWay)
+    if (isInFlight)
       for (const token of tokens) state.out.refused.push({ token, refusal: { kind: 'unknown', why: 'timed-out' } })
-    else if (tokens.length > 0) askAgain(state, item, tokens)
+    else if (tokens.length > 0) submitRepeat(state, item, tokens)
   }
 }

@@ -1,8 +1,8 @@
 /**
- * All that decides what a replica will do, but for its clocks: two replicas with equal fingerprints answer every
- * message of the protocol alike. For searches through all states; checkpoints, state transfer, refills and reads under
- * way are not in it. Members are not renamed: the primary of a view is decided by the order of names, and every message
- * is signed.
+ * A canonical string of a replica's state, by which the model checker detects states that it has visited. Replicas with
+ * equal fingerprints respond identically to every protocol message. It excludes timers, checkpoints, state transfer,
+ * rebuilds and pending reads. There is no symmetry reduction: the order of ids determines the primary, and messages are
+ * signed.
  */
 import { toHex } from '#core/base'
 import type { Slot, Votes } from './slot'
@@ -16,7 +16,7 @@ export function fingerprintOf(state: PbftState): string {
   const suspicions = [...state.suspicions].map(([sender, { view }]) => `${sender}:${view}`).sort()
   const slots = [...state.slots.values()].sort((one, other) => one.sequence - other.sequence).map(slotOf)
   const log = [...state.log.values()].map(committedOf)
-  // In the order in which they came, which is that in which the primary takes them.
+  // Not sorted: the primary orders requests by arrival.
   const pool = [...state.pool.values()].map(
     (request) =>
       `${request.item.id}:${request.source}:${request.isAssigned}:${request.sentAtTick !== null}:${request.tokens.length}`,
@@ -49,7 +49,7 @@ export function fingerprintOf(state: PbftState): string {
 }
 
 function slotOf(slot: Slot): string {
-  const { sequence, proposal, prepares, commits, isPrepared, isAnswered, prepared, committed } = slot
+  const { sequence, proposal, prepares, commits, isPrepared, hasVoted: isAnswered, prepared, committed } = slot
   return [
     sequence,
     proposal === null ? '-' : proposalOf(proposal),

@@ -1,6 +1,6 @@
 /**
- * Who takes part, and what they sign: the replicas in the order of their ids, their quorums, and signatures bound to
- * this group.
+ * A PBFT replica set: numbering, quorum sizes, digests, and verification of signatures and certificates. Every
+ * signature is bound to the group's id.
  */
 import { assert, ByteWriter, utf8Encode } from '#core/base'
 import type { Signer } from '../machine'
@@ -18,21 +18,21 @@ import type {
 } from './types'
 
 const DOMAIN = utf8Encode('quorate pbft 1')
-/** What a digest is of: never may a batch be taken for a state. */
+/** Domain separation tags, so that a batch's digest can never pass for a state's. */
 const DIGEST_OF = { batch: 1, item: 2, checkpoint: 3 } as const
-/** Votes and most statuses are shorter than this. */
+/** Signing buffers up to this size are reused. Votes and most status messages fit. */
 const REUSED_BYTES_MAX = 128
 
 export class Group {
-  /** In the order of ids: the primary of view v is the replica at v modulo their number. */
+  /** Sorted by id. The primary of view v is replica v mod n. */
   readonly replicas: readonly string[]
   readonly quorum: ByzantineQuorum
-  /** Of this node. */
+  /** This node's replica number. */
   readonly me: number
   readonly #signer: Signer
   readonly #context: Uint8Array
   readonly #positions: ReadonlyMap<string, number>
-  /** The context with room behind it, by the size of the room. */
+  /** Reusable buffers that start with the signing context, by payload length. */
   readonly #buffers = new Map<number, Uint8Array>()
 
   constructor(groupId: string, nodeId: string, voters: readonly string[], signer: Signer) {
@@ -99,7 +99,7 @@ export class Group {
     return this.#areSigned('checkpoint', { ...certificate, view: 0 }, certificate.signatures, size)
   }
 
-  /** Each of a different replica that gives up on `view`. */
+  /** True if all are valid suspicions of `view` from distinct replicas. */
   areSuspicions(view: number, suspicions: readonly SignatureOf[]): boolean {
     return suspicions.every(
       ({ replica, signature }, i) =>
@@ -134,7 +134,7 @@ export class Group {
     return this.#signer.digest(state)
   }
 
-  /** What a checkpoint at `sequence` says: the state, and the requests that were executed last. */
+  /** A checkpoint covers the state, and the window of recently executed requests. */
   checkpointDigest(sequence: number, stateDigest: Uint8Array, window: Uint8Array): Uint8Array {
     return this.#digest(DIGEST_OF.checkpoint, sequence, [stateDigest, window])
   }
@@ -145,7 +145,7 @@ export class Group {
     return this.#signer.digest(writer.bytes)
   }
 
-  /** The result holds until the next call. */
+  /** Prefixes the signing context. The result is valid only until the next call. */
   #inContext(signed: Uint8Array): Uint8Array {
     let bytes = this.#buffers.get(signed.length)
     if (bytes === undefined) {

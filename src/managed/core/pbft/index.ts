@@ -1,5 +1,5 @@
 export { decodeFrame, encodeBody, encodeStatement, encodeStatementFrame } from './codec'
-export { LiarMachine, type Behaviour } from './liar'
+export { LiarMachine, type Behaviour } from './byzantine'
 export { REQUEST_WINDOW, retransmitFactor } from './limits'
 export { PbftMachine } from './machine'
 export { provenLiar } from './proof'

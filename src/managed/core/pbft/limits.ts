@@ -1,35 +1,35 @@
-/** Named bounds of a replica; what a driver may set is in MachineLimits. */
+/** Fixed limits and timeouts of a PBFT replica. Configurable ones are in `MachineLimits`. */
 
 /** Request identities that are remembered after execution, as part of the checkpointed state. */
 export const REQUEST_WINDOW = 4096
 /** Requests of one source (this node's clients, or one other replica) that wait for execution. */
 export const REQUESTS_PER_SOURCE_MAX = 4096
-/** Bytes of the same. */
+/** Total size of one source's pending requests. */
 export const REQUEST_BYTES_PER_SOURCE_MAX = 16 * 1024 * 1024
 /** Items of one batch. */
 export const BATCH_ITEMS_MAX = 4096
-/** Frames of views to come that are kept for one sender. */
+/** Frames of future views buffered per sender. */
 export const FUTURE_FRAMES_MAX = 64
-/** Bytes of the same. */
+/** Total size of one sender's buffered frames. */
 export const FUTURE_BYTES_MAX = 1024 * 1024
-/** Checkpoints of one sender that are kept: the latest ones. */
+/** Latest checkpoint messages retained per sender. */
 export const CHECKPOINTS_PER_SENDER_MAX = 3
 /**
- * Checkpoints whose snapshots wait for the disk, each with a whole state: with so many a replica takes no more part
- * until one is written.
+ * Checkpoint snapshots that may await the disk, each a full copy of the state. At this limit a replica stops
+ * participating until one is written.
  */
 export const CHECKPOINTS_UNWRITTEN_MAX = 4
-/** Sequence numbers after the last executed one that a status tells of. */
+/** Sequence numbers after the last executed one that a status message describes. */
 export const STATUS_SLOTS_MAX = 64
-/** Batches of one sequence number that are kept, from different views. */
+/** Batches from different views retained per sequence number. */
 export const BATCHES_PER_SEQUENCE_MAX = 16
-/** A new-view frame, estimated at its largest, stays below this, in bytes. */
+/** Bound on the estimated worst-case size of a new-view message. */
 export const NEW_VIEW_BYTES_MAX = 384 * 1024
-/** Sequence numbers between checkpoints at most, unless told otherwise. */
+/** The largest default checkpoint interval, in sequence numbers. */
 export const CHECKPOINT_INTERVAL_MAX = 64
-/** Batches under way at once at the primary. */
+/** Batches that the primary may have in flight. */
 export const PIPELINE_MAX = 16
-/** The view-change timeout is at most 2 to this power of its base. */
+/** How often the view-change timeout can double. */
 export const DOUBLINGS_MAX = 6
 /** The base of the view-change timeout, in election timeouts. */
 export const TIMEOUT_ELECTIONS = 2
@@ -43,7 +43,7 @@ export const TIMEOUT_COMMITS_MIN = 4
  * replaced.
  */
 export const STARVATION_TIMEOUTS = 4
-/** A request is given up, its fate unknown, after this many election timeouts. */
+/** Election timeouts after which a request is abandoned with an unknown outcome. */
 export const REQUEST_ELECTIONS_MAX = 200
 /** A statement is sent again when a status shows it missing after this many heartbeats. */
 export const RETRANSMIT_HEARTBEATS = 2
@@ -52,18 +52,16 @@ export const RETRANSMIT_HEARTBEATS = 2
  * request would leave busy replicas no time to order it.
  */
 export const retransmitFactor = (bytes: number): number => 1 + Math.floor(bytes / (32 * 1024))
-/**
- * A state transfer that has not moved for this many heartbeats goes on from another source; doubled like the next one.
- */
+/** Heartbeats without progress until a state transfer switches source. Doubles with each abandoned transfer. */
 export const TRANSFER_STALL_HEARTBEATS = 6
-/** The same is doubled so many times at most: a source may have crashed. */
+/** How often the stall timeout can double. It is low, because a source may have crashed. */
 export const TRANSFER_STALL_DOUBLINGS_MAX = 4
 /**
- * The whole of one takes so many heartbeats at most, doubled with every one that was given up: a liar may be just not
- * silent.
+ * Deadline for a whole state transfer, because a Byzantine source may trickle chunks. Doubles with each abandoned
+ * transfer.
  */
 export const TRANSFER_HEARTBEATS_MAX = 128
-/** The same is doubled so many times at most. */
+/** How often the transfer deadline can double. */
 export const TRANSFER_DOUBLINGS_MAX = 16
 /** Heartbeats without a fetch until a pinned snapshot expires: the longest time that a replica waits for its source. */
 export const PIN_HEARTBEATS = TRANSFER_STALL_HEARTBEATS * 2 ** TRANSFER_STALL_DOUBLINGS_MAX
@@ -72,24 +70,24 @@ export const PINNED_ENTRIES_MAX = 16_384
 /** Bytes of the batches of those entries. */
 export const PINNED_BYTES_MAX = 64 * 1024 * 1024
 /**
- * Bytes that an answer to a fetch may hold however small batches are: with one batch for each round trip, a replica
- * never catches up with a busy group.
+ * A fetch response may always be this large, however small batches are. At one batch per round trip, a replica would
+ * never catch up with a busy group.
  */
 export const FETCH_BYTES_MIN = 64 * 1024
-/** Chunks of a snapshot asked for at once. */
+/** Outstanding snapshot chunk requests. */
 export const CHUNKS_OUTSTANDING_MAX = 4
 /** Chunks that a received snapshot may have. */
 export const SNAPSHOT_CHUNKS_MAX = 65_536
 /** A signature on the wire, in bytes. */
 export const SIGNATURE_BYTES_MAX = 128
-/** What an answer repeats so that it cannot be an old one, in bytes. */
-export const QUESTION_BYTES_MAX = 64
-/** What invariants of the simulator may look back on, in entries. */
+/** Size of the nonce in `ask-view` and `tell-view`. */
+export const NONCE_BYTES_MAX = 64
+/** Trace entries retained for the simulator's invariants. */
 export const TRACE_MAX = 8192
-/** Reports of misbehaviour that are not made again. */
+/** Misbehaviour reports remembered for deduplication. */
 export const REPORTS_REMEMBERED = 256
 export const DIGEST_BYTES = 32
 /** Sequence numbers and views are below this, so that sums stay safe integers. */
 export const NUMBER_MAX = 2 ** 48
-/** No view is so high: who speaks from here on is silent. */
+/** An unreachable view. As `votesFromView`, it prevents a replica from voting at all. */
 export const VIEW_NEVER = NUMBER_MAX - 1

@@ -1,6 +1,6 @@
-/** Where the records lie that are still needed, so that storage may give back what lies before them. */
+/** Tracks the log records that a PBFT replica still needs, so that storage can free everything before them. */
 import type { RecordLocation } from '../machine'
-import type { NewestNeeded, RecordNeed } from './outputs'
+import type { HardStateKind, RecordNeed } from './outputs'
 
 interface Located {
   readonly location: RecordLocation
@@ -9,27 +9,27 @@ interface Located {
 
 export class RecordLocations {
   #sequences: Located[] = []
-  /** The newest record of each sort that no snapshot carries on yet. */
-  readonly #newest = new Map<NewestNeeded, RecordLocation>()
-  #carried = new Map<NewestNeeded, RecordLocation>()
+  /** The latest hard-state record of each kind that has not yet been rewritten with a snapshot. */
+  readonly #newest = new Map<HardStateKind, RecordLocation>()
+  #rewriting = new Map<HardStateKind, RecordLocation>()
 
-  note(need: RecordNeed, location: RecordLocation): void {
+  add(need: RecordNeed, location: RecordLocation): void {
     if (typeof need === 'number') this.#sequences.push({ location, sequence: need })
     else this.#newest.set(need, location)
   }
 
-  /** The hard records were handed out to lie behind the next snapshot. */
-  carry(): void {
-    this.#carried = new Map(this.#newest)
+  /** Called when the hard-state records are emitted to be rewritten after the next snapshot. */
+  beginRewrite(): void {
+    this.#rewriting = new Map(this.#newest)
   }
 
-  /** The snapshot and what lies behind it are durable. */
-  carriedOn(): void {
-    for (const [sort, location] of this.#carried) if (this.#newest.get(sort) === location) this.#newest.delete(sort)
-    this.#carried.clear()
+  /** The snapshot and the rewritten records are durable, so the originals are released. */
+  finishRewrite(): void {
+    for (const [kind, location] of this.#rewriting) if (this.#newest.get(kind) === location) this.#newest.delete(kind)
+    this.#rewriting.clear()
   }
 
-  /** Of what is after the stable checkpoint, and of the newest of each sort. */
+  /** The oldest record that is either after the stable checkpoint, or the latest hard state of its kind. */
   oldest(stable: number): RecordLocation | null {
     const first = this.#sequences.findIndex(({ sequence }) => sequence > stable)
     this.#sequences = first < 0 ? [] : this.#sequences.slice(first)

@@ -1,11 +1,15 @@
 /**
- * The PBFT machine (Castro and Liskov): pure and synchronous. Inputs of one turn are stepped in, then `drain` gives
- * what must be done.
+ * PBFT (Castro and Liskov) as a pure, synchronous `ProtocolMachine`. In each turn the driver feeds in inputs, then
+ * calls `drain` for the effects.
  *
- * Safety rests on five rules. Nothing counts but what its sender signed, and a replica counts once. A replica speaks
- * only of what is durable: its prepare of a pre-prepare with its batch, its commit of the prepared certificate, its
- * view change of its leaving. In one view it accepts one pre-prepare for a sequence number. It enters a view only where
- * it can compute the new-view's content itself. It forgets only what a quorum's checkpoints cover.
+ * Safety depends on five rules:
+ *
+ * - Only messages signed by their sender count, and each replica counts once.
+ * - A replica persists before it sends: the pre-prepare and batch before its prepare, the prepared certificate before
+ *   its commit, and its view-change message before broadcasting it.
+ * - It accepts one pre-prepare per view and sequence number.
+ * - It enters a view only after recomputing the new-view's content itself.
+ * - It discards only what a stable checkpoint covers.
  */
 import { unreachable } from '#core/base'
 import type {
@@ -28,7 +32,7 @@ import { describe, entries, firstIndex, lastIndex, persistedIndex } from './desc
 import { canExecute, executeCommitted } from './execution'
 import { fingerprintOf } from './fingerprint'
 import type { RecordLocations } from './locations'
-import { countOwnNewView, receiveNewView, receivePassedOn } from './view-entry'
+import { countOwnNewView, receiveNewView, receiveRelayedNewView } from './view-entry'
 import {
   canPropose,
   proposeBatches,
@@ -40,9 +44,9 @@ import {
   tryPrepare,
 } from './ordering'
 import { Outputs, type OwnStatement, type WriteCompletion } from './outputs'
-import { receiveAskView, receiveTellView } from './refill'
-import { newViewRecord, refillRecord, stableRecord, viewChangeRecord } from './records'
-import { canPassOn, needsMarker, passOn, placeMarker, propose, receiveRequest } from './requests'
+import { receiveViewQuery, receiveViewReport } from './rebuild'
+import { newViewRecord, rebuildRecord, stableRecord, viewChangeRecord } from './records'
+import { canForward, needsMarker, forwardRequests, placeMarker, propose, receiveRequest } from './requests'
 import { installed, installRefused, receiveChunk, receiveFetchChunk, receiveOffer } from './transfer'
 import type { PbftState } from './state'
 import { receiveSuspicion, roleOf } from './suspicions'
@@ -57,7 +61,7 @@ export class PbftMachine implements ProtocolMachine {
   readonly #locations: RecordLocations
   #replayedView: number
 
-  /** Made by recovery. */
+  /** Called by `PbftRecovery`. */
   constructor(state: PbftState, locations: RecordLocations) {
     this.#state = state
     this.#locations = locations
@@ -70,40 +74,40 @@ export class PbftMachine implements ProtocolMachine {
   }
 
   receive(from: string, bytes: Uint8Array): string | null {
-    const found = decodeFrame(bytes)
-    if (found === null) return null
-    // Whoever carries it must be who signed it; what others said travels only inside certificates.
-    if (this.#state.group.positionOf(from) !== found.sender || found.sender === this.#state.me)
-      return found.message.kind
-    const peer = this.#state.peers[found.sender]
-    if (!peer) return found.message.kind
-    peer.heardAtTick = this.#state.ticks
-    this.#dispatch(found, bytes)
+    const decoded = decodeFrame(bytes)
+    if (decoded === null) return null
+    // The transport's sender must be the signer. Other replicas' messages are relayed only inside certificates.
+    if (this.#state.group.positionOf(from) !== decoded.sender || decoded.sender === this.#state.me)
+      return decoded.message.kind
+    const peer = this.#state.peers[decoded.sender]
+    if (!peer) return decoded.message.kind
+    peer.lastContactTick = this.#state.ticks
+    this.#dispatch(decoded, bytes)
     this.#replay()
-    return found.message.kind
+    return decoded.message.kind
   }
 
-  /** Frames that waited for the view that this replica is now in. */
+  /** Dispatches the frames that were buffered for the view just entered. */
   #replay(): void {
     const state = this.#state
     while (state.phase === 'active' && this.#replayedView !== state.view) {
       this.#replayedView = state.view
       for (const { frame } of state.future.take(state.view)) {
-        const found = decodeFrame(frame)
-        if (found) this.#dispatch(found, frame)
+        const decoded = decodeFrame(frame)
+        if (decoded) this.#dispatch(decoded, frame)
       }
     }
   }
 
-  #dispatch(found: SignedMessage, frame: Uint8Array): void {
+  #dispatch(decoded: SignedMessage, frame: Uint8Array): void {
     const state = this.#state
-    const { sender, message } = found
+    const { sender, message } = decoded
     switch (message.kind) {
       case 'pre-prepare':
       case 'prepare':
       case 'commit':
         if (message.view > state.view || (message.view === state.view && state.phase === 'changing'))
-          state.future.keep(sender, message.view, frame)
+          state.future.add(sender, message.view, frame)
         if (message.view !== state.view || state.phase === 'changing') return
         if (message.kind === 'pre-prepare') return receivePrePrepare(state, sender, message, frame)
         return message.kind === 'prepare'
@@ -112,9 +116,9 @@ export class PbftMachine implements ProtocolMachine {
       case 'checkpoint':
         return receiveCheckpoint(state, sender, message)
       case 'view-change':
-        return receiveViewChange(state, sender, message, frame, () => state.group.isSigned(found))
+        return receiveViewChange(state, sender, message, frame, () => state.group.isSigned(decoded))
       case 'new-view':
-        return receiveNewView(state, sender, message, frame, () => state.group.isSigned(found))
+        return receiveNewView(state, sender, message, frame, () => state.group.isSigned(decoded))
       case 'request':
       case 'status':
       case 'fetch':
@@ -130,7 +134,7 @@ export class PbftMachine implements ProtocolMachine {
       case 'passed-on':
       case 'ask-view':
       case 'tell-view':
-        if (state.group.isSigned(found)) this.#dispatchSigned(found)
+        if (state.group.isSigned(decoded)) this.#dispatchSigned(decoded)
         return
       default:
         return unreachable(message)
@@ -165,11 +169,11 @@ export class PbftMachine implements ProtocolMachine {
       case 'suspicion':
         return receiveSuspicion(state, sender, message.view, signature)
       case 'passed-on':
-        return receivePassedOn(state, message)
+        return receiveRelayedNewView(state, message)
       case 'ask-view':
-        return receiveAskView(state, sender, message)
+        return receiveViewQuery(state, sender, message)
       case 'tell-view':
-        return receiveTellView(state, sender, message)
+        return receiveViewReport(state, sender, message)
       default:
         return
     }
@@ -187,15 +191,15 @@ export class PbftMachine implements ProtocolMachine {
     return { kind: 'waiting' }
   }
 
-  control(token: number, asked: Control): void {
-    const outcome = control(this.#state, token, asked)
+  control(token: number, request: Control): void {
+    const outcome = control(this.#state, token, request)
     if (outcome) this.#state.out.controls.push({ token, outcome })
   }
 
   located(completion: unknown, locations: readonly RecordLocation[]): void {
     for (const [i, need] of (completion as WriteCompletion).needs.entries()) {
       const location = locations[i]
-      if (location !== undefined) this.#locations.note(need, location)
+      if (location !== undefined) this.#locations.add(need, location)
     }
   }
 
@@ -210,13 +214,13 @@ export class PbftMachine implements ProtocolMachine {
     const state = this.#state
     if (own.kind === 'view-change') return countOwnViewChange(state, own.signature, own.view)
     if (own.kind === 'new-view') return countOwnNewView(state, own.signature)
-    state.noteSaid(own.kind, own)
+    state.noteSent(own.kind, own)
     const slot = state.slots.get(own.sequence)
     if (!slot || own.view !== state.view || state.phase !== 'active') return
     const vote = { view: own.view, sender: state.me, digest: own.digest, signature: own.signature }
     if (own.kind === 'prepare') slot.prepares.add({ ...vote, proposal: slot.proposal?.signature ?? null })
     if (own.kind === 'commit') slot.commits.add({ ...vote, proposal: null })
-    else slot.isAnswered = true
+    else slot.hasVoted = true
     tryPrepare(state, slot)
     tryCommit(state, slot)
   }
@@ -231,12 +235,12 @@ export class PbftMachine implements ProtocolMachine {
   }
 
   snapshotDurable(head: SnapshotHead): void {
-    this.#locations.carriedOn()
+    this.#locations.finishRewrite()
     snapshotDurable(this.#state, head)
   }
 
   installed(head: SnapshotHead): void {
-    this.#locations.carriedOn()
+    this.#locations.finishRewrite()
     installed(this.#state, head)
   }
 
@@ -245,18 +249,18 @@ export class PbftMachine implements ProtocolMachine {
   }
 
   hardRecords(): readonly LogRecord[] {
-    const { ownViewChange, newViewFrame, stable, isRefilling, speaksFrom } = this.#state
-    this.#locations.carry()
+    const { ownViewChange, newViewFrame, stable, isRebuilding, votesFromView } = this.#state
+    this.#locations.beginRewrite()
     const records: LogRecord[] = []
     if (newViewFrame) records.push(newViewRecord(newViewFrame))
     if (ownViewChange) records.push(viewChangeRecord(ownViewChange))
     if (stable.sequence > 0) records.push(stableRecord(stable))
-    if (isRefilling) records.push(refillRecord(speaksFrom))
+    if (isRebuilding) records.push(rebuildRecord(votesFromView))
     return records
   }
 
   oldestNeeded(): RecordLocation | null {
-    // What a checkpoint covers may go when its certificate is on the disk too: else a crash would leave neither.
+    // Records are freed only once the checkpoint's certificate is durable. Otherwise a crash could lose both.
     return this.#locations.oldest(this.#state.durableStable)
   }
 
@@ -267,7 +271,7 @@ export class PbftMachine implements ProtocolMachine {
       canExecute(state) ||
       canExecuteTentatively(state) ||
       canPropose(state) ||
-      canPassOn(state) ||
+      canForward(state) ||
       needsMarker(state)
     )
   }
@@ -276,7 +280,7 @@ export class PbftMachine implements ProtocolMachine {
     const state = this.#state
     placeMarker(state)
     proposeBatches(state)
-    passOn(state)
+    forwardRequests(state)
     executeCommitted(state)
     executeTentatively(state)
     const { out } = state
@@ -327,24 +331,24 @@ export class PbftMachine implements ProtocolMachine {
     return entries(this.#state, from, to)
   }
 
-  /** The watermarks: sequence numbers above the first and up to the second are taken. */
+  /** Sequence numbers in (low, high] are accepted. */
   get watermarks(): { readonly low: number; readonly high: number } {
     return { low: this.#state.stable.sequence, high: this.#state.highWatermark }
   }
 
-  /** False while it changes views. */
+  /** False during a view change. */
   get isInView(): boolean {
     return this.#state.phase === 'active'
   }
 
-  /** It has forgotten what it signed in views like this one, and says nothing. */
+  /** True if this replica must not vote in the current view, because it lost the record of its earlier votes. */
   get isSilent(): boolean {
     return this.#state.isSilent
   }
 
-  /** It lost its log and does not take part in full yet. */
+  /** True if this replica lost its log and does not fully participate yet. */
   get isRefilling(): boolean {
-    return this.#state.isRefilling
+    return this.#state.isRebuilding
   }
 
   get view(): number {
@@ -361,7 +365,7 @@ export class PbftMachine implements ProtocolMachine {
     return fingerprintOf(this.#state)
   }
 
-  /** What it did, for the invariants of the simulator; empty in production builds. */
+  /** Protocol events for the simulator's invariants. Empty in production. */
   get trace(): Trace {
     return this.#state.trace
   }

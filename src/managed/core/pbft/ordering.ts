@@ -11,10 +11,10 @@ import type { PbftState } from './state'
 import type { Commit, Evidence, Item, Prepare, PreparedCertificate, PrePrepare, Proposal } from './types'
 import { suspect } from './suspicions'
 
-/** Why a view ends whose primary lied. */
-export const LIED = 'the primary signed two different pre-prepares'
+/** The reason reported for a view change after the primary equivocated. */
+export const EQUIVOCATION_REASON = 'the primary signed two different pre-prepares'
 
-/** True while the primary may give out another sequence number. */
+/** True if this replica is the primary and may assign another sequence number. */
 export function canPropose(state: PbftState): boolean {
   if (state.phase !== 'active' || !state.isPrimary || state.isSilent || !state.pool.hasNew) return false
   if (state.lastProposed - Math.max(state.executed, state.stable.sequence) >= state.pipelineMax) return false
@@ -25,7 +25,7 @@ export function isInWindow(state: PbftState, sequence: number): boolean {
   return !state.isDiskBehind && sequence > state.stable.sequence && sequence <= state.highWatermark
 }
 
-/** Gives places to the requests that wait, as many batches as the pipeline and the window allow. */
+/** Orders pending requests in as many batches as the pipeline and the watermarks allow. */
 export function proposeBatches(state: PbftState): void {
   while (canPropose(state)) {
     const items = takeItems(state)
@@ -59,10 +59,10 @@ function propose(state: PbftState, items: readonly Item[]): void {
   const slot = state.slot(sequence)
   slot.addBatch(digest, batch)
   setProposal(state, slot, { view, sequence, digest, signature })
-  // Durable first: a primary that comes back from a crash must not give the number to another batch.
+  // Persist first: a restarted primary must not assign this sequence number to another batch.
   state.out.record(prePrepareRecord(frame), sequence)
   state.broadcastFrame('pre-prepare', frame, 'durable')
-  state.ownWhenDurable({ kind: 'pre-prepare', view, sequence, digest, signature })
+  state.countWhenDurable({ kind: 'pre-prepare', view, sequence, digest, signature })
 }
 
 export function setProposal(state: PbftState, slot: Slot, proposal: Proposal): void {
@@ -87,11 +87,11 @@ export function receivePrePrepare(state: PbftState, sender: number, message: Pre
   slot.addBatch(digest, message.batch)
   setProposal(state, slot, { view, sequence, digest, signature })
   state.out.record(prePrepareRecord(frame), sequence)
-  answer(state, slot)
+  voteForProposal(state, slot)
   checkVotes(state, slot)
 }
 
-/** A batch that a correct primary may send: within limits, of requests that clients made, and with this digest. */
+/** True if the batch is within limits, matches its digest, and contains only authentic requests. */
 function isAcceptable(state: PbftState, { sequence, digest, batch }: PrePrepare): boolean {
   const { appendBytesMax, commandBytesMax } = state.config.limits
   if (batch.length > appendBytesMax + commandBytesMax + BATCH_ITEMS_MAX * ITEM_OVERHEAD_BYTES) return false
@@ -104,28 +104,31 @@ export function isAuthentic(state: PbftState, item: Item): boolean {
   return item.kind === 'marker' || state.authenticate(item.data)
 }
 
-/** A backup says that it accepted the pre-prepare, once that is durable. The primary's own pre-prepare is its word. */
-export function answer(state: PbftState, slot: Slot): void {
+/**
+ * Votes for the slot's pre-prepare once that is durable. A backup sends a prepare; the primary's pre-prepare is itself
+ * its vote.
+ */
+export function voteForProposal(state: PbftState, slot: Slot): void {
   const { proposal } = slot
   if (proposal === null || slot.batch(proposal.digest) === null || state.isSilent) return
   const { view, sequence, digest } = proposal
   if (state.isPrimary) {
-    state.ownWhenDurable({ kind: 'pre-prepare', view, sequence, digest, signature: proposal.signature })
+    state.countWhenDurable({ kind: 'pre-prepare', view, sequence, digest, signature: proposal.signature })
     return
   }
   const { signed, signature } = state.statement('prepare', proposal)
   state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'durable')
-  state.ownWhenDurable({ kind: 'prepare', view, sequence, digest, signature })
+  state.countWhenDurable({ kind: 'prepare', view, sequence, digest, signature })
 }
 
-/** The batch of a pre-prepare that came without it, in a new-view. */
+/** Supplies the batch for a pre-prepare from a new-view, which carries only digests. */
 export function addBatch(state: PbftState, slot: Slot, batch: Uint8Array): void {
   const { proposal } = slot
   if (proposal === null || slot.batch(proposal.digest) !== null) return
   if (!isSame(state.group.batchDigest(slot.sequence, batch), proposal.digest)) return
   slot.addBatch(proposal.digest, batch)
   state.out.record(batchRecord(slot.sequence, batch), slot.sequence)
-  answer(state, slot)
+  voteForProposal(state, slot)
 }
 
 /** The caller has checked the view. */
@@ -133,7 +136,7 @@ export function receivePrepare(state: PbftState, sender: number, message: Prepar
   if (sender === state.primary || !isInWindow(state, message.sequence)) return
   const slot = state.slot(message.sequence)
   if (slot.prepares.has(sender)) return reportTwoVotes(state, sender, slot, message)
-  // Enough have said so: a signature more to verify would change nothing.
+  // Already prepared: skip the signature verification.
   if (slot.isPrepared && slot.proposal !== null && isSame(slot.proposal.digest, message.digest)) return
   if (!state.group.isStatement(sender, message, message.signature)) return
   slot.prepares.add({
@@ -160,7 +163,10 @@ function reportTwoVotes(state: PbftState, sender: number, slot: Slot, message: P
   )
 }
 
-/** Another backup answers another pre-prepare: the primary's signature on it shows who lies. */
+/**
+ * Checks for equivocation, then tries to prepare and commit. A prepare for a different digest carries the primary's
+ * signature, which proves the primary faulty if it is valid.
+ */
 function checkVotes(state: PbftState, slot: Slot): void {
   const own = slot.proposal
   if (own === null) return
@@ -178,13 +184,13 @@ export function reportEquivocation(state: PbftState, one: Proposal, other: Propo
   const primary = state.group.primaryOf(one.view)
   const what = `It signed two different pre-prepares for view ${one.view}, sequence number ${one.sequence}.`
   state.contradiction(primary, what, { ...one, kind: 'pre-prepare' }, { ...other, kind: 'pre-prepare' })
-  // Of other views a liar could make as much proof as it likes.
+  // Do not act on other views: a Byzantine replica could produce unlimited evidence for them.
   if (one.view !== state.view) return
   state.accusedView = one.view
   state.evidence = { kind: 'evidence', one: proposalOf(one), other: proposalOf(other) }
   state.broadcast(state.evidence)
-  // Else when this replica enters the view: it goes no further alone than one view beyond a quorum.
-  if (state.phase === 'active') suspect(state, LIED)
+  // During a view change, wait until the view is entered, so as to be at most one view ahead of a quorum.
+  if (state.phase === 'active') suspect(state, EQUIVOCATION_REASON)
 }
 
 const proposalOf = ({ view, sequence, digest, signature }: Proposal): Proposal => ({
@@ -211,11 +217,14 @@ export function receiveCommit(state: PbftState, sender: number, message: Commit)
   tryCommit(state, slot)
 }
 
-/** Prepared: the pre-prepare and the prepares of a quorum less one of backups, this replica's own among them or not. */
+/**
+ * A slot is prepared with the pre-prepare and matching prepares from quorum - 1 backups (2f), which need not include
+ * this replica.
+ */
 export function tryPrepare(state: PbftState, slot: Slot): void {
   const { proposal } = slot
   const needed = state.group.quorum.size - 1
-  if (proposal === null || slot.isPrepared || !slot.isAnswered || slot.prepares.all.length < needed) return
+  if (proposal === null || slot.isPrepared || !slot.hasVoted || slot.prepares.all.length < needed) return
   const prepares = slot.prepares.for(proposal.digest).filter(({ replica }) => replica !== state.primary)
   if (prepares.length < needed) return
   const { view, sequence, digest } = proposal
@@ -231,11 +240,11 @@ export function tryPrepare(state: PbftState, slot: Slot): void {
   const { signed, signature } = state.statement('commit', proposal)
   state.out.record(preparedRecord(certificate), sequence)
   state.broadcastFrame('commit', encodeStatementFrame(signed, signature, null), 'durable')
-  state.ownWhenDurable({ kind: 'commit', view, sequence, digest, signature })
+  state.countWhenDurable({ kind: 'commit', view, sequence, digest, signature })
   state.noteCertificate('prepared', certificate, certificate.prepares)
 }
 
-/** Committed: a quorum of commits, whoever sent the pre-prepare. The batch must be here. */
+/** A slot is committed with a quorum of matching commits and their batch, regardless of the pre-prepare. */
 export function tryCommit(state: PbftState, slot: Slot): void {
   const isQuorum = (votes: readonly unknown[]): boolean => votes.length >= state.group.quorum.size
   if (slot.committed !== null || slot.sequence <= state.committed || !isQuorum(slot.commits.all)) return

@@ -1,4 +1,4 @@
-/** What the inputs of a turn lead to, collected until it is drained. */
+/** Collects a PBFT replica's effects (messages, records, commands to apply) until the next `drain`. */
 import type {
   Committed,
   ControlOutcome,
@@ -11,7 +11,7 @@ import type {
   Tentative,
 } from '../machine'
 
-/** A statement of this replica that counts here once the write that it rides on is durable. */
+/** This replica's own message, which it counts locally only once the accompanying write is durable. */
 export interface OwnStatement {
   readonly kind: 'pre-prepare' | 'prepare' | 'commit' | 'view-change' | 'new-view'
   readonly view: number
@@ -20,15 +20,15 @@ export interface OwnStatement {
   readonly signature: Uint8Array
 }
 
-/** Of these the newest is needed, until a snapshot carries it on. */
-export type NewestNeeded = 'view' | 'stable' | 'refill'
-/** What a record is needed for: a sequence number until it is stable, or the newest of its sort. */
-export type RecordNeed = number | NewestNeeded
+/** Hard-state records. Only the latest of each kind is needed, until a snapshot rewrites it. `refill`: rebuild.ts. */
+export type HardStateKind = 'view' | 'stable' | 'refill'
+/** How long a record is needed: until its sequence number is stable, or while it is the latest of its kind. */
+export type RecordNeed = number | HardStateKind
 
 export interface WriteCompletion {
   readonly own: readonly OwnStatement[]
   readonly needs: readonly RecordNeed[]
-  /** The stable checkpoint whose certificate is durable with it. */
+  /** The stable checkpoint whose certificate is durable once this write is. */
   readonly stable: number
 }
 

@@ -1,6 +1,6 @@
 /**
- * Snapshots that a source keeps in memory for the replicas that fetch them, with the log that follows. Storage holds
- * only the newest snapshot, and a busy group may replace that snapshot faster than any replica can fetch it.
+ * During a state transfer, the source pins the offered snapshot in memory, along with the log after it. Storage holds
+ * only the latest snapshot, and a busy group may replace that faster than any replica can fetch it.
  */
 import type { SnapshotHead } from '../machine'
 import { PIN_HEARTBEATS, PINNED_BYTES_MAX, PINNED_ENTRIES_MAX } from './limits'
@@ -28,8 +28,8 @@ export function expirePins(state: PbftState): void {
 }
 
 /**
- * Returns true if a replica with a pin still lacks this entry of the log. The limits hold against a liar that never
- * catches up.
+ * True if a replica with a pin still lacks this entry. The limits guard against a Byzantine replica that never catches
+ * up.
  */
 export function isEntryPinned(state: PbftState, sequence: number): boolean {
   const { trailingEntriesMax, logWindowBytesMax } = state.config.limits

@@ -1,6 +1,6 @@
 /**
- * Proof that a replica lied: two statements that it signed for one place, equal but for the digest. It holds for ever,
- * and for everybody who has the keys.
+ * Proof of equivocation: two statements signed by one replica that have the same kind, view and sequence number, but
+ * different digests. Anyone with the public keys can verify it, at any time.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 import type { Signer } from '../machine'
@@ -21,7 +21,7 @@ export function proofOf(replica: number, one: SignedStatement, other: SignedStat
   return writer.bytes
 }
 
-/** Whom `proof` proves to have lied; null where it proves nothing. */
+/** Returns the id of the replica that `proof` convicts, or null if the proof is invalid. */
 export function provenLiar(
   groupId: string,
   replicas: readonly string[],
@@ -30,16 +30,21 @@ export function provenLiar(
 ): string | null {
   const reader = new ByteReader(proof)
   const [one, oneSignature, other, otherSignature] = [reader.sized(), reader.sized(), reader.sized(), reader.sized()]
-  const place = one.length - DIGEST_BYTES
-  const isOfOnePlace =
-    reader.finished && place > 2 && isSame(one.subarray(0, place), other.subarray(0, place)) && !isSame(one, other)
-  // Of other messages a correct replica signs many.
-  if (!isOfOnePlace || one.length !== other.length || !STATEMENTS.includes(kindOf(one))) return null
-  const liar = one[1] as number
+  const headerBytes = one.length - DIGEST_BYTES
+  const isConflict =
+    reader.finished &&
+    headerBytes > 2 &&
+    isSame(one.subarray(0, headerBytes), other.subarray(0, headerBytes)) &&
+    !isSame(one, other)
+  // Only statements can conflict: a correct replica signs many different messages of the other kinds.
+  if (!isConflict || one.length !== other.length || !STATEMENTS.includes(kindOf(one))) return null
+  const accused = one[1] as number
   const group = new Group(groupId, replicas[0] as string, replicas, {
     sign: () => new Uint8Array(0),
     verify,
     digest: (bytes) => bytes,
   })
-  return group.verify(liar, one, oneSignature) && group.verify(liar, other, otherSignature) ? group.idOf(liar) : null
+  return group.verify(accused, one, oneSignature) && group.verify(accused, other, otherSignature)
+    ? group.idOf(accused)
+    : null
 }

@@ -1,13 +1,11 @@
 import { assert, ok, type Random } from '#core/base'
 import type { MachineConfig, MachineRecovery, Protocol } from '../machine'
-import { LiarMachine } from './liar'
+import { LiarMachine } from './byzantine'
 import type { PbftMachine } from './machine'
 import { PbftRecovery } from './recovery'
 import type { PbftOptions } from './types'
 
-/**
- * PBFT with its options, ready to be opened on what a node's storage holds. All voters of the group are its replicas.
- */
+/** Creates the PBFT `Protocol`, which recovers a machine from storage. The group's voters are its replicas. */
 export function pbftProtocol(options: PbftOptions): Protocol<PbftMachine> {
   const { checkpointInterval, windowSize } = options
   if (checkpointInterval !== undefined) {
@@ -19,25 +17,25 @@ export function pbftProtocol(options: PbftOptions): Protocol<PbftMachine> {
   return { name: 'pbft', takesCheckpoints: true, recover: (config) => new PbftRecovery(config, options) }
 }
 
-export interface LiarControl {
-  /** What the liar draws its lies from; absent: the node's own. */
+export interface ByzantineControl {
+  /** Randomness for the Byzantine behaviours. Default: the node's own. */
   readonly random?: Random
-  /** The liar is there, honest until it is told otherwise. */
-  readonly begin: (liar: LiarMachine) => void
-  /** See LiarOptions. */
+  /** Receives the recovered machine, which is honest until `behave` is called. */
+  readonly begin: (byzantine: LiarMachine) => void
+  /** See `ByzantineOptions`. */
   readonly inventsCommands?: boolean
   readonly isStarved?: (command: Uint8Array) => boolean
 }
 
-/** The same node as a liar, with the same records on its disk. */
-export function liarProtocol(options: PbftOptions, control: LiarControl): Protocol<LiarMachine> {
-  return { name: 'pbft', takesCheckpoints: true, recover: (config) => liarRecovery(config, options, control) }
+/** Like `pbftProtocol`, with the same records on disk, but the replica can be made Byzantine. */
+export function liarProtocol(options: PbftOptions, control: ByzantineControl): Protocol<LiarMachine> {
+  return { name: 'pbft', takesCheckpoints: true, recover: (config) => byzantineRecovery(config, options, control) }
 }
 
-function liarRecovery(
+function byzantineRecovery(
   config: MachineConfig,
   options: PbftOptions,
-  { random = config.random, begin, ...lies }: LiarControl,
+  { random = config.random, begin, ...behaviourOptions }: ByzantineControl,
 ): MachineRecovery<LiarMachine> {
   const inner = new PbftRecovery(config, options)
   return {
@@ -47,9 +45,16 @@ function liarRecovery(
       const machine = inner.finish()
       if (!machine.ok) return machine
       const { groupId, nodeId, members } = config
-      const liar = new LiarMachine(machine.value, { groupId, nodeId, members, signer: options.signer, random, ...lies })
-      begin(liar)
-      return ok(liar)
+      const byzantine = new LiarMachine(machine.value, {
+        groupId,
+        nodeId,
+        members,
+        signer: options.signer,
+        random,
+        ...behaviourOptions,
+      })
+      begin(byzantine)
+      return ok(byzantine)
     },
   }
 }

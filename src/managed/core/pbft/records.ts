@@ -1,4 +1,4 @@
-/** What a replica writes before it speaks: the formats of its durable records. Reading is total. */
+/** The write-ahead log records that a PBFT replica persists before it sends messages. Decoding never throws. */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import type { LogRecord } from '../machine'
 import {
@@ -13,7 +13,7 @@ import {
 import { decodeFrame } from './codec'
 import type { CheckpointCertificate, CommittedEntry, NewView, PrePrepare, PreparedCertificate } from './types'
 
-/** The numbers are the format: only ever append. */
+/** The numbers are part of the on-disk format: append only. */
 export const RECORD_TYPES = {
   prePrepare: 1,
   batch: 2,
@@ -26,20 +26,20 @@ export const RECORD_TYPES = {
 } as const
 
 export type PbftRecord =
-  /** Accepted, or sent as primary: a prepare of this replica follows from it. */
+  /** A pre-prepare that was accepted, or sent as primary. It implies this replica's prepare. */
   | { readonly kind: 'pre-prepare'; readonly message: PrePrepare }
   /** The batch of a pre-prepare that came inside a new-view. */
   | { readonly kind: 'batch'; readonly sequence: number; readonly batch: Uint8Array }
-  /** Collected: a commit of this replica follows from it, and later view changes must carry it. */
+  /** A prepared certificate. It implies this replica's commit, and later view changes must carry it. */
   | { readonly kind: 'prepared'; readonly certificate: PreparedCertificate }
   | { readonly kind: 'committed'; readonly entry: CommittedEntry }
-  /** Sent: this replica takes no part in earlier views any more. */
+  /** This replica's view-change message. It no longer participates in earlier views. */
   | { readonly kind: 'view-change'; readonly view: number; readonly frame: Uint8Array }
-  /** Accepted, or sent as primary. */
+  /** A new-view that was accepted, or sent as primary. */
   | { readonly kind: 'new-view'; readonly message: NewView; readonly frame: Uint8Array }
   | { readonly kind: 'stable'; readonly certificate: CheckpointCertificate }
-  /** It lost its log, and may speak from this view on; 0 once it takes part like the others. */
-  | { readonly kind: 'refill'; readonly speaksFrom: number }
+  /** Rebuild progress (rebuild.ts): the first view in which this replica may vote, or 0 once it is complete. */
+  | { readonly kind: 'refill'; readonly votesFromView: number }
 
 const record = (type: number, payload: Uint8Array): LogRecord => ({ type, payload })
 
@@ -54,10 +54,10 @@ export const committedRecord = (entry: CommittedEntry): LogRecord =>
   record(RECORD_TYPES.committed, writeEntry(new ByteWriter(), entry).bytes)
 export const stableRecord = (certificate: CheckpointCertificate): LogRecord =>
   record(RECORD_TYPES.stable, writeCheckpointCertificate(new ByteWriter(), certificate).bytes)
-export const refillRecord = (speaksFrom: number): LogRecord =>
-  record(RECORD_TYPES.refill, new ByteWriter().varint(speaksFrom).bytes)
+export const rebuildRecord = (votesFromView: number): LogRecord =>
+  record(RECORD_TYPES.refill, new ByteWriter().varint(votesFromView).bytes)
 
-/** Null where the record is none of ours. */
+/** Returns null if the record is malformed or of an unknown type. */
 export function decodeRecord({ type, payload }: LogRecord): PbftRecord | null {
   if (type === RECORD_TYPES.prePrepare || type === RECORD_TYPES.viewChange || type === RECORD_TYPES.newView)
     return decodeFrameRecord(payload)
@@ -89,7 +89,7 @@ function readRecord(reader: ByteReader, type: number): PbftRecord | null {
     case RECORD_TYPES.stable:
       return { kind: 'stable', certificate: readCheckpointCertificate(reader) }
     case RECORD_TYPES.refill:
-      return { kind: 'refill', speaksFrom: readNumber(reader) }
+      return { kind: 'refill', votesFromView: readNumber(reader) }
     default:
       return null
   }

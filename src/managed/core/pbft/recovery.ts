@@ -1,4 +1,4 @@
-/** A replica as its disk has it: what it said before a crash it stands by, and it goes on from there. */
+/** Restores a PBFT replica from its snapshot and records, so that it never contradicts what it sent before a crash. */
 import { assert, fail, ok, toHex, type Result } from '#core/base'
 import type { MachineConfig, MachineRecovery, RecordLocation, RecoveredRecord, SnapshotHead } from '../machine'
 import { adoptMeta, countOwnCheckpoint } from './checkpoints'
@@ -8,10 +8,10 @@ import { isSame } from './group'
 import { VIEW_NEVER } from './limits'
 import { RecordLocations } from './locations'
 import { PbftMachine } from './machine'
-import { beginView, noteOpened } from './view-entry'
+import { beginView, noteNewViewSent } from './view-entry'
 import { setProposal } from './ordering'
 import { Outputs, type RecordNeed } from './outputs'
-import { decodeRecord, refillRecord, type PbftRecord } from './records'
+import { decodeRecord, rebuildRecord, type PbftRecord } from './records'
 import { RequestWindow } from './request-window'
 import type { Slot } from './slot'
 import { decodeSnapshotMeta } from './snapshot-meta'
@@ -33,9 +33,9 @@ export class PbftRecovery implements MachineRecovery<PbftMachine> {
   }
 
   record(record: RecoveredRecord): Result<undefined, 'corrupt'> {
-    const found = decodeRecord(record)
-    if (found === null) return corrupt(`A record of type ${record.type} is none that this version of PBFT writes.`)
-    this.#records.push({ record: found, location: record.location })
+    const decoded = decodeRecord(record)
+    if (decoded === null) return corrupt(`A record of type ${record.type} is none that this version of PBFT writes.`)
+    this.#records.push({ record: decoded, location: record.location })
     return ok()
   }
 
@@ -54,28 +54,28 @@ export class PbftRecovery implements MachineRecovery<PbftMachine> {
     for (const record of records)
       if (record.kind === 'stable' && record.certificate.sequence > state.stable.sequence)
         state.stable = record.certificate
-    // What a snapshot carries on may lie behind what was written later, and a refill only goes forward.
-    const refilled = records.flatMap((record) => (record.kind === 'refill' ? [record.speaksFrom] : []))
-    if (refilled.length > 0) state.speaksFrom = Math.min(...refilled)
+    // Records rewritten with a snapshot may follow newer ones. The value only decreases, so the minimum is current.
+    const rebuildViews = records.flatMap((record) => (record.kind === 'refill' ? [record.votesFromView] : []))
+    if (rebuildViews.length > 0) state.votesFromView = Math.min(...rebuildViews)
     restoreView(state, records)
     for (const record of records) restoreRecord(state, record)
-    const isBegun = this.#options.isRefill === true && records.length === 0 && this.#head === null
-    if (isBegun) state.speaksFrom = VIEW_NEVER
-    for (const slot of state.slots.values()) standBy(state, slot)
+    const startsRebuild = this.#options.isRefill === true && records.length === 0 && this.#head === null
+    if (startsRebuild) state.votesFromView = VIEW_NEVER
+    for (const slot of state.slots.values()) restoreOwnVotes(state, slot)
     advanceCommitted(state)
     for (const sequence of state.slots.keys()) if (sequence <= state.stable.sequence) state.slots.delete(sequence)
     state.lastProposed = Math.max(state.stable.sequence, state.executed, state.highest)
     state.durableStable = state.stable.sequence
     state.isNewViewDurable = state.newViewFrame !== null
-    if (state.newViewFrame) noteOpened(state, state.newViewFrame)
+    if (state.newViewFrame) noteNewViewSent(state, state.newViewFrame)
     const locations = new RecordLocations()
-    for (const { record, location } of this.#records) locations.note(needOf(record), location)
+    for (const { record, location } of this.#records) locations.add(needOf(record), location)
     const { sequence, digest } = state.stable
     if (sequence > 0) state.note({ kind: 'stable', sequence, digest: toHex(digest) })
-    // Nothing of this is news.
+    // Discard the effects of the replay.
     state.out = new Outputs()
-    // But this: from now on the log is not empty.
-    if (isBegun) state.out.record(refillRecord(VIEW_NEVER), 'refill')
+    // Record the start of a rebuild: the log will no longer be empty at the next start.
+    if (startsRebuild) state.out.record(rebuildRecord(VIEW_NEVER), 'refill')
     countOwnCheckpoint(state)
     return ok(new PbftMachine(state, locations))
   }
@@ -91,7 +91,7 @@ function restore(state: PbftState, head: SnapshotHead): boolean {
   return adoptMeta(state, head)
 }
 
-/** The last view that this replica wanted or entered. */
+/** Restores the latest view that this replica entered or sent a view-change for. */
 function restoreView(state: PbftState, records: readonly PbftRecord[]): void {
   for (const record of records) {
     if (record.kind === 'view-change' && record.view > state.view) {
@@ -106,7 +106,7 @@ function restoreView(state: PbftState, records: readonly PbftRecord[]): void {
     }
   }
   if (state.phase === 'active') return
-  // Nothing that an earlier new-view began counts any more.
+  // Pre-prepares from an earlier new-view are void.
   for (const slot of state.slots.values()) slot.beginView()
   state.highest = state.executed
   state.note({ kind: 'left', view: state.view })
@@ -151,22 +151,22 @@ function restoreRecord(state: PbftState, record: PbftRecord): void {
 }
 
 /**
- * What follows from durable records was said, or would have been in the next moment: it is said again when a status
- * asks.
+ * Restores this replica's votes that the durable records imply. They were sent or about to be, and are retransmitted
+ * when a status message shows them missing.
  */
-function standBy(state: PbftState, slot: Slot): void {
+function restoreOwnVotes(state: PbftState, slot: Slot): void {
   const { proposal } = slot
   if (proposal === null || state.phase !== 'active' || state.isSilent || slot.batch(proposal.digest) === null) return
   const { view, digest } = proposal
-  slot.isAnswered = true
-  state.noteSaid(state.isPrimary ? 'pre-prepare' : 'prepare', proposal)
+  slot.hasVoted = true
+  state.noteSent(state.isPrimary ? 'pre-prepare' : 'prepare', proposal)
   if (!state.isPrimary) {
     const { signature } = state.statement('prepare', proposal)
     slot.prepares.add({ view, sender: state.me, digest, signature, proposal: proposal.signature })
   }
   if (slot.prepared?.view !== view || !isSame(slot.prepared.digest, digest)) return
   slot.isPrepared = true
-  state.noteSaid('commit', proposal)
+  state.noteSent('commit', proposal)
   const { signature } = state.statement('commit', proposal)
   slot.commits.add({ view, sender: state.me, digest, signature, proposal: null })
 }

@@ -7,7 +7,7 @@ const IDS = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 
 describe('replies at a client', () => {
-  it('are decided by f + 1 equal ones of different replicas', () => {
+  it('are decided by f + 1 matching ones from distinct replicas', () => {
     const quorum = new ReplyQuorum(IDS)
     expect(quorum.add('a', bytes(1))).toBeNull()
     expect(quorum.add('a', bytes(1))).toBeNull()
@@ -20,7 +20,7 @@ describe('replies at a client', () => {
     expect(quorum.verdict()).toEqual({ reply: bytes(1), conflicting: ['b', 'e'] })
   })
 
-  it('tell who gave two', () => {
+  it('expose a replica that sent two different ones', () => {
     const quorum = new ReplyQuorum(['a', 'b', 'c', 'd'])
     quorum.add('a', bytes(1))
     quorum.add('a', bytes(2))
@@ -28,7 +28,7 @@ describe('replies at a client', () => {
     expect(quorum.conflicting()).toEqual(['a'])
   })
 
-  it('say when no reply can be decided any more', () => {
+  it('are split once no reply can reach the threshold', () => {
     const quorum = new ReplyQuorum(['a', 'b', 'c', 'd'], 3)
     quorum.add('a', bytes(1))
     quorum.add('b', bytes(2))
@@ -39,18 +39,19 @@ describe('replies at a client', () => {
     expect(quorum.isSplit).toBe(true)
   })
 
-  it('are never decided for liars alone, however many replies come in which order', () => {
+  it('are never decided by Byzantine replicas alone, in any order', () => {
     fc.assert(
       fc.property(
         fc.shuffledSubarray(IDS),
         fc.array(fc.nat(2), { minLength: 7, maxLength: 7 }),
         fc.shuffledSubarray(IDS, { maxLength: 2 }),
-        (order, lies, liars) => {
+        (order, wrongReplies, byzantine) => {
           const quorum = new ReplyQuorum(IDS)
-          for (const id of order) quorum.add(id, liars.includes(id) ? bytes(lies[IDS.indexOf(id)] ?? 0) : bytes(9))
+          for (const id of order)
+            quorum.add(id, byzantine.includes(id) ? bytes(wrongReplies[IDS.indexOf(id)] ?? 0) : bytes(9))
           const { decided } = quorum
           if (decided !== null) expect(decided).toEqual(bytes(9))
-          expect(order.filter((id) => !liars.includes(id)).length >= 3).toBe(decided !== null)
+          expect(order.filter((id) => !byzantine.includes(id)).length >= 3).toBe(decided !== null)
         },
       ),
     )
@@ -63,7 +64,7 @@ describe('tentative replies', () => {
     plant(null)
   })
 
-  it('need a quorum where f + 1 others would do', () => {
+  it('need a full quorum, not f + 1', () => {
     const quorum = new ReplyQuorum(FOUR)
     expect(quorum.addTentative('a', bytes(1), 0)).toBeNull()
     expect(quorum.addTentative('b', bytes(1), 0)).toBeNull()
@@ -71,9 +72,9 @@ describe('tentative replies', () => {
     expect(quorum.addTentative('stranger', bytes(1), 0)).toBeNull()
     expect(quorum.addTentative('c', bytes(1), 0)).toEqual(bytes(1))
     plant('pbft/tentative-reply-by-f-plus-one')
-    const hasty = new ReplyQuorum(FOUR)
-    hasty.addTentative('a', bytes(1), 0)
-    expect(hasty.addTentative('b', bytes(1), 0)).toEqual(bytes(1))
+    const buggy = new ReplyQuorum(FOUR)
+    buggy.addTentative('a', bytes(1), 0)
+    expect(buggy.addTentative('b', bytes(1), 0)).toEqual(bytes(1))
   })
 
   it('of different views do not count together', () => {
@@ -83,13 +84,13 @@ describe('tentative replies', () => {
     expect(quorum.addTentative('c', bytes(1), 2)).toBeNull()
     quorum.addTentative('a', bytes(1), 2)
     expect(quorum.decided).toBeNull()
-    // Late, and of a view that it has left since.
+    // A delayed reply from a view that c has since left.
     quorum.addTentative('c', bytes(1), 1)
     expect(quorum.decided).toBeNull()
     expect(quorum.addTentative('b', bytes(1), 2)).toEqual(bytes(1))
   })
 
-  it('count together with those that are no longer tentative, which decide alone as ever', () => {
+  it('count together with final replies, of which f + 1 still suffice', () => {
     const quorum = new ReplyQuorum(FOUR)
     quorum.addTentative('a', bytes(1), 3)
     quorum.addTentative('b', bytes(1), 3)
@@ -102,7 +103,7 @@ describe('tentative replies', () => {
     expect(other.add('d', bytes(2))).toEqual(bytes(2))
   })
 
-  it('are owed a last word, and another one is no contradiction', () => {
+  it('may be followed by a different final reply without conflict', () => {
     const quorum = new ReplyQuorum(FOUR)
     for (const id of FOUR) quorum.addTentative(id, bytes(FOUR.indexOf(id)), 0)
     expect([quorum.isSplit, quorum.missing]).toEqual([false, 2])
@@ -114,9 +115,9 @@ describe('tentative replies', () => {
   })
 
   it('are never decided for what no quorum could have prepared in one view', () => {
-    const told = fc.record({ id: fc.constantFrom(...IDS), reply: fc.nat(1), view: fc.option(fc.nat(2)) })
+    const response = fc.record({ id: fc.constantFrom(...IDS), reply: fc.nat(1), view: fc.option(fc.nat(2)) })
     fc.assert(
-      fc.property(fc.array(told, { maxLength: 30 }), (all) => {
+      fc.property(fc.array(response, { maxLength: 30 }), (all) => {
         const quorum = new ReplyQuorum(IDS)
         for (const { id, reply, view } of all) {
           if (view === null) quorum.add(id, bytes(reply))
@@ -124,10 +125,10 @@ describe('tentative replies', () => {
         }
         const { decided } = quorum
         if (decided === null) return
-        const givers = (isOf: (view: number | null) => boolean): number =>
-          new Set(all.filter(({ reply, view }) => reply === decided[0] && isOf(view)).map(({ id }) => id)).size
-        const isPrepared = [0, 1, 2].some((view) => givers((each) => each === null || each === view) >= 5)
-        expect(isPrepared || givers((view) => view === null) >= 3).toBe(true)
+        const senders = (matchesView: (view: number | null) => boolean): number =>
+          new Set(all.filter(({ reply, view }) => reply === decided[0] && matchesView(view)).map(({ id }) => id)).size
+        const isPrepared = [0, 1, 2].some((view) => senders((each) => each === null || each === view) >= 5)
+        expect(isPrepared || senders((view) => view === null) >= 3).toBe(true)
       }),
     )
   })

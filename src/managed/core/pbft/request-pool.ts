@@ -1,6 +1,6 @@
 /**
- * Requests that are known here and not yet executed, oldest first: this node's own, with who waits for them, and those
- * passed on by others.
+ * A PBFT replica's unexecuted requests, oldest first: those of its own clients, and those that other replicas
+ * forwarded. Each source has a quota.
  */
 import { ITEM_OVERHEAD_BYTES } from './batch'
 import { REQUEST_BYTES_PER_SOURCE_MAX, REQUESTS_PER_SOURCE_MAX } from './limits'
@@ -8,18 +8,18 @@ import type { Item } from './types'
 
 export interface PendingRequest {
   readonly item: Item
-  /** The replica on whose account it is kept; this node for its clients' own. */
+  /** The replica whose quota it counts against: the forwarder, or this replica for its own clients. */
   readonly source: number
-  /** Proposals of this node that wait for it. */
+  /** Tokens of the local proposals that wait for it. */
   readonly tokens: number[]
-  /** Reads of this node that wait for it, where it is a marker. */
+  /** For a marker, tokens of the local reads that wait for it. */
   readonly reads: number[]
   readonly sinceTick: number
-  /** It was last passed on at this tick; null: not in this view. */
+  /** The tick at which it was last forwarded; null if not yet in this view. */
   sentAtTick: number | null
   /** Ticks in this view for which the request was the oldest of its source while this replica watched the primary. */
   ticksAsOldest: number
-  /** The primary gave it a place in this view. */
+  /** This replica, as primary, has assigned it a sequence number in this view. */
   isAssigned: boolean
 }
 
@@ -42,7 +42,7 @@ export class RequestPool {
     return this.#pending.size
   }
 
-  /** Requests that were not yet passed on, or given a place, in this view. */
+  /** True if some request has been neither forwarded nor assigned in this view. */
   get hasNew(): boolean {
     return this.#unsent > 0
   }
@@ -60,10 +60,7 @@ export class RequestPool {
     return null
   }
 
-  /**
-   * Returns how many bytes of a batch the markers and repeats of `source` need that have no sequence number from this
-   * replica.
-   */
+  /** The encoded size of the unassigned markers and repeats from `source`. */
   repeatableBytes(source: number): number {
     return (this.#accounts[source] as Account).repeatableBytes
   }
@@ -73,7 +70,7 @@ export class RequestPool {
     if (item.kind !== 'command') account.repeatableBytes += sign * (item.data.length + ITEM_OVERHEAD_BYTES)
   }
 
-  /** The request, new or already known; null where `source` has too many that wait. */
+  /** Returns the new or existing request, or null if `source` is over its quota. */
   add(item: Item, source: number, tick: number): PendingRequest | null {
     const known = this.#pending.get(item.id)
     if (known) return known
@@ -121,7 +118,7 @@ export class RequestPool {
     return request
   }
 
-  /** A new view: everything has to be ordered, or passed on, anew. */
+  /** In a new view, every request must be ordered or forwarded again. */
   beginView(): void {
     this.#unsent = this.#pending.size
     for (const request of this.#pending.values()) {

@@ -1,7 +1,7 @@
 /**
- * The requests that were executed last, in order. An exact duplicate within the window is not executed again, on no
- * replica, since the window is part of the checkpointed state. Past the window, and for a request that is asked for
- * again on purpose, the state machine's sessions answer.
+ * The ids of the most recently executed PBFT requests, for duplicate suppression. The window is part of the
+ * checkpointed state, so all replicas skip the same duplicates. Older duplicates and deliberate retries are handled by
+ * the state machine's sessions.
  */
 import { fromHex, toHex } from '#core/base'
 import { ID_BYTES } from './batch'
@@ -34,19 +34,17 @@ export class RequestWindow {
     }
   }
 
-  /**
-   * For each of `ids`, whether it would be new if they were added in this order. There are no more of them than the
-   * window holds.
-   */
+  /** Dry run of `add`: whether each id would be new if added in this order. `ids` must not exceed the capacity. */
   wouldAdd(ids: readonly string[]): boolean[] {
     const added = new Set<string>()
-    const gone = new Set<string>()
+    const evicted = new Set<string>()
     const oldest = this.#ids.values()
     return ids.map((id) => {
-      if (added.has(id) || (this.#ids.has(id) && !gone.has(id))) return false
+      if (added.has(id) || (this.#ids.has(id) && !evicted.has(id))) return false
       added.add(id)
-      const { value } = this.#ids.size - gone.size + added.size > this.#capacity ? oldest.next() : { value: undefined }
-      if (value !== undefined) gone.add(value)
+      const { value } =
+        this.#ids.size - evicted.size + added.size > this.#capacity ? oldest.next() : { value: undefined }
+      if (value !== undefined) evicted.add(value)
       return true
     })
   }
@@ -54,14 +52,14 @@ export class RequestWindow {
   encode(): Uint8Array {
     const bytes = new Uint8Array(this.#ids.size * ID_BYTES)
     const added = fromHex(this.#added.slice(-this.#capacity).join(''))
-    const keptBytes = bytes.length - added.length
-    bytes.set(this.#encoded.subarray(this.#encoded.length - keptBytes))
-    bytes.set(added, keptBytes)
+    const retainedBytes = bytes.length - added.length
+    bytes.set(this.#encoded.subarray(this.#encoded.length - retainedBytes))
+    bytes.set(added, retainedBytes)
     this.#added = []
     return (this.#encoded = bytes)
   }
 
-  /** Null where the bytes are no window. */
+  /** Returns null if the bytes are malformed. */
   static decode(bytes: Uint8Array, capacity = REQUEST_WINDOW): RequestWindow | null {
     if (bytes.length % ID_BYTES !== 0 || bytes.length > capacity * ID_BYTES) return null
     const window = new RequestWindow(capacity)

@@ -1,9 +1,10 @@
 /**
- * Requests on their way to the primary: passed on, sent again to all when it does not order them, given up in the end.
+ * Gets requests to the primary: forwards them, rebroadcasts those that it does not order, and finally times them out.
+ * Linearizable reads wait for a _marker_, a random no-op that is ordered like a request.
  */
 import { ByteWriter, type Random } from '#core/base'
 import { decodeBatch, encodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
-import { askAgain } from './execution'
+import { submitRepeat } from './execution'
 import { BATCH_ITEMS_MAX, REQUEST_ELECTIONS_MAX, RETRANSMIT_HEARTBEATS, retransmitFactor } from './limits'
 import { isAuthentic } from './ordering'
 import type { PendingRequest } from './request-pool'
@@ -11,8 +12,8 @@ import type { PbftState } from './state'
 import type { Item, Request } from './types'
 
 /**
- * Random words of a marker. One that comes through the order twice would let a read be answered too early, so that no
- * liar must be able to guess the next one and have it ordered beforehand.
+ * Random 32-bit words per marker. Markers must be unguessable: if a Byzantine replica got one ordered in advance, the
+ * read would be served too early.
  */
 const MARKER_WORDS = 4
 const WORD = 0x1_0000_0000
@@ -22,7 +23,7 @@ export function propose(state: PbftState, commands: readonly Uint8Array[], token
     const token = tokens[i] ?? 0
     const item = makeItem(state.group, 'command', command)
     if (!isAuthentic(state, item)) state.out.refused.push({ token, refusal: { kind: 'not-leader', leaderId: null } })
-    else if (state.window.has(item.id)) askAgain(state, item, [token])
+    else if (state.window.has(item.id)) submitRepeat(state, item, [token])
     else addOwn(state, item, token)
   }
 }
@@ -35,12 +36,12 @@ function addOwn(state: PbftState, item: Item, token: number): void {
 
 export const needsMarker = (state: PbftState): boolean => state.readsForNext.length > 0 && state.markerId === null
 
-/** One mark goes through the order for all reads that came since the last one. */
+/** Submits one marker for all reads that arrived since the previous one. */
 export function placeMarker(state: PbftState): void {
   if (needsMarker(state)) orderMarker(state)
 }
 
-/** It changes nothing but the sequence number. */
+/** Submits a marker. It consumes a sequence number, and has no other effect. */
 export function orderMarker(state: PbftState): void {
   const reads = state.readsForNext
   state.readsForNext = []
@@ -68,29 +69,29 @@ export function receiveRequest(state: PbftState, sender: number, message: Reques
   for (const item of items) {
     if (item.data.length > state.config.limits.commandBytesMax || !isAuthentic(state, item)) continue
     if (state.window.has(item.id)) continue
-    // No window stops markers and repeats, so a liar has an endless supply. One batch of them may wait; a correct
-    // sender retries the rest.
+    // The request window does not filter markers and repeats, so a Byzantine replica could flood them. Admit one
+    // batch's worth; a correct sender retries the rest.
     if (item.kind !== 'command' && state.pool.repeatableBytes(sender) >= state.config.limits.appendBytesMax) continue
     state.pool.add(item, sender, state.ticks)
   }
 }
 
-export const canPassOn = (state: PbftState): boolean =>
+export const canForward = (state: PbftState): boolean =>
   state.phase === 'active' && !state.isPrimary && state.pool.hasNew
 
-/** To the primary of this view, all that it was not yet told of. */
-export function passOn(state: PbftState): void {
-  if (!canPassOn(state)) return
+/** Forwards the requests not yet sent to this view's primary. */
+export function forwardRequests(state: PbftState): void {
+  if (!canForward(state)) return
   const due = [...state.pool.values()].filter((request) => request.sentAtTick === null && !request.isAssigned)
   sendRequests(state, due, [state.primary])
 }
 
 /**
- * At every heartbeat: what the primary has not ordered is sent again; this node's own to all, who will then watch the
- * primary too. Not by a replica that is behind: what waits here may be executed already, and to order it again would
- * move on the state that it is fetching.
+ * At every heartbeat, retransmits the requests that the primary has not ordered. This replica's own also go to the
+ * backups, which then start their timers. A lagging replica does not retransmit: its requests may already be executed,
+ * and ordering them again would advance the state that it is fetching.
  */
-export function passOnAgain(state: PbftState): void {
+export function retransmitRequests(state: PbftState): void {
   if (state.phase !== 'active' || state.isBehind) return
   const due = [...state.pool.values()].filter((request) => isDue(state, request))
   // The oldest request goes first: the primary may have room for one batch only.
@@ -106,7 +107,7 @@ export function passOnAgain(state: PbftState): void {
   if (!state.isPrimary) sendRequests(state, due, [state.primary])
 }
 
-/** Only this node's own requests back off: a liar must not be able to make the primary look idle. */
+/** Only this replica's own requests back off, so that a Byzantine replica cannot make the primary look idle. */
 const backoffOf = (state: PbftState, { source, item }: PendingRequest): number =>
   source === state.me ? retransmitFactor(item.data.length) : 1
 
@@ -135,8 +136,8 @@ function sendRequests(state: PbftState, requests: readonly PendingRequest[], to:
   flush()
 }
 
-/** At every heartbeat: nobody waits for ever. */
-export function giveUpOld(state: PbftState): void {
+/** At every heartbeat, times out old requests. */
+export function expireRequests(state: PbftState): void {
   const ageMax = REQUEST_ELECTIONS_MAX * state.config.timing.electionTicks
   for (const request of [...state.pool.values()]) {
     if (state.ticks - request.sinceTick < ageMax) return

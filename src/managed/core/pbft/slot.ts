@@ -1,4 +1,4 @@
-/** One sequence number between the watermarks. */
+/** A PBFT replica's state for one sequence number between the watermarks: pre-prepare, votes and certificates. */
 import { toHex } from '#core/base'
 import { isSame } from './group'
 import { BATCHES_PER_SEQUENCE_MAX } from './limits'
@@ -9,7 +9,7 @@ export interface Vote {
   readonly sender: number
   readonly digest: Uint8Array
   readonly signature: Uint8Array
-  /** In a prepare: the primary's signature of the pre-prepare that it answers. */
+  /** In a prepare: the primary's signature on the corresponding pre-prepare. */
   readonly proposal: Uint8Array | null
 }
 
@@ -17,7 +17,7 @@ export interface Vote {
 export class Votes {
   #votes: Vote[] = []
 
-  /** The first one of each sender stands. */
+  /** Only a sender's first vote counts. */
   add(vote: Vote): void {
     if (!this.has(vote.sender)) this.#votes.push(vote)
   }
@@ -26,7 +26,7 @@ export class Votes {
     return this.#votes.some((vote) => vote.sender === sender)
   }
 
-  /** For one digest, in the order of replicas. */
+  /** The signatures for `digest`, sorted by replica. */
   for(digest: Uint8Array): SignatureOf[] {
     return this.#votes
       .filter((vote) => isSame(vote.digest, digest))
@@ -52,18 +52,15 @@ export class Slot {
   /** This replica sent its commit in this view. */
   isPrepared = false
   /** This replica's pre-prepare or prepare of this view is durable, and so sent. */
-  isAnswered = false
-  /** Of the highest view in which it was prepared here. */
+  hasVoted = false
+  /** The certificate from the highest view in which this replica prepared the slot. */
   prepared: PreparedCertificate | null = null
   committed: CommittedEntry | null = null
-  /** When it got its pre-prepare in this view. */
+  /** The tick at which this view's pre-prepare was accepted. */
   sinceTick = 0
-  /** When anything of it was last sent again, by replica. */
+  /** The tick of the last retransmission, by receiver. */
   readonly sentAtTick = new Map<number, number>()
-  /**
-   * Batches of any view since the last stable checkpoint, for a certificate of an old view may come back. The oldest is
-   * first.
-   */
+  /** Batches from all views, oldest first. A view change may revive the certificate of an old view. */
   readonly #batches: { readonly digest: Uint8Array; readonly batch: Uint8Array }[] = []
 
   constructor(sequence: number) {
@@ -74,7 +71,7 @@ export class Slot {
     return this.#batches.find((each) => isSame(each.digest, digest))?.batch ?? null
   }
 
-  /** Of the batches that are here, as hexadecimal digits. */
+  /** The digests of the stored batches, in hexadecimal. */
   get batchDigests(): string[] {
     return this.#batches.map(({ digest }) => toHex(digest))
   }
@@ -93,7 +90,7 @@ export class Slot {
     this.prepares.clear()
     this.commits.clear()
     this.isPrepared = false
-    this.isAnswered = false
+    this.hasVoted = false
     this.sentAtTick.clear()
   }
 }

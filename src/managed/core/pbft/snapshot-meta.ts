@@ -1,7 +1,4 @@
-/**
- * The protocol's part of a snapshot: what a checkpoint certificate vouches for, and the certificates known when it was
- * written.
- */
+/** PBFT's snapshot metadata: the inputs of the checkpoint digest, and the certificates known when it was written. */
 import { ByteWriter, readWhole } from '#core/base'
 import { readCheckpointCertificate, readDigest, readNumber, writeCheckpointCertificate } from './certificate-codec'
 import type { CheckpointCertificate } from './types'
@@ -13,9 +10,9 @@ export interface SnapshotMeta {
   readonly stateDigest: Uint8Array
   /** The request window, encoded. */
   readonly window: Uint8Array
-  /** Of this very state; null in a snapshot taken here, whose certificate is made of what the others say later. */
+  /** Certifies this state. Null in a local snapshot, whose checkpoint messages arrive later. */
   readonly certificate: CheckpointCertificate | null
-  /** The last stable checkpoint then known. */
+  /** The latest stable checkpoint at the time. */
   readonly stable: CheckpointCertificate | null
 }
 
@@ -28,7 +25,7 @@ export function encodeSnapshotMeta({ sequence, stateDigest, window, certificate,
   return writer.bytes
 }
 
-/** Null where the bytes are no such part. */
+/** Returns null if the bytes are malformed. */
 export const decodeSnapshotMeta = (bytes: Uint8Array): SnapshotMeta | null =>
   readWhole(bytes, (reader) => {
     const certificate = (): CheckpointCertificate | null => (reader.flag() ? readCheckpointCertificate(reader) : null)

@@ -1,6 +1,4 @@
-/**
- * The state of one replica; ordering, execution, checkpoints, view-change, view-entry, catch-up and transfer act on it.
- */
+/** The mutable state of one PBFT replica, with helpers to sign and send. The other modules here operate on it. */
 import { backoff, toHex } from '#core/base'
 import type { MachineConfig } from '../machine'
 import { encodeBody, encodeStatement, encodeStatementFrame, type Unsigned } from './codec'
@@ -41,16 +39,16 @@ import type { SnapshotMeta } from './snapshot-meta'
 export const INITIAL: CheckpointCertificate = { sequence: 0, digest: new Uint8Array(32), signatures: [] }
 
 export interface PeerState {
-  /** Null: nothing was heard of it yet. */
-  heardAtTick: number | null
+  /** Null if no message has arrived yet. */
+  lastContactTick: number | null
   view: number
   isChanging: boolean
   stable: number
   executed: number
-  /** Answers given to its fetches in this tick. */
-  answered: number
-  /** It was last helped into this view at this tick. */
-  helpedAtTick: number | null
+  /** Responses to its fetches in this tick, for rate limiting. */
+  responseCount: number
+  /** The tick at which a view-change or new-view was last retransmitted to it. */
+  viewResentAtTick: number | null
 }
 
 export interface Transfer {
@@ -61,7 +59,7 @@ export interface Transfer {
   bytes: number
   received: number
   readonly sinceTick: number
-  movedAtTick: number
+  progressTick: number
 }
 
 /** A snapshot that this replica offered to another replica (pins.ts). */
@@ -106,75 +104,69 @@ export class PbftState {
   phase: 'active' | 'changing' = 'active'
   /** Ticks without progress in this phase. */
   timer = 0
-  /** Doublings of the timeout: each view change adds one, and fast execution takes them back. */
+  /** Doublings of the timeout. Each view change adds one, and fast execution removes them. */
   attempts = 0
   /** Commit time: ticks from the pre-prepare to the execution, as last measured. */
   commitTicks = 0
   viewSinceTick = 0
-  /** The last view in which the primary was proven to lie, and the proof. */
+  /** The latest view whose primary was proven to equivocate, and the evidence. */
   accusedView = -1
   evidence: Evidence | null = null
-  /** The proof of the current view; null in view 0 and while changing. */
+  /** The current view's new-view message; null in view 0 and during a view change. */
   newViewFrame: Uint8Array | null = null
-  /** Of the primary: its own proof of the current view is on its disk, so that it may be sent again. */
+  /** On the primary: its new-view is durable, and may be retransmitted. */
   isNewViewDurable = false
   ownViewChange: Uint8Array | null = null
-  /** Of each replica the one of the latest view that it gave up on, if that is this view or a later one. */
+  /** Each replica's latest suspicion, for this view or a later one. */
   readonly suspicions = new Map<number, { readonly view: number; readonly signature: Uint8Array }>()
-  /** The latest valid one of each replica, for this view or a later one. */
+  /** Each replica's latest valid view-change, for this view or a later one. */
   readonly viewChanges = new Map<number, { readonly message: ViewChange; readonly frame: Uint8Array }>()
 
-  /**
-   * It lost its log: in earlier views than this one it says nothing that counts (refill.ts). 0 once it takes part like
-   * the others, or always did.
-   */
-  speaksFrom = 0
-  /** While it asks where the others are: what they have to repeat, and the lowest view that each has told since. */
-  question: Uint8Array | null = null
-  readonly toldViews = new Map<number, number>()
+  /** During a rebuild (rebuild.ts), the first view in which this replica may vote. Otherwise 0. */
+  votesFromView = 0
+  /** During a rebuild: the nonce of the view query, and the lowest view that each replica reported for it. */
+  nonce: Uint8Array | null = null
+  readonly reportedViews = new Map<number, number>()
 
   /** The last stable checkpoint: the low watermark. */
   stable: CheckpointCertificate = INITIAL
-  /** The last one whose certificate is on the disk. */
+  /** The latest stable checkpoint whose certificate is durable. */
   durableStable = 0
   readonly slots = new Map<number, Slot>()
   /** The highest sequence number that has a pre-prepare in this view. */
   highest = 0
-  /** The last sequence number that this replica gave out as primary. */
+  /** The last sequence number that this replica assigned as primary. */
   lastProposed = 0
-  /**
-   * Committed entries in the order of sequence numbers without gaps: those to be executed, and recent ones for replicas
-   * that are behind.
-   */
+  /** Consecutive committed entries: those still to execute, and recent ones for lagging replicas. */
   readonly log = new Map<number, CommittedEntry>()
   logBytes = 0
-  /** Handed out for execution. */
+  /** The last sequence number passed to the driver for execution. */
   executed = 0
   applied = 0
-  /** Executed ahead of its commit, and standing. */
+  /** The batch that was executed tentatively, and is neither committed nor rolled back yet. */
   tentative: { readonly sequence: number; readonly digest: Uint8Array } | null = null
   /** Everything up to here is committed. */
   committed = 0
   window = new RequestWindow()
   readonly checkpoints = new Map<number, Checkpoint[]>()
-  /** The newest snapshot on the disk: what this replica may vouch for. */
+  /** Index of the latest durable snapshot. Checkpoint messages are signed only up to it. */
   durableSnapshot = 0
-  /** The latest checkpoint that it told others of, as far as someone checks it. */
-  vouchedFor = 0
-  /** Digests of the states of this replica at checkpoints that are not older than the stable one. */
+  /** The latest checkpoint announced to others, for invariant checks. */
+  lastAnnounced = 0
+  /** This replica's own checkpoint digests, from the stable checkpoint on. */
   readonly ownCheckpoints = new Map<number, Uint8Array>()
   /** Encoded request windows at checkpoints whose snapshot is not written yet. */
   readonly windowsAt = new Map<number, Uint8Array>()
 
   transfer: Transfer | null = null
-  /** Transfers that took too long since one was installed. */
-  transfersGivenUp = 0
+  /** State transfers that timed out since the last successful one. */
+  transferTimeouts = 0
   /** The index of the snapshot that the driver is installing. */
   installing: number | null = null
   installSource = 0
-  /** Whom this replica asked last for what it lacks. */
+  /** The replica last chosen to fetch from. */
   fetchSource = 0
-  /** Who was asked and has not offered a snapshot since. */
+  /** Replicas that were sent a fetch, and have not offered a snapshot since. */
   readonly offersAwaited = new Set<number>()
   committedAtHeartbeat = 0
   /** Pinned snapshots, by the replica that fetches them. */
@@ -183,7 +175,7 @@ export class PbftState {
   /** Reads that wait for the next marker. */
   readsForNext: number[] = []
   readsWaiting = 0
-  /** The marker under way. */
+  /** The read marker in flight. */
   markerId: string | null = null
   readonly #reported = new Set<string>()
   transferLeadership: { readonly token: number; readonly view: number; readonly sinceTick: number } | null = null
@@ -202,13 +194,13 @@ export class PbftState {
     this.pool = new RequestPool(count)
     this.future = new FutureFrames(count)
     this.peers = Array.from({ length: count }, () => ({
-      heardAtTick: null,
+      lastContactTick: null,
       view: 0,
       isChanging: false,
       stable: 0,
       executed: 0,
-      answered: 0,
-      helpedAtTick: null,
+      responseCount: 0,
+      viewResentAtTick: null,
     }))
   }
 
@@ -224,33 +216,33 @@ export class PbftState {
     return this.primary === this.me
   }
 
-  /** It has forgotten what it signed, and does not count yet. */
-  get isRefilling(): boolean {
-    return this.speaksFrom > 0
+  /** True if this replica lost its log and does not fully participate yet. */
+  get isRebuilding(): boolean {
+    return this.votesFromView > 0
   }
 
-  /** It may have signed something else in this view, or have left it. */
+  /** True if it must not vote: before losing its log, it may have voted in this view or left it. */
   get isSilent(): boolean {
-    return this.view < this.speaksFrom
+    return this.view < this.votesFromView
   }
 
   get highWatermark(): number {
     return this.stable.sequence + this.windowSize
   }
 
-  /** Its disk is so slow that what it executes would fill the memory. */
+  /** True if so many snapshots await the disk that further execution would exhaust memory. */
   get isDiskBehind(): boolean {
     return this.windowsAt.size >= CHECKPOINTS_UNWRITTEN_MAX
   }
 
-  /** Executing waits for what other replicas or the disk must bring: no fault of the primary. */
+  /** True if execution is waiting for catch-up or for the disk, which is not the primary's fault. */
   get isBehind(): boolean {
     return (
       this.isDiskBehind || this.installing !== null || this.transfer !== null || this.executed < this.stable.sequence
     )
   }
 
-  /** Ticks without progress until this replica gives up on a view. */
+  /** Ticks without progress until this replica suspects the primary. */
   get timeoutTicks(): number {
     return backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))
   }
@@ -265,7 +257,7 @@ export class PbftState {
     return slot
   }
 
-  /** A signed frame of a message that is no statement. */
+  /** Signs and encodes any message other than a statement. */
   frame(message: Unsigned): Uint8Array {
     const signed = encodeBody(this.me, message)
     return encodeStatementFrame(signed, this.group.sign(signed), null)
@@ -297,12 +289,12 @@ export class PbftState {
     this.broadcastFrame(message.kind, this.frame(message), 'now')
   }
 
-  /** A statement that counts here as soon as the writes so far are durable. */
-  ownWhenDurable(statement: OwnStatement): void {
+  /** Counts this replica's own message once all writes so far are durable. */
+  countWhenDurable(statement: OwnStatement): void {
     this.out.own.push(statement)
   }
 
-  /** Each once, as far as is remembered: a liar repeats itself. */
+  /** Reports misbehaviour, suppressing recent duplicates, because a Byzantine replica may repeat itself. */
   misbehaviour(replica: number, what: string, proof?: Uint8Array): void {
     const key = `${replica} ${what}`
     if (this.#reported.has(key)) return
@@ -316,7 +308,7 @@ export class PbftState {
     })
   }
 
-  /** It signed two different things for one place. */
+  /** Reports, with proof, that a replica signed two conflicting statements. */
   contradiction(replica: number, what: string, one: SignedStatement, other: SignedStatement): void {
     this.misbehaviour(replica, what, proofOf(replica, one, other))
   }
@@ -336,9 +328,9 @@ export class PbftState {
     this.trace.note({ kind, view: about.view, primary, sequence: about.sequence, digest: toHex(about.digest), signers })
   }
 
-  noteVouched(sequence: number): void {
-    if (sequence <= this.vouchedFor) return
-    this.vouchedFor = sequence
+  noteAnnounced(sequence: number): void {
+    if (sequence <= this.lastAnnounced) return
+    this.lastAnnounced = sequence
     this.note({ kind: 'vouched', sequence })
   }
 
@@ -346,7 +338,7 @@ export class PbftState {
     if (this.isWatched) this.trace.note({ kind: 'executed-tentatively', view, sequence, digest: toHex(digest) })
   }
 
-  noteSaid(statement: StatementKind, about: Omit<Proposal, 'signature'>): void {
+  noteSent(statement: StatementKind, about: Omit<Proposal, 'signature'>): void {
     if (this.isWatched)
       this.trace.note({
         kind: 'said',

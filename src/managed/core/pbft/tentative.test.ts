@@ -10,34 +10,34 @@ import { plant } from '#test/simulation/planted/switch'
 const isCommit = ({ kind }: Packet): boolean => kind === 'commit'
 const text = (command: Uint8Array | null): string => (command === null ? '-' : (utf8Decode(command) ?? '?'))
 
-/** What a replica hands out from now on, in order: `tentative 1 in 0: a`, `undo`, `apply 1: a`. */
-function storyOf({ machine }: GroupNode<PbftMachine>): string[] {
-  const story: string[] = []
+/** Records a replica's execution effects from now on, such as `tentative 1 in 0: a`, `undo`, `apply 1: a`. */
+function recordEffects({ machine }: GroupNode<PbftMachine>): string[] {
+  const trace: string[] = []
   const drain = machine.drain.bind(machine)
   machine.drain = () => {
     const effects = drain()
     const { undoTentative, apply, tentative } = effects
-    if (undoTentative === true) story.push('undo')
+    if (undoTentative === true) trace.push('undo')
     for (const index of new Set(apply.map((each) => each.index)))
-      story.push(
+      trace.push(
         `apply ${index}: ${apply
           .filter((each) => each.index === index)
           .map(({ command }) => text(command))
           .join(' ')}`,
       )
     if (tentative)
-      story.push(
+      trace.push(
         `tentative ${tentative.index} in ${tentative.term}: ${tentative.commands.map(({ command }) => text(command)).join(' ')}`,
       )
     return effects
   }
-  return story
+  return trace
 }
 
-function begin(tentative = true): { group: PbftGroup; at: (id: string) => string[]; stories: () => string[] } {
+function setUp(tentative = true): { group: PbftGroup; at: (id: string) => string[]; traces: () => string[] } {
   const group = new PbftGroup({ options: { tentative } })
-  const all = new Map(group.all.map((node) => [node.id, storyOf(node)]))
-  return { group, at: (id) => all.get(id) ?? [], stories: () => [...all.values()].map((story) => story.join('; ')) }
+  const all = new Map(group.all.map((node) => [node.id, recordEffects(node)]))
+  return { group, at: (id) => all.get(id) ?? [], traces: () => [...all.values()].map((trace) => trace.join('; ')) }
 }
 
 afterEach(() => {
@@ -45,18 +45,18 @@ afterEach(() => {
 })
 
 describe('tentative execution', () => {
-  it('is off unless it is turned on', () => {
-    const { group, stories } = begin(false)
+  it('is off by default', () => {
+    const { group, traces } = setUp(false)
     group.request('a', ['n0'])
     group.settle(isCommit)
-    expect(stories()).toEqual(['', '', '', ''])
+    expect(traces()).toEqual(['', '', '', ''])
     group.request('b', ['n0'])
     group.settle()
-    expect(stories().join()).not.toContain('tentative')
+    expect(traces().join()).not.toContain('tentative')
   })
 
-  it('waits for the certificate to be on the disk: what is told must survive a crash', () => {
-    const { group, at } = begin()
+  it('waits until the prepared certificate is durable, because the reply must survive a crash', () => {
+    const { group, at } = setUp()
     group.request('a', ['n0'])
     const n2 = group.node('n2')
     const write = (): void => {
@@ -66,7 +66,7 @@ describe('tentative execution', () => {
     n2.isDiskHeld = true
     group.settle(isCommit)
     expect(at('n2')).toEqual([])
-    // Its prepare leaves with the first write; the certificate is the second one.
+    // The first write releases its prepare; the second one holds the certificate.
     write()
     expect(n2.machine.entries(1, 2)).toHaveLength(1)
     expect(at('n2')).toEqual([])
@@ -74,20 +74,20 @@ describe('tentative execution', () => {
     expect(at('n2')).toEqual(['tentative 1 in 0: a'])
   })
 
-  it('is one sequence number ahead, and goes on when that is committed', () => {
-    const { group, stories } = begin()
+  it('runs one sequence number ahead, and continues when that is committed', () => {
+    const { group, traces } = setUp()
     group.request('a', ['n0'])
     group.settle(isCommit)
     group.request('b', ['n0'])
     group.settle(isCommit)
-    expect(stories()).toEqual(Array(4).fill('tentative 1 in 0: a'))
+    expect(traces()).toEqual(Array(4).fill('tentative 1 in 0: a'))
     group.run(8)
-    for (const story of stories())
-      expect(story).toMatch(/^tentative 1 in 0: a; apply 1: a; (tentative 2 in 0: b; )?apply 2: b$/)
+    for (const trace of traces())
+      expect(trace).toMatch(/^tentative 1 in 0: a; apply 1: a; (tentative 2 in 0: b; )?apply 2: b$/)
   })
 
-  it('does not pass over a number that is not prepared', () => {
-    const { group, at } = begin()
+  it('does not skip a sequence number that is not prepared', () => {
+    const { group, at } = setUp()
     const isFirst = ({ kind, to }: Packet): boolean => kind === 'commit' || (to === 'n3' && kind === 'prepare')
     group.request('a', ['n0'])
     group.settle(isFirst)
@@ -99,21 +99,21 @@ describe('tentative execution', () => {
     expect(at('n3')).toEqual(['tentative 2 in 0: b'])
   })
 
-  it('is undone when the view is left, and done again in the next one', () => {
-    const { group, stories } = begin()
+  it('is rolled back by a view change, and repeated in the next view', () => {
+    const { group, traces } = setUp()
     group.request('a', ['n0'])
     group.settle(isCommit)
     group.run(40, ({ kind }) => kind !== 'status' && kind !== 'suspicion')
-    expect(stories()).toEqual(Array(4).fill('tentative 1 in 0: a; undo'))
-    // The view changes are brought again by statuses; what was prepared is taken over.
+    expect(traces()).toEqual(Array(4).fill('tentative 1 in 0: a; undo'))
+    // Status messages trigger retransmission of the view changes. The new view adopts the prepared batch.
     group.run(20, isCommit)
-    for (const story of stories()) expect(story).toMatch(/^tentative 1 in 0: a; undo; tentative 1 in [1-9]\d*: a/)
+    for (const trace of traces()) expect(trace).toMatch(/^tentative 1 in 0: a; undo; tentative 1 in [1-9]\d*: a/)
     group.run(200)
-    for (const story of stories()) expect(story).toMatch(/; apply 1: a(; apply \d+: -)*$/)
+    for (const trace of traces()) expect(trace).toMatch(/; apply 1: a(; apply \d+: -)*$/)
   })
 
-  it('leaves reads out: a mark is answered when it is committed', () => {
-    const { group, at } = begin()
+  it('excludes reads, which wait until their marker is committed', () => {
+    const { group, at } = setUp()
     group.read('n0')
     group.settle(isCommit)
     expect(at('n0')).toEqual(['tentative 1 in 0: '])
@@ -123,21 +123,21 @@ describe('tentative execution', () => {
 })
 
 describe('the window of executed requests', () => {
-  it('says beforehand what adding would do', () => {
+  it('predicts the result of adding ids', () => {
     const id = (value: number): string => toHex(Uint8Array.from({ length: 16 }, (_, i) => (i === 0 ? value : 0)))
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.array(fc.nat(9)),
         fc.array(fc.nat(9)),
-        (capacity, before, asked) => {
+        (capacity, before, candidates) => {
           const window = new RequestWindow(capacity)
           for (const each of before) if (!window.has(id(each))) window.add(id(each))
-          const ids = asked.slice(0, capacity).map(id)
-          const said = window.wouldAdd(ids)
+          const ids = candidates.slice(0, capacity).map(id)
+          const predicted = window.wouldAdd(ids)
           const encoded = toHex(window.encode())
           expect(toHex(window.encode())).toBe(encoded)
-          expect(said).toEqual(
+          expect(predicted).toEqual(
             ids.map((each) => {
               if (window.has(each)) return false
               window.add(each)

@@ -1,8 +1,8 @@
 /**
- * Tentative execution (OSDI 1999, section 5.1.2): a batch that is prepared here is executed before it is committed, if
- * everything below it is committed and executed. A client that hears so from a quorum in one view knows as much as a
- * replica with a quorum of commits: prepared certificates of a quorum are durable, and every later view takes the batch
- * over. One sequence number ahead: what follows would rest on a state that may be undone.
+ * Tentative execution (OSDI 1999, section 5.1.2): a prepared batch is executed before it commits, if all earlier ones
+ * are committed and executed. A quorum of tentative replies in one view is as good as a commit certificate: a quorum
+ * has durable prepared certificates, so every later view retains the batch. Only one batch runs ahead, because the next
+ * would depend on state that may be rolled back.
  */
 import { decodeBatch } from './batch'
 import { isSame } from './group'
@@ -21,7 +21,8 @@ function candidateOf(state: PbftState): Candidate | null {
     return null
   if (state.executed !== state.committed) return null
   const slot = state.slots.get(state.executed + 1)
-  // Where this replica's own commit counts, the certificate is durable: the answer to the client is the same word.
+  // A tentative reply promises as much as a commit, so the certificate must be durable. It is once this replica's own
+  // commit has been counted.
   if (!slot?.isPrepared || slot.proposal === null || !slot.commits.has(state.me)) return null
   const batch = slot.batch(slot.proposal.digest)
   return batch === null ? null : { proposal: slot.proposal, batch }
@@ -34,25 +35,22 @@ export function executeTentatively(state: PbftState): void {
     proposal: { view, sequence, digest },
     batch,
   } = candidate
-  const items = fresh(state, decodeBatch(state.group, batch) ?? [])
+  const items = executableItems(state, decodeBatch(state.group, batch) ?? [])
   const commands = items.map(({ id, data }) => ({ command: data, token: state.pool.get(id)?.tokens[0] ?? 0 }))
   state.tentative = { sequence, digest }
   state.out.tentative = { index: sequence, term: view, commands }
   state.noteTentative(sequence, view, digest)
 }
 
-/**
- * Those that will be handed to the state machine when the batch is executed: see execution.ts, which changes the window
- * for good.
- */
-function fresh(state: PbftState, items: readonly Item[]): Item[] {
+/** The items that execution.ts will pass to the state machine, computed without changing the request window. */
+function executableItems(state: PbftState, items: readonly Item[]): Item[] {
   const commands = items.filter(({ kind }) => kind === 'command')
   const isNew = state.window.wouldAdd(commands.map(({ id }) => id))
   let at = 0
   return items.filter(({ kind }) => kind === 'repeat' || (kind === 'command' && isNew[at++] === true))
 }
 
-/** `entry` is executed next: what was executed before stands if it was the same. */
+/** Called before `entry` is executed. Confirms the tentative execution if it matches, or else rolls it back. */
 export function settleTentative(state: PbftState, entry: CommittedEntry): void {
   const { tentative } = state
   if (tentative === null) return
@@ -60,7 +58,7 @@ export function settleTentative(state: PbftState, entry: CommittedEntry): void {
   else undoTentative(state)
 }
 
-/** What was executed tentatively is not committed here, and may never be. */
+/** Rolls back the tentative execution, whose batch may never commit. */
 export function undoTentative(state: PbftState): void {
   if (state.tentative === null) return
   state.tentative = null

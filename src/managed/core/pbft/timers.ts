@@ -1,43 +1,43 @@
-/** When a replica gives up on the primary (OSDI 1999, section 4.4; TOCS 2002, section 4.5.2). */
+/** A replica's periodic work, and its view-change timers (OSDI 1999, section 4.4; TOCS 2002, section 4.5.2). */
 import { broadcastStatus, fetchMissing } from './catch-up'
 import { STARVATION_TIMEOUTS } from './limits'
-import { LIED } from './ordering'
+import { EQUIVOCATION_REASON } from './ordering'
 import { expirePins } from './pins'
-import { goOnRefilling } from './refill'
-import { giveUpOld, passOnAgain } from './requests'
+import { advanceRebuild } from './rebuild'
+import { expireRequests, retransmitRequests } from './requests'
 import type { PbftState } from './state'
 import { watchTransfer } from './transfer'
 import { suspect } from './suspicions'
 
-/** Timeouts after which a hand-over that was asked for counts as not known. */
-const HAND_OVER_TIMEOUTS = 8
+/** Election timeouts after which the outcome of a leadership transfer is unknown. */
+const LEADERSHIP_TRANSFER_TIMEOUTS = 8
 
 export function tick(state: PbftState): void {
   state.ticks++
-  for (const peer of state.peers) peer.answered = 0
+  for (const peer of state.peers) peer.responseCount = 0
   if (state.phase === 'active') watchPrimary(state)
   else watchViewChange(state)
-  giveUpHandOver(state)
+  expireLeadershipTransfer(state)
   if (state.ticks % state.config.timing.heartbeatTicks !== 0) return
-  giveUpOld(state)
-  passOnAgain(state)
+  expireRequests(state)
+  retransmitRequests(state)
   watchTransfer(state)
   expirePins(state)
   fetchMissing(state)
-  goOnRefilling(state)
+  advanceRebuild(state)
   broadcastStatus(state)
 }
 
 function watchPrimary(state: PbftState): void {
-  if (state.accusedView === state.view) return suspect(state, LIED)
+  if (state.accusedView === state.view) return suspect(state, EQUIVOCATION_REASON)
   const isWaiting = state.pool.size > 0 || state.highest > state.executed
   if (!isWaiting) {
     state.timer = 0
     return
   }
-  // What this replica itself lacks is no fault of the primary.
+  // This replica's own lag is not the primary's fault.
   if (state.isBehind) return
-  if (!isInTouch(state)) {
+  if (!isQuorumConnected(state)) {
     state.timer = 0
     return
   }
@@ -48,9 +48,9 @@ function watchPrimary(state: PbftState): void {
 }
 
 /**
- * Counts a tick for the oldest request of each source, and returns the highest count. Time behind older requests of the
- * same source does not count: a long queue is no fault of the primary. Sources count separately, so that a liar cannot
- * hide a starved request behind its own requests.
+ * Counts a tick for the oldest request of each source, and returns the highest count. Time queued behind the same
+ * source's older requests does not count, because a long queue is not the primary's fault. Sources count separately, so
+ * that a Byzantine replica cannot hide a starved request behind its own.
  */
 function tickOldest(state: PbftState): number {
   const counted = new Set<number>()
@@ -65,31 +65,35 @@ function tickOldest(state: PbftState): number {
 }
 
 /**
- * Counts only once a quorum has left for this view or a later one: a replica alone does not run ahead of the others,
- * and those whom one ran ahead of follow it in time.
+ * The timer runs only once a quorum has sent view-changes for this view or a later one. So no replica runs ahead alone,
+ * and those that are behind eventually follow.
  */
 function watchViewChange(state: PbftState): void {
-  const gone = [...state.viewChanges.values()].filter(({ message }) => message.view >= state.view).length
-  if (gone < state.group.quorum.size) return
+  const senders = [...state.viewChanges.values()].filter(({ message }) => message.view >= state.view).length
+  if (senders < state.group.quorum.size) return
   state.timer++
   if (state.timer >= state.timeoutTicks) suspect(state, 'no valid new view came in time')
 }
 
 /**
- * It heard a quorum within half its time-out. One that is cut off learns nothing of the primary, and must not help a
- * liar to end its view.
+ * True if a quorum was heard from within half the timeout. A partitioned replica cannot assess the primary, and must
+ * not help a Byzantine replica to depose it.
  */
-function isInTouch(state: PbftState): boolean {
+function isQuorumConnected(state: PbftState): boolean {
   const since = state.ticks - state.timeoutTicks / 2
-  const heard = state.peers.filter(
-    ({ heardAtTick }, replica) => replica === state.me || (heardAtTick !== null && heardAtTick >= since),
+  const active = state.peers.filter(
+    ({ lastContactTick }, replica) => replica === state.me || (lastContactTick !== null && lastContactTick >= since),
   )
-  return heard.length >= state.group.quorum.size
+  return active.length >= state.group.quorum.size
 }
 
-function giveUpHandOver(state: PbftState): void {
-  const asked = state.transferLeadership
-  if (asked === null || state.ticks - asked.sinceTick < HAND_OVER_TIMEOUTS * state.config.timing.electionTicks) return
+function expireLeadershipTransfer(state: PbftState): void {
+  const pending = state.transferLeadership
+  if (
+    pending === null ||
+    state.ticks - pending.sinceTick < LEADERSHIP_TRANSFER_TIMEOUTS * state.config.timing.electionTicks
+  )
+    return
   state.transferLeadership = null
-  state.out.controls.push({ token: asked.token, outcome: { kind: 'unknown', why: 'timed-out' } })
+  state.out.controls.push({ token: pending.token, outcome: { kind: 'unknown', why: 'timed-out' } })
 }

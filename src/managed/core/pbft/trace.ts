@@ -1,9 +1,11 @@
-/** What a replica did, for the invariants of the simulator. Kept only where `isWatched`. */
+/**
+ * A bounded log of a replica's protocol events, for the simulator's invariants. Recorded only if `isWatched` is set.
+ */
 import { TRACE_MAX } from './limits'
 import type { StatementKind } from './types'
 
 export type TraceEntry =
-  /** This replica signed it, and what it rests on is durable. */
+  /** The replica signed this statement, and the records that imply it are durable. */
   | {
       readonly kind: 'said'
       readonly statement: StatementKind
@@ -17,13 +19,13 @@ export type TraceEntry =
       readonly digest: string
       readonly requests: readonly ExecutedRequest[]
     }
-  /** Before it is committed; `view` is the one in which it is prepared here. */
+  /** Executed before its commit. `view` is the one in which it was prepared. */
   | { readonly kind: 'executed-tentatively'; readonly view: number; readonly sequence: number; readonly digest: string }
-  /** It told others that it holds the state of a checkpoint. */
+  /** The replica sent its checkpoint message. */
   | { readonly kind: 'vouched'; readonly sequence: number }
-  /** It will not speak in earlier views any more, and that is durable. */
+  /** Its view-change for `view` is durable: it will not vote in earlier views again. */
   | { readonly kind: 'left'; readonly view: number }
-  /** `signers` of prepares, the primary not among them, or of commits. */
+  /** `signers` sent the prepares (which excludes the primary) or the commits. */
   | {
       readonly kind: 'prepared' | 'committed'
       readonly view: number
@@ -32,34 +34,34 @@ export type TraceEntry =
       readonly digest: string
       readonly signers: readonly string[]
     }
-  /** As its primary it told others what the view begins with. */
+  /** As primary, it sent the new-view. */
   | { readonly kind: 'opened'; readonly view: number }
   | { readonly kind: 'proposed'; readonly view: number; readonly sequence: number; readonly digest: string }
   | { readonly kind: 'stable'; readonly sequence: number; readonly digest: string }
-  /** The state of a checkpoint that it computed, or took from another replica. */
+  /** It computed a checkpoint's state, or installed it from another replica. */
   | { readonly kind: 'checkpointed' | 'installed'; readonly sequence: number; readonly digest: string }
   /**
-   * This replica entered a view: who sent the view changes, every prepared certificate among them, and the view of the
-   * one that was chosen for each place.
+   * It entered a view. `senders` sent the view changes, `given` lists all their prepared certificates, and `chosen` the
+   * one selected for each sequence number.
    */
   | {
       readonly kind: 'entered'
       readonly view: number
       readonly senders: readonly string[]
-      readonly given: readonly CertifiedPlace[]
-      readonly chosen: readonly CertifiedPlace[]
+      readonly given: readonly PreparedSlot[]
+      readonly chosen: readonly PreparedSlot[]
     }
 
-export interface CertifiedPlace {
+export interface PreparedSlot {
   readonly sequence: number
-  /** In which it was prepared. */
+  /** The view in which it was prepared. */
   readonly view: number
 }
 
 export interface ExecutedRequest {
   readonly id: string
   readonly command: Uint8Array
-  /** Asked for again on purpose: the state machine's sessions answer. */
+  /** A deliberate retry, served from the state machine's sessions. */
   readonly isRepeat: boolean
 }
 
@@ -74,12 +76,12 @@ export class Trace {
     this.#base += TRACE_MAX
   }
 
-  /** How many were noted since the start of this incarnation. */
+  /** The number of entries recorded since this process started. */
   get end(): number {
     return this.#base + this.#entries.length
   }
 
-  /** The entries from `from` on, as far as they are still kept. */
+  /** The retained entries from position `from` on. */
   since(from: number): readonly TraceEntry[] {
     return from >= this.end ? [] : this.#entries.slice(Math.max(0, from - this.#base))
   }

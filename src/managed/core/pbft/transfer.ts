@@ -1,6 +1,6 @@
 /**
- * State transfer: a replica whose next entry nobody keeps any more takes the state of a checkpoint. f + 1 signed
- * checkpoints are proof enough of a state (a correct replica is among them); the watermark moves only with a quorum.
+ * State transfer: a replica fetches a checkpoint's snapshot if the entries that it needs were discarded. f + 1 signed
+ * checkpoints prove a state, because one is from a correct replica. The low watermark still needs a quorum.
  */
 import { backoff, toHex } from '#core/base'
 import type { SnapshotHead } from '../machine'
@@ -21,7 +21,7 @@ import type { PbftState, Transfer } from './state'
 import { undoTentative } from './tentative'
 import type { Chunk, FetchChunk, Offer } from './types'
 
-/** Offers the newest snapshot to a replica that lacks `from`, once others have vouched for it. */
+/** Offers the latest snapshot, once it is certified, to a replica that lacks entry `from`. */
 export function offerSnapshot(state: PbftState, to: number, from: number): void {
   // The replica may be fetching the earlier offer by now: repeat that offer as long as the log continues it.
   const earlier = state.pins.get(to)?.offer
@@ -47,7 +47,7 @@ export function offerSnapshot(state: PbftState, to: number, from: number): void 
 }
 
 export function receiveOffer(state: PbftState, sender: number, offer: Offer): void {
-  // Only as an answer: else a liar could keep this replica busy with states that never come.
+  // Ignore unsolicited offers, or a Byzantine replica could stall this one with snapshots that never arrive.
   if (!state.offersAwaited.has(sender)) return
   if (state.installing !== null || state.transfer !== null || offer.index <= state.committed) return
   state.offersAwaited.delete(sender)
@@ -58,7 +58,7 @@ export function receiveOffer(state: PbftState, sender: number, offer: Offer): vo
   )
     return
   const meta = decodeSnapshotMeta(offer.meta)
-  if (meta === null || !isVouchedFor(state, offer, meta)) return
+  if (meta === null || !isCertified(state, offer, meta)) return
   if (meta.stable !== null && isStable(state, meta.stable)) advanceStable(state, meta.stable)
   const chunks = new Array<Uint8Array | null>(offer.chunks).fill(null)
   state.transfer = {
@@ -69,14 +69,14 @@ export function receiveOffer(state: PbftState, sender: number, offer: Offer): vo
     bytes: 0,
     received: 0,
     sinceTick: state.ticks,
-    movedAtTick: state.ticks,
+    progressTick: state.ticks,
   }
   for (let chunk = 0; chunk < Math.min(offer.chunks, CHUNKS_OUTSTANDING_MAX); chunk++)
-    askForChunk(state, state.transfer, chunk)
+    requestChunk(state, state.transfer, chunk)
   if (offer.chunks === 0) complete(state, state.transfer)
 }
 
-function isVouchedFor(state: PbftState, offer: Offer, meta: SnapshotMeta): boolean {
+function isCertified(state: PbftState, offer: Offer, meta: SnapshotMeta): boolean {
   const { certificate } = meta
   if (
     certificate?.sequence !== offer.index ||
@@ -89,7 +89,7 @@ function isVouchedFor(state: PbftState, offer: Offer, meta: SnapshotMeta): boole
   return isSame(digest, certificate.digest) && state.group.isCheckpoint(certificate, state.group.quorum.weakSize)
 }
 
-function askForChunk(state: PbftState, transfer: Transfer, chunk: number): void {
+function requestChunk(state: PbftState, transfer: Transfer, chunk: number): void {
   state.sendTo(transfer.source, { kind: 'fetch-chunk', index: transfer.offer.index, chunk })
 }
 
@@ -112,10 +112,10 @@ export function receiveChunk(state: PbftState, sender: number, message: Chunk): 
   transfer.chunks[message.chunk] = message.data
   transfer.bytes += message.data.length
   transfer.received++
-  transfer.movedAtTick = state.ticks
+  transfer.progressTick = state.ticks
   if (transfer.bytes > transfer.offer.stateBytes) return reject(state, transfer, 'longer than it offered')
   const next = transfer.received + CHUNKS_OUTSTANDING_MAX - 1
-  if (next < transfer.chunks.length) askForChunk(state, transfer, next)
+  if (next < transfer.chunks.length) requestChunk(state, transfer, next)
   if (transfer.received === transfer.chunks.length) complete(state, transfer)
 }
 
@@ -131,7 +131,7 @@ function complete(state: PbftState, transfer: Transfer): void {
   const isProven = transfer.bytes === offer.stateBytes && isSame(state.group.stateDigest(whole), meta.stateDigest)
   if (!isProven) return reject(state, transfer, 'not the one that was certified')
   state.transfer = null
-  // Overtaken: what was missing came in the meantime.
+  // The missing entries arrived during the transfer.
   if (offer.index <= state.executed) return
   const { index, stateBytes, stateHash } = offer
   const head: SnapshotHead = { index, meta: offer.meta, stateBytes, stateHash, chunks: chunks.length }
@@ -141,39 +141,33 @@ function complete(state: PbftState, transfer: Transfer): void {
   state.out.install = { head, chunks }
 }
 
-/** The source signed every chunk: it is to blame. The next one is asked at the next heartbeat. */
+/** Blames the source, which signed every chunk. The next heartbeat tries another source. */
 function reject(state: PbftState, transfer: Transfer, why: string): void {
   state.misbehaviour(transfer.source, `The state that it sent for sequence number ${transfer.offer.index} is ${why}.`)
   state.transfer = null
 }
 
-/**
- * At every heartbeat: gives up on a source that is silent, after asking once more for what is missing, and on one that
- * takes too long.
- */
+/** At every heartbeat, requests missing chunks again, and abandons a source that is silent or too slow. */
 export function watchTransfer(state: PbftState): void {
   const { transfer } = state
   if (!transfer) return
-  const silentFor = state.ticks - transfer.movedAtTick
+  const silentFor = state.ticks - transfer.progressTick
   const { heartbeatTicks } = state.config.timing
-  const { transfersGivenUp: givenUp } = state
+  const { transferTimeouts: timeouts } = state
   // A source that seems to be silent may be far away: both bounds grow until a transfer succeeds.
-  const silentMax = backoff(TRANSFER_STALL_HEARTBEATS, Math.min(givenUp, TRANSFER_STALL_DOUBLINGS_MAX))
-  const heartbeatsMax = backoff(TRANSFER_HEARTBEATS_MAX, Math.min(givenUp, TRANSFER_DOUBLINGS_MAX))
+  const silentMax = backoff(TRANSFER_STALL_HEARTBEATS, Math.min(timeouts, TRANSFER_STALL_DOUBLINGS_MAX))
+  const heartbeatsMax = backoff(TRANSFER_HEARTBEATS_MAX, Math.min(timeouts, TRANSFER_DOUBLINGS_MAX))
   if (silentFor >= silentMax * heartbeatTicks || state.ticks - transfer.sinceTick >= heartbeatsMax * heartbeatTicks) {
-    state.transfersGivenUp++
+    state.transferTimeouts++
     state.transfer = null
     return
   }
   if (silentFor < heartbeatTicks) return
   const missing = transfer.chunks.flatMap((chunk, i) => (chunk === null ? [i] : [])).slice(0, CHUNKS_OUTSTANDING_MAX)
-  for (const chunk of missing) askForChunk(state, transfer, chunk)
+  for (const chunk of missing) requestChunk(state, transfer, chunk)
 }
 
-/**
- * Its bytes are certified; what its source said of them besides is not what they are. Another source is asked at the
- * next heartbeat.
- */
+/** The state is certified, but the hash that its source sent is wrong. The next heartbeat tries another source. */
 export function installRefused(state: PbftState, head: SnapshotHead): void {
   if (state.installing !== head.index) return
   state.installing = null
@@ -189,7 +183,7 @@ export function installed(state: PbftState, head: SnapshotHead): void {
   const window = meta === null ? null : RequestWindow.decode(meta.window)
   if (state.installing !== head.index || meta === null || window === null) return
   state.installing = null
-  state.transfersGivenUp = 0
+  state.transferTimeouts = 0
   state.executed = head.index
   state.applied = head.index
   state.committed = Math.max(state.committed, head.index)
@@ -198,7 +192,7 @@ export function installed(state: PbftState, head: SnapshotHead): void {
   const digest = state.group.checkpointDigest(meta.sequence, meta.stateDigest, meta.window)
   state.ownCheckpoints.set(head.index, digest)
   state.durableSnapshot = head.index
-  // The snapshots of these were given up for this one.
+  // The installed snapshot supersedes these pending local ones.
   for (const index of state.windowsAt.keys()) if (index <= head.index) state.windowsAt.delete(index)
   if (meta.certificate && isStable(state, meta.certificate)) advanceStable(state, meta.certificate)
   advanceCommitted(state)

@@ -5,8 +5,8 @@
 import type { Signer } from '../machine'
 
 /**
- * One place in a batch: a client's command, a mark that reads wait for, or a command that is asked for again after it
- * was executed.
+ * A batch item is a client `command`, a no-op `marker` that reads wait for, or a `repeat` (a client's retry of an
+ * executed command).
  */
 export type ItemKind = 'command' | 'marker' | 'repeat'
 
@@ -17,7 +17,7 @@ export interface Item {
   readonly id: string
 }
 
-/** A signature by the replica at `replica` in the order of ids. */
+/** `replica` is the signer's index in the sorted list of ids. */
 export interface SignatureOf {
   readonly replica: number
   readonly signature: Uint8Array
@@ -42,7 +42,7 @@ export interface CheckpointCertificate {
   readonly signatures: readonly SignatureOf[]
 }
 
-/** Proof that a batch was prepared: the primary's pre-prepare and prepares of a quorum less one of backups (2f). */
+/** Proof that a batch was prepared: the primary's pre-prepare, and prepares from quorum - 1 backups (2f). */
 export interface PreparedCertificate {
   readonly view: number
   readonly sequence: number
@@ -78,7 +78,7 @@ export interface PrePrepare extends Proposal {
 
 export interface Prepare extends Proposal {
   readonly kind: 'prepare'
-  /** The primary's signature on the pre-prepare, so that receivers of another one can prove that there were two. */
+  /** The primary's signature on the pre-prepare, so that a replica with a different one can prove equivocation. */
   readonly proposal: Uint8Array
 }
 
@@ -93,9 +93,7 @@ export interface Checkpoint {
   readonly signature: Uint8Array
 }
 
-/**
- * Requests passed on to the primary, or to all when the primary does not order them. `items` is encoded like a batch.
- */
+/** Requests forwarded to the primary, or to all replicas if it does not order them. `items` is encoded as a batch. */
 export interface Request {
   readonly kind: 'request'
   readonly items: Uint8Array
@@ -106,23 +104,23 @@ export interface ViewChange {
   readonly view: number
   /** Null for the initial state. */
   readonly stable: CheckpointCertificate | null
-  /** In rising order of sequence, at most one each. */
+  /** Sorted by sequence number, with at most one for each. */
   readonly prepared: readonly PreparedCertificate[]
   /**
-   * Proof that the view before was given up: suspicions of f + 1 replicas, or of its primary alone. Whoever sees it
-   * follows. Empty where the view changes of others were the reason, and in frames of earlier versions.
+   * Justifies leaving the previous view: suspicions from f + 1 replicas, or from its primary. Any receiver follows.
+   * Empty if the sender followed others' view changes, and in frames from earlier releases.
    */
   readonly grounds: readonly SignatureOf[]
 }
 
-/** The sender gives up on `view`. It goes on taking part in it until enough others do the same. */
+/** The sender suspects the primary of `view`, but keeps participating until enough others agree. */
 export interface Suspicion {
   readonly kind: 'suspicion'
   readonly view: number
 }
 
-/** The new-view that `frame` is, from another hand than its primary's. */
-export interface PassedOn {
+/** A new-view frame relayed by a backup. */
+export interface RelayedNewView {
   readonly kind: 'passed-on'
   readonly frame: Uint8Array
 }
@@ -132,33 +130,35 @@ export interface NewView {
   readonly view: number
   /** Whole view-change frames of a quorum. */
   readonly viewChanges: readonly Uint8Array[]
-  /** The pre-prepares of the new view, in rising order without gaps. */
+  /** The pre-prepares of the new view, with consecutive sequence numbers. */
   readonly proposals: readonly Proposal[]
 }
 
-/** Asks where the others are; `question` is of random bytes, so that no answer can be older than it. */
-export interface AskView {
+/** A rebuilding replica's query for the receiver's view. The random nonce rules out replayed responses. */
+export interface ViewQuery {
   readonly kind: 'ask-view'
-  readonly question: Uint8Array
+  readonly nonce: Uint8Array
 }
 
-/** The sender is in `view`, or changes to it. */
-export interface TellView {
+/** The response to `ask-view`: the sender is in `view`, or is changing to it. */
+export interface ViewReport {
   readonly kind: 'tell-view'
-  readonly question: Uint8Array
+  readonly nonce: Uint8Array
   readonly view: number
 }
 
-/** What a replica has, so that others send what it lacks (TOCS 2002, section 5.2); also its sign of life. */
+/**
+ * Summarises a replica's state, so that others retransmit what it lacks (TOCS 2002, section 5.2). Also its heartbeat.
+ */
 export interface Status {
   readonly kind: 'status'
   readonly view: number
   readonly isChanging: boolean
   readonly stable: number
   readonly executed: number
-  /** For `executed + 1` and on: flags of SLOT_HAS. */
+  /** `SLOT_HAS` flags for each sequence number from `executed + 1` on. */
   readonly slots: readonly number[]
-  /** While changing: a flag for each replica whose view-change for `view` is here. */
+  /** During a view change: for each replica, whether the sender has its view-change for `view`. */
   readonly viewChanges: readonly boolean[]
 }
 
@@ -241,12 +241,12 @@ export type Message =
   | Batch
   | Evidence
   | Suspicion
-  | PassedOn
-  | AskView
-  | TellView
+  | RelayedNewView
+  | ViewQuery
+  | ViewReport
 export type MessageKind = Message['kind']
 
-/** A frame that decoded. Nothing is known of its truth before `signature` was verified over `signed`. */
+/** A decoded frame. It is untrusted until `signature` has been verified over `signed`. */
 export interface SignedMessage {
   readonly sender: number
   readonly message: Message
@@ -263,25 +263,23 @@ export interface PbftOptions {
   readonly checkpointInterval?: number
   /** Sequence numbers from the low to the high watermark (L). Default: twice the checkpoint interval. */
   readonly windowSize?: number
-  /** Batches under way at once at the primary; more requests wait and share the next batch. */
+  /** Batches that the primary may have in flight. Further requests wait and share the next batch. */
   readonly pipelineMax?: number
   /**
-   * Execute a batch that is prepared and not yet committed, and say so to its clients, who then need a quorum of equal
-   * answers of one view (section 5.1.2). Every replica may choose for itself. Default: no.
+   * Execute prepared batches before they commit, and send tentative replies, of which clients need a quorum in one view
+   * (section 5.1.2). It may differ between replicas. Default: false.
    */
   readonly tentative?: boolean
   /**
-   * True if a client made this command: where client signatures are checked. Must give the same answer on every replica
-   * at every time. Default: every command is taken on the word of the replica that passes it on.
+   * Verifies a command's client signature. It must give the same result on every replica at all times. By default,
+   * every forwarded command is trusted.
    */
   readonly authenticate?: (command: Uint8Array) => boolean
   /**
-   * This replica has run before and lost its log: where it finds none, it comes back as refill.ts says. Default: it is
-   * new, and an empty log is all that it ever said.
+   * This replica has run before, so an empty log means data loss and starts a rebuild (rebuild.ts). By default, an
+   * empty log means a new replica.
    */
   readonly isRefill?: boolean
-  /**
-   * Someone checks the protocol as it runs: what this replica did is kept for it. Default: where bugs can be planted.
-   */
+  /** Record a trace for invariant checks. Default: false. */
   readonly isWatched?: boolean
 }

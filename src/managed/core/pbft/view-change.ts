@@ -1,16 +1,16 @@
-/** What others say as they leave a view (OSDI 1999, sections 4.4 and 4.5.2), and who follows them. */
+/** Collects view-change messages, and joins view changes that others started (OSDI 1999, sections 4.4 and 4.5.2). */
 import { assert } from '#core/base'
 import { decodeFrame } from './codec'
 import type { PbftState } from './state'
-import { isGivenUp, startViewChange } from './suspicions'
+import { areValidGrounds, startViewChange } from './suspicions'
 import type { ViewChange } from './types'
 import { isValidViewChange, maybeSendNewView } from './view-entry'
 
-/** This replica's own, once it is durable. */
+/** Counts this replica's own view-change once it is durable. */
 export function countOwnViewChange(state: PbftState, frame: Uint8Array, view: number): void {
   state.note({ kind: 'left', view })
   if (view !== state.view || state.phase !== 'changing' || frame !== state.ownViewChange) return
-  // As it was said: a checkpoint may have become stable since.
+  // Use the message as it was sent: a later checkpoint may have become stable since.
   const message = decodeFrame(frame)?.message
   assert(message?.kind === 'view-change', 'an own view change decodes')
   state.viewChanges.set(state.me, { message, frame })
@@ -24,9 +24,9 @@ export function receiveViewChange(
   frame: Uint8Array,
   isSigned: () => boolean,
 ): void {
-  const isOver = message.view < state.view || (message.view === state.view && state.phase === 'active')
+  const isStale = message.view < state.view || (message.view === state.view && state.phase === 'active')
   const known = state.viewChanges.get(sender)
-  if (isOver || (known && known.message.view >= message.view)) return
+  if (isStale || (known && known.message.view >= message.view)) return
   if (!isSigned() || !isValidViewChange(state, message)) return
   state.viewChanges.set(sender, { message, frame })
   joinViewChange(state, message)
@@ -34,8 +34,8 @@ export function receiveViewChange(
 }
 
 /**
- * f + 1 replicas in later views hold a correct one among them: its word is enough, before the timer here (section
- * 4.5.2). One is enough that shows why it left: nobody who had to leave stays alone.
+ * Joins before the local timer expires if f + 1 replicas are in later views, because one of them is correct (section
+ * 4.5.2). A single view-change with valid grounds also suffices, so that its sender is never left alone.
  */
 function joinViewChange(state: PbftState, message: ViewChange): void {
   const later = [...state.viewChanges.values()]
@@ -45,6 +45,6 @@ function joinViewChange(state: PbftState, message: ViewChange): void {
   const target = later[state.group.quorum.weakSize - 1]
   if (target !== undefined) return startViewChange(state, target, 'f + 1 replicas left the view', [])
   const { view, grounds } = message
-  if (view > state.view && isGivenUp(state, view - 1, grounds))
+  if (view > state.view && areValidGrounds(state, view - 1, grounds))
     startViewChange(state, view, 'the view was given up', grounds)
 }

@@ -1,28 +1,28 @@
 /**
- * Entering a view (OSDI 1999, section 4.4): what a quorum of view changes makes of every sequence number, computed by
- * each replica.
+ * The new-view message (OSDI 1999, section 4.4). The primary derives the new view's pre-prepares from a quorum of view
+ * changes, and every backup recomputes them before it enters the view.
  */
 import { EMPTY_BATCH } from './batch'
 import { advanceStable, isStable } from './checkpoints'
 import { decodeFrame } from './codec'
 import { isSame, type Group } from './group'
-import { answer, setProposal } from './ordering'
+import { voteForProposal, setProposal } from './ordering'
 import { newViewRecord } from './records'
 import type { PbftState } from './state'
 import { roleOf } from './suspicions'
 import { undoTentative } from './tentative'
-import type { CertifiedPlace } from './trace'
+import type { PreparedSlot } from './trace'
 import type {
   CheckpointCertificate,
   NewView,
-  PassedOn,
+  RelayedNewView,
   PreparedCertificate,
   Proposal,
   SignedMessage,
   ViewChange,
 } from './types'
 
-/** What a new view begins with. */
+/** The checkpoint and batches that a new view inherits. */
 export interface NewViewPlan {
   /** The latest stable checkpoint of the view changes: min-s. */
   readonly stable: CheckpointCertificate | null
@@ -32,7 +32,7 @@ export interface NewViewPlan {
   readonly chosen: readonly PreparedCertificate[]
 }
 
-/** Which certificate of a sequence number counts: the one of the highest view. */
+/** For each sequence number, the certificate of the highest view wins. */
 function isHigher(one: PreparedCertificate, other: PreparedCertificate | undefined): boolean {
   return other === undefined || one.view > other.view
 }
@@ -50,14 +50,14 @@ export function planNewView(group: Group, viewChanges: readonly ViewChange[]): N
   const high = Math.max(low, ...chosen.keys())
   const digests: Uint8Array[] = []
   for (let sequence = low + 1; sequence <= high; sequence++) {
-    // Nothing was prepared there: the null request, which changes nothing, fills the gap.
+    // If nothing was prepared, the null request fills the gap.
     digests.push(chosen.get(sequence)?.digest ?? group.batchDigest(sequence, EMPTY_BATCH))
   }
   return { stable, digests, chosen: [...chosen.values()] }
 }
 
-/** The last sequence number that a view took over from those before. */
-export function beginningOf(group: Group, { viewChanges }: NewView): number {
+/** The last sequence number that a view inherited from earlier ones: max-s. */
+export function lastInheritedSequence(group: Group, { viewChanges }: NewView): number {
   const plan = planNewView(
     group,
     viewChanges.flatMap((frame) => {
@@ -74,7 +74,7 @@ const viewChangesFor = (state: PbftState, view: number): number[] =>
     .map(([sender]) => sender)
     .sort((one, other) => one - other)
 
-/** The primary of the new view opens it with a quorum of view changes, its own among them. */
+/** The new primary sends the new-view once it has a quorum of view changes, including its own. */
 export function maybeSendNewView(state: PbftState): void {
   if (state.phase !== 'changing' || !state.isPrimary || !state.viewChanges.has(state.me)) return
   const senders = viewChangesFor(state, state.view)
@@ -98,10 +98,10 @@ export function maybeSendNewView(state: PbftState): void {
     proposals,
   }
   const frame = state.frame(message)
-  // Durable first: a primary that comes back from a crash must not open the view with another content.
+  // Persist first: a restarted primary must not send a different new-view for the same view.
   state.broadcastFrame('new-view', frame, 'durable')
   enterView(state, message, frame, plan)
-  state.ownWhenDurable({ kind: 'new-view', view, sequence: 0, digest: state.stable.digest, signature: frame })
+  state.countWhenDurable({ kind: 'new-view', view, sequence: 0, digest: state.stable.digest, signature: frame })
   noteEntry(
     state,
     view,
@@ -111,19 +111,19 @@ export function maybeSendNewView(state: PbftState): void {
   )
 }
 
-/** This primary's own, once it is durable. */
+/** Called once this primary's own new-view is durable. */
 export function countOwnNewView(state: PbftState, frame: Uint8Array): void {
-  noteOpened(state, frame)
+  noteNewViewSent(state, frame)
   if (frame === state.newViewFrame) state.isNewViewDurable = true
 }
 
-/** For who checks it: with a new-view its primary says every pre-prepare in it. */
-export function noteOpened(state: PbftState, frame: Uint8Array): void {
+/** For invariant checks: a new-view counts as its primary sending every pre-prepare in it. */
+export function noteNewViewSent(state: PbftState, frame: Uint8Array): void {
   const message = state.isWatched ? decodeFrame(frame)?.message : null
-  // It may have left the view again before it was durable: others hear of it all the same.
+  // The message is sent even if the primary left the view before it became durable.
   if (message?.kind !== 'new-view' || state.group.primaryOf(message.view) !== state.me) return
   state.note({ kind: 'opened', view: message.view })
-  for (const proposal of message.proposals) state.noteSaid('pre-prepare', proposal)
+  for (const proposal of message.proposals) state.noteSent('pre-prepare', proposal)
 }
 
 export function receiveNewView(
@@ -146,16 +146,15 @@ export function receiveNewView(
   if (plan !== null) enterView(state, message, frame, plan)
 }
 
-/** The primary's signature is in it: whoever has it may give it to one that the primary leaves out. */
-export function receivePassedOn(state: PbftState, { frame }: PassedOn): void {
+/** A new-view carries the primary's signature, so any replica may relay it to one that the primary skipped. */
+export function receiveRelayedNewView(state: PbftState, { frame }: RelayedNewView): void {
   const found = decodeFrame(frame)
   if (found?.message.kind === 'new-view')
     receiveNewView(state, found.sender, found.message, frame, () => state.group.isSigned(found))
 }
 
 /**
- * The plan that follows from the view changes inside; null where the new-view does not follow it, or one of them does
- * not hold.
+ * Recomputes the plan from the embedded view changes. Null if one is invalid, or the new-view deviates from the plan.
  */
 function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
   const inside: ViewChange[] = []
@@ -170,7 +169,7 @@ function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
   if (senders.size < state.group.quorum.size) return null
   const plan = planNewView(state.group, inside)
   const low = plan.stable?.sequence ?? 0
-  const isFollowed =
+  const matchesPlan =
     plan.digests.length === message.proposals.length &&
     plan.digests.every((digest, i) => {
       const proposal = message.proposals[i]
@@ -181,7 +180,7 @@ function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
         state.group.isProposal(proposal)
       )
     })
-  if (!isFollowed) return null
+  if (!matchesPlan) return null
   noteEntry(state, message.view, [...senders], inside, plan)
   return plan
 }
@@ -194,21 +193,21 @@ function noteEntry(
   plan: NewViewPlan,
 ): void {
   if (!state.isWatched) return
-  const place = (certificate: PreparedCertificate): CertifiedPlace => ({
+  const slotOf = (certificate: PreparedCertificate): PreparedSlot => ({
     sequence: certificate.sequence,
     view: certificate.view,
   })
-  const given = viewChanges.flatMap(({ prepared }) => prepared.map(place))
+  const given = viewChanges.flatMap(({ prepared }) => prepared.map(slotOf))
   state.note({
     kind: 'entered',
     view,
     senders: senders.map((sender) => state.group.idOf(sender)),
     given,
-    chosen: plan.chosen.map(place),
+    chosen: plan.chosen.map(slotOf),
   })
 }
 
-/** Every certificate in it holds, and lies between the watermarks that it states. */
+/** True if every certificate is valid and lies between the message's watermarks. */
 export function isValidViewChange(state: PbftState, message: ViewChange): boolean {
   const { view, stable, prepared } = message
   if (view === 0) return false
@@ -223,7 +222,7 @@ export function isValidViewChange(state: PbftState, message: ViewChange): boolea
   return prepared.every((certificate) => isKnown(state, certificate) || state.group.isPrepared(certificate))
 }
 
-/** This replica's own certificate needs no second look: the same object went into its own view change. */
+/** This replica's own certificate (the same object) needs no verification. */
 const isKnown = (state: PbftState, certificate: PreparedCertificate): boolean =>
   state.slots.get(certificate.sequence)?.prepared === certificate
 
@@ -247,12 +246,12 @@ function enterView(state: PbftState, message: NewView, frame: Uint8Array, { stab
   state.out.events.push({ kind: 'leader-changed', leaderId: state.group.idOf(state.primary), term: message.view })
   for (const { sequence } of message.proposals) {
     const slot = state.slots.get(sequence)
-    if (slot?.proposal?.view === message.view) answer(state, slot)
+    if (slot?.proposal?.view === message.view) voteForProposal(state, slot)
   }
   settleTransfer(state)
 }
 
-/** The state of a view as its new-view makes it; also used when it is read back from the disk. */
+/** Initialises the view's state from its new-view. Recovery also uses it. */
 export function beginView(state: PbftState, message: NewView, frame: Uint8Array): void {
   state.view = message.view
   state.phase = 'active'
@@ -274,8 +273,8 @@ export function beginView(state: PbftState, message: NewView, frame: Uint8Array)
 }
 
 function settleTransfer(state: PbftState): void {
-  const asked = state.transferLeadership
-  if (asked === null || state.view < asked.view) return
+  const pending = state.transferLeadership
+  if (pending === null || state.view < pending.view) return
   state.transferLeadership = null
-  state.out.controls.push({ token: asked.token, outcome: { kind: 'done' } })
+  state.out.controls.push({ token: pending.token, outcome: { kind: 'done' } })
 }

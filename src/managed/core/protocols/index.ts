@@ -1,4 +1,4 @@
-/** The description of every protocol by its name. Data only: the machines stay in their folders. */
+/** The registry of protocol descriptions, and queries on their options, levels and sizes. It imports no machine. */
 import { fail, ok, type Result } from '#core/base'
 import {
   LEVELS,
@@ -31,13 +31,10 @@ export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as readonly ProtocolName[]
 
 const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options, ...QUORUM.options }
 export type OptionName = keyof typeof ALL
-/**
- * The options of all protocols. An option that several protocols have is the same for each, but for its default: see
- * `optionOf`.
- */
+/** The options of all protocols. Protocols that share an option may differ only in its default: see `optionOf`. */
 export const OPTIONS: Readonly<Record<OptionName, OptionDescription>> = ALL
 export const OPTION_NAMES = Object.keys(OPTIONS) as readonly OptionName[]
-/** Values of options; an option that is left out has its default. */
+/** Option values. An omitted option has its default. */
 export type ProtocolOptions = Partial<ValuesOf<typeof ALL>>
 
 export const optionNames = (protocol: ProtocolName): readonly OptionName[] =>
@@ -56,10 +53,7 @@ export interface OptionChange {
   readonly to: OptionValue
 }
 
-/**
- * The options of the protocol that have another value in `after` than in `before`. Lists are equal if they name the
- * same members in the same order.
- */
+/** Returns the options that differ between `before` and `after`. The order of a list matters. */
 export function optionChanges(
   protocol: ProtocolName,
   before: ProtocolOptions,
@@ -73,7 +67,8 @@ export function optionChanges(
 }
 
 /**
- * The same changes as the new values alone: what to ask for, and what to remember of a cluster where `before` is empty.
+ * Like `optionChanges`, but returns only the new values. With an empty `before`, these are the non-default options to
+ * store for a cluster.
  */
 export const changedOptions = (
   protocol: ProtocolName,
@@ -81,13 +76,13 @@ export const changedOptions = (
   after: ProtocolOptions,
 ): ProtocolOptions => Object.fromEntries(optionChanges(protocol, before, after).map(({ option, to }) => [option, to]))
 
-/** Refuses an operation that the protocol does not support, and says what to do instead. */
+/** Fails, with a hint, if the protocol does not support the operation. */
 export function supported(protocol: ProtocolName, operation: Operation): Result<undefined, 'protocol-unsupported'> {
   const reason = PROTOCOLS[protocol].unsupported[operation]
   return reason === undefined ? ok() : fail('protocol-unsupported', reason.message, reason.hint)
 }
 
-/** Refuses a level that a cluster with these options and this many members cannot give, and says what to do instead. */
+/** Fails, with a hint, if a cluster with these options and this size cannot provide the consistency level. */
 export function offersLevel(
   protocol: ProtocolName,
   level: Level,
@@ -98,14 +93,14 @@ export function offersLevel(
   return error === null ? ok() : { ok: false, error }
 }
 
-/** The levels that such a cluster gives, the strongest first. */
+/** The levels that such a cluster provides, strongest first. */
 export const levelsOf = (protocol: ProtocolName, options: ProtocolOptions, members: number): readonly Level[] =>
   LEVELS.filter((level) => offersLevel(protocol, level, options, members).ok)
 
 /**
- * Returns the members that may be the only holders of an acknowledged write that is lost with the disk of `nodeId`;
- * none if no write is at risk. `isWhole`: the member answers and is not being filled. A member that is merely down may
- * turn out to be damaged.
+ * Checks whether discarding the disk of `nodeId` could lose an acknowledged write. Returns the members that may be its
+ * only holders, or an empty list if no write is at risk. `isWhole`: the member responds and is not being rebuilt. A
+ * member that is merely down may turn out to be damaged.
  */
 export function soleHolders(
   protocol: ProtocolName,
@@ -121,7 +116,7 @@ export function soleHolders(
 export const hasConfigurationGroup = (protocol: ProtocolName): boolean =>
   PROTOCOLS[protocol].configurationGroup === true
 
-/** What a cluster is made of. `nodes` hold the data; `witnesses` only vote in the configuration group. */
+/** A cluster's composition. `nodes` hold the data; `witnesses` only vote in the configuration group. */
 export interface Shape {
   readonly protocol: ProtocolName
   readonly nodes: number
@@ -129,9 +124,9 @@ export interface Shape {
   readonly options?: ProtocolOptions | undefined
 }
 
-const FOUNDERS_MAX = 7
+const INITIAL_MEMBERS_MAX = 7
 export const witnessesMax = ({ protocol, nodes }: Shape): number =>
-  hasConfigurationGroup(protocol) ? Math.max(0, FOUNDERS_MAX - nodes) : 0
+  hasConfigurationGroup(protocol) ? Math.max(0, INITIAL_MEMBERS_MAX - nodes) : 0
 
 /** True for an option that counts members. Its value 0 stands for a majority. */
 export const countsMembers = (option: OptionDescription): boolean =>
@@ -165,7 +160,7 @@ export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
   )
 }
 
-/** How many members may fail while writes go on. With a configuration group they fail one after the other. */
+/** How many members may fail without stopping writes. With a configuration group, they must fail one at a time. */
 export function toleratedBy({ protocol, nodes, witnesses = 0, options }: Shape): number {
   const { mayLie, leaderless } = PROTOCOLS[protocol]
   if (leaderless !== true) return Math.min(nodes - 1, Math.floor((nodes + witnesses - 1) / (mayLie ? 3 : 2)))

@@ -4,7 +4,7 @@ import { changedOptions, optionChanges, optionNames, OPTIONS, optionsOf, PROTOCO
 
 describe('the description of every protocol', () => {
   it.each(PROTOCOL_NAMES)(
-    'of %s describes each option as the other protocols do, with a default of its own kind',
+    'of %s agrees with the other protocols on shared options, and has valid defaults',
     (protocol) => {
       for (const name of optionNames(protocol)) {
         expect({ ...PROTOCOLS[protocol].options[name], default: null }).toEqual({ ...OPTIONS[name], default: null })
@@ -24,7 +24,7 @@ describe('the description of every protocol', () => {
 })
 
 describe('the options of a cluster', () => {
-  it('have their defaults where nothing was asked for, and are those of the protocol', () => {
+  it('fall back to defaults, and exclude those of other protocols', () => {
     expect(optionsOf('raft')).toMatchObject({
       reads: 'index',
       forwarding: false,
@@ -35,14 +35,14 @@ describe('the options of a cluster', () => {
     expect(Object.keys(optionsOf('raft'))).toEqual(Object.keys(RAFT.options))
     expect(optionsOf('pbft', { tentative: true, forwarding: true })).toEqual({ tentative: true })
   })
-  it('are remembered where they differ from the default', () => {
+  it('are stored only if they differ from the default', () => {
     expect(changedOptions('raft', {}, optionsOf('raft'))).toEqual({})
     expect(changedOptions('raft', {}, { reads: 'lease', prefer: ['n2', 'n1'], tentative: true })).toEqual({
       reads: 'lease',
       prefer: ['n2', 'n1'],
     })
   })
-  it('change back to the default too, and a list by its order', () => {
+  it('count as changed when reset to the default, or when a list is reordered', () => {
     expect(optionChanges('raft', { reads: 'lease', forwarding: true }, { forwarding: true })).toEqual([
       { option: 'reads', from: 'lease', to: 'index' },
     ])

@@ -10,7 +10,7 @@ test.each<[Shape, number]>([
   [{ protocol: 'quorum', nodes: 3 }, 1],
   [{ protocol: 'quorum', nodes: 3, options: { write: 3 } }, 0],
   [{ protocol: 'multi-primary', nodes: 3 }, 2],
-])('%o can be, and tolerates %i', (shape, tolerated) => {
+])('%o is valid, and tolerates %i', (shape, tolerated) => {
   expect([checkShape(shape).ok, toleratedBy(shape)]).toEqual([true, tolerated])
 })
 
@@ -23,7 +23,7 @@ test.each<[Shape, string]>([
   expect(checkShape(shape)).toMatchObject({ error: { hint: expect.stringContaining(hint) as string } })
 })
 
-test('a choice is remembered unless it is the default of that very kind', () => {
+test('an option is stored unless it equals the default of its own protocol', () => {
   expect(changedOptions('quorum', {}, { conflicts: 'siblings' })).toEqual({ conflicts: 'siblings' })
   expect(changedOptions('multi-primary', {}, { conflicts: 'last-write' })).toEqual({ conflicts: 'last-write' })
 })

@@ -13,7 +13,7 @@ import {
 } from './record-codec'
 import type { Entry } from './types'
 
-const place = fc.oneof(fc.nat(300), fc.nat({ max: Number.MAX_SAFE_INTEGER - 1000 }))
+const indexOrTerm = fc.oneof(fc.nat(300), fc.nat({ max: Number.MAX_SAFE_INTEGER - 1000 }))
 const member = fc.record({
   id: fc.string({ minLength: 1, maxLength: 5, unit: 'grapheme' }),
   name: fc.string({ unit: 'grapheme' }),
@@ -47,13 +47,13 @@ const entriesAfter = (prevIndex: number, prevTerm: number): fc.Arbitrary<Entry[]
       return items.map(({ rise, kind, data }, i) => ({ index: prevIndex + 1 + i, term: (term += rise), kind, data }))
     })
 const append = fc
-  .tuple(place, place)
+  .tuple(indexOrTerm, indexOrTerm)
   .chain(([prevIndex, prevTerm]) =>
     fc.record({
       kind: fc.constant('append-request' as const),
       prevIndex: fc.constant(prevIndex),
       prevTerm: fc.constant(prevTerm),
-      commit: place,
+      commit: indexOrTerm,
       entries: entriesAfter(prevIndex, prevTerm),
     }),
   )
@@ -62,66 +62,81 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   append,
   fc.record({
     kind: fc.constantFrom('vote-request' as const, 'pre-vote-request' as const),
-    term: place,
-    lastIndex: place,
-    lastTerm: place,
+    term: indexOrTerm,
+    lastIndex: indexOrTerm,
+    lastTerm: indexOrTerm,
   }),
   fc.record({
     kind: fc.constantFrom('vote-response' as const, 'pre-vote-response' as const),
-    term: place,
+    term: indexOrTerm,
     granted: fc.boolean(),
   }),
   fc.record({
     kind: fc.constant('append-response' as const),
-    term: place,
+    term: indexOrTerm,
     rejected: fc.boolean(),
-    index: place,
-    hintIndex: place,
-    hintTerm: place,
+    index: indexOrTerm,
+    hintIndex: indexOrTerm,
+    hintTerm: indexOrTerm,
   }),
-  fc.record({ kind: fc.constant('heartbeat-request' as const), term: place, commit: place, readRound: place }),
-  fc.record({ kind: fc.constant('heartbeat-response' as const), term: place, readRound: place }),
+  fc.record({
+    kind: fc.constant('heartbeat-request' as const),
+    term: indexOrTerm,
+    commit: indexOrTerm,
+    readRound: indexOrTerm,
+  }),
+  fc.record({ kind: fc.constant('heartbeat-response' as const), term: indexOrTerm, readRound: indexOrTerm }),
   fc.record({
     kind: fc.constant('vote-request' as const),
-    term: place,
-    lastIndex: place,
-    lastTerm: place,
+    term: indexOrTerm,
+    lastIndex: indexOrTerm,
+    lastTerm: indexOrTerm,
     isTransfer: fc.constant(true as const),
   }),
-  fc.record({ kind: fc.constant('snapshot-response' as const), term: place, index: place, next: place }),
-  fc.record({ kind: fc.constant('timeout-now' as const), term: place }),
-  fc.record({ kind: fc.constant('read-request' as const), term: place, id: place }),
-  fc.record({ kind: fc.constant('read-response' as const), term: place, id: place, index: fc.option(place) }),
+  fc.record({
+    kind: fc.constant('snapshot-response' as const),
+    term: indexOrTerm,
+    index: indexOrTerm,
+    next: indexOrTerm,
+  }),
+  fc.record({ kind: fc.constant('timeout-now' as const), term: indexOrTerm }),
+  fc.record({ kind: fc.constant('read-request' as const), term: indexOrTerm, id: indexOrTerm }),
+  fc.record({
+    kind: fc.constant('read-response' as const),
+    term: indexOrTerm,
+    id: indexOrTerm,
+    index: fc.option(indexOrTerm),
+  }),
   fc.record({
     kind: fc.constant('propose-request' as const),
-    term: place,
-    id: place,
+    term: indexOrTerm,
+    id: indexOrTerm,
     commands: fc.array(fc.uint8Array({ maxLength: 50 }), { minLength: 1, maxLength: 10 }),
   }),
   fc.record({
     kind: fc.constant('propose-response' as const),
-    term: place,
-    id: place,
-    firstIndex: place,
-    accepted: place,
+    term: indexOrTerm,
+    id: indexOrTerm,
+    firstIndex: indexOrTerm,
+    accepted: indexOrTerm,
   }),
   fc
     .record({
-      index: place,
-      term: place,
+      index: indexOrTerm,
+      term: indexOrTerm,
       configuration,
       data: fc.uint8Array({ maxLength: 50 }),
       more: fc.nat(3),
       stateHash: fc.string({ unit: 'grapheme' }),
     })
-    .map(({ index, term, configuration: inForce, data, more, stateHash }) => ({
+    .map(({ index, term, configuration: current, data, more, stateHash }) => ({
       kind: 'snapshot-chunk' as const,
       term: term + 1,
       chunk: data.length > 0 ? more : 0,
       data,
       head: {
         index: index + 1,
-        meta: encodeSnapshotMeta({ term: term + 1, configuration: inForce }),
+        meta: encodeSnapshotMeta({ term: term + 1, configuration: current }),
         stateBytes: data.length * (more + 1),
         stateHash,
         chunks: data.length > 0 ? more + 1 : 0,
@@ -130,7 +145,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
 )
 
 describe('the message codec', () => {
-  it('gives back what was encoded', () => {
+  it('round-trips every message', () => {
     fc.assert(
       fc.property(message, (given) => {
         expect(decodeMessage(encodeMessage(given))).toEqual(given)
@@ -138,7 +153,7 @@ describe('the message codec', () => {
     )
   })
 
-  it('takes any bytes without throwing, and what it takes is a message it would send', () => {
+  it('never throws on arbitrary bytes, and whatever it accepts round-trips', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         const found = decodeMessage(bytes)
@@ -148,7 +163,7 @@ describe('the message codec', () => {
     )
   })
 
-  it('refuses a frame that was cut, lengthened, or changed so that entries no longer follow', () => {
+  it('rejects a frame that is truncated, has trailing bytes, or has inconsistent entries', () => {
     fc.assert(
       fc.property(message, fc.nat(), (given, cut) => {
         const frame = encodeMessage(given)
@@ -165,7 +180,7 @@ describe('the message codec', () => {
     ).toBeNull()
   })
 
-  it('never believes a count that the frame cannot hold', () => {
+  it('rejects a count that exceeds the frame size', () => {
     // append-request, zeros, and 2^49 entries.
     expect(decodeMessage(Uint8Array.of(5, 1, 0, 0, 0, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1, 1))).toBeNull()
   })
@@ -179,15 +194,20 @@ describe('the message codec', () => {
 })
 
 describe('the record codec', () => {
-  it('gives back hard state and entries', () => {
+  it('round-trips hard state and entries', () => {
     fc.assert(
-      fc.property(place, place, fc.option(fc.string({ minLength: 1, unit: 'grapheme' })), (term, commit, vote) => {
-        expect(decodeHardState(encodeHardState({ term, commit, vote }))).toEqual({ term, commit, vote })
-      }),
+      fc.property(
+        indexOrTerm,
+        indexOrTerm,
+        fc.option(fc.string({ minLength: 1, unit: 'grapheme' })),
+        (term, commit, vote) => {
+          expect(decodeHardState(encodeHardState({ term, commit, vote }))).toEqual({ term, commit, vote })
+        },
+      ),
     )
     fc.assert(
       fc.property(
-        place.chain((index) => entriesAfter(index, 1)),
+        indexOrTerm.chain((index) => entriesAfter(index, 1)),
         (entries) => {
           fc.pre(entries.length > 0)
           expect(decodeEntries(encodeEntries(entries))).toEqual(entries)
@@ -196,16 +216,16 @@ describe('the record codec', () => {
     )
   })
 
-  it('gives back where a log begins', () => {
+  it('round-trips a log base', () => {
     fc.assert(
-      fc.property(place, place, configuration, (index, term, inForce) => {
-        const base = { index: index + 1, term: term + 1, configuration: inForce }
+      fc.property(indexOrTerm, indexOrTerm, configuration, (index, term, current) => {
+        const base = { index: index + 1, term: term + 1, configuration: current }
         expect(decodeLogBase(encodeLogBase(base))).toEqual(base)
       }),
     )
   })
 
-  it('takes any bytes without throwing', () => {
+  it('never throws on arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         decodeLogBase(bytes)

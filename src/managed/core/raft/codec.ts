@@ -1,7 +1,7 @@
 /**
- * Binary form of messages between members. A frame is one byte of kind and varints; entries follow with their data
- * under a length. Decoding is total: null for anything that is not exactly one message. Entries of a decoded message
- * are views of the frame, not copies.
+ * Wire format of Raft messages: one byte for the kind, then varints, then any entries with length-prefixed data.
+ * Decoding never throws: it returns null unless the frame is exactly one message. Decoded entries are views of the
+ * frame, not copies.
  */
 import { ByteWriter, readWhole, unreachable, type ByteReader } from '#core/base'
 import type { SnapshotHead } from '../machine'
@@ -9,7 +9,7 @@ import { decodeSnapshotMeta } from './configuration-codec'
 import { readEntries, writeEntries } from './entry-codec'
 import type { AppendRequest, Message, MessageKind, SnapshotChunk } from './messages'
 
-/** The order is the wire format: only ever append. The first is 1, so that a frame of zeros means nothing. */
+/** The order defines the wire codes: append only. Codes start at 1, so that an all-zero frame is invalid. */
 const KINDS: readonly MessageKind[] = [
   'pre-vote-request',
   'vote-request',
@@ -88,7 +88,7 @@ export function encodeMessage(message: Message): Uint8Array {
   }
 }
 
-/** The message, or null where the frame is none. */
+/** Returns null if the frame is malformed. */
 export const decodeMessage = (frame: Uint8Array): Message | null =>
   readWhole(frame, (reader) => {
     const kind = KINDS[reader.byte() - 1]
@@ -148,7 +148,7 @@ function readAppend(reader: ByteReader, term: number): AppendRequest | null {
   const commit = reader.varint()
   const entries = readEntries(reader)
   if (entries === null) return null
-  // What a leader can send: entries that follow prevIndex, in terms that never fall and are not after its own.
+  // Entries must follow prevIndex, with non-decreasing terms no higher than the leader's.
   const first = entries[0]
   if (first && (first.index !== prevIndex + 1 || first.term < prevTerm)) return null
   if (prevTerm > term || (entries.at(-1)?.term ?? 0) > term) return null

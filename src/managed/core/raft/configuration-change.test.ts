@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest'
 import { seededRandom, type Random } from '#core/base'
 import type { MemberChange } from '../machine'
-import { keepsData, quorumOf, sorted, votersOf, type Configuration, type Member } from './configuration'
+import { everyQuorumHasData, quorumOf, sorted, votersOf, type Configuration, type Member } from './configuration'
 import { leaveJoint, planChange } from './configuration-change'
 import { decodeConfiguration, encodeConfiguration } from './configuration-codec'
 
 const CHANGES = 50_000
-/** The last two are witnesses wherever they are members, since a member does not change to or from one. */
+/** The last two only ever join as witnesses, because a member cannot change to or from a witness. */
 const IDS = ['a', 'b', 'c', 'd', 'e', 'v', 'w']
 const ALL = 1 << IDS.length
 
-function drawMembers(random: Random): readonly Member[] {
+function randomMembers(random: Random): readonly Member[] {
   for (;;) {
     const members = IDS.flatMap((id, i): Member[] => {
       if (random.next() < 0.4) return []
       const kind = i >= 5 ? 'witness' : random.next() < 0.75 ? 'voter' : 'learner'
       return [{ id, name: id, address: `test:${id}`, kind, promote: false }]
     })
-    if (keepsData(members)) return sorted(members)
+    if (everyQuorumHasData(members)) return sorted(members)
   }
 }
 
@@ -29,18 +29,18 @@ const setTo = ({ id, address, kind }: Member): MemberChange => ({
   promote: false,
 })
 
-/** In an order in which each step alone is allowed: witnesses go first and come last. */
+/** Ordered so that each single step is valid: witnesses are removed early and added last. */
 function changesBetween(before: readonly Member[], after: readonly Member[]): MemberChange[] {
   const find = (members: readonly Member[], id: string): Member | undefined =>
     members.find((member) => member.id === id)
-  const coming = after.filter((member) => find(before, member.id)?.kind !== member.kind)
-  const going = before.filter((member) => find(after, member.id) === undefined)
+  const added = after.filter((member) => find(before, member.id)?.kind !== member.kind)
+  const removed = before.filter((member) => find(after, member.id) === undefined)
   return [
-    ...coming.filter(({ kind }) => kind === 'voter').map(setTo),
-    ...going.filter(({ kind }) => kind === 'witness').map(({ id }): MemberChange => ({ kind: 'remove', id })),
-    ...going.filter(({ kind }) => kind !== 'witness').map(({ id }): MemberChange => ({ kind: 'remove', id })),
-    ...coming.filter(({ kind }) => kind === 'learner').map(setTo),
-    ...coming.filter(({ kind }) => kind === 'witness').map(setTo),
+    ...added.filter(({ kind }) => kind === 'voter').map(setTo),
+    ...removed.filter(({ kind }) => kind === 'witness').map(({ id }): MemberChange => ({ kind: 'remove', id })),
+    ...removed.filter(({ kind }) => kind !== 'witness').map(({ id }): MemberChange => ({ kind: 'remove', id })),
+    ...added.filter(({ kind }) => kind === 'learner').map(setTo),
+    ...added.filter(({ kind }) => kind === 'witness').map(setTo),
   ]
 }
 
@@ -55,7 +55,7 @@ function planned(
   return next
 }
 
-/** Which sets of IDS are quorums, asked of the code for every set; the same configuration is asked once. */
+/** Cache: for each configuration, which subsets of IDS (as bit masks) are quorums. */
 const tables = new Map<string, Uint8Array>()
 function quorums(configuration: Configuration): Uint8Array {
   const key = `${votersOf(configuration.members).join()}|${configuration.outgoing === null ? '' : votersOf(configuration.outgoing).join()}`
@@ -70,8 +70,8 @@ function quorums(configuration: Configuration): Uint8Array {
   return table
 }
 
-/** By trying all: no quorum of one is disjoint from a quorum of the other. */
-function alwaysMeet(one: Configuration, other: Configuration): boolean {
+/** Checks by brute force that every quorum of `one` intersects every quorum of `other`. */
+function quorumsIntersect(one: Configuration, other: Configuration): boolean {
   const [first, second] = [quorums(one), quorums(other)]
   for (let mask = 0; mask < ALL; mask++) if (first[mask] === 1 && second[ALL - 1 - mask] === 1) return false
   return true
@@ -79,16 +79,16 @@ function alwaysMeet(one: Configuration, other: Configuration): boolean {
 
 /** Every quorum has a member with data. */
 function alwaysHoldsData(configuration: Configuration): boolean {
-  const keepers = IDS.slice(0, 5).reduce((mask, id) => mask | (1 << IDS.indexOf(id)), 0)
-  return quorums(configuration)[(ALL - 1) & ~keepers] === 0
+  const dataMembers = IDS.slice(0, 5).reduce((mask, id) => mask | (1 << IDS.indexOf(id)), 0)
+  return quorums(configuration)[(ALL - 1) & ~dataMembers] === 0
 }
 
 describe(`${CHANGES} random changes of members`, () => {
-  it('end alike in single steps and in a joint one, and quorums of neighbours always meet', () => {
+  it('give the same result by single steps and by joint consensus, and consecutive quorums intersect', () => {
     const random = seededRandom(7)
     let steps = 0
     for (let i = 0; i < CHANGES; i++) {
-      const [before, after] = [drawMembers(random), drawMembers(random)]
+      const [before, after] = [randomMembers(random), randomMembers(random)]
       const changes = changesBetween(before, after)
       if (changes.length === 0) continue
       const start: Configuration = { members: before, outgoing: null, isForced: false }
@@ -97,7 +97,7 @@ describe(`${CHANGES} random changes of members`, () => {
       let single = start
       for (const change of changes) {
         const next = planned(single, [change], 'single')
-        if (!alwaysMeet(single, next))
+        if (!quorumsIntersect(single, next))
           throw new Error(`disjoint quorums from ${JSON.stringify(single)} to ${JSON.stringify(next)}`)
         if (!alwaysHoldsData(next)) throw new Error(`a quorum without data in ${JSON.stringify(next)}`)
         single = next
@@ -105,7 +105,7 @@ describe(`${CHANGES} random changes of members`, () => {
       }
       for (const [at, configuration] of path.entries()) {
         const next = path[at + 1]
-        if (next && !alwaysMeet(configuration, next))
+        if (next && !quorumsIntersect(configuration, next))
           throw new Error(`disjoint quorums from ${JSON.stringify(configuration)} to ${JSON.stringify(next)}`)
         if (!alwaysHoldsData(configuration))
           throw new Error(`a quorum without data in ${JSON.stringify(configuration)}`)
@@ -116,13 +116,13 @@ describe(`${CHANGES} random changes of members`, () => {
     expect(steps).toBeGreaterThan(CHANGES)
   })
 
-  it('by single steps that change two voters at once would let quorums miss each other, which is why they are refused', () => {
+  it('are refused as a single step if they change two voters, because quorums could be disjoint', () => {
     const of = (ids: string): Configuration => ({
       members: [...ids].map((id) => ({ id, name: id, address: '', kind: 'voter', promote: false })),
       outgoing: null,
       isForced: false,
     })
-    expect(alwaysMeet(of('abc'), of('abcde'))).toBe(false)
+    expect(quorumsIntersect(of('abc'), of('abcde'))).toBe(false)
     expect(
       planChange(
         of('abc'),
@@ -139,13 +139,13 @@ describe(`${CHANGES} random changes of members`, () => {
     ).not.toBeNull()
   })
 
-  it('are read back from bytes as they were written, and from no other bytes', () => {
+  it('round-trip through the codec, which rejects truncated bytes', () => {
     const random = seededRandom(3)
     for (let i = 0; i < 2000; i++) {
-      const members = drawMembers(random)
+      const members = randomMembers(random)
       const given: Configuration = {
         members,
-        outgoing: random.next() < 0.5 ? drawMembers(random) : null,
+        outgoing: random.next() < 0.5 ? randomMembers(random) : null,
         isForced: random.next() < 0.2,
       }
       const bytes = encodeConfiguration(given)

@@ -1,16 +1,14 @@
-/**
- * Binary form of a configuration, in entries of the log and in what a snapshot says of the protocol. Decoding is total.
- */
+/** Encoding of a Raft configuration, for log entries and snapshot metadata. Decoding never throws. */
 import { ByteReader, ByteWriter, readWhole } from '#core/base'
 import type { MemberKind } from '../machine'
 import { sorted, type Configuration, type Member } from './configuration'
 import type { LogBase } from './types'
 
-/** The order is the format: only ever append. */
+/** The array index is the encoded value: append only. */
 const KINDS: readonly MemberKind[] = ['voter', 'learner', 'witness']
 const JOINT = 1
 const FORCED = 2
-/** Kind and promotion in one byte, three lengths and one byte of id, at least. */
+/** Smallest encoded member: one byte for kind and promotion, three lengths, and a one-byte id. */
 const MEMBER_BYTES_MIN = 5
 const PROMOTE = 8
 
@@ -28,7 +26,7 @@ export function encodeConfiguration({ members, outgoing, isForced }: Configurati
   return writer.bytes
 }
 
-/** The configuration, or null where the bytes are none. */
+/** Returns null if the bytes are malformed. */
 export const decodeConfiguration = (bytes: Uint8Array): Configuration | null => readWhole(bytes, readConfiguration)
 
 function readConfiguration(reader: ByteReader): Configuration | null {
@@ -54,7 +52,7 @@ function readMembers(reader: ByteReader): Member[] | null {
   return members
 }
 
-/** What a snapshot at `index` says of the protocol: the term of its last entry and the configuration as of there. */
+/** Snapshot metadata: the last included term, and the configuration at that index. */
 export const encodeSnapshotMeta = ({ term, configuration }: Pick<LogBase, 'term' | 'configuration'>): Uint8Array =>
   new ByteWriter().varint(term).raw(encodeConfiguration({ ...configuration, members: sorted(configuration.members) }))
     .bytes

@@ -1,6 +1,6 @@
 /**
- * Who is a member and what for. A configuration is an entry of the log and is in force from the moment it is appended
- * (Raft, section 6; thesis, section 4.1), so it is rolled back when that entry is truncated.
+ * A Raft configuration: the members and their kinds. It is a log entry that takes effect as soon as it is appended
+ * (Raft, section 6; thesis, section 4.1), and is rolled back if that entry is truncated.
  */
 import { JointQuorum, MajorityQuorum, type Quorum } from '#core/quorum'
 import type { MemberKind } from '../machine'
@@ -11,34 +11,34 @@ export interface Member {
   readonly name: string
   readonly address: string
   readonly kind: MemberKind
-  /** A learner that becomes a voter by itself once it has caught up. */
+  /** A learner to be promoted to voter automatically once it has caught up. */
   readonly promote: boolean
 }
 
 export interface Configuration {
-  /** By id. Of a joint configuration the incoming half. */
+  /** Sorted by id. In a joint configuration, this is C_new. */
   readonly members: readonly Member[]
-  /** The outgoing half of a joint configuration, whole; null where it is not joint. */
+  /** All of C_old in a joint configuration; otherwise null. */
   readonly outgoing: readonly Member[] | null
-  /** Made by one node on its own word, after the majority was lost. */
+  /** Imposed by a single node after quorum loss (see force-members.ts). */
   readonly isForced: boolean
 }
 
-/** Voters and witnesses: both vote and both acknowledge. */
+/** True for voters and witnesses, which both count towards quorums. */
 export const votes = (member: Member): boolean => member.kind !== 'learner'
 
 export const votersOf = (members: readonly Member[]): string[] => members.filter(votes).map((member) => member.id)
 
 export function toConfiguration(members: readonly ReportedMember[]): Configuration {
-  const kind = (claim: ReportedMember): MemberKind =>
-    claim.witness === true ? 'witness' : claim.voter ? 'voter' : 'learner'
+  const kind = (reported: ReportedMember): MemberKind =>
+    reported.witness === true ? 'witness' : reported.voter ? 'voter' : 'learner'
   return {
     members: sorted(
-      members.map((claim) => ({
-        id: claim.id,
-        name: claim.name,
-        address: claim.address,
-        kind: kind(claim),
+      members.map((reported) => ({
+        id: reported.id,
+        name: reported.name,
+        address: reported.address,
+        kind: kind(reported),
         promote: false,
       })),
     ),
@@ -50,8 +50,8 @@ export function toConfiguration(members: readonly ReportedMember[]): Configurati
 export const sorted = (members: readonly Member[]): Member[] =>
   [...members].sort((one, other) => (one.id < other.id ? -1 : one.id > other.id ? 1 : 0))
 
-export function toClaims(configuration: Configuration): ReportedMember[] {
-  return everyone(configuration).map((member) => ({
+export function toReportedMembers(configuration: Configuration): ReportedMember[] {
+  return allMembers(configuration).map((member) => ({
     id: member.id,
     name: member.name,
     address: member.address,
@@ -60,16 +60,12 @@ export function toClaims(configuration: Configuration): ReportedMember[] {
   }))
 }
 
-/**
- * All members of both halves, once each; where they are in both, as in the incoming one unless only the outgoing one
- * lets them vote.
- */
-export function everyone({ members, outgoing }: Configuration): readonly Member[] {
+/** The union of C_old and C_new. For a member of both, C_new's record wins unless it votes only in C_old. */
+export function allMembers({ members, outgoing }: Configuration): readonly Member[] {
   if (outgoing === null) return members
-  const found = new Map(outgoing.map((member) => [member.id, member]))
-  for (const member of members)
-    if (votes(member) || !votes(found.get(member.id) ?? member)) found.set(member.id, member)
-  return sorted([...found.values()])
+  const byId = new Map(outgoing.map((member) => [member.id, member]))
+  for (const member of members) if (votes(member) || !votes(byId.get(member.id) ?? member)) byId.set(member.id, member)
+  return sorted([...byId.values()])
 }
 
 export function memberOf(configuration: Configuration, id: string): Member | undefined {
@@ -86,10 +82,10 @@ export function quorumOf({ members, outgoing }: Configuration): Quorum {
 }
 
 /**
- * True where every quorum holds a member that keeps data: witnesses are fewer than a majority of the voters, and there
- * is a voter. Without it an entry could be committed that no disk holds.
+ * True if every quorum includes a member that stores data: there is a voter, and witnesses are not a majority.
+ * Otherwise an entry could commit whose data is on no disk.
  */
-export function keepsData(members: readonly Member[]): boolean {
+export function everyQuorumHasData(members: readonly Member[]): boolean {
   const voters = members.filter(votes).length
   const witnesses = members.filter((member) => member.kind === 'witness').length
   return voters > 0 && witnesses <= Math.floor(voters / 2)

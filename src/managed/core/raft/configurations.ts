@@ -1,61 +1,60 @@
 /**
- * The configurations that the log holds, by index: the newest is in force, the older ones for the case that it is
- * truncated.
+ * The configurations in the log, by index. The latest is in effect; older ones are retained in case it is truncated.
  */
 import { assert } from '#core/base'
 import type { Configuration } from './configuration'
 
-export interface PlacedConfiguration {
-  /** The entry that made it; the base of the log, or 0, where no entry of this log did. */
+export interface IndexedConfiguration {
+  /** Index of the configuration entry. If that is not in the log: the log's base index, or 0. */
   readonly index: number
   readonly configuration: Configuration
 }
 
 export class ConfigurationHistory {
-  #placed: PlacedConfiguration[]
+  #history: IndexedConfiguration[]
 
-  constructor(base: PlacedConfiguration, rest: readonly PlacedConfiguration[]) {
-    this.#placed = [base, ...rest]
+  constructor(base: IndexedConfiguration, rest: readonly IndexedConfiguration[]) {
+    this.#history = [base, ...rest]
   }
 
-  /** In force. */
-  get current(): PlacedConfiguration {
-    return this.#placed.at(-1) as PlacedConfiguration
+  /** The configuration in effect. */
+  get current(): IndexedConfiguration {
+    return this.#history.at(-1) as IndexedConfiguration
   }
 
-  /** What would be in force without the current one; null where that is not known here. */
-  get previous(): PlacedConfiguration | null {
-    return this.#placed.at(-2) ?? null
+  /** The configuration before the current one, or null if unknown. */
+  get previous(): IndexedConfiguration | null {
+    return this.#history.at(-2) ?? null
   }
 
-  /** In force is the one that the log begins with: that of its base, or the oldest that it still has. */
+  /** True if the current configuration is the log's base configuration, or the oldest one retained. */
   get isOldest(): boolean {
-    return this.#placed.length === 1
+    return this.#history.length === 1
   }
 
-  /** The configuration as of `index`, which the log still holds or has as its base. */
-  asOf(index: number): PlacedConfiguration {
-    let at = this.#placed.length - 1
-    while (at > 0 && (this.#placed[at] as PlacedConfiguration).index > index) at--
-    return this.#placed[at] as PlacedConfiguration
+  /** The configuration in effect at `index`, which must be in the log or be its base. */
+  asOf(index: number): IndexedConfiguration {
+    let at = this.#history.length - 1
+    while (at > 0 && (this.#history[at] as IndexedConfiguration).index > index) at--
+    return this.#history[at] as IndexedConfiguration
   }
 
   append(index: number, configuration: Configuration): void {
     assert(index > this.current.index, 'a configuration follows the one before it')
-    this.#placed.push({ index, configuration })
+    this.#history.push({ index, configuration })
   }
 
-  /** Entries from `from` on are gone. */
+  /** Rolls back the configurations at or after index `from`. */
   truncate(from: number): void {
-    while (this.#placed.length > 1 && this.current.index >= from) this.#placed.pop()
+    while (this.#history.length > 1 && this.current.index >= from) this.#history.pop()
   }
 
-  /** Nothing before `index` will be asked for. */
+  /** Drops the configurations that were superseded at or before `index`. */
   compact(index: number): void {
-    while (this.#placed.length > 1 && (this.#placed[1] as PlacedConfiguration).index <= index) this.#placed.shift()
+    while (this.#history.length > 1 && (this.#history[1] as IndexedConfiguration).index <= index) this.#history.shift()
   }
 
-  reset(base: PlacedConfiguration): void {
-    this.#placed = [base]
+  reset(base: IndexedConfiguration): void {
+    this.#history = [base]
   }
 }

@@ -1,4 +1,4 @@
-/** This member's own word on its group. */
+/** Builds the observation that a Raft member reports to the console: role, term, log positions and follower lag. */
 import {
   unknown,
   type GroupObservation,
@@ -8,7 +8,7 @@ import {
   type Position,
   type Role,
 } from '#core/observation'
-import { toClaims, votersOf, type Configuration } from './configuration'
+import { toReportedMembers, votersOf, type Configuration } from './configuration'
 import type { Progress } from './progress'
 import type { RaftState } from './state'
 
@@ -17,7 +17,7 @@ const ROLES = { leader: 'leader', follower: 'follower', candidate: 'candidate', 
 export const publicRole = (state: Pick<RaftState, 'role'>): Role & ('leader' | 'follower' | 'candidate') =>
   ROLES[state.role]
 
-/** A follower that may not lead is called by what it is. */
+/** Learners and witnesses are reported as such, not as followers. */
 function observedRole(state: RaftState): Role {
   const kind = state.self?.kind
   return state.role === 'follower' && (kind === 'learner' || kind === 'witness') ? kind : publicRole(state)
@@ -33,8 +33,8 @@ export function describe(state: RaftState): GroupObservation {
     persisted: position(state, log.persisted),
     committed: position(state, log.committed),
     applied: position(state, log.applied),
-    // Leader Completeness (section 5.4). Entries of earlier terms only were in the log of this term's leader when it
-    // was elected, too.
+    // By Leader Completeness (section 5.4), leaders of terms after `keptAfter` have all that is committed here. If all
+    // entries are from earlier terms, that includes this term's leader.
     keptAfter: BigInt(log.lastTerm < state.term ? state.term - 1 : state.term),
     ...(log.lastTerm === state.term && state.leaderId !== null ? { keptBy: state.leaderId } : {}),
   }
@@ -42,24 +42,24 @@ export function describe(state: RaftState): GroupObservation {
     groupId: state.config.groupId,
     role: observedRole(state),
     fence: { kind: 'raft-term', value: BigInt(state.term) },
-    // A member that can take no entry of the leader follows nobody.
+    // A member whose committed entries conflict with the leader's log reports no leader.
     leaderId: lackedBy === null ? state.leaderId : null,
-    members: observedMembers(state.placed.configuration),
+    members: observedMembers(state.membership.configuration),
     log: observed,
     peers: isLeader ? [...state.peers.values()].map((progress) => describePeer(state, progress)) : [],
     ...(lackedBy !== null && { lackedBy }),
   }
 }
 
-/** Between two configurations it is told of each voter whether it votes in one of them only: each has to agree. */
+/** In a joint configuration, marks the voters that are in only one half, because each half needs its own majority. */
 function observedMembers(configuration: Configuration): readonly ReportedMember[] {
-  const claims = toClaims(configuration)
-  if (configuration.outgoing === null) return claims
+  const members = toReportedMembers(configuration)
+  if (configuration.outgoing === null) return members
   const [incoming, outgoing] = [new Set(votersOf(configuration.members)), new Set(votersOf(configuration.outgoing))]
-  return claims.map((claim) =>
-    claim.voter && incoming.has(claim.id) !== outgoing.has(claim.id)
-      ? { ...claim, half: incoming.has(claim.id) ? 'incoming' : 'outgoing' }
-      : claim,
+  return members.map((member) =>
+    member.voter && incoming.has(member.id) !== outgoing.has(member.id)
+      ? { ...member, half: incoming.has(member.id) ? 'incoming' : 'outgoing' }
+      : member,
   )
 }
 
@@ -68,8 +68,8 @@ function position(state: RaftState, index: number): Position {
 }
 
 function describePeer(state: RaftState, progress: Progress): PeerObservation {
-  // Until a follower has answered in this reign its place is not known: `match` is then only where the search starts.
-  const isMeasured = progress.heardAtTick !== null && (progress.match > 0 || progress.flow === 'replicate')
+  // Until a follower has responded in this term, its position is unknown: `match` is only a lower bound.
+  const isMeasured = progress.lastContactTick !== null && (progress.match > 0 || progress.flow === 'replicate')
   const bytes = isMeasured ? state.log.bytesAfter(progress.match) : null
   const seconds = isMeasured
     ? state.ages.secondsBehind(progress.match, state.log.lastIndex, state.ticks, state.config.tickMs)
@@ -83,16 +83,16 @@ function describePeer(state: RaftState, progress: Progress): PeerObservation {
       bytes: bytes === null ? unknown('not-measured') : BigInt(bytes),
       seconds: seconds === null ? unknown('not-measured') : seconds,
       silentForMs:
-        progress.heardAtTick === null
+        progress.lastContactTick === null
           ? unknown('not-measured')
-          : (state.ticks - progress.heardAtTick) * state.config.tickMs,
+          : (state.ticks - progress.lastContactTick) * state.config.tickMs,
       basis: 'leader-progress',
     },
     flow: describeFlow(progress),
   }
 }
 
-/** `snapshot 3/8`: the third of eight chunks is under way. */
+/** `snapshot 3/8` means that the third of eight chunks is in flight. */
 function describeFlow({ flow, snapshot }: Progress): string {
   if (snapshot === null || snapshot.head.chunks === 0) return flow
   return `${flow} ${Math.min(snapshot.next + 1, snapshot.head.chunks)}/${snapshot.head.chunks}`

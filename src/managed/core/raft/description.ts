@@ -1,3 +1,4 @@
+/** Raft's traits and operator-facing options (see `ProtocolDescription`). */
 import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescription } from '../machine'
 import type { RaftOptions } from './options'
 
@@ -24,7 +25,7 @@ export const RAFT = {
   },
 } as const satisfies ProtocolDescription
 
-/** The options of an operator as the machine takes them. The first preferred member has the highest priority. */
+/** Converts operator-facing options to the machine's. The first preferred member has the highest priority. */
 export function raftOptionsOf(chosen: Readonly<Partial<Record<string, OptionValue>>>): Partial<RaftOptions> {
   const { reads, forwarding, prefer } = withDefaults(RAFT.options, chosen)
   return {

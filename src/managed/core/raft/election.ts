@@ -1,6 +1,6 @@
 /**
- * Elections: pre-vote, votes and the lease that keeps a healthy leader from being deposed (thesis, sections 4.2.3 and
- * 9.6).
+ * Leader election: PreVote, RequestVote, CheckQuorum, and the stickiness that protects a healthy leader from disruptive
+ * candidates (thesis, sections 4.2.3 and 9.6).
  */
 import { present } from '#core/base'
 import { EPOCH_END, ticksUntilTurn, TURN_TICKS } from '../machine'
@@ -9,12 +9,11 @@ import type { VoteRequest, VoteResponse } from './messages'
 import type { RaftState } from './state'
 
 /**
- * Voters that keep data may stand. One that is about to be removed or to be a learner too, until that is committed: it
- * may be the only one that could win (thesis, section 4.2.2). A witness never, since it could not give others what it
- * has not.
+ * Voters may campaign. So may a voter whose removal or demotion is not committed yet, because it may be the only one
+ * that can win (thesis, section 4.2.2). A witness never campaigns, because it has no data to replicate.
  */
 export function mayCampaign(state: RaftState): boolean {
-  const { self, placed, log } = state
+  const { self, membership: placed, log } = state
   if (state.installing !== null || state.term > EPOCH_END) return false
   if (self?.kind === 'voter') return true
   const { previous } = log.configurations
@@ -24,15 +23,15 @@ export function mayCampaign(state: RaftState): boolean {
 }
 
 /**
- * A follower stops trusting a leader that is said to be gone. If the others still hear that leader, the pre-vote fails
- * and nothing changes.
+ * Handles a hint that a member's process has exited. If that is the leader, this follower forgets it and schedules an
+ * early campaign. If the others still hear from the leader, the pre-vote fails and nothing changes.
  */
 export function memberGone(state: RaftState, memberId: string): void {
   if (state.role !== 'follower' || memberId !== state.leaderId || state.config.options.reads === 'lease') return
   const voters = state.members.filter(({ id, kind }) => kind === 'voter' && id !== memberId).map(({ id }) => id)
   state.setLeader(null)
   state.resetTimers()
-  // One turn is too short a lead for a preferred voter on a busy machine: the others wait for their timeouts.
+  // On a busy machine, one turn is too small a head start for a preferred voter, so the others wait for their timeouts.
   if (voters.some((id) => state.priorityOf(id) > state.priorityOf(state.id))) return
   state.succession = {
     order: voters.sort().sort((one, other) => state.priorityOf(other) - state.priorityOf(one)),
@@ -40,7 +39,10 @@ export function memberGone(state: RaftState, memberId: string): void {
   }
 }
 
-/** The turns go round for one election timeout: a voter ignores a request that comes before its own hint. */
+/**
+ * True if it is this member's turn to campaign after a hint. Turns repeat for one election timeout, because a voter
+ * ignores requests that arrive before its own hint.
+ */
 export function isOwnTurn({ succession, ticks, id, config }: RaftState): boolean {
   if (succession === null) return false
   const { order, sinceTick } = succession
@@ -50,49 +52,47 @@ export function isOwnTurn({ succession, ticks, id, config }: RaftState): boolean
   )
 }
 
-/**
- * A member that would vote for another one gives up its turns. Of two that ask at once, the later in the order
- * withdraws.
- */
-function giveWay(state: RaftState, to: string): void {
+/** A member that grants a vote gives up its turns. If two campaign at once, the later one in the order withdraws. */
+function yieldTurn(state: RaftState, to: string): void {
   const order = state.succession?.order
   if (order !== undefined && order.indexOf(to) < order.indexOf(state.id))
     state.becomeFollower(state.term, null, `${to} stands first`)
   state.succession = null
 }
 
+/** Starts the pre-vote phase. */
 export function campaign(state: RaftState): void {
   state.becomePreCandidate()
   state.votes.set(state.id, true)
   if (countVotes(state)) return
-  const request = requestOf(state, 'pre-vote-request', state.term + 1)
+  const request = voteRequest(state, 'pre-vote-request', state.term + 1)
   for (const id of state.quorum.voters) if (id !== state.id) state.send(id, request)
 }
 
-function requestOf(state: RaftState, kind: VoteRequest['kind'], term: number): VoteRequest {
+function voteRequest(state: RaftState, kind: VoteRequest['kind'], term: number): VoteRequest {
   const { lastIndex, lastTerm } = state.log
   return { kind, term, lastIndex, lastTerm, ...(state.isTransferCandidate ? { isTransfer: true } : {}) }
 }
 
 /**
- * A real vote is asked for only once term, own vote and log are durable: an answer to a request that was sent before a
- * crash must never count for a log that the crash has shortened.
+ * Starts the real election. Requests are sent only once term, own vote and log are durable: a vote requested before a
+ * crash must not count for a log that the crash shortened.
  */
 export function stand(state: RaftState, why: string, isTransfer: boolean): void {
   state.becomeCandidate(why)
   state.isTransferCandidate = isTransfer
-  const request = requestOf(state, 'vote-request', state.term)
+  const request = voteRequest(state, 'vote-request', state.term)
   for (const id of state.quorum.voters) if (id !== state.id) state.sendDurable(id, request)
 }
 
-/** The candidate's own vote is durable. */
+/** Counts the candidate's own vote, now that it is durable. */
 export function ownVoteDurable(state: RaftState): void {
   if (state.role !== 'candidate' || state.votes.has(state.id)) return
   state.votes.set(state.id, true)
   countVotes(state)
 }
 
-/** Acts on the votes as they stand. True when the role changed. */
+/** Tallies the votes and acts on the result. Returns true if the role changed. */
 function countVotes(state: RaftState): boolean {
   const result = state.quorum.vote((id) => state.votes.get(id))
   if (result === 'pending') return false
@@ -108,9 +108,8 @@ function countVotes(state: RaftState): boolean {
 }
 
 /**
- * True while this member trusts a leader it has heard of lately: it then helps no one to depose it. Where leaders
- * answer reads by lease that is a promise, which a later term does not end: neither one that is asked for, nor one that
- * it has heard of since.
+ * True if the request must be ignored because this member recently heard from a leader. With lease reads this is a
+ * promise to that leader, and a higher term does not end it, whether it comes with the request or came earlier.
  */
 function isInLease(state: RaftState, request: VoteRequest): boolean {
   const { electionTicks, options } = state.config
@@ -133,7 +132,7 @@ export function receiveVoteRequest(state: RaftState, from: string, request: Vote
       state.electionElapsed = 0
       state.vote = from
     }
-    giveWay(state, from)
+    yieldTurn(state, from)
     state.sendDurable(from, { kind: response, term: request.term, granted: true })
   } else {
     state.sendDurable(from, { kind: response, term: state.term, granted: false })
@@ -147,18 +146,18 @@ export function receiveVoteResponse(state: RaftState, from: string, response: Vo
     return
   }
   if (!state.quorum.has(from)) return
-  // Of a pre-vote a grant names the term that was asked for, a refusal the refuser's own.
-  const isOfThisTry = isPreVote
+  // A granted pre-vote carries the requested term; a rejection carries the responder's term.
+  const isForThisCampaign = isPreVote
     ? state.role === 'pre-candidate' && (!response.granted || response.term === state.term + 1)
     : state.role === 'candidate' && response.term === state.term
-  if (!isOfThisTry) return
+  if (!isForThisCampaign) return
   if (!state.votes.has(from)) state.votes.set(from, response.granted)
   countVotes(state)
 }
 
 /**
- * Leader, once per election timeout: steps down unless a quorum was heard of since the last check (thesis, section
- * 6.2).
+ * Runs on the leader once per election timeout. It steps down unless a quorum was active since the last check (thesis,
+ * section 6.2).
  */
 export function checkQuorum(state: RaftState): void {
   const isActive = (id: string): boolean =>

@@ -1,34 +1,31 @@
 /**
- * All that decides what a member will do, but for its clocks: two members with equal fingerprints behave alike as long
- * as no time-out is near and no limit of bytes or of messages under way is. For searches through all states; reads,
- * forwarding, transfers and snapshots under way are not in it.
+ * A canonical string of a member's state, by which the model checker detects states that it has visited. Members with
+ * equal fingerprints behave identically, unless a timeout or a flow-control limit is near. It excludes timers, reads,
+ * forwarded proposals, leadership transfers and snapshots in flight.
  */
 import { toHex } from '#core/base'
 import type { Progress } from './progress'
 import type { RaftState } from './state'
 
-/** Enough for every log that a search through all states builds. */
+/** Large enough for any log that the model checker builds. */
 const READ_BYTES_MAX = 1 << 20
 
-/** What may still happen to a member: what matters for nothing else is left out. */
-export interface Ahead {
-  /**
-   * The disk tells more than it must: which commit index it names beside entries decides nothing but what a start
-   * finds.
-   */
+/** The actions that the model checker may still take. State that matters only to other actions is left out. */
+export interface RemainingActions {
+  /** The member may crash. The persisted commit hint matters only after a restart. */
   readonly crash: boolean
-  /** A leader's clock goes on: only then does it send heartbeats, and look at who was heard of. */
+  /** The leader may tick. Only then does it send heartbeats and run CheckQuorum. */
   readonly beats: boolean
 }
 
-export function fingerprintOf(state: RaftState, rename: (id: string) => string, ahead: Ahead): string {
+export function fingerprintOf(state: RaftState, rename: (id: string) => string, remaining: RemainingActions): string {
   const { log } = state
   const named = (id: string | null): string => (id === null ? '-' : rename(id))
   const votes = [...state.votes].map(([id, vote]) => `${rename(id)}${vote ? '+' : '-'}`).sort()
   const peers =
-    state.role === 'leader' ? [...state.peers.values()].map((peer) => progressOf(peer, rename, ahead)).sort() : []
+    state.role === 'leader' ? [...state.peers.values()].map((peer) => progressOf(peer, rename, remaining)).sort() : []
   const { hardStateNow, durable } = state
-  const hint = ahead.crash ? [state.isCommitHintDue, hardStateNow.commit] : []
+  const hint = remaining.crash ? [state.isCommitHintDue, hardStateNow.commit] : []
   return [
     state.term,
     named(state.vote),
@@ -39,7 +36,7 @@ export function fingerprintOf(state: RaftState, rename: (id: string) => string, 
     log.committed,
     log.persisted,
     log.applied,
-    state.placed.index,
+    state.membership.index,
     entriesOf(state).join(','),
     votes.join(','),
     peers.join(','),
@@ -51,11 +48,11 @@ export function fingerprintOf(state: RaftState, rename: (id: string) => string, 
   ].join('/')
 }
 
-/** Helps no one to depose the leader that it has heard of lately. */
+/** True if the member recently heard from a leader, and so ignores vote requests. */
 export const trustsLeader = (state: RaftState): boolean =>
   state.leaderId !== null && state.electionElapsed < state.config.electionTicks
 
-/** What has left memory is read from storage. */
+/** Evicted entries are read from storage. */
 function entriesOf({ log, config }: RaftState): string[] {
   const entries: string[] = []
   for (let index = log.firstIndex; index <= log.lastIndex; index++) {
@@ -65,7 +62,7 @@ function entriesOf({ log, config }: RaftState): string[] {
   return entries
 }
 
-const progressOf = (peer: Progress, rename: (id: string) => string, { beats }: Ahead): string =>
+const progressOf = (peer: Progress, rename: (id: string) => string, { beats }: RemainingActions): string =>
   [
     rename(peer.id),
     peer.match,

@@ -1,4 +1,4 @@
-/** What a member does on a leader's word. The caller has settled the term. */
+/** The follower's handling of AppendEntries and heartbeats. The caller has already checked and adopted the term. */
 import { assert } from '#core/base'
 import type { AppendRequest, HeartbeatRequest } from './messages'
 import type { RaftState } from './state'
@@ -13,21 +13,21 @@ export function followLeader(state: RaftState, from: string): void {
 
 export function receiveAppend(state: RaftState, from: string, request: AppendRequest): void {
   followLeader(state, from)
-  // Its log is about to begin anew. The leader will find out where it stands by its next probe.
+  // A snapshot is about to replace the log. The leader's next probe will find the new position.
   if (state.installing !== null) return
   state.leaderCommit = Math.max(state.leaderCommit, request.commit)
   const { log } = state
   if (log.isContradictedBy(request)) {
-    // It gives no answer: an acknowledgement would be false, and a refusal would bring the same entries again at once.
+    // Do not respond: an acknowledgement would be false, and a rejection would trigger an immediate resend.
     state.contradicted = { by: from, committed: log.committed }
   } else if (request.prevIndex < log.committed) {
-    // An old message: everything up to the commit index is known to agree.
+    // A stale message: the logs are known to match up to the commit index.
     acknowledge(state, from, log.committed)
   } else if (log.accept(request)) {
     state.syncConfiguration()
     acknowledge(state, from, request.prevIndex + request.entries.length)
   } else {
-    // A refusal promises nothing, so it waits for no disk.
+    // A rejection promises nothing, so it need not wait for the disk.
     const hintIndex = log.agreementBound(request.prevIndex, request.prevTerm)
     const hintTerm = log.term(hintIndex) ?? 0
     state.send(from, {
@@ -41,7 +41,7 @@ export function receiveAppend(state: RaftState, from: string, request: AppendReq
   }
 }
 
-/** Says that the log equals the leader's up to `index`, once that is durable. */
+/** Acknowledges that the log matches the leader's up to `index`, once that is durable. */
 export function acknowledge(state: RaftState, to: string, index: number): void {
   state.sendDurable(to, {
     kind: 'append-response',
@@ -54,15 +54,15 @@ export function acknowledge(state: RaftState, to: string, index: number): void {
 }
 
 /**
- * Answered at once, not when durable: that this member has seen no later term is true now, and reads and the leader's
- * quorum check should not wait for a slow disk. Only the first answer to a leader that reads by lease waits: it is a
- * promise, and a member that starts again without any term would not know that it has made one.
+ * Responds without waiting for the disk: the response only asserts that no higher term has been seen, and a slow disk
+ * should not delay reads or CheckQuorum. The exception is the first response under lease reads. It is a promise, and a
+ * member that restarted with no persisted term would not know that it had made one.
  */
 export function receiveHeartbeat(state: RaftState, from: string, request: HeartbeatRequest): void {
   followLeader(state, from)
   if (state.installing === null) {
     const { lastIndex } = state.log
-    // In a heartbeat a leader speaks only of entries that this member has acknowledged to it, in this term.
+    // A heartbeat's commit index never exceeds what this member acknowledged in this term, so data was lost.
     if (request.commit > lastIndex) state.events.push({ kind: 'forgot', index: request.commit, lastIndex })
     state.log.commitTo(Math.min(request.commit, lastIndex))
   }

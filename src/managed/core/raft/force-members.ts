@@ -1,7 +1,7 @@
 /**
- * On after the loss of a majority: one survivor makes itself the only voter, on its own word. Explicit (the option must
- * be given, with the consent to loss in it), guarded (bound to the last index that the operator saw) and recorded (a
- * forced configuration in the log).
+ * Forced recovery after quorum loss: one survivor unilaterally becomes the only voter. It is explicit (the option
+ * includes consent to data loss), guarded (tied to the last index that the operator saw) and recorded (as a forced
+ * configuration entry).
  */
 import { fail, ok, type Result } from '#core/base'
 import type { ReportedMember } from '#core/observation'
@@ -12,8 +12,8 @@ import type { RaftState } from './state'
 import type { RecoveredLog } from './types'
 
 /**
- * By so much the term rises, so that the entry cannot be of a term that an election which this node never heard of has
- * used: two different entries of one index and term would break Log Matching.
+ * The term jumps by this much, past any election that this node missed. Two different entries with the same index and
+ * term would violate Log Matching.
  */
 export const FORCED_TERM_STEP = 1_000_000
 
@@ -21,12 +21,12 @@ const HINT = 'Look at the logs of all survivors again, and give the last index o
 const refuse = (message: string): Result<never, 'corrupt'> => fail('corrupt', message, HINT)
 
 /**
- * Whether the log that was found is the one that the operator looked at: as it was then, or with the members forced
- * upon it since. `founders` are the members where the log holds none.
+ * Checks that the recovered log is the one that the operator inspected, either unchanged or already forced.
+ * `initialMembers` apply if the log has no configuration.
  */
 export function mayForce(
   nodeId: string,
-  founders: readonly ReportedMember[],
+  initialMembers: readonly ReportedMember[],
   log: RecoveredLog,
   { members, lastIndex }: ForcedMembers,
 ): Result<undefined, 'corrupt'> {
@@ -36,27 +36,27 @@ export function mayForce(
   ) {
     return refuse('The node that is forced to go on is the only voter among the members that are given.')
   }
-  const current = log.configurations.at(-1)?.configuration ?? log.base?.configuration ?? toConfiguration(founders)
+  const current = log.configurations.at(-1)?.configuration ?? log.base?.configuration ?? toConfiguration(initialMembers)
   if (memberOf(current, nodeId)?.kind === 'witness') return refuse('A witness keeps no data and cannot go on alone.')
   if (log.lastIndex === lastIndex || isForcedAlready(log, lastIndex)) return ok()
   return refuse(`The log ends at ${log.lastIndex}, not at ${lastIndex}.`)
 }
 
-/** The option was left in place, and there is nothing to do. */
+/** True if an earlier start already applied the option. */
 function isForcedAlready({ configurations, base, hardState }: RecoveredLog, lastIndex: number): boolean {
-  const isThere = configurations.some((placed) => placed.index === lastIndex + 1 && placed.configuration.isForced)
-  // Behind a snapshot the entry is gone; no election has raised the term so far.
-  return isThere || ((base?.index ?? 0) > lastIndex && hardState.term >= FORCED_TERM_STEP)
+  const hasForcedEntry = configurations.some((entry) => entry.index === lastIndex + 1 && entry.configuration.isForced)
+  // The entry may have been compacted. Elections alone would not have raised the term this high.
+  return hasForcedEntry || ((base?.index ?? 0) > lastIndex && hardState.term >= FORCED_TERM_STEP)
 }
 
-/** Appends the configuration, unless that was done before. `mayForce` has been asked. */
+/** Appends the forced configuration, unless already done. The caller has checked `mayForce`. */
 export function forceMembers(state: RaftState, { members, lastIndex }: ForcedMembers): void {
   if (state.log.lastIndex !== lastIndex) return
-  const made = toConfiguration(members)
+  const requested = toConfiguration(members)
   const configuration = {
-    ...made,
+    ...requested,
     isForced: true,
-    members: made.members.map((member) => ({ ...member, promote: member.kind === 'learner' })),
+    members: requested.members.map((member) => ({ ...member, promote: member.kind === 'learner' })),
   }
   const term = Math.max(state.term, state.log.lastTerm) + FORCED_TERM_STEP
   state.becomeFollower(term, null, 'its members were forced')

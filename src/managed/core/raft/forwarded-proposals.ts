@@ -1,4 +1,4 @@
-/** Proposals that a follower sent on to the leader, until it is told where they were put. */
+/** Tracks the proposals that a follower forwarded to the leader, until the leader responds with their log indexes. */
 import type { Random } from '#core/base'
 import type { RefusedProposal } from '../machine'
 import type { PlacedProposal } from './types'
@@ -14,7 +14,7 @@ const FIRST_ID_MAX = 2 ** 45
 export class ForwardedProposals {
   readonly #random: Random
   readonly #sent = new Map<number, Batch>()
-  /** Drawn at first use, so that a leader does not take a batch for one from before a restart. */
+  /** Starts at a random value, so that the leader does not mistake a batch for a duplicate from before a restart. */
   #lastId = 0
   bytes = 0
 
@@ -22,7 +22,7 @@ export class ForwardedProposals {
     this.#random = random
   }
 
-  /** The id of a batch that is sent now. */
+  /** Registers an outgoing batch, and returns its id. */
   send(tokens: readonly number[], bytes: number, tick: number): number {
     if (this.#lastId === 0) this.#lastId = Math.floor(this.#random.next() * FIRST_ID_MAX)
     this.#lastId++
@@ -31,8 +31,8 @@ export class ForwardedProposals {
     return this.#lastId
   }
 
-  /** The leader has put the first `accepted` of the batch from `firstIndex` on. */
-  answered(
+  /** Handles the leader's response: it appended the first `accepted` proposals, starting at `firstIndex`. */
+  resolve(
     id: number,
     firstIndex: number,
     term: number,
@@ -49,19 +49,19 @@ export class ForwardedProposals {
     }
   }
 
-  /** Whether the leader got what was sent before `tick` is not known. */
+  /** Times out the batches sent before `tick`. Their outcome is unknown. */
   expire(tick: number, refused: RefusedProposal[]): void {
     for (const [id, batch] of this.#sent) {
       if (batch.sentAtTick >= tick) break
-      this.#give(id, 'timed-out', refused)
+      this.#abandon(id, 'timed-out', refused)
     }
   }
 
-  lose(why: 'leadership-lost', refused: RefusedProposal[]): void {
-    for (const id of [...this.#sent.keys()]) this.#give(id, why, refused)
+  abandonAll(why: 'leadership-lost', refused: RefusedProposal[]): void {
+    for (const id of [...this.#sent.keys()]) this.#abandon(id, why, refused)
   }
 
-  #give(id: number, why: 'leadership-lost' | 'timed-out', refused: RefusedProposal[]): void {
+  #abandon(id: number, why: 'leadership-lost' | 'timed-out', refused: RefusedProposal[]): void {
     for (const token of this.#take(id)?.tokens ?? []) refused.push({ token, refusal: { kind: 'unknown', why } })
   }
 

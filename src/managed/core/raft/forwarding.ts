@@ -1,16 +1,13 @@
-/**
- * Proposals that reach a follower and go on to the leader (thesis, section 6.2), where the group is opened with that
- * option.
- */
+/** Forwarding of proposals from a follower to the leader (thesis, section 6.2), if `forwardProposals` is set. */
 import { ENTRY_OVERHEAD_BYTES } from './log'
 import { propose } from './leader'
 import type { ProposeRequest, ProposeResponse } from './messages'
 import type { Progress } from './progress'
 import type { RaftState } from './state'
-import type { ProposeAnswer } from './types'
+import type { ProposeResult } from './types'
 
-/** Sends the commands on in frames of at most `appendBytesMax`, one command always fitting. */
-export function forward(state: RaftState, commands: readonly Uint8Array[], tokens: readonly number[]): ProposeAnswer {
+/** Forwards the commands in messages of at most `appendBytesMax`, but at least one command each. */
+export function forward(state: RaftState, commands: readonly Uint8Array[], tokens: readonly number[]): ProposeResult {
   const { leaderId } = state
   const { appendBytesMax, inflightBytesMax } = state.config.limits
   if (!state.config.options.forwardProposals || leaderId === null) return { kind: 'not-leader', leaderId }
@@ -33,11 +30,11 @@ export function forward(state: RaftState, commands: readonly Uint8Array[], token
 export function receiveProposeRequest(state: RaftState, progress: Progress, request: ProposeRequest): void {
   const { id, commands } = request
   if (!progress.isFreshBatch(id)) return
-  const answer = propose(state, commands)
-  const { firstIndex, accepted } = answer.kind === 'appended' ? answer : { firstIndex: 0, accepted: 0 }
+  const result = propose(state, commands)
+  const { firstIndex, accepted } = result.kind === 'appended' ? result : { firstIndex: 0, accepted: 0 }
   state.send(progress.id, { kind: 'propose-response', term: state.term, id, firstIndex, accepted })
 }
 
 export function receiveProposeResponse(state: RaftState, { id, firstIndex, term, accepted }: ProposeResponse): void {
-  state.forwarded.answered(id, firstIndex, term, accepted, state.placedProposals, state.refused)
+  state.forwarded.resolve(id, firstIndex, term, accepted, state.placedProposals, state.refused)
 }

@@ -1,7 +1,7 @@
-/** What the checks of invariants may see of a member. Getters over the living state: nothing is copied. */
+/** A read-only view of a Raft member for invariant checks. The getters read live state without copying. */
 import type { Configuration } from './configuration'
-import type { PlacedConfiguration } from './configurations'
-import { fingerprintOf, trustsLeader, type Ahead } from './fingerprint'
+import type { IndexedConfiguration } from './configurations'
+import { fingerprintOf, trustsLeader, type RemainingActions } from './fingerprint'
 import type { Flow } from './progress'
 import { hasLease } from './reads'
 import type { RaftState, ServedReads } from './state'
@@ -34,7 +34,7 @@ export class RaftInspector {
   get durable(): { readonly term: number; readonly vote: string | null } {
     return this.#state.durable
   }
-  /** Stands for election because the leader before said so. */
+  /** True if the previous leader triggered this candidacy with TimeoutNow. */
   get isTransferCandidate(): boolean {
     return this.#state.isTransferCandidate
   }
@@ -63,35 +63,30 @@ export class RaftInspector {
   get applied(): number {
     return this.#state.log.applied
   }
-  /** The configuration in force, and the entry that made it. */
-  get placed(): PlacedConfiguration {
-    return this.#state.placed
+  /** The configuration in effect, with its log index. */
+  get placed(): IndexedConfiguration {
+    return this.#state.membership
   }
   get configuration(): Configuration {
-    return this.#state.placed.configuration
+    return this.#state.membership.configuration
   }
-  /**
-   * In force is the oldest configuration that the log has: `placed.index` may be that of a snapshot, not of an entry.
-   */
+  /** True if the log has no older configuration. The current one's index may then be a snapshot's, not an entry's. */
   get isConfigurationOldest(): boolean {
     return this.#state.log.configurations.isOldest
   }
-  /** Rises whenever entries are replaced or the log begins anew: what was looked at before may have changed. */
+  /** Incremented on every truncation or reset: entries checked earlier may have changed. */
   get logVersion(): number {
     return this.#state.log.version
   }
-  /** From where on entries were replaced at the last change of `logVersion`. */
+  /** The first index replaced at the last change of `logVersion`. */
   get replacedFrom(): number {
     return this.#state.log.replacedFrom
   }
-  /**
-   * Behind this place the log begins anew as soon as the state there, which a leader has sent whole, is on disk and in
-   * force.
-   */
+  /** The fully received snapshot that is being installed. The log is reset to it once it is durable and restored. */
   get installing(): LogBase | null {
     return this.#state.installing
   }
-  /** Keeps no data: its log has holes where others have commands. */
+  /** A witness stores commands without their data. */
   get isWitness(): boolean {
     return this.#state.self?.kind === 'witness'
   }
@@ -99,32 +94,32 @@ export class RaftInspector {
     return this.#state.peers.values()
   }
 
-  /** Leads, and would answer reads by itself now. */
+  /** True if this node is the leader and would serve reads from its lease. */
   get holdsLease(): boolean {
     return this.#state.role === 'leader' && hasLease(this.#state)
   }
-  /** Reads asked of this node since its start. */
+  /** Number of reads accepted since startup. */
   get readsAsked(): number {
-    return this.#state.readsAsked
+    return this.#state.readCount
   }
-  /** Those that became safe in the last turn. */
+  /** The reads confirmed in the last turn. */
   get servedReads(): readonly ServedReads[] {
     return this.#state.served
   }
 
-  /** The term of an entry of the log, of the place before it too; undefined elsewhere. */
+  /** The term at an index in [firstIndex - 1, lastIndex]; otherwise undefined. */
   termOf(index: number): number | undefined {
     return this.#state.log.term(index)
   }
 
-  /** Undefined where it has left memory. */
+  /** Undefined if the entry was evicted. */
   entryInMemory(index: number): Entry | undefined {
     return this.#state.log.inMemory(index)
   }
 
   /** See fingerprint.ts. */
-  fingerprint(rename: (id: string) => string, ahead: Ahead): string {
-    return fingerprintOf(this.#state, rename, ahead)
+  fingerprint(rename: (id: string) => string, remaining: RemainingActions): string {
+    return fingerprintOf(this.#state, rename, remaining)
   }
 
   get trustsLeader(): boolean {

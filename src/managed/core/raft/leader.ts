@@ -1,4 +1,4 @@
-/** What a leader does: append, replicate, commit. Reads are in reads.ts, members in membership.ts. */
+/** Log replication on the leader: append, replicate, commit. See also reads.ts and membership.ts. */
 import { present } from '#core/base'
 import { ENTRY_OVERHEAD_BYTES, entryBytes } from './log'
 import { configurationCommitted, tickPromotion } from './membership'
@@ -8,19 +8,19 @@ import { beginLeaseRound, confirmReads, sendHeartbeat } from './reads'
 import { beginSnapshot, leaveSnapshot, tickSnapshot } from './snapshot-sender'
 import type { RaftState } from './state'
 import { continueTransfer, tickTransfer } from './transfer'
-import type { Entry, ProposeAnswer } from './types'
+import type { Entry, ProposeResult } from './types'
 
 const NO_ENTRIES: readonly Entry[] = []
 const NO_DATA = new Uint8Array(0)
 
-export function propose(state: RaftState, commands: readonly Uint8Array[]): ProposeAnswer {
+export function propose(state: RaftState, commands: readonly Uint8Array[]): ProposeResult {
   const { log, term } = state
-  // What is proposed now would keep the one who takes over from ever being level (thesis, section 3.10).
+  // New entries could keep the transfer target from ever catching up (thesis, section 3.10).
   if (state.transfer !== null) return { kind: 'busy' }
   const firstIndex = log.lastIndex + 1
   let accepted = 0
   for (const data of commands) {
-    // Whatever its size: a large one that had to fit would wait for ever while small ones pass it.
+    // The command's own size is ignored; otherwise small commands could starve a large one.
     if (state.uncommittedBytes >= state.config.limits.uncommittedBytesMax) break
     state.uncommittedBytes += data.length + ENTRY_OVERHEAD_BYTES
     log.append({ index: firstIndex + accepted, term, kind: 'command', data })
@@ -30,9 +30,9 @@ export function propose(state: RaftState, commands: readonly Uint8Array[]): Prop
 }
 
 /**
- * How far a witness may be sent the log: as far as it would be committed if all witnesses had it. A witness refuses its
- * vote to every member that is behind it, and cannot lead itself. So it gets an entry only once enough voters with data
- * have it on their disks.
+ * The last index that may be sent to a witness: the commit index that would result if all witnesses were up to date. A
+ * witness denies its vote to members with shorter logs, but cannot lead. So it gets an entry only after enough
+ * data-bearing voters have persisted it.
  */
 function indexForWitness({ id: ownId, log, peers, quorum }: RaftState): number {
   const matchOf = (id: string): number | undefined =>
@@ -40,14 +40,14 @@ function indexForWitness({ id: ownId, log, peers, quorum }: RaftState): number {
   return Math.min(quorum.committed(matchOf), log.persisted)
 }
 
-/** Something is durable now that a witness may be sent. */
-export function hasForWitness(state: RaftState): boolean {
+/** True if entries are ready to be sent to some witness. */
+export function hasEntriesForWitness(state: RaftState): boolean {
   for (const progress of state.peers.values())
     if (progress.isWitness && !progress.isPaused && progress.next <= indexForWitness(state)) return true
   return false
 }
 
-/** Sends what each follower lacks, as far as its flow allows. */
+/** Sends each follower its missing entries, as far as flow control allows. */
 export function replicate(state: RaftState): void {
   const { log } = state
   for (const progress of state.peers.values()) {
@@ -85,7 +85,7 @@ export function tickLeader(state: RaftState): void {
   const isDue = state.heartbeatElapsed >= state.config.heartbeatTicks
   if (isDue) {
     state.heartbeatElapsed = 0
-    // A lease is renewed by a round of its own.
+    // Lease renewal uses a dedicated read round.
     if (state.config.options.reads === 'lease') beginLeaseRound(state)
   }
   for (const progress of state.peers.values()) {
@@ -99,14 +99,14 @@ export function tickLeader(state: RaftState): void {
   tickPromotion(state)
 }
 
-/** A member that was removed is let go once it knows, or when it has stayed away too long. */
+/** Stops replicating to a removed member once it has been sent the commit of its removal, or after a timeout. */
 function tickDeparture(state: RaftState, progress: Progress): void {
-  const { index } = state.placed
-  const knows = progress.match >= index && progress.commitSent >= index
-  if (knows || state.ticks >= (progress.departsAtTick ?? Infinity)) state.peers.delete(progress.id)
+  const { index } = state.membership
+  const isNotified = progress.match >= index && progress.commitSent >= index
+  if (isNotified || state.ticks >= (progress.departsAtTick ?? Infinity)) state.peers.delete(progress.id)
 }
 
-/** Commits what a quorum has durable, if the last of it is of this term (Raft, section 5.4.2). */
+/** Commits the highest index that is durable on a quorum, if it is from this term (Raft, section 5.4.2). */
 export function updateCommit(state: RaftState): void {
   const { log } = state
   const index = state.quorum.committed((id) => (id === state.id ? log.persisted : state.peers.get(id)?.match))
@@ -135,8 +135,7 @@ export function receiveHeartbeatResponse(state: RaftState, progress: Progress, r
     progress.flow === 'replicate' &&
     progress.matchAtHeartbeat === progress.match
   ) {
-    // No progress between two heartbeats: a message may be lost. An empty append makes the follower say where it
-    // stands.
+    // No progress between two heartbeats: a message may be lost. An empty append probes the follower's position.
     if (progress.next > state.log.firstIndex - 1) sendAppend(state, progress, NO_ENTRIES)
     else progress.becomeProbe()
   }
@@ -147,12 +146,12 @@ export function receiveHeartbeatResponse(state: RaftState, progress: Progress, r
   }
 }
 
-/** A follower was heard of. */
-export function heard(state: RaftState, from: string): Progress | undefined {
+/** Records that a message arrived from a follower, and returns its progress. */
+export function markActive(state: RaftState, from: string): Progress | undefined {
   const progress = state.peers.get(from)
   if (progress) {
     progress.isRecentlyActive = true
-    progress.heardAtTick = state.ticks
+    progress.lastContactTick = state.ticks
   }
   return progress
 }

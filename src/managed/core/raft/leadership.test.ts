@@ -3,7 +3,7 @@ import { raftGroup, type RaftGroup } from '#test/group/raft'
 import { present } from '#core/base'
 import { decodeMessage, encodeMessage, type Message } from './index'
 
-const led = (options: Parameters<typeof raftGroup>[1] = {}): RaftGroup => {
+const groupWithLeader = (options: Parameters<typeof raftGroup>[1] = {}): RaftGroup => {
   const group = raftGroup(['a', 'b', 'c'], options)
   group.elect('a')
   group.propose('a', 'one')
@@ -12,16 +12,16 @@ const led = (options: Parameters<typeof raftGroup>[1] = {}): RaftGroup => {
 }
 
 describe('leadership', () => {
-  it('goes to the most up-to-date voter where no one is named', () => {
-    const group = led()
+  it('transfers to the most up-to-date voter if no target is given', () => {
+    const group = groupWithLeader()
     group.isolate('b')
     group.propose('a', 'two')
     group.control('a', { kind: 'transfer-leadership', to: null })
     expect(group.leader.id).toBe('c')
   })
 
-  it('goes to the preferred voter where no one is named, if that can be brought level', () => {
-    const group = led({
+  it('transfers to the preferred voter if no target is given and it can catch up', () => {
+    const group = groupWithLeader({
       priorities: new Map([
         ['c', 2],
         ['b', 1],
@@ -33,27 +33,27 @@ describe('leadership', () => {
     group.control('a', { kind: 'transfer-leadership', to: null })
     group.run(3)
     expect(group.leader.id).toBe('c')
-    // One that is not heard of, or is far behind, is no help: another one is.
-    const other = led({ priorities: new Map([['c', 1]]), promoteWithinEntries: 0 })
+    // A preferred voter that is inactive or far behind is skipped.
+    const other = groupWithLeader({ priorities: new Map([['c', 1]]), promoteWithinEntries: 0 })
     other.loses = ({ to, kind }) => to === 'c' && kind === 'append-request'
     other.propose('a', 'two')
     other.control('a', { kind: 'transfer-leadership', to: null })
     expect(other.leader.id).toBe('b')
   })
 
-  it('finds a successor at every moment, also right after the leader has counted who is there', () => {
+  it('finds a successor at any tick, even right after CheckQuorum', () => {
     for (let ticks = 0; ticks < 10; ticks++) {
-      const group = led()
+      const group = groupWithLeader()
       group.run(ticks)
-      // The answers to this tick's heartbeats are still under way.
+      // The responses to this tick's heartbeats are still in flight.
       group.node('a').machine.tick()
       const token = group.control('a', { kind: 'transfer-leadership', to: null })
       expect(group.outcomes.get(token)?.kind).not.toBe('refused')
     }
   })
 
-  it('refuses proposals while it is handed over, and is given up after an election timeout', () => {
-    const group = led()
+  it('refuses proposals during a transfer, and aborts it after an election timeout', () => {
+    const group = groupWithLeader()
     group.isolate('b')
     group.propose('a', 'two')
     const token = group.control('a', { kind: 'transfer-leadership', to: 'b' })
@@ -65,8 +65,8 @@ describe('leadership', () => {
     expect(group.outcomes.get(later)).toMatchObject({ kind: 'applied' })
   })
 
-  it('refuses one who cannot lead', () => {
-    const group = led()
+  it('refuses a target that cannot lead', () => {
+    const group = groupWithLeader()
     const outcome = (to: string): unknown => group.outcomes.get(group.control('a', { kind: 'transfer-leadership', to }))
     expect(outcome('x')).toMatchObject({ code: 'no-such-member' })
     expect(outcome('a')).toEqual({ kind: 'done' })
@@ -74,17 +74,17 @@ describe('leadership', () => {
     expect(group.outcomes.get(token)).toEqual({ kind: 'not-leader', leaderId: 'a' })
   })
 
-  it('is asked for in the name of the old leader once only: whoever failed asks as everyone does', () => {
-    const group = led()
-    const asked: Message[] = []
+  it('skips pre-vote only in the first election after a transfer', () => {
+    const group = groupWithLeader()
+    const requests: Message[] = []
     group.loses = ({ from, kind, bytes }) => {
       if (from === 'b' && kind.endsWith('vote-request'))
-        asked.push(present(decodeMessage(bytes), 'a node sends what decodes'))
+        requests.push(present(decodeMessage(bytes), 'a node sends what decodes'))
       return from === 'b'
     }
     group.control('a', { kind: 'transfer-leadership', to: 'b' })
     group.runOnly(['b'], 20)
-    expect(asked.map((message) => [message.kind, 'isTransfer' in message]).slice(0, 4)).toEqual([
+    expect(requests.map((message) => [message.kind, 'isTransfer' in message]).slice(0, 4)).toEqual([
       ['vote-request', true],
       ['vote-request', true],
       ['pre-vote-request', false],
@@ -113,7 +113,7 @@ describe('leadership', () => {
 })
 
 describe('a leader', () => {
-  it('is found whatever the members are called', () => {
+  it('is elected regardless of member names', () => {
     const ids = ['constructor', '__proto__', '']
     const group = raftGroup(ids)
     group.run(60)
@@ -121,15 +121,15 @@ describe('a leader', () => {
   })
 
   it('encodes an append once for all followers that keep up', () => {
-    const group = led()
+    const group = groupWithLeader()
     group.propose('a', 'two')
     const [one, other] = group.sent.filter(({ kind }) => kind === 'append-request').slice(-2)
     expect([one?.to, other?.to]).toEqual(['b', 'c'])
     expect(one?.bytes).toBe(other?.bytes)
   })
 
-  it('takes a large command where it would take a small one, and no room is made by what an earlier reign left', () => {
-    const group = led()
+  it('admits commands regardless of size, and gains no quota by committing entries of earlier terms', () => {
+    const group = groupWithLeader()
     const large = Array.from({ length: 4 }, (_, i) => String(i).repeat(1000))
     group.loses = ({ from, to }) => from === 'b' || to === 'c'
     group.propose('a', ...large)
@@ -154,16 +154,16 @@ describe('a leader', () => {
 })
 
 describe('a read', () => {
-  it('at a follower is dropped where no answer comes', () => {
-    const group = led({ followerReads: true })
+  it('at a follower is dropped if the leader does not respond', () => {
+    const group = groupWithLeader({ followerReads: true })
     group.loses = ({ kind }) => kind === 'read-response'
     const lost = group.read('b')
     group.run(30)
     expect(group.outcomes.get(lost)).toMatchObject({ kind: 'dropped' })
   })
 
-  it('by lease needs no message while the lease holds, and is not answered by it after', () => {
-    const group = led({ reads: 'lease', leaseDriftTicks: 2 })
+  it('by lease needs no message while the lease holds, and is not served after it expires', () => {
+    const group = groupWithLeader({ reads: 'lease', leaseDriftTicks: 2 })
     group.run(4)
     group.isolate('a')
     const early = group.read('a')
@@ -175,8 +175,8 @@ describe('a read', () => {
     expect(group.outcomes.get(late)).toBeUndefined()
   })
 
-  it('by lease is over once someone was told to stand for election', () => {
-    const group = led({ reads: 'lease' })
+  it('by lease is not served after TimeoutNow was sent', () => {
+    const group = groupWithLeader({ reads: 'lease' })
     group.run(4)
     group.loses = ({ from }) => from === 'b'
     group.control('a', { kind: 'transfer-leadership', to: 'b' })
@@ -186,13 +186,12 @@ describe('a read', () => {
     expect(group.outcomes.get(token)).toBeUndefined()
   })
 
-  it('by lease is protected by those who have heard of a later term since they answered the leader', () => {
-    const group = led({ reads: 'lease' })
+  it('by lease is protected by followers that have since seen a higher term', () => {
+    const group = groupWithLeader({ reads: 'lease' })
     group.run(4)
     const { term, lastIndex } = group.node('a').machine.status()
     const b = group.node('b').machine
-    // c stands already; b, which had asked it before it heard of a again, is told of the term before it is asked for
-    // its vote.
+    // c is already a candidate. b learns c's term from a late pre-vote response, before c's vote request arrives.
     b.receive('c', encodeMessage({ kind: 'pre-vote-response', term: term + 1, granted: false }))
     expect(b.status().term).toBe(term + 1)
     b.receive('c', encodeMessage({ kind: 'vote-request', term: term + 1, lastIndex, lastTerm: term }))
@@ -203,19 +202,19 @@ describe('a read', () => {
     expect(b.inspect.vote).toBe('c')
   })
 
-  it('by lease is protected by those who have just been started', () => {
-    const group = led({ reads: 'lease' })
+  it('by lease is protected by followers that have just restarted', () => {
+    const group = groupWithLeader({ reads: 'lease' })
     group.run(4)
     group.node('b').crash()
     group.node('b').restart()
     group.isolate('a')
-    // c campaigns at once, as if its clock had run ahead; b does not help it before an election timeout is over.
+    // c campaigns at once, as if its clock ran fast. b withholds its vote for an election timeout.
     for (let i = 0; i < 9; i++) group.runOnly(['b'], 1)
     for (let i = 0; i < 25; i++) group.runOnly(['c'], 1)
     expect(group.node('c').machine.status().isLeader).toBe(false)
   })
 
-  it('by lease rests on no one who would not know of its promise after a crash', () => {
+  it('by lease relies on no follower that would forget its promise in a crash', () => {
     const group = raftGroup(['a', 'b', 'c'], { reads: 'lease' })
     group.isolate('c')
     group.elect('a')
@@ -223,7 +222,7 @@ describe('a read', () => {
     group.runOnly(['a'], 12)
     group.heal()
     group.isolate('b')
-    // The first that c hears of any leader; its disk is slow, and then all that it had heard is gone.
+    // This is c's first contact with any leader. Its disk is stalled, so a crash would erase the term.
     group.node('c').isDiskHeld = true
     group.runOnly(['a'], 9)
     expect(group.node('a').machine.inspect.holdsLease).toBe(false)
@@ -234,8 +233,8 @@ describe('a read', () => {
 })
 
 describe('a proposal at a follower', () => {
-  it('is appended once though its message comes twice, and unknown where no answer comes', () => {
-    const group = led({ forwardProposals: true })
+  it('is appended once if its message is duplicated, and has an unknown outcome if the response is lost', () => {
+    const group = groupWithLeader({ forwardProposals: true })
     let copies = 0
     group.loses = (packet) => {
       if (packet.kind === 'propose-request' && copies++ === 0) group.packets.push(packet)
@@ -248,9 +247,9 @@ describe('a proposal at a follower', () => {
     expect(group.node('a').state.commands).toEqual(['one', 'two'])
   })
 
-  it.each(['cut off', 'removed'])('is given up by a member that is %s after it has heard of its place', (how) => {
-    const group = led({ forwardProposals: true })
-    // It hears where its proposal lies, and never gets the entry.
+  it.each(['cut off', 'removed'])('times out on a member that is %s after learning its index', (how) => {
+    const group = groupWithLeader({ forwardProposals: true })
+    // b learns the index of its proposal, but never receives the entry.
     group.loses = ({ to, kind }) => to === 'b' && kind !== 'propose-response'
     const [token = 0] = group.propose('b', 'two')
     if (how === 'removed')
@@ -262,8 +261,8 @@ describe('a proposal at a follower', () => {
 })
 
 describe('a member whose log ends before what it had acknowledged', () => {
-  it('knows it from the next heartbeat, and takes no entry for committed that it lacks', () => {
-    const group = led()
+  it('detects the loss at the next heartbeat, and does not commit past its log', () => {
+    const group = groupWithLeader()
     const b = group.node('b')
     const { term, lastIndex } = b.machine.status()
     const heartbeat = (commit: number): Uint8Array =>
@@ -280,15 +279,15 @@ describe('a member whose log ends before what it had acknowledged', () => {
 
 describe('a member that has committed what a later leader lacks', () => {
   it.each(['before', 'among'])(
-    'says so and acknowledges nothing, where the other term stands %s the entries that are sent',
+    'reports it and acknowledges nothing, if the conflict is %s the entries sent',
     (where) => {
-      const group = led()
+      const group = groupWithLeader()
       group.run(3)
       const b = group.node('b')
       const { term, committedIndex: index } = b.machine.status()
-      const hears = (sentTerm: number) => {
+      const receiveAppend = (sentTerm: number) => {
         const before = group.sent.length
-        const place =
+        const fields =
           where === 'before'
             ? { prevIndex: index, prevTerm: sentTerm, entries: [] }
             : {
@@ -296,15 +295,15 @@ describe('a member that has committed what a later leader lacks', () => {
                 prevTerm: term,
                 entries: [{ index, term: sentTerm, kind: 'no-op' as const, data: new Uint8Array() }],
               }
-        b.machine.receive('c', encodeMessage({ kind: 'append-request', term: term + 1, commit: 0, ...place }))
+        b.machine.receive('c', encodeMessage({ kind: 'append-request', term: term + 1, commit: 0, ...fields }))
         b.flush()
         b.sync()
         b.flush()
         const { lackedBy, leaderId } = b.machine.describe()
         return { lackedBy, leaderId, answers: group.sent.length - before }
       }
-      expect(hears(term)).toEqual({ lackedBy: undefined, leaderId: 'c', answers: 1 })
-      expect(hears(term + 1)).toEqual({ lackedBy: 'c', leaderId: null, answers: 0 })
+      expect(receiveAppend(term)).toEqual({ lackedBy: undefined, leaderId: 'c', answers: 1 })
+      expect(receiveAppend(term + 1)).toEqual({ lackedBy: 'c', leaderId: null, answers: 0 })
     },
   )
 })

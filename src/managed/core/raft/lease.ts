@@ -1,28 +1,28 @@
 /**
- * When a leader may answer a read by itself (thesis, section 6.4.1). A quorum answered a heartbeat that was sent at
- * `startedAtTick`; each of them refuses its vote for an election timeout from when it got it, so no other leader is
- * chosen before that has passed on its clock. Clocks differ, by less than the stated drift.
+ * The leader's lease for local reads (thesis, section 6.4.1). A quorum acknowledged a heartbeat sent at
+ * `startedAtTick`. Each of those members withholds its vote for an election timeout after receiving it, so no other
+ * leader can be elected in that time. This assumes that clock drift stays within the configured bound.
  */
 export class Lease {
   #startedAtTick: number | null = null
-  #isVoid = false
+  #isRevoked = false
 
-  /** A quorum has answered what was sent at `tick`. */
+  /** Called when a quorum has acknowledged the heartbeat sent at `tick`. */
   renew(tick: number): void {
     if (this.#startedAtTick === null || tick > this.#startedAtTick) this.#startedAtTick = tick
   }
 
-  /** For the rest of the reign: someone was told to stand for election, and its voters do not heed the lease. */
-  void(): void {
-    this.#isVoid = true
+  /** Revokes the lease for the rest of the term. Called on TimeoutNow, because that election bypasses the lease. */
+  revoke(): void {
+    this.#isRevoked = true
   }
 
   clear(): void {
     this.#startedAtTick = null
-    this.#isVoid = false
+    this.#isRevoked = false
   }
 
   holds(tick: number, lengthTicks: number): boolean {
-    return !this.#isVoid && this.#startedAtTick !== null && tick - this.#startedAtTick < lengthTicks
+    return !this.#isRevoked && this.#startedAtTick !== null && tick - this.#startedAtTick < lengthTicks
   }
 }

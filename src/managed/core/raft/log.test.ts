@@ -28,7 +28,7 @@ const request = (prevIndex: number, prevTerm: number, entries: readonly Entry[],
   entries,
 })
 
-/** A log beside the plain array of terms that it must equal, with a reader that has everything. */
+/** Creates a log over in-memory storage. `write` persists its pending entries. */
 function make(windowBytesMax = 1_000_000) {
   const written: Entry[] = []
   const reader = {
@@ -55,7 +55,7 @@ function make(windowBytesMax = 1_000_000) {
 }
 
 describe('the log', () => {
-  it('equals a plain array under any appends of leaders, in and out of memory', () => {
+  it('matches an array model under arbitrary appends, in and out of memory', () => {
     const step = fc.record({
       back: fc.nat(4),
       terms: fc.array(fc.nat(1), { maxLength: 5 }),
@@ -65,27 +65,27 @@ describe('the log', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const { log, write } = make(120)
-        let plain: Entry[] = [entry(0, 0)]
+        let model: Entry[] = [entry(0, 0)]
         for (const { back, terms, size, commits } of steps) {
           const prev = Math.max(log.committed, log.lastIndex - back)
-          let term = Math.max((plain[prev] as Entry).term, (plain.at(-1) as Entry).term)
+          let term = Math.max((model[prev] as Entry).term, (model.at(-1) as Entry).term)
           const entries = terms.map((rise, i) => entry(prev + 1 + i, (term += rise), size))
           if (entries.length > 0) {
-            const conflict = entries.findIndex((each) => plain[each.index]?.term !== each.term)
-            if (conflict >= 0) plain = [...plain.slice(0, prev + 1 + conflict), ...entries.slice(conflict)]
+            const conflict = entries.findIndex((each) => model[each.index]?.term !== each.term)
+            if (conflict >= 0) model = [...model.slice(0, prev + 1 + conflict), ...entries.slice(conflict)]
           }
           expect(
-            log.accept(request(prev, (plain[prev] as Entry).term, entries, commits ? prev + entries.length : 0)),
+            log.accept(request(prev, (model[prev] as Entry).term, entries, commits ? prev + entries.length : 0)),
           ).toBe(true)
           write()
           for (let taken = log.takeCommitted(100); taken.length > 0; taken = log.takeCommitted(100))
             log.appliedTo((taken.at(-1) as Entry).index)
-          expect(log.lastIndex).toBe(plain.length - 1)
-          expect(plain.map((each) => log.term(each.index))).toEqual(plain.map((each) => each.term))
+          expect(log.lastIndex).toBe(model.length - 1)
+          expect(model.map((each) => log.term(each.index))).toEqual(model.map((each) => each.term))
           for (let from = 1; from <= log.lastIndex;) {
             const slice = log.slice(from, log.lastIndex + 1, 150)
             expect(slice.map((each) => each.index)).toEqual(slice.map((_, i) => from + i))
-            expect(slice.map((each) => each.term)).toEqual(slice.map((each) => (plain[each.index] as Entry).term))
+            expect(slice.map((each) => each.term)).toEqual(slice.map((each) => (model[each.index] as Entry).term))
             from += slice.length
           }
         }
@@ -93,7 +93,7 @@ describe('the log', () => {
     )
   })
 
-  it('finds the bound of agreement as a search through the terms would', () => {
+  it('computes the same agreement bound as a linear search', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(2), { maxLength: 30 }), fc.nat(35), fc.nat(40), (rises, index, term) => {
         const { log } = make()
@@ -106,14 +106,14 @@ describe('the log', () => {
     )
   })
 
-  it('keeps what it has when an old append arrives late', () => {
+  it('does not truncate when a stale append arrives', () => {
     const { log } = make()
     log.accept(request(0, 0, [entry(1, 1), entry(2, 1), entry(3, 1)]))
     expect(log.accept(request(0, 0, [entry(1, 1)]))).toBe(true)
     expect(log.lastIndex).toBe(3)
   })
 
-  it('takes no more for committed than the leader has just shown to agree', () => {
+  it('commits no further than the last entry of the append', () => {
     const { log } = make()
     log.accept(request(0, 0, [entry(1, 1), entry(2, 1), entry(3, 1)]))
     log.accept(request(0, 0, [entry(1, 1)], 3))

@@ -1,8 +1,8 @@
-/** Raft's log: the entries, the rules by which a follower takes them, and the configurations among them. */
+/** Raft's log: `EntryLog` plus the AppendEntries consistency check and the configuration history. */
 import { assert, present } from '#core/base'
 import { EntryLog, type LogReader } from '../log'
 import { decodeConfiguration } from './configuration-codec'
-import { ConfigurationHistory, type PlacedConfiguration } from './configurations'
+import { ConfigurationHistory, type IndexedConfiguration } from './configurations'
 import type { AppendRequest } from './messages'
 import type { Entry, LogBase, RecoveredLog } from './types'
 
@@ -11,8 +11,8 @@ export { ENTRY_OVERHEAD_BYTES, entryBytes } from '../log'
 export class RaftLog extends EntryLog {
   readonly configurations: ConfigurationHistory
 
-  /** `initial` is in force where the log and its base hold no configuration. */
-  constructor(recovered: RecoveredLog, initial: PlacedConfiguration, reader: LogReader, windowBytesMax: number) {
+  /** `initial` applies if neither the log nor its base has a configuration. */
+  constructor(recovered: RecoveredLog, initial: IndexedConfiguration, reader: LogReader, windowBytesMax: number) {
     super({ ...recovered, committed: recovered.hardState.commit }, reader, windowBytesMax)
     this.configurations = new ConfigurationHistory(recovered.base ?? initial, recovered.configurations)
   }
@@ -23,8 +23,8 @@ export class RaftLog extends EntryLog {
   }
 
   /**
-   * The leader has another entry in the place of a committed one. By Leader Completeness (section 5.4) that takes a
-   * majority whose disks forgot.
+   * True if the request conflicts with a committed entry. By Leader Completeness (section 5.4), that requires data loss
+   * on a majority.
    */
   isContradictedBy({ prevIndex, prevTerm, entries }: AppendRequest): boolean {
     const differs = (index: number, term: number): boolean =>
@@ -35,7 +35,7 @@ export class RaftLog extends EntryLog {
     )
   }
 
-  /** Follower: takes over a leader's entries. False where the log does not hold the entry before them. */
+  /** Appends the leader's entries, truncating conflicts. Returns false if the previous entry does not match. */
   accept(request: AppendRequest): boolean {
     const { entries, prevIndex } = request
     if (this.term(prevIndex) !== request.prevTerm) return false

@@ -1,6 +1,6 @@
 /**
- * Raft behind the contract of all protocols: a thin adapter around `Raft`, which speaks in entries and messages. Here
- * they become bytes, places in storage and tokens.
+ * Adapts `Raft` to the `ProtocolMachine` interface: encodes its messages and records, tracks where entries are stored,
+ * and matches committed entries to proposal tokens.
  */
 import { assert, ok, type Result } from '#core/base'
 import type {
@@ -42,10 +42,8 @@ const NO_COMMITTED: readonly Committed[] = []
 const LEADERSHIP_LOST: ProposalRefusal = { kind: 'unknown', why: 'leadership-lost' }
 const TIMED_OUT: ProposalRefusal = { kind: 'unknown', why: 'timed-out' }
 const BUSY: ProposalRefusal = { kind: 'busy' }
-/**
- * How many election timeouts a forwarded proposal may take until it is applied here. Its fate is unknown after that.
- */
-const SETTLE_TIMEOUTS = 4
+/** Election timeouts within which a forwarded proposal must be applied locally, or its outcome becomes unknown. */
+const FORWARD_TIMEOUTS = 4
 
 interface Completion {
   readonly write: WriteCompletion
@@ -62,8 +60,9 @@ export const raftProtocol = (options: Partial<RaftOptions> = {}): Protocol<RaftM
       snapshot: (head) => recovery.snapshot(head),
       finish: (): Result<RaftMachine, 'corrupt'> => {
         const { forcedMembers, restartedTerm = null } = options
-        const found = recovery.finish()
-        const log = found.ok && restartedTerm !== null ? withRestartedTerm(found.value, restartedTerm) : found
+        const recovered = recovery.finish()
+        const log =
+          recovered.ok && restartedTerm !== null ? withRestartedTerm(recovered.value, restartedTerm) : recovered
         const allowed =
           log.ok && forcedMembers ? mayForce(config.nodeId, config.members, log.value, forcedMembers) : ok()
         if (!allowed.ok) return allowed
@@ -79,11 +78,13 @@ export class RaftMachine implements ProtocolMachine {
   readonly #locations: EntryLocations
   readonly #tokens = new ProposalTokens()
   #refused: RefusedProposal[] = []
-  /** What was applied so far left no state: it was a witness. It stays one, or gets a snapshot with state, or stops. */
+  /**
+   * True once this node has applied entries as a witness. It must then remain one, install a full snapshot, or stop.
+   */
   #isStateless = false
   /**
-   * Where a log begins that reached beyond the snapshot that replaced it. It stays on disk until the next snapshot: a
-   * restart that found only its end could not tell it from entries that follow the snapshot.
+   * Start of an old log that extended past the snapshot that replaced it. It is retained until the next snapshot: if
+   * recovery found only its tail, it would mistake that for entries that follow the snapshot.
    */
   #replacedFrom: RecordLocation | null = null
   #lastAppend: { readonly message: AppendRequest; readonly frame: Uint8Array } | null = null
@@ -99,14 +100,17 @@ export class RaftMachine implements ProtocolMachine {
     )
   }
 
-  /** What checks of invariants look at. */
+  /** Read-only state for invariant checks. */
   get inspect(): RaftInspector {
     return this.#raft.inspect
   }
 
   tick(): void {
     this.#raft.step({ kind: 'tick' })
-    this.#lose(this.#tokens.expire(this.#raft.ticks - SETTLE_TIMEOUTS * this.#config.timing.electionTicks), TIMED_OUT)
+    this.#abandon(
+      this.#tokens.expire(this.#raft.ticks - FORWARD_TIMEOUTS * this.#config.timing.electionTicks),
+      TIMED_OUT,
+    )
   }
 
   gone(memberId: string): void {
@@ -126,14 +130,14 @@ export class RaftMachine implements ProtocolMachine {
 
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
     const { leaderId } = this.#raft
-    const answer = this.isStateless ? ({ kind: 'not-leader', leaderId } as const) : this.#raft.propose(commands, tokens)
-    if (answer.kind === 'forwarded') return
+    const result = this.isStateless ? ({ kind: 'not-leader', leaderId } as const) : this.#raft.propose(commands, tokens)
+    if (result.kind === 'forwarded') return
     let accepted = 0
-    if (answer.kind === 'appended' && answer.accepted > 0) {
-      accepted = answer.accepted
-      this.#tokens.appended(answer.firstIndex, answer.term, tokens, accepted)
+    if (result.kind === 'appended' && result.accepted > 0) {
+      accepted = result.accepted
+      this.#tokens.appended(result.firstIndex, result.term, tokens, accepted)
     }
-    const refusal: ProposalRefusal = answer.kind === 'appended' ? BUSY : answer
+    const refusal: ProposalRefusal = result.kind === 'appended' ? BUSY : result
     for (let i = accepted; i < tokens.length; i++) this.#refused.push({ token: tokens[i] as number, refusal })
   }
 
@@ -168,7 +172,7 @@ export class RaftMachine implements ProtocolMachine {
   snapshotDurable(head: SnapshotHead): void {
     this.#raft.step({ kind: 'snapshot-durable', index: head.index })
     this.#replacedFrom = null
-    this.#locations.hasSnapshot(head.index)
+    this.#locations.snapshotDurable(head.index)
     this.#locations.forgetBefore(this.#raft.log.firstIndex)
   }
 
@@ -176,7 +180,7 @@ export class RaftMachine implements ProtocolMachine {
     if (this.#raft.log.lastIndex > head.index) this.#replacedFrom = this.oldestNeeded()
     this.#raft.step({ kind: 'installed', head })
     this.#isStateless = head.chunks === 0
-    this.#lose(this.#tokens.skipTo(head.index))
+    this.#abandon(this.#tokens.skipTo(head.index))
     this.#locations.clear()
   }
 
@@ -209,12 +213,12 @@ export class RaftMachine implements ProtocolMachine {
       controls,
       events,
     } = this.#raft.drain()
-    for (const proposal of placed) this.#filePlaced(proposal, apply[0]?.index ?? null)
+    for (const proposal of placed) this.#trackForwarded(proposal, apply[0]?.index ?? null)
     const committed = this.#toCommitted(apply)
     if (!this.#tokens.isEmpty && events.some((event) => event.kind === 'role-changed' && event.role !== 'leader'))
-      this.#lose(this.#tokens.takeAll())
+      this.#abandon(this.#tokens.takeAll())
     if (events.some((event) => event.kind === 'leader-changed' && event.leaderId !== null))
-      this.#lose(this.#tokens.leaderChanged(this.#raft.term))
+      this.#abandon(this.#tokens.leaderChanged(this.#raft.term))
     this.#refused.push(...notForwarded)
     const refused = this.#refused
     if (refused.length > 0) this.#refused = []
@@ -280,7 +284,7 @@ export class RaftMachine implements ProtocolMachine {
     return frames
   }
 
-  /** Followers that keep up get the very same message: it is encoded once. */
+  /** Up-to-date followers get identical messages, which are encoded only once. */
   #frameOfAppend(message: AppendRequest): Uint8Array {
     if (this.#lastAppend && isSameAppend(this.#lastAppend.message, message)) return this.#lastAppend.frame
     const frame = encodeMessage(message)
@@ -300,29 +304,29 @@ export class RaftMachine implements ProtocolMachine {
     }
     const committed = entries.map(({ index, term, kind, data }) => {
       const token = this.#tokens.take(index, term, lost)
-      // Done, and what it did is not known here.
+      // The command committed, but a witness does not know its result.
       if (kind === 'stripped' && token !== 0) lost.push(token)
       return { index, command: kind === 'command' ? data : null, token: kind === 'stripped' ? 0 : token }
     })
-    this.#lose(lost)
+    this.#abandon(lost)
     return committed
   }
 
   /**
-   * `firstToApply` is the first entry of this turn's `apply`. One before it was applied before the leader's answer
-   * came.
+   * Tracks a forwarded proposal whose index is now known. `firstToApply` is the first index of this turn's `apply`. An
+   * earlier entry was applied before the leader's response arrived, so its result is lost.
    */
-  #filePlaced(proposal: PlacedProposal, firstToApply: number | null): void {
-    if (proposal.index < (firstToApply ?? this.#raft.log.applied + 1)) this.#lose([proposal.token])
+  #trackForwarded(proposal: PlacedProposal, firstToApply: number | null): void {
+    if (proposal.index < (firstToApply ?? this.#raft.log.applied + 1)) this.#abandon([proposal.token])
     else this.#tokens.placed(proposal)
   }
 
-  #lose(tokens: readonly number[], refusal = LEADERSHIP_LOST): void {
+  #abandon(tokens: readonly number[], refusal = LEADERSHIP_LOST): void {
     for (const token of tokens) this.#refused.push({ token, refusal })
   }
 }
 
-/** Entry by entry: those for a witness have lost their data in some places and not in others. */
+/** Compares every entry, because an append for a witness differs only in the stripped commands. */
 function isSameAppend(one: AppendRequest, other: AppendRequest): boolean {
   return (
     one.prevIndex === other.prevIndex &&

@@ -12,7 +12,7 @@ const set = (id: string, member: 'voter' | 'learner' | 'witness', promote = fals
   promote,
 })
 const remove = (id: string): MemberChange => ({ kind: 'remove', id })
-const led = (ids = ['a', 'b', 'c']): RaftGroup => {
+const groupWithLeader = (ids = ['a', 'b', 'c']): RaftGroup => {
   const group = raftGroup(ids)
   group.elect('a')
   group.propose('a', 'one', 'two')
@@ -21,7 +21,7 @@ const led = (ids = ['a', 'b', 'c']): RaftGroup => {
 
 describe('a change of members', () => {
   it('does not promote a learner before it has caught up', () => {
-    const group = led()
+    const group = groupWithLeader()
     group.join('d', ['a', 'b', 'c'])
     group.loses = ({ to, kind }) => to === 'd' && kind === 'append-request'
     group.control('a', { kind: 'change-members', mode: 'auto', changes: [set('d', 'learner', true)] })
@@ -32,8 +32,8 @@ describe('a change of members', () => {
     expect(votersAt(group, 'a')).toEqual(['a', 'b', 'c', 'd'])
   })
 
-  it('counts in both halves while it is joint', () => {
-    const group = led()
+  it('needs a majority of both halves while it is joint', () => {
+    const group = groupWithLeader()
     for (const id of ['d', 'e']) group.join(id, ['a', 'b', 'c'])
     group.isolate('b')
     group.isolate('c')
@@ -45,8 +45,8 @@ describe('a change of members', () => {
     expect(group.outcomes.get(proposal)).toMatchObject({ kind: 'applied' })
   })
 
-  it('says of each voter whether it votes in one half only, while it is joint', () => {
-    const group = led()
+  it('reports the voters that are in only one half while it is joint', () => {
+    const group = groupWithLeader()
     group.join('d', ['a', 'b', 'c'])
     const halves = () => {
       const { members } = group.node('a').machine.describe()
@@ -70,10 +70,10 @@ describe('a change of members', () => {
     ])
   })
 
-  it('is carried through by the one who is to be out by it, where no one else could win', () => {
+  it('is completed by the outgoing voter if no other member can win', () => {
     for (const change of [remove('d'), set('d', 'learner')]) {
-      const group = led(['a', 'b', 'c', 'd'])
-      // d alone hears of it, and the three that are left need its vote or its lead.
+      const group = groupWithLeader(['a', 'b', 'c', 'd'])
+      // Only d receives the change, and the survivors need d as voter or leader.
       group.loses = ({ from, to, kind }) => from === 'a' && to !== 'd' && kind === 'append-request'
       group.control('a', { kind: 'change-members', mode: 'auto', changes: [change] })
       group.node('a').crash()
@@ -83,8 +83,8 @@ describe('a change of members', () => {
     }
   })
 
-  it('takes one that was removed and comes back for one that holds nothing', () => {
-    const group = led()
+  it('assumes that a re-added member has an empty log', () => {
+    const group = groupWithLeader()
     group.node('c').crash()
     group.control('a', { kind: 'change-members', mode: 'auto', changes: [remove('c')] })
     group.nodes.delete('c')
@@ -95,8 +95,8 @@ describe('a change of members', () => {
     expect(group.node('c').state.commands).toEqual(['one', 'two'])
   })
 
-  it('is refused while another is under way, before a commit of this term, and where no quorum would be left', () => {
-    const group = led()
+  it('is refused while another is in flight, before a commit in this term, and if no quorum would remain', () => {
+    const group = groupWithLeader()
     const change = (changes: MemberChange[], mode: 'auto' | 'single' = 'auto'): unknown =>
       group.outcomes.get(group.control('a', { kind: 'change-members', mode, changes }))
     expect(change([remove('x')])).toMatchObject({ code: 'no-such-member' })
@@ -120,10 +120,10 @@ describe('a witness', () => {
     return group
   }
 
-  it('is never left with more than those who can lead when its leader leaves the group', () => {
+  it('is never ahead of all electable members when its leader leaves the group', () => {
     const group = withWitness()
     group.propose('a', 'one')
-    // The witness gets the removal and more; b has the removal only, and its going is known when the witness answers.
+    // b gets only the removal, but the witness could get more. The removal commits when the witness responds.
     group.loses = ({ from, to, bytes }) => {
       const message = decodeMessage(bytes)
       return (
@@ -142,7 +142,7 @@ describe('a witness', () => {
     expect(group.leader.id).toBe('b')
   })
 
-  it('follows the log behind a snapshot without getting the state', () => {
+  it('follows the log after a snapshot without receiving the state', () => {
     const group = withWitness()
     group.isolate('w')
     for (let i = 0; i < 10; i++) group.propose('a', `command-${i}`)
@@ -163,8 +163,8 @@ describe('a witness', () => {
 })
 
 describe('a group that lost its majority', () => {
-  it('goes on from one survivor that was told so, once', () => {
-    const group = led(['a', 'b', 'c', 'd', 'e'])
+  it('recovers from one survivor with forced members, only once', () => {
+    const group = groupWithLeader(['a', 'b', 'c', 'd', 'e'])
     for (const id of ['a', 'b', 'c']) group.node(id).crash()
     group.run(50)
     const survivor = group.node('d')
@@ -198,7 +198,7 @@ describe('a group that lost its majority', () => {
     expect(votersAt(group, 'd')).toEqual(['d', 'e'])
     expect(group.leader.machine.status().term).toBeLessThan(term + 10)
   })
-  it('does not go on from a witness, which has the places of commands and not what they did', () => {
+  it('does not recover from a witness, which has no data', () => {
     const group = raftGroup(['a', 'b', 'w'], {}, 1, ['w'])
     group.elect('a')
     group.propose('a', 'one')

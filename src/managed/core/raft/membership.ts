@@ -1,6 +1,4 @@
-/**
- * Changes of members at the leader: one at a time, after it has committed an entry of its own term (thesis, chapter 4).
- */
+/** Membership changes on the leader: one at a time, and only after a commit in its own term (thesis, chapter 4). */
 import type { Control, MemberChange } from '../machine'
 import { leaveJoint, planChange, type Refusal } from './configuration-change'
 import { encodeConfiguration } from './configuration-codec'
@@ -9,27 +7,27 @@ import { hasCommittedInTerm } from './reads'
 import type { RaftState } from './state'
 import { stepDownRemoved, transferLeadership } from './transfer'
 
-export function control(state: RaftState, token: number, asked: Control): void {
-  if (asked.kind === 'transfer-leadership') return transferLeadership(state, token, asked.to)
+export function control(state: RaftState, token: number, request: Control): void {
+  if (request.kind === 'transfer-leadership') return transferLeadership(state, token, request.to)
   if (state.role !== 'leader')
     return void state.controls.push({ token, outcome: { kind: 'not-leader', leaderId: state.leaderId } })
-  const outcome = changeMembers(state, asked)
+  const outcome = changeMembers(state, request)
   if (outcome !== null) return void state.controls.push({ token, outcome })
   state.changeToken = token
 }
 
-/** Appends the change, or says why not. */
+/** Appends the new configuration, or returns a refusal. */
 function changeMembers(
   state: RaftState,
   { changes, mode }: Extract<Control, { kind: 'change-members' }>,
 ): Refusal | null {
   if (state.transfer !== null) return refuse('change-in-flight', 'Leadership is being handed over.')
-  const isInFlight = state.placed.index > state.log.committed || state.placed.configuration.outgoing !== null
+  const isInFlight = state.membership.index > state.log.committed || state.membership.configuration.outgoing !== null
   if (isInFlight) return refuse('change-in-flight', 'Another change of members is not committed yet.')
-  // Without it a leader could build on a configuration that another one has already replaced (Ongaro, raft-dev, 2015).
+  // Otherwise a leader could build on a configuration that another has already replaced (Ongaro, raft-dev, 2015).
   if (!hasCommittedInTerm(state))
     return refuse('not-ready', 'This leader has not yet committed an entry of its own term.')
-  const planned = planChange({ ...state.placed.configuration, outgoing: null }, changes, mode)
+  const planned = planChange({ ...state.membership.configuration, outgoing: null }, changes, mode)
   if ('kind' in planned) return planned
   if (!keepsActiveQuorum(state, planned))
     return refuse('would-lose-quorum', 'Too few of the voters that would remain were heard of lately.')
@@ -39,14 +37,14 @@ function changeMembers(
 
 const refuse = (code: Refusal['code'], message: string): Refusal => ({ kind: 'refused', code, message })
 
-/** Those who are new cannot have been heard of: they count as there. */
+/** True if a majority of the new voters is active. New members have had no chance to respond, and count as active. */
 function keepsActiveQuorum(state: RaftState, { members }: Configuration): boolean {
   const voters = votersOf(members)
-  const isThere = (id: string): boolean => {
+  const isActive = (id: string): boolean => {
     const progress = state.peers.get(id)
-    return id === state.id || progress === undefined || progress.wasHeard(state.ticks, state.config.electionTicks)
+    return id === state.id || progress === undefined || progress.wasActive(state.ticks, state.config.electionTicks)
   }
-  return voters.filter(isThere).length > voters.length / 2
+  return voters.filter(isActive).length > voters.length / 2
 }
 
 function appendConfiguration(state: RaftState, configuration: Configuration): void {
@@ -56,15 +54,15 @@ function appendConfiguration(state: RaftState, configuration: Configuration): vo
 }
 
 /**
- * Leader: the commit index moved. Leaves a joint configuration, settles the change, and leaves office where this node
- * is out.
+ * Called on the leader when the commit index advances. Leaves a committed joint configuration, or completes the change
+ * and steps down if this node is no longer a voter.
  */
 export function configurationCommitted(state: RaftState): void {
-  const { configuration, index } = state.placed
+  const { configuration, index } = state.membership
   if (index > state.log.committed) return
   if (configuration.outgoing !== null) {
-    // Only in a term in which something is committed: the entry then follows all that came before.
-    if (state.config.options.leavesJointByItself && state.transfer === null) leave(state)
+    // Only after a commit in this term, so that the new entry follows all earlier ones.
+    if (state.config.options.leavesJointByItself && state.transfer === null) leaveJointConfiguration(state)
     return
   }
   if (state.changeToken !== 0) state.controls.push({ token: state.changeToken, outcome: { kind: 'done' } })
@@ -72,24 +70,23 @@ export function configurationCommitted(state: RaftState): void {
   if (!state.quorum.has(state.id)) stepDownRemoved(state)
 }
 
-/** Leader: leaves a joint configuration that is committed. False where there is none. */
-export function leave(state: RaftState): boolean {
-  const { configuration, index } = state.placed
+/** On the leader, appends C_new once the joint configuration is committed. Returns false if there is none to leave. */
+export function leaveJointConfiguration(state: RaftState): boolean {
+  const { configuration, index } = state.membership
   if (state.role !== 'leader' || configuration.outgoing === null || index > state.log.committed) return false
   appendConfiguration(state, leaveJoint(configuration))
   return true
 }
 
 /**
- * Once a tick: a learner that asked for it becomes a voter when it has caught up. It goes in rounds, each to the end of
- * the log as it was when the round began; one that took less than an election timeout is good enough (thesis, section
- * 4.2.1).
+ * Promotes a learner marked `promote` once it has caught up. Catch-up proceeds in rounds, each up to the last index at
+ * the round's start. A round shorter than an election timeout suffices (thesis, section 4.2.1).
  */
 export function tickPromotion(state: RaftState): void {
-  const { configuration, index } = state.placed
+  const { configuration, index } = state.membership
   const { log, ticks } = state
   if (configuration.outgoing !== null) {
-    // Where it was held up by a transfer that came to nothing.
+    // Retry leaving the joint configuration, in case a failed leadership transfer delayed it.
     configurationCommitted(state)
     return
   }

@@ -1,4 +1,4 @@
-/** What members say to each other. */
+/** Raft's messages. codec.ts defines their wire format. */
 import type { Entry } from '../log'
 import type { SnapshotHead } from '../machine'
 
@@ -7,10 +7,7 @@ export interface VoteRequest {
   readonly term: number
   readonly lastIndex: number
   readonly lastTerm: number
-  /**
-   * The leader itself asked for this election, so that a lease in its favour does not stand against it (thesis, section
-   * 4.2.3).
-   */
+  /** The leader triggered this election, so voters disregard its lease (thesis, section 4.2.3). */
   readonly isTransfer?: true
 }
 
@@ -33,9 +30,9 @@ export interface AppendResponse {
   readonly kind: 'append-response'
   readonly term: number
   readonly rejected: boolean
-  /** Durable up to here and equal to the leader's log; where rejected, the `prevIndex` that was refused. */
+  /** The log is durable and matches the leader's up to this index. If rejected: the request's `prevIndex`. */
   readonly index: number
-  /** Where rejected: the leader may go back to this place at once. */
+  /** If rejected: the leader may back up directly to this entry. */
   readonly hintIndex: number
   readonly hintTerm: number
 }
@@ -44,7 +41,7 @@ export interface HeartbeatRequest {
   readonly kind: 'heartbeat-request'
   readonly term: number
   readonly commit: number
-  /** The newest round of reads that waits for proof of leadership; 0 for none. */
+  /** The latest ReadIndex round that awaits confirmation; 0 if none. */
   readonly readRound: number
 }
 
@@ -54,20 +51,17 @@ export interface HeartbeatResponse {
   readonly readRound: number
 }
 
-/**
- * One chunk of a snapshot. Each carries the whole head, so that a receiver may begin anywhere after a restart of either
- * side.
- */
+/** One chunk of InstallSnapshot. Each carries the full header, so that a transfer survives a restart of either side. */
 export interface SnapshotChunk {
   readonly kind: 'snapshot-chunk'
   readonly term: number
   readonly head: SnapshotHead
-  /** 0 to `head.chunks - 1`; 0 where there are none. */
+  /** 0 to `head.chunks - 1`; 0 for an empty snapshot. */
   readonly chunk: number
   readonly data: Uint8Array
 }
 
-/** `next` is the chunk that the receiver lacks; `head.chunks` once it has all and is busy to install them. */
+/** `next` is the chunk that the receiver needs, or `head.chunks` while it installs the complete snapshot. */
 export interface SnapshotResponse {
   readonly kind: 'snapshot-response'
   readonly term: number
@@ -75,20 +69,20 @@ export interface SnapshotResponse {
   readonly next: number
 }
 
-/** Start an election now: the sender is the leader and hands over (thesis, section 3.10). */
+/** Makes the target of a leadership transfer start an election immediately (thesis, section 3.10). */
 export interface TimeoutNow {
   readonly kind: 'timeout-now'
   readonly term: number
 }
 
-/** A follower asks the leader for a read index; `id` names the batch. */
+/** A follower's request for a read index. `id` identifies the batch. */
 export interface ReadRequest {
   readonly kind: 'read-request'
   readonly term: number
   readonly id: number
 }
 
-/** Null index: refused, ask again. */
+/** A null index means that the request was refused, and may be retried. */
 export interface ReadResponse {
   readonly kind: 'read-response'
   readonly term: number
@@ -96,7 +90,7 @@ export interface ReadResponse {
   readonly index: number | null
 }
 
-/** Commands that a follower was asked to replicate; `id` names the batch. */
+/** Commands that a follower forwards to the leader. `id` identifies the batch. */
 export interface ProposeRequest {
   readonly kind: 'propose-request'
   readonly term: number

@@ -4,27 +4,27 @@ import { Inflights } from '#core/base'
 import { LogAges } from '../log'
 import { Progress } from './progress'
 
-describe('the window of messages under way', () => {
+describe('the window of in-flight messages', () => {
   it('is full by messages or by bytes and frees what was acknowledged', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(50)), { maxLength: 60 }), (steps) => {
         const inflights = new Inflights(4, 100)
-        let plain: { index: number; bytes: number }[] = []
+        let model: { index: number; bytes: number }[] = []
         let last = 0
         for (const [isSend, size] of steps) {
-          const bytes = plain.reduce((sum, each) => sum + each.bytes, 0)
-          expect(inflights.full).toBe(plain.length === 4 || bytes >= 100)
+          const bytes = model.reduce((sum, each) => sum + each.bytes, 0)
+          expect(inflights.full).toBe(model.length === 4 || bytes >= 100)
           if (isSend && !inflights.full) {
             inflights.add(++last, size)
-            plain.push({ index: last, bytes: size })
+            model.push({ index: last, bytes: size })
           } else if (!isSend) {
             const acked = last - (size % 4)
             inflights.freeTo(acked)
-            plain = plain.filter((each) => each.index > acked)
+            model = model.filter((each) => each.index > acked)
           }
           expect([inflights.count, inflights.bytes]).toEqual([
-            plain.length,
-            plain.reduce((sum, each) => sum + each.bytes, 0),
+            model.length,
+            model.reduce((sum, each) => sum + each.bytes, 0),
           ])
         }
       }),
@@ -36,11 +36,11 @@ describe('the progress of a follower', () => {
   const make = (): Progress => new Progress('b', 10, new Inflights(4, 1000))
 
   it('keeps next above match, and match from going back, whatever arrives', () => {
-    const answer = fc.record({ isRejected: fc.boolean(), index: fc.nat(30), bound: fc.nat(30) })
+    const response = fc.record({ isRejected: fc.boolean(), index: fc.nat(30), bound: fc.nat(30) })
     fc.assert(
-      fc.property(fc.array(answer, { maxLength: 40 }), (answers) => {
+      fc.property(fc.array(response, { maxLength: 40 }), (responses) => {
         const progress = make()
-        for (const { isRejected, index, bound } of answers) {
+        for (const { isRejected, index, bound } of responses) {
           const before = progress.match
           if (isRejected) progress.rejected(index, bound)
           else progress.acknowledged(index)
@@ -52,7 +52,7 @@ describe('the progress of a follower', () => {
     )
   })
 
-  it('keeps next above match while a snapshot is on its way and late answers come in', () => {
+  it('keeps next above match when late responses arrive during a snapshot', () => {
     const progress = make()
     progress.becomeSnapshot({ index: 40, meta: new Uint8Array(0), stateBytes: 1, stateHash: '', chunks: 1 }, 0)
     progress.acknowledged(25)
@@ -74,8 +74,8 @@ describe('the progress of a follower', () => {
   })
 })
 
-describe('the ages of log lengths', () => {
-  it('tell since when a follower has been behind', () => {
+describe('log ages', () => {
+  it('give the lag of a follower in seconds', () => {
     const ages = new LogAges()
     ages.sample(1, 10)
     ages.sample(5, 20)

@@ -1,25 +1,22 @@
 /**
- * What a leader knows of one follower, and how fast it may send to it; after etcd-io/raft's tracker. In `probe` the
- * leader looks for the place where the logs agree, one message at a time; in `replicate` it pipelines within limits; in
- * `snapshot` it sends the newest snapshot chunk by chunk, since the log no longer holds what the follower lacks.
+ * The leader's replication state for one follower, modelled on etcd-io/raft's tracker. In `probe` it searches for the
+ * last matching index, one message at a time. In `replicate` it pipelines appends, within limits. In `snapshot` it
+ * sends the latest snapshot in chunks, because the entries that the follower needs were compacted.
  */
 import type { Inflights } from '#core/base'
 import type { SnapshotHead } from '../machine'
 
 export type Flow = 'probe' | 'replicate' | 'snapshot'
 
-/** A snapshot on its way to a follower, one chunk under way at a time. */
+/** A snapshot being sent to a follower, one chunk at a time. */
 export interface OutgoingSnapshot {
   readonly head: SnapshotHead
-  /** The chunk under way; `head.chunks` when all are there and are being installed. */
+  /** The chunk in flight, or `head.chunks` while the follower installs the complete snapshot. */
   next: number
   sentAtTick: number
 }
 
-/**
- * How many ids of forwarded batches a leader remembers of each follower, so that a doubled message is not appended
- * twice.
- */
+/** Ids of forwarded batches remembered per follower, so that a duplicated message is not appended twice. */
 const FORWARDED_IDS_MAX = 64
 
 export class Progress {
@@ -28,27 +25,24 @@ export class Progress {
   match = 0
   next: number
   flow: Flow = 'probe'
-  /** In probe: a message is under way, wait for its answer or for a heartbeat's. */
+  /** A probe is in flight. Sending pauses until its response or a heartbeat response arrives. */
   isProbeSent = false
-  /** Heard of since the last check of the quorum. */
+  /** A message arrived since the last CheckQuorum. */
   isRecentlyActive = false
-  /** The tick at which something was last heard; null before the first time. */
-  heardAtTick: number | null = null
+  /** Tick of the last message from this follower; null if none. */
+  lastContactTick: number | null = null
   /** The largest commit index sent. */
   commitSent = 0
-  /** The newest round of reads that this follower has confirmed. */
+  /** The latest ReadIndex round that this follower has acknowledged. */
   readRoundAcked = 0
-  /** `match` when it last answered a heartbeat: unchanged at the next one means that something was lost. */
+  /** `match` at the last heartbeat response. If it is unchanged at the next one, a message is presumed lost. */
   matchAtHeartbeat = -1
   snapshot: OutgoingSnapshot | null = null
-  /** Entries go to it without their data. */
+  /** A witness is sent entries without their data. */
   isWitness = false
-  /** Removed: the leader stops sending to it at this tick; null for a member. */
+  /** For a removed member, the tick at which the leader stops sending to it; otherwise null. */
   departsAtTick: number | null = null
-  /**
-   * A learner's catching up goes in rounds (thesis, section 4.2.1): the end of the log when the round began, and when
-   * that was.
-   */
+  /** A learner's current catch-up round (thesis, section 4.2.1): the index to reach, and its start tick. */
   roundTarget = 0
   roundStartedAtTick = 0
   readonly #forwardedIds: number[] = []
@@ -97,24 +91,22 @@ export class Progress {
     }
   }
 
-  /**
-   * The follower holds the leader's log up to `index`. True when that is news. A late answer never moves `match` back.
-   */
+  /** Handles an acknowledgement up to `index`. Returns true if `match` advanced; a stale one never lowers it. */
   acknowledged(index: number): boolean {
-    const isNews = index > this.match
-    if (isNews) this.match = index
+    const hasAdvanced = index > this.match
+    if (hasAdvanced) this.match = index
     if (this.flow === 'snapshot') {
-      // Whether the log now holds what it lacks is for the leader to see.
+      // Leaving this state depends on the leader's log: see `leaveSnapshot`.
     } else if (this.flow === 'probe') {
-      if (isNews || index === this.match) this.becomeReplicate()
+      if (hasAdvanced || index === this.match) this.becomeReplicate()
     } else {
       this.inflights.freeTo(index)
     }
     this.next = Math.max(this.next, this.match + 1)
-    return isNews
+    return hasAdvanced
   }
 
-  /** The follower refused entries after `rejected`; the logs agree at `bound` at best. False for an old answer. */
+  /** Handles a rejected `prevIndex`. The logs match at most up to `bound`. Returns false if the response is stale. */
   rejected(rejected: number, bound: number): boolean {
     if (this.flow === 'snapshot') return false
     if (this.flow === 'replicate') {
@@ -129,9 +121,9 @@ export class Progress {
     return true
   }
 
-  /** The check of the quorum forgets whom it has counted: who was heard of shortly before it is there all the same. */
-  wasHeard(tick: number, withinTicks: number): boolean {
-    return this.isRecentlyActive || (this.heardAtTick !== null && tick - this.heardAtTick < withinTicks)
+  /** CheckQuorum clears `isRecentlyActive`, so the tick of the last message counts too. */
+  wasActive(tick: number, withinTicks: number): boolean {
+    return this.isRecentlyActive || (this.lastContactTick !== null && tick - this.lastContactTick < withinTicks)
   }
 
   /** True the first time that the follower forwards a batch of this id. */

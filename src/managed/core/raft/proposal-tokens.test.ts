@@ -2,17 +2,17 @@ import { describe, expect, it } from 'vitest'
 import { ProposalTokens } from './proposal-tokens'
 
 describe('the tokens of proposals', () => {
-  it('keep their places where entries of others lie between', () => {
+  it('match their indexes when other entries are interleaved', () => {
     const tokens = new ProposalTokens()
     const lost: number[] = []
     tokens.appended(5, 2, [11, 12], 2)
-    // 7 is a change of members, 8 was forwarded by a follower.
+    // 7 is a membership change, and 8 was forwarded by a follower.
     tokens.appended(9, 2, [13], 1)
     expect([5, 6, 7, 8, 9, 10].map((index) => tokens.take(index, 2, lost))).toEqual([11, 12, 0, 0, 13, 0])
     expect([lost, tokens.isEmpty]).toEqual([[], true])
   })
 
-  it('are lost where an entry of another term took the place, but for those between', () => {
+  it('are lost if an entry of another term replaces theirs, and gaps are skipped', () => {
     const tokens = new ProposalTokens()
     const lost: number[] = []
     tokens.appended(5, 2, [11], 1)
@@ -24,7 +24,7 @@ describe('the tokens of proposals', () => {
     expect(tokens.takeAll()).toEqual([13, 14])
   })
 
-  it('of forwarded proposals are settled by index and term, and lost behind a snapshot', () => {
+  it('of forwarded proposals are matched by index and term, and lost if a snapshot covers them', () => {
     const tokens = new ProposalTokens()
     const lost: number[] = []
     tokens.placed({ token: 21, sentAtTick: 0, index: 4, term: 1 })
@@ -34,7 +34,7 @@ describe('the tokens of proposals', () => {
     expect(tokens.skipTo(6)).toEqual([23])
   })
 
-  it('of forwarded proposals are lost with the leader that placed them: its places may never be filled', () => {
+  it('of forwarded proposals are lost on a leader change, because their indexes may never commit', () => {
     const tokens = new ProposalTokens()
     for (const [token, index, term] of [
       [21, 4, 1],

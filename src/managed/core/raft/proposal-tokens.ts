@@ -1,26 +1,27 @@
 /**
- * Which proposal of this node lies at which index: all that were appended in one reign and are not yet applied, and
- * those that another leader has put into its log.
+ * Maps log indexes to the tokens of this node's pending proposals, so that an applied entry completes its client
+ * request. It covers proposals appended here as leader in one term, and forwarded ones that a leader has _placed_
+ * (assigned an index). A _lost_ token is one whose outcome is unknown.
  */
 import type { PlacedProposal } from './types'
 
-/** The answered head of the queue is given back when it is at least this long and half of the array. */
+/** The queue's consumed prefix is freed once it has this length and is more than half of the array. */
 const HEAD_MAX = 1024
 
 export class ProposalTokens {
-  /** #tokens[#head] lies at #firstIndex, the next at the next; 0 where another entry lies between. All are of #term. */
+  /** One token per index from #firstIndex, starting at #head; 0 for other entries. All belong to #term. */
   #tokens: number[] = []
   #head = 0
   #firstIndex = 0
   #term = 0
-  /** By index; a later leader may put another one at the same place. */
+  /** Forwarded proposals by index. Leaders of different terms may assign the same index. */
   readonly #placed = new Map<number, PlacedProposal[]>()
 
   get isEmpty(): boolean {
     return this.#head === this.#tokens.length
   }
 
-  /** The first `count` of `tokens` were appended from `firstIndex` on, behind those already here. */
+  /** Registers the first `count` tokens, which were appended starting at `firstIndex`. */
   appended(firstIndex: number, term: number, tokens: readonly number[], count: number): void {
     if (this.isEmpty) {
       this.#tokens = []
@@ -28,19 +29,19 @@ export class ProposalTokens {
       this.#firstIndex = firstIndex
       this.#term = term
     }
-    // Configurations, and what others forwarded, may lie between.
+    // Pad for configuration entries and other members' forwarded proposals.
     for (let next = this.#firstIndex + this.#tokens.length - this.#head; next < firstIndex; next++) this.#tokens.push(0)
     for (let i = 0; i < count; i++) this.#tokens.push(tokens[i] as number)
   }
 
-  /** A leader says where it put a proposal of this node. */
+  /** Registers a forwarded proposal at the index that the leader reported. */
   placed(proposal: PlacedProposal): void {
-    const there = this.#placed.get(proposal.index)
-    if (there) there.push(proposal)
+    const atIndex = this.#placed.get(proposal.index)
+    if (atIndex) atIndex.push(proposal)
     else this.#placed.set(proposal.index, [proposal])
   }
 
-  /** The token of the placed proposal at `index`, which is applied; 0 for none. */
+  /** Removes and returns the token of the forwarded proposal applied at `index`; 0 if none. */
   #takePlaced(index: number, term: number, lost: number[]): number {
     let found = 0
     for (const proposal of this.#placed.get(index) ?? []) {
@@ -51,7 +52,7 @@ export class ProposalTokens {
     return found
   }
 
-  /** A snapshot stands for all entries up to `index`: what became of the proposals among them is not known. */
+  /** Returns the tokens lost because an installed snapshot covers all entries up to `index`. */
   skipTo(index: number): number[] {
     const lost: number[] = []
     for (const at of [...this.#placed.keys()]) if (at <= index) this.#takePlaced(at, -1, lost)
@@ -59,34 +60,34 @@ export class ProposalTokens {
   }
 
   /**
-   * Another leads, in `term`: what earlier leaders have put somewhere may still be committed there, or nothing may ever
-   * come to that place. Who waits for it is told that nobody knows.
+   * Returns the tokens lost because a new leader was elected in `term`. Proposals that earlier leaders placed may still
+   * commit, but their indexes may also never be filled.
    */
   leaderChanged(term: number): number[] {
-    return this.#giveUp((proposal) => proposal.term < term)
+    return this.#abandon((proposal) => proposal.term < term)
   }
 
-  /** Gives up on what was sent before `tick` and is not applied: the entries may never come here. */
+  /** Returns the tokens of unapplied proposals forwarded before `tick`. Their entries may never arrive. */
   expire(tick: number): number[] {
     const [oldest] = this.#placed.values()
     return oldest?.[0] !== undefined && oldest[0].sentAtTick < tick
-      ? this.#giveUp((proposal) => proposal.sentAtTick < tick)
+      ? this.#abandon((proposal) => proposal.sentAtTick < tick)
       : []
   }
 
-  #giveUp(isLost: (proposal: PlacedProposal) => boolean): number[] {
+  #abandon(isLost: (proposal: PlacedProposal) => boolean): number[] {
     const lost: number[] = []
-    for (const [index, there] of this.#placed) {
-      const left = there.filter((proposal) => !isLost(proposal))
-      if (left.length === there.length) continue
-      for (const proposal of there) if (isLost(proposal)) lost.push(proposal.token)
-      if (left.length === 0) this.#placed.delete(index)
-      else this.#placed.set(index, left)
+    for (const [index, atIndex] of this.#placed) {
+      const remaining = atIndex.filter((proposal) => !isLost(proposal))
+      if (remaining.length === atIndex.length) continue
+      for (const proposal of atIndex) if (isLost(proposal)) lost.push(proposal.token)
+      if (remaining.length === 0) this.#placed.delete(index)
+      else this.#placed.set(index, remaining)
     }
     return lost
   }
 
-  /** The token of the proposal at `index`, 0 for none; one that another entry took the place of is put into `lost`. */
+  /** Removes and returns the token for an applied entry; 0 if none. Overwritten proposals are added to `lost`. */
   take(index: number, term: number, lost: number[]): number {
     const placed = this.#placed.size === 0 ? 0 : this.#takePlaced(index, term, lost)
     if (this.isEmpty || index !== this.#firstIndex) return placed
@@ -103,11 +104,11 @@ export class ProposalTokens {
     return placed
   }
 
-  /** Gives up on everything that was appended and not yet applied. */
+  /** Removes and returns the tokens of all locally appended, unapplied proposals. */
   takeAll(): number[] {
-    const given = this.#tokens.slice(this.#head).filter((token) => token !== 0)
+    const pending = this.#tokens.slice(this.#head).filter((token) => token !== 0)
     this.#tokens = []
     this.#head = 0
-    return given
+    return pending
   }
 }

@@ -1,17 +1,19 @@
 /**
- * The Raft machine: pure and synchronous, after the asynchronous-storage variant of etcd-io/raft. Inputs of one turn
- * are stepped in, then `drain` gives what must be done: one write, messages, entries to apply. Inputs of a turn thus
- * share a write and a message, which is where throughput comes from.
+ * The Raft core: pure and synchronous, modelled on etcd-io/raft with asynchronous storage writes. In each turn the
+ * caller passes inputs to `step`, then calls `drain` for the effects: one write, messages, and entries to apply. Inputs
+ * of a turn share that write and those messages; this batching provides the throughput.
  *
- * Safety rests on four rules. A vote or an acknowledgement leaves only when the write that it speaks of is durable
- * (`persist.thenSend`). A completion names the term and the last entry of its write, so that one for entries replaced
- * since says nothing. A leader sends before its own write is durable but counts itself only after. Only an entry of the
- * leader's own term is committed by counting.
+ * Safety depends on four rules:
+ *
+ * - A vote or acknowledgement is sent only after its write is durable (`persist.thenSend`).
+ * - A write's completion carries its term and last entry, and is ignored if those entries were replaced.
+ * - The leader replicates before its own write is durable, but counts itself only afterwards.
+ * - Only entries of the leader's own term are committed by counting replicas.
  */
 import { assert, unreachable } from '#core/base'
 import { frameRefused } from '../machine'
 import type { GroupObservation, ReportedMember } from '#core/observation'
-import { toClaims } from './configuration'
+import { toReportedMembers } from './configuration'
 import { encodeSnapshotMeta } from './configuration-codec'
 import { describe } from './describe'
 import {
@@ -29,8 +31,8 @@ import { forceMembers } from './force-members'
 import { forward, receiveProposeRequest, receiveProposeResponse } from './forwarding'
 import { RaftInspector } from './inspect'
 import {
-  hasForWitness,
-  heard,
+  hasEntriesForWitness,
+  markActive,
   propose,
   receiveAppendResponse,
   receiveHeartbeatResponse,
@@ -39,16 +41,16 @@ import {
   updateCommit,
 } from './leader'
 import { entryBytes, type RaftLog } from './log'
-import { control, leave } from './membership'
+import { control, leaveJointConfiguration } from './membership'
 import type { Message } from './messages'
 import {
-  askLeader,
+  requestReadIndex,
   beginReads,
   hasReadsToBegin,
   read,
   receiveReadRequest,
   receiveReadResponse,
-  tickAsked,
+  expireLeaderRequests,
 } from './reads'
 import { installed, installRefused, receiveSnapshotChunk } from './snapshot-receiver'
 import { receiveSnapshotResponse } from './snapshot-sender'
@@ -60,7 +62,7 @@ import type {
   Entry,
   HardState,
   PersistEffect,
-  ProposeAnswer,
+  ProposeResult,
   RaftConfig,
   RaftInput,
   RaftRole,
@@ -78,7 +80,7 @@ type FollowerMessage = Extract<
 
 export class Raft {
   readonly #state: RaftState
-  /** What checks of invariants look at. */
+  /** Read-only state for invariant checks. */
   readonly inspect: RaftInspector
 
   constructor(config: RaftConfig, recovered: RecoveredLog) {
@@ -94,7 +96,7 @@ export class Raft {
     this.#state = new RaftState(config, recovered)
     this.inspect = new RaftInspector(this.#state)
     if (forcedMembers !== null) forceMembers(this.#state, forcedMembers)
-    // The next term, so that it is written before anything is said in it.
+    // Advance to the next term, so that it is persisted before any message carries it.
     if (recovered.hardState.term === restartedTerm)
       this.#state.becomeFollower(restartedTerm + 1, null, 'its terms were restarted')
   }
@@ -115,17 +117,17 @@ export class Raft {
     return this.#state.config.options.reads === 'lease'
   }
 
-  /** Since its start. */
+  /** Ticks since startup. */
   get ticks(): number {
     return this.#state.ticks
   }
 
-  /** The members of the configuration in force. */
+  /** The members of the current configuration. */
   get members(): readonly ReportedMember[] {
-    return toClaims(this.#state.placed.configuration)
+    return toReportedMembers(this.#state.membership.configuration)
   }
 
-  /** What a start needs to find behind a snapshot, since older records go with it. */
+  /** Must be rewritten after a snapshot, because older records are then freed. */
   get hardState(): HardState {
     return this.#state.hardStateNow
   }
@@ -134,7 +136,7 @@ export class Raft {
     return this.#state.log
   }
 
-  /** What the log holds from `from` up to but not including `to`. */
+  /** Returns the entries in [from, to) that are in the log. */
   entries(from: number, to: number): readonly Entry[] {
     const { log } = this.#state
     const found: Entry[] = []
@@ -173,27 +175,24 @@ export class Raft {
   }
 
   /**
-   * Leader: appends commands behind each other; they are sent and written by the effects of this turn. A follower sends
-   * them on, where the group has that option; `tokens` name them then.
+   * The leader appends the commands, and this turn's effects write and replicate them. A follower forwards them if
+   * `forwardProposals` is set, and tracks them by `tokens`.
    */
-  propose(commands: readonly Uint8Array[], tokens: readonly number[] = []): ProposeAnswer {
+  propose(commands: readonly Uint8Array[], tokens: readonly number[] = []): ProposeResult {
     return this.#state.role === 'leader' ? propose(this.#state, commands) : forward(this.#state, commands, tokens)
   }
 
-  /** Asks for a linearizable read; `token` comes back in `safeReads` or in `droppedReads`. */
+  /** Starts a linearizable read. `token` is returned in `safeReads` or `droppedReads`. */
   read(token: number, here = false): ReadAnswer {
     return read(this.#state, token, here)
   }
 
-  /**
-   * Leader: leaves a committed joint configuration, where the group does not do so by itself. False where there is
-   * none.
-   */
+  /** Leaves a committed joint configuration, if the leader does not do so automatically. False if there is none. */
   leaveJoint(): boolean {
-    return leave(this.#state)
+    return leaveJointConfiguration(this.#state)
   }
 
-  /** What a snapshot at `index`, which is applied, must say of the protocol. */
+  /** Returns the metadata for a snapshot at the applied `index`. */
   snapshotMeta(index: number): Uint8Array {
     const { log } = this.#state
     const term = log.term(index)
@@ -201,7 +200,7 @@ export class Raft {
     return encodeSnapshotMeta({ term, configuration: log.configurations.asOf(index).configuration })
   }
 
-  /** True while `drain` would give something. */
+  /** True if `drain` would return any effect. */
   get hasEffects(): boolean {
     const state = this.#state
     return (
@@ -219,20 +218,20 @@ export class Raft {
       state.refused.length > 0 ||
       state.controls.length > 0 ||
       hasReadsToBegin(state) ||
-      (state.role === 'leader' && hasForWitness(state))
+      (state.role === 'leader' && hasEntriesForWitness(state))
     )
   }
 
-  /** Takes the effects of all inputs since the last call. Every one of them must be carried out. */
+  /** Returns the effects of all inputs since the last call. The caller must execute all of them. */
   drain(): Effects {
     const state = this.#state
     if (state.role === 'leader') {
       replicate(state)
       beginReads(state)
     } else {
-      askLeader(state)
+      requestReadIndex(state)
     }
-    if (state.isRemovalPending) state.tellRemoval()
+    if (state.isRemovalPending) state.reportRemoval()
     const effects: Effects = {
       persist: this.#takePersist(),
       send: state.sendNow,
@@ -271,7 +270,7 @@ export class Raft {
     if (entries.length === 0 && hardState === null && base === null && thenSend.length === 0) return null
     state.base = null
     if (thenSend.length > 0) state.sendWhenDurable = []
-    // Writes complete in order, so this one speaks for all entries up to the last, whoever wrote them.
+    // Writes complete in order, so this completion also covers the entries of earlier writes.
     const completion = { term: state.term, vote: state.vote, index: state.log.lastIndex, logTerm: state.log.lastTerm }
     return { hardState, base, entries, thenSend, completion }
   }
@@ -286,12 +285,12 @@ export class Raft {
         state.electionElapsed = 0
         checkQuorum(state)
       }
-      // The check may have deposed it.
+      // CheckQuorum may have made it step down.
       if ((state.role as RaftRole) === 'leader') tickLeader(state)
     } else {
       if ((state.electionElapsed >= state.electionTimeoutTicks || isOwnTurn(state)) && mayCampaign(state))
         campaign(state)
-      tickAsked(state)
+      expireLeaderRequests(state)
       if (state.transfer !== null) tickTransfer(state)
     }
   }
@@ -299,12 +298,12 @@ export class Raft {
   #persisted(completion: WriteCompletion): void {
     const state = this.#state
     state.durable = completion
-    // A write of an earlier term may end with an entry that was replaced and then came back: the write of this term,
-    // which every change of term brings about, will say what is durable.
+    // ABA problem: the last entry of a write from an earlier term may have been replaced and then appended again. Every
+    // term change causes a new write, whose completion reports what is durable.
     if (completion.term !== state.term) return
-    const isNews = state.log.persistedTo(completion.index, completion.logTerm)
+    const hasAdvanced = state.log.persistedTo(completion.index, completion.logTerm)
     if (state.role === 'candidate') ownVoteDurable(state)
-    else if (state.role === 'leader' && isNews) updateCommit(state)
+    else if (state.role === 'leader' && hasAdvanced) updateCommit(state)
   }
 
   /** A snapshot at `index` is durable. */
@@ -318,7 +317,7 @@ export class Raft {
     if (state.installing !== null) return NO_ENTRIES
     const entries = state.log.takeCommitted(state.config.limits.applyBytesMax)
     if (state.uncommittedBytes > 0) {
-      // Only what was counted when it was proposed: entries of earlier reigns never were.
+      // Entries of earlier terms were never added to the count.
       for (const entry of entries)
         if (entry.term === state.term && entry.kind === 'command') state.uncommittedBytes -= entryBytes(entry)
     }
@@ -360,12 +359,12 @@ export class Raft {
     }
   }
 
-  /** What followers say to a leader. */
+  /** Handles messages from a follower to the leader. */
   #receiveAtLeader(from: string, message: FollowerMessage): void {
     const state = this.#state
     if (message.term > state.term) return state.becomeFollower(message.term, null, `${from} is in a later term`)
     if (message.term < state.term || state.role !== 'leader') return
-    const progress = heard(state, from)
+    const progress = markActive(state, from)
     if (progress === undefined) return
     switch (message.kind) {
       case 'append-response':
@@ -384,9 +383,8 @@ export class Raft {
   }
 
   /**
-   * With pre-vote and check-quorum, a member that was cut off at a later term is not heard by the others and would not
-   * accept their leader. An answer in the later term makes that leader step down, and an election brings everyone
-   * together.
+   * With PreVote and CheckQuorum, a partitioned member with a higher term is ignored by the others, and rejects their
+   * leader. Responding with the higher term makes that leader step down, and the next election reunites the group.
    */
   #deposeStaleLeader(from: string): void {
     const { term } = this.#state

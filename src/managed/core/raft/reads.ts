@@ -1,15 +1,12 @@
-/**
- * Linearizable reads: at the leader by a round of heartbeats or by lease, at a follower by asking the leader for an
- * index.
- */
+/** Linearizable reads. The leader uses ReadIndex or its lease; a follower requests a read index from the leader. */
 import type { ReadRequest, ReadResponse } from './messages'
 import type { Progress } from './progress'
 import type { Round } from '../log'
 import type { RaftState } from './state'
 import type { ReadAnswer } from './types'
 
-/** A follower gives up on an answer after so many election timeouts. */
-const ANSWER_TIMEOUTS = 2
+/** Election timeouts for which a follower waits for the leader's response. */
+const RESPONSE_TIMEOUTS = 2
 
 export function read(state: RaftState, token: number, here: boolean): ReadAnswer {
   const isLeader = state.role === 'leader'
@@ -17,29 +14,29 @@ export function read(state: RaftState, token: number, here: boolean): ReadAnswer
   if (!isLeader && !((here || state.config.options.followerReads) && state.leaderId !== null))
     return { kind: 'not-leader', leaderId: state.leaderId }
   if ((isLeader ? state.reads.waiting : state.remoteReads.waiting) >= readsWaitingMax) return { kind: 'busy' }
-  state.readsAsked++
-  if (isLeader) state.reads.add(token, state.readsAsked)
+  state.readCount++
+  if (isLeader) state.reads.add(token, state.readCount)
   else state.remoteReads.add(token)
   return { kind: 'waiting' }
 }
 
-/** True while the end of the turn would begin a round. */
+/** True if `drain` would start a round or request a read index. */
 export function hasReadsToBegin(state: RaftState): boolean {
   return state.role === 'leader'
     ? state.reads.hasCollected && hasCommittedInTerm(state)
     : state.remoteReads.hasCollected
 }
 
-/** Begins a round for the reads of this turn, once this leader knows what is committed: an entry of its own term is. */
+/** Starts a round for this turn's reads. The leader's commit index is current only after a commit in its own term. */
 export function beginReads(state: RaftState): void {
   if (!state.reads.hasCollected || !hasCommittedInTerm(state)) return
-  if (hasLease(state)) return answer(state, state.log.committed, state.reads.takeCollected())
+  if (hasLease(state)) return releaseReads(state, state.log.committed, state.reads.takeCollected())
   state.reads.begin(state.log.committed, state.ticks)
   for (const progress of state.peers.values()) sendHeartbeat(state, progress)
   confirmReads(state)
 }
 
-/** Each heartbeat asks for the newest round of reads to be confirmed. */
+/** Every heartbeat also requests confirmation of the latest read round. */
 export function sendHeartbeat(state: RaftState, progress: Progress): void {
   // A follower may hold entries after `match` that are not this leader's.
   const commit = Math.min(progress.match, state.log.committed)
@@ -61,40 +58,40 @@ export function confirmReads(state: RaftState): void {
     id === state.id ? state.reads.newest : state.peers.get(id)?.readRoundAcked
   for (const round of state.reads.takeConfirmed(state.quorum, acked)) {
     state.lease.renew(round.startedAtTick)
-    answer(state, round.index, round)
+    releaseReads(state, round.index, round)
   }
 }
 
-function answer(
+function releaseReads(
   state: RaftState,
   index: number,
-  { tokens, askers, asked }: Pick<Round, 'tokens' | 'askers' | 'asked'>,
+  { tokens, askers: requesters, readCount }: Pick<Round, 'tokens' | 'askers' | 'readCount'>,
 ): void {
-  if (tokens.length > 0) becameSafe(state, index, tokens, asked)
-  for (const { to, id } of askers) state.send(to, { kind: 'read-response', term: state.term, id, index })
+  if (tokens.length > 0) markSafe(state, index, tokens, readCount)
+  for (const { to, id } of requesters) state.send(to, { kind: 'read-response', term: state.term, id, index })
 }
 
-function becameSafe(state: RaftState, index: number, tokens: readonly number[], asked: number): void {
+function markSafe(state: RaftState, index: number, tokens: readonly number[], readCount: number): void {
   state.safeReads.push({ index, tokens })
-  state.serving.push({ index, asked })
+  state.serving.push({ index, asked: readCount })
 }
 
-/** Begins a round that asks for nothing but a lease, with the heartbeats of this tick. */
+/** Starts an empty round, so that this tick's heartbeats renew the lease. */
 export function beginLeaseRound(state: RaftState): void {
   state.reads.beginEmpty(state.log.committed, state.ticks)
 }
 
-/** Follower: the reads of this turn ask for one index. */
-export function askLeader(state: RaftState): void {
+/** On a follower, requests one read index for all reads of this turn. */
+export function requestReadIndex(state: RaftState): void {
   if (!state.remoteReads.hasCollected) return
   if (state.leaderId === null) return state.remoteReads.drop(state.droppedReads)
-  const id = state.remoteReads.ask(state.ticks, state.readsAsked)
+  const id = state.remoteReads.ask(state.ticks, state.readCount)
   state.send(state.leaderId, { kind: 'read-request', term: state.term, id })
 }
 
-/** Follower, once a tick. */
-export function tickAsked(state: RaftState): void {
-  const since = state.ticks - ANSWER_TIMEOUTS * state.config.electionTicks
+/** On a follower, times out read index requests and forwarded proposals. */
+export function expireLeaderRequests(state: RaftState): void {
+  const since = state.ticks - RESPONSE_TIMEOUTS * state.config.electionTicks
   if (state.remoteReads.waiting > 0) state.remoteReads.expire(since, state.droppedReads)
   if (state.forwarded.bytes > 0) state.forwarded.expire(since, state.refused)
 }
@@ -111,5 +108,5 @@ export function receiveReadResponse(state: RaftState, response: ReadResponse): v
   const batch = state.remoteReads.answered(response.id)
   if (batch === null) return
   if (response.index === null) state.droppedReads.push(...batch.tokens)
-  else becameSafe(state, response.index, batch.tokens, batch.asked)
+  else markSafe(state, response.index, batch.tokens, batch.readCount)
 }

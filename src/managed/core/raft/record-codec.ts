@@ -1,7 +1,4 @@
-/**
- * Binary form of what a member writes to its own disk. A record has a type beside its bytes; types are part of the
- * format.
- */
+/** Encoding of Raft's write-ahead log records. The type numbers are part of the on-disk format. */
 import { ByteWriter, readWhole } from '#core/base'
 import { ENTRIES_RECORD } from '../log'
 import { readEntries, writeEntries } from './entry-codec'
@@ -25,7 +22,7 @@ export const decodeHardState = (payload: Uint8Array): HardState | null =>
 
 export const encodeEntries = (entries: readonly Entry[]): Uint8Array => writeEntries(new ByteWriter(), entries).bytes
 
-/** At least one entry; null where the payload is none. Data are views of the payload. */
+/** Returns null if the payload is malformed or has no entries. Entry data is a view of the payload. */
 export const decodeEntries = (payload: Uint8Array): readonly Entry[] | null =>
   readWhole(payload, (reader) => {
     const entries = readEntries(reader)

@@ -1,4 +1,4 @@
-/** What one write of the machine is on disk. */
+/** Converts one Raft write (hard state, log base, entries) into write-ahead log records. */
 import { runsOf, type RecordMark } from '../log'
 import type { LogRecord } from '../machine'
 import { encodeEntries, encodeHardState, encodeLogBase, RECORD_TYPES } from './record-codec'
@@ -11,7 +11,7 @@ export interface WriteRecords {
 }
 
 /**
- * Hard state first: the entries may be of the term that it makes known. Entries are cut into records of at most
+ * Hard state comes first, because the entries may belong to its new term. Entries are split into records of at most
  * `bytesMax`.
  */
 export function toRecords(

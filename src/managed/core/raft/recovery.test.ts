@@ -40,7 +40,7 @@ function restart(found) {
   return recovery.finish().value
 }
 
-test('entries behind the newest snapshot survive when the log begins with a snapshot of an earlier term', () => {
+test('entries after the latest snapshot survive when the log begins with a snapshot of an earlier term', () => {
   // Entries 6 to 10 were freed. The snapshot at 10 was written after entries 11 to 14.
   const machine = restart([snapshot(5, 1), ...entries(11, 14, 2), snapshot(10, 2)])
   expect(machine.inspect.lastIndex).toBe(14)

@@ -1,6 +1,6 @@
 /**
- * A snapshot as it comes in, chunk by chunk (Raft, section 7). Only kept in memory until it is whole: what a crash
- * takes is asked for again from the first chunk. A witness keeps no state, so it is given the head alone.
+ * The follower's side of InstallSnapshot (Raft, section 7). Chunks are buffered in memory until the snapshot is
+ * complete, so a crash restarts the transfer. A witness stores no state, and receives only the header.
  */
 import { assert, present } from '#core/base'
 import type { SnapshotHead } from '../machine'
@@ -23,14 +23,13 @@ export function receiveSnapshotChunk(state: RaftState, from: string, message: Sn
   followLeader(state, from)
   const { head } = message
   if (state.installing !== null) {
-    // Another one than that is not answered: the leader tries again later.
-    if (head.index === state.installing.index) answer(state, from, head, head.chunks)
+    // Ignore any other snapshot for now. The leader will retry.
+    if (head.index === state.installing.index) respond(state, from, head, head.chunks)
     return
   }
   const { log } = state
   const isOld = head.index <= log.committed
-  // The log may hold the last entry of the snapshot already: then all before it agrees with the leader's (Log
-  // Matching).
+  // If the log has the snapshot's last entry, all earlier entries match the leader's too (Log Matching).
   if (isOld || log.term(head.index) === baseOf(head).term) {
     state.incoming = null
     if (!isOld) log.commitTo(head.index)
@@ -47,10 +46,10 @@ export function receiveSnapshotChunk(state: RaftState, from: string, message: Sn
     incoming.bytes += message.data.length
   }
   if (incoming.chunks.length === head.chunks) complete(state, incoming)
-  answer(state, from, head, incoming.chunks.length)
+  respond(state, from, head, incoming.chunks.length)
 }
 
-function answer(state: RaftState, to: string, head: SnapshotHead, next: number): void {
+function respond(state: RaftState, to: string, head: SnapshotHead, next: number): void {
   state.send(to, { kind: 'snapshot-response', term: state.term, index: head.index, next })
 }
 
@@ -58,7 +57,7 @@ function complete(state: RaftState, incoming: IncomingSnapshot): void {
   state.incoming = null
   const { head, chunks } = incoming
   if (incoming.bytes !== head.stateBytes) {
-    // Not what its head says: ask for it again.
+    // The size does not match the header: request it again from the first chunk.
     chunks.length = 0
     return
   }
@@ -66,7 +65,7 @@ function complete(state: RaftState, incoming: IncomingSnapshot): void {
   state.install = { head, chunks }
 }
 
-/** The snapshot is durable and the state restored: the log goes on behind it. */
+/** Resets the log to follow the snapshot, now that it is durable and the state is restored. */
 export function installed(state: RaftState, head: SnapshotHead): void {
   assert(state.installing?.index === head.index, 'what is installed was handed out to be installed')
   const base = state.installing
@@ -74,11 +73,11 @@ export function installed(state: RaftState, head: SnapshotHead): void {
   state.log.reset(base)
   state.base = base
   state.syncConfiguration()
-  // Whoever leads now; where it is another one, its next probe asks again.
+  // Acknowledge to the current leader. If the leader has changed, it will probe again.
   if (state.leaderId !== null && state.leaderId !== state.id) acknowledge(state, state.leaderId, base.index)
 }
 
-/** Its bytes are not the state that its head says: it is asked for again. */
+/** The snapshot did not match its header, and will be requested again. */
 export function installRefused(state: RaftState): void {
   state.installing = null
 }

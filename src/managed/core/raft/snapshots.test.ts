@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { raftGroup, votersAt, type RaftGroup } from '#test/group/raft'
 
-/** A leader whose log has left behind what c lacks. */
+/** A group whose leader has compacted entries that c needs. */
 function farBehind(): RaftGroup {
   const group = raftGroup(['a', 'b', 'c'])
   group.elect('a')
@@ -12,8 +12,8 @@ function farBehind(): RaftGroup {
   return group
 }
 
-describe('a follower that lacks what the log no longer holds', () => {
-  it('is served although every kind of message is lost now and then', () => {
+describe('a follower that needs compacted entries', () => {
+  it('catches up despite occasional loss of each message kind', () => {
     for (const kind of ['snapshot-chunk', 'snapshot-response', 'append-response'] as const) {
       const group = farBehind()
       let count = 0
@@ -24,7 +24,7 @@ describe('a follower that lacks what the log no longer holds', () => {
     }
   })
 
-  it('begins again after a restart in the middle', () => {
+  it('starts over after a restart during the transfer', () => {
     const group = farBehind()
     group.heal()
     let chunks = 0
@@ -38,7 +38,7 @@ describe('a follower that lacks what the log no longer holds', () => {
     expect(group.node('c').state.commands).toEqual(group.node('a').state.commands)
   })
 
-  it('gets the newer one where the snapshot was replaced on the way', () => {
+  it('gets the newer snapshot if the old one is replaced during the transfer', () => {
     const group = farBehind()
     group.heal()
     let chunks = 0
@@ -52,26 +52,26 @@ describe('a follower that lacks what the log no longer holds', () => {
     expect(group.node('c').state.commands).toEqual(group.node('a').state.commands)
   })
 
-  it('and keeps no state is given a newer place to begin at where the log has gone on meanwhile', () => {
+  it('and is a witness gets a newer header if the log is compacted again', () => {
     const group = raftGroup(['a', 'b', 'c'], {}, 1, ['c'])
     group.elect('a')
     group.isolate('c')
-    const goOn = (name: string): void => {
+    const proposeAndSnapshot = (name: string): void => {
       for (let i = 0; i < 10; i++) group.propose('a', `${name}-${i}`)
       group.node('a').snapshot()
     }
-    goOn('first')
+    proposeAndSnapshot('first')
     group.heal()
     group.loses = ({ from, kind }) => from === 'c' && kind === 'append-response'
     group.run(12)
     expect(group.node('c').machine.status().lastIndex).toBe(11)
-    goOn('second')
+    proposeAndSnapshot('second')
     group.loses = () => false
     group.run(40)
     expect(group.node('c').machine.status().lastIndex).toBe(group.node('a').machine.status().lastIndex)
   })
 
-  it('finds its log as it left it after a restart, with a tail of another term in front of the snapshot', () => {
+  it('recovers after a restart, although stale entries of another term precede the snapshot on disk', () => {
     const group = raftGroup(['a', 'b', 'c'])
     group.elect('c')
     group.isolate('c')
@@ -97,8 +97,8 @@ describe('a follower that lacks what the log no longer holds', () => {
   })
 })
 
-describe('a log behind a snapshot', () => {
-  it('keeps the entries that trail, over a restart too', () => {
+describe('a compacted log', () => {
+  it('retains the trailing entries, also across a restart', () => {
     const group = raftGroup(['a'])
     group.elect('a')
     for (let i = 0; i < 9; i++) group.propose('a', `c${i}`)
@@ -113,7 +113,7 @@ describe('a log behind a snapshot', () => {
     expect(group.node('a').state.commands).toHaveLength(10)
   })
 
-  it('carries the members as of its index, not those of today', () => {
+  it('records the members as of the snapshot index, not the current ones', () => {
     const group = raftGroup(['a', 'b', 'c'])
     group.elect('a')
     group.propose('a', 'x')

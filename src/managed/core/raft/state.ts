@@ -1,4 +1,4 @@
-/** The state of one member and the changes of role and term; the files beside this one act on it. */
+/** The mutable state of one Raft member, with its role and term transitions. The other modules here operate on it. */
 import { assert, Inflights } from '#core/base'
 import {
   EPOCHS_RISE,
@@ -10,8 +10,8 @@ import {
   type SnapshotHead,
 } from '../machine'
 import type { Quorum } from '#core/quorum'
-import { everyone, memberOf, quorumOf, toClaims, toConfiguration, type Member } from './configuration'
-import type { PlacedConfiguration } from './configurations'
+import { allMembers, memberOf, quorumOf, toReportedMembers, toConfiguration, type Member } from './configuration'
+import type { IndexedConfiguration } from './configurations'
 import { ForwardedProposals } from './forwarded-proposals'
 import { Lease } from './lease'
 import { RaftLog } from './log'
@@ -31,29 +31,29 @@ import type {
 } from './types'
 
 const NO_DATA = new Uint8Array(0)
-/** A member of lower priority waits at most so many election timeouts more. */
+/** The most extra election timeouts that a low-priority member waits. */
 const PRIORITY_STEPS_MAX = 4
-/** For so many election timeouts a leader goes on sending to a member that was removed, so that it learns of it. */
+/** Election timeouts for which the leader keeps sending to a removed member, so that it learns of its removal. */
 export const DEPARTURE_TIMEOUTS = 4
 
-/** Reads that may be answered at `index`, and how many had been asked for when the last of them was. */
+/** For invariant checks: a read index, and the sequence number of the last read that it serves. */
 export interface ServedReads {
   readonly index: number
   readonly asked: number
 }
 
-/** A hand-over of leadership under way. */
+/** A leadership transfer in progress. */
 export interface Transfer {
   readonly target: string
   readonly tokens: number[]
   readonly startedAtTick: number
-  /** Told to start an election: from here on its outcome is not in this node's hands. */
-  isToldToStand: boolean
-  /** This node does not lead any more and waits to hear who does. */
+  /** Once TimeoutNow is sent, this node no longer controls the outcome. */
+  isTimeoutNowSent: boolean
+  /** This node has stepped down, and waits to learn the new leader. */
   isSteppedDown: boolean
 }
 
-/** A snapshot of which not all chunks are here yet. */
+/** A partially received snapshot. */
 export interface IncomingSnapshot {
   readonly from: string
   readonly head: SnapshotHead
@@ -64,20 +64,20 @@ export interface IncomingSnapshot {
 export class RaftState {
   readonly config: RaftConfig
   readonly id: string
-  /** Until then it votes for no one against a leader that it has answered. */
+  /** With lease reads, this node withholds its vote until this tick, to protect the leader's lease. */
   promisedUntilTick: number
   readonly log: RaftLog
   readonly reads = new ReadRounds()
   readonly remoteReads: RemoteReads
   readonly forwarded: ForwardedProposals
   readonly lease = new Lease()
-  /** How far terms and indexes that others speak of are believed. */
-  readonly terms: Reach
-  readonly indexes: Reach
-  /** Of this reign. */
+  /** The highest terms and indexes accepted from peers. */
+  readonly termCeiling: Reach
+  readonly indexCeiling: Reach
+  /** Reset on becoming leader. */
   readonly ages = new LogAges()
-  /** In force, with its quorum and this node's own place in it. */
-  placed: PlacedConfiguration
+  /** The configuration in effect. `quorum`, `self` and `members` are derived from it. */
+  membership: IndexedConfiguration
   quorum: Quorum
   self: Member | undefined
   members: readonly Member[]
@@ -89,35 +89,35 @@ export class RaftState {
   electionElapsed = 0
   heartbeatElapsed = 0
   electionTimeoutTicks = 0
-  /** The leader is said to be gone, and voters stand in this order. Null once there is a leader or a new term. */
+  /** The order in which voters campaign after a hint that the leader exited. Cleared by a new leader or term. */
   succession: { readonly order: readonly string[]; readonly sinceTick: number } | null = null
   readonly votes = new Map<string, boolean>()
-  /** This candidacy was asked for by the leader before. */
+  /** The previous leader triggered this candidacy with TimeoutNow. */
   isTransferCandidate = false
-  /** The newest term for which a majority said in a pre-vote that it would vote for this node. */
+  /** The latest term for which this node won a pre-vote. */
   preVotedTerm = 0
-  /** Of the other members; meaningful while leader. */
+  /** Replication progress of the other members. Valid only on the leader. */
   readonly peers = new Map<string, Progress>()
   uncommittedBytes = 0
-  /** A tick has passed since the commit index was last written beside entries. */
+  /** A tick has passed since the commit index was last persisted along with entries. */
   isCommitHintDue = false
   transfer: Transfer | null = null
-  /** The control that waits until the configuration now under way is committed; 0 for none. */
+  /** Token of the membership change that awaits commit; 0 if none. */
   changeToken = 0
   incoming: IncomingSnapshot | null = null
-  /** Handed out to be installed: until that is done nothing is appended or applied. */
+  /** The snapshot that the driver is installing. Nothing is appended or applied meanwhile. */
   installing: LogBase | null = null
   install: ReceivedSnapshot | null = null
-  /** To be written before the next entries: the log began anew. */
+  /** A log reset that must be persisted before the next entries. */
   base: LogBase | null = null
-  /** The largest commit index that a leader was heard to have. */
+  /** The highest commit index received from a leader. */
   leaderCommit = 0
   /**
-   * A leader sent other entries than those that were committed here. That holds until the commit index moves on, as by
-   * its snapshot.
+   * A leader sent entries that conflict with committed ones. Valid until the commit index advances, for example by that
+   * leader's snapshot.
    */
   contradicted: { readonly by: string; readonly committed: number } | null = null
-  /** In force is a configuration without this node that was in one before: to be told once it is committed. */
+  /** The current configuration removes this node. The event is emitted once it commits. */
   isRemovalPending = false
   #wasMember: boolean
 
@@ -125,10 +125,10 @@ export class RaftState {
   sendWhenDurable: Outgoing[] = []
   safeReads: SafeReads[] = []
   /**
-   * Reads asked of this node since its start, and for those that became safe in this turn and in the last how many
-   * there were.
+   * For invariant checks: the number of reads since startup, and those confirmed in this turn (`serving`) and the
+   * previous one (`served`).
    */
-  readsAsked = 0
+  readCount = 0
   serving: ServedReads[] = []
   served: readonly ServedReads[] = []
   droppedReads: number[] = []
@@ -136,7 +136,7 @@ export class RaftState {
   refused: RefusedProposal[] = []
   controls: { token: number; outcome: ControlOutcome }[] = []
   events: RaftEvent[] = []
-  /** What the newest completed write says of term and vote. */
+  /** Term and vote as of the latest completed write. */
   durable: Pick<HardState, 'term' | 'vote'>
   #written: HardState
 
@@ -151,16 +151,16 @@ export class RaftState {
     )
     this.remoteReads = new RemoteReads(config.random)
     this.forwarded = new ForwardedProposals(config.random)
-    this.terms = new Reach(recovered.hardState.term, EPOCHS_RISE)
-    this.indexes = new Reach(recovered.lastIndex, INDEXES_RISE)
-    this.placed = this.log.configurations.current
-    const { configuration } = this.placed
+    this.termCeiling = new Reach(recovered.hardState.term, EPOCHS_RISE)
+    this.indexCeiling = new Reach(recovered.lastIndex, INDEXES_RISE)
+    this.membership = this.log.configurations.current
+    const { configuration } = this.membership
     this.quorum = quorumOf(configuration)
     this.self = memberOf(configuration, this.id)
-    this.members = everyone(configuration)
-    // A member that joins is given itself as a learner, and may find older configurations without it in the log.
-    this.#wasMember = this.self !== undefined && (this.placed.index > 0 || this.self.kind !== 'learner')
-    // One that has just started does not know whom it answered before.
+    this.members = allMembers(configuration)
+    // A joining member starts with itself as a learner, and may replay older configurations that lack it.
+    this.#wasMember = this.self !== undefined && (this.membership.index > 0 || this.self.kind !== 'learner')
+    // A restarted member must assume that it acknowledged a lease just before it stopped.
     this.promisedUntilTick = recovered.hardState.term > 0 ? config.electionTicks : 0
     this.term = recovered.hardState.term
     this.vote = recovered.hardState.vote
@@ -195,10 +195,10 @@ export class RaftState {
     this.sendWhenDurable.push({ to, message })
   }
 
-  /** The hard state to write, or null where the last one written still stands. */
+  /** Returns the hard state to persist, or null if no write is needed. */
   takeHardState(withEntries: boolean): HardState | null {
     const isChanged = this.isHardStateChanged
-    // Only what is durable: a write that replaces entries may be torn, and the hint must never speak for the old ones.
+    // Cap at the durable index: a write that replaces entries may be torn, and the hint must not cover the old ones.
     const commit = Math.max(this.#written.commit, Math.min(this.log.committed, this.log.persisted))
     const isHint = withEntries && this.isCommitHintDue && commit > this.#written.commit
     if (!isChanged && !isHint) return null
@@ -207,7 +207,7 @@ export class RaftState {
     return this.#written
   }
 
-  /** What a start would have to find if all records before were gone. */
+  /** The hard state that recovery needs if all earlier records are freed. */
   get hardStateNow(): HardState {
     return { term: this.term, vote: this.vote, commit: this.#written.commit }
   }
@@ -222,11 +222,11 @@ export class RaftState {
     this.setLeader(leaderId)
   }
 
-  /** Asks whether an election could be won, without changing term or vote (thesis, section 9.6). */
+  /** PreVote tests whether an election could be won, without changing term or vote (thesis, section 9.6). */
   becomePreCandidate(): void {
     assert(this.role !== 'leader', 'a leader does not campaign')
     this.votes.clear()
-    // Nobody asks for this one but itself, whoever asked for the one before.
+    // This campaign is the node's own, even if a transfer triggered the previous one.
     this.isTransferCandidate = false
     this.resetTimers()
     this.#setRole('pre-candidate', 'nothing heard from a leader')
@@ -250,36 +250,36 @@ export class RaftState {
     this.syncPeers()
     this.#setRole('leader', 'a majority voted for this node')
     this.setLeader(this.id)
-    // It may only count replicas of entries of its own term (Raft, section 5.4.2): it is given one at once.
+    // A leader commits only entries of its own term by counting replicas (Raft, section 5.4.2), so append a no-op.
     this.log.append({ index: this.log.lastIndex + 1, term: this.term, kind: 'no-op', data: NO_DATA })
   }
 
-  /** Takes over the configuration that the log now has, if it is another one. */
+  /** Adopts the log's latest configuration, if it has changed. */
   syncConfiguration(): void {
-    const placed = this.log.configurations.current
-    if (placed === this.placed) return
-    this.placed = placed
-    const { configuration } = placed
+    const membership = this.log.configurations.current
+    if (membership === this.membership) return
+    this.membership = membership
+    const { configuration } = membership
     this.quorum = quorumOf(configuration)
     this.self = memberOf(configuration, this.id)
-    this.members = everyone(configuration)
+    this.members = allMembers(configuration)
     if (this.self !== undefined) this.#wasMember = true
     this.isRemovalPending = this.self === undefined && this.#wasMember
-    this.events.push({ kind: 'members-changed', members: toClaims(configuration), index: placed.index })
+    this.events.push({ kind: 'members-changed', members: toReportedMembers(configuration), index: membership.index })
     if (this.role === 'leader') this.syncPeers()
   }
 
-  /** Leader: a progress for every other member, and for a while for those that have been removed. */
+  /** On the leader, maintains a `Progress` for every other member, and temporarily for removed ones. */
   syncPeers(): void {
     const { inflightMessagesMax, inflightBytesMax } = this.config.limits
     const present = new Set<string>()
-    // A new member is probed with the entry that made it one; at an election there is not yet an entry to send.
-    const next = this.role === 'leader' ? this.placed.index : this.log.lastIndex + 1
+    // A new member is probed with the entry that added it. At an election there is no entry to send yet.
+    const next = this.role === 'leader' ? this.membership.index : this.log.lastIndex + 1
     for (const member of this.members) {
       if (member.id === this.id) continue
       present.add(member.id)
       let progress = this.peers.get(member.id)
-      // One that comes back may do so with an empty disk: what it once held says nothing.
+      // A re-added member may have an empty disk, so its old progress is discarded.
       if (progress === undefined || progress.departsAtTick !== null) {
         progress = new Progress(member.id, next, new Inflights(inflightMessagesMax, inflightBytesMax))
         progress.isRecentlyActive = true
@@ -295,13 +295,13 @@ export class RaftState {
     }
   }
 
-  /** Once: a configuration without this node is committed, as far as it was told. */
-  tellRemoval(): void {
-    if (!this.isRemovalPending || this.placed.index > this.log.committed || this.log.committed < this.leaderCommit)
+  /** Emits `removed` once, when the removal is committed and this node has reached the leader's commit index. */
+  reportRemoval(): void {
+    if (!this.isRemovalPending || this.membership.index > this.log.committed || this.log.committed < this.leaderCommit)
       return
     this.isRemovalPending = false
     this.#wasMember = false
-    this.events.push({ kind: 'removed', index: this.placed.index })
+    this.events.push({ kind: 'removed', index: this.membership.index })
   }
 
   #leaveRole(term: number): void {
@@ -311,8 +311,8 @@ export class RaftState {
       this.vote = null
       this.events.push({ kind: 'term-changed', term })
     }
-    if (this.role === 'leader') this.#leaveOffice()
-    this.#dropAsked('leadership-lost')
+    if (this.role === 'leader') this.#stepDown()
+    this.#abandonLeaderRequests('leadership-lost')
     this.votes.clear()
     this.succession = null
     this.isTransferCandidate = false
@@ -320,7 +320,7 @@ export class RaftState {
     this.resetTimers()
   }
 
-  #leaveOffice(): void {
+  #stepDown(): void {
     this.droppedReads.push(...this.reads.drop())
     if (this.transfer !== null) this.transfer.isSteppedDown = true
     if (this.changeToken !== 0)
@@ -328,10 +328,10 @@ export class RaftState {
     this.changeToken = 0
   }
 
-  /** Reads and proposals that were asked of a leader who may not answer any more. */
-  #dropAsked(why: 'leadership-lost'): void {
+  /** Fails the reads and proposals sent to a leader that may no longer respond. */
+  #abandonLeaderRequests(why: 'leadership-lost'): void {
     this.remoteReads.drop(this.droppedReads)
-    this.forwarded.lose(why, this.refused)
+    this.forwarded.abandonAll(why, this.refused)
   }
 
   endTransfer(outcome: ControlOutcome): void {
@@ -349,7 +349,7 @@ export class RaftState {
     if (this.leaderId === leaderId) return
     this.leaderId = leaderId
     this.succession = null
-    this.#dropAsked('leadership-lost')
+    this.#abandonLeaderRequests('leadership-lost')
     if (leaderId !== null && this.transfer?.isSteppedDown === true) {
       this.endTransfer(
         leaderId === this.transfer.target ? { kind: 'done' } : { kind: 'unknown', why: 'leadership-lost' },

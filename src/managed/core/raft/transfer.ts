@@ -1,6 +1,4 @@
-/**
- * Handing leadership to another voter (thesis, section 3.10): bring it level, then tell it to stand without waiting.
- */
+/** Leadership transfer (thesis, section 3.10): bring the target's log up to date, then send it TimeoutNow. */
 import { memberOf, type Member } from './configuration'
 import { stand } from './election'
 import type { TimeoutNow } from './messages'
@@ -15,32 +13,38 @@ export function transferLeadership(state: RaftState, token: number, to: string |
   const target = to ?? (preferred(state) ?? mostUpToDate(state))?.id ?? null
   if (target === null) return refuse('not-ready', 'No other voter that could lead was heard of lately.')
   if (target === state.id) return void state.controls.push({ token, outcome: { kind: 'done' } })
-  const member = memberOf(state.placed.configuration, target)
+  const member = memberOf(state.membership.configuration, target)
   if (member === undefined) return refuse('no-such-member', `${target} is no member.`)
   if (member.kind !== 'voter') return refuse('not-a-voter', `${target} is a ${member.kind} and cannot lead.`)
   if (state.transfer?.target === target) return void state.transfer.tokens.push(token)
   if (state.transfer !== null)
     return refuse('change-in-flight', `Leadership is being handed to ${state.transfer.target}.`)
-  state.transfer = { target, tokens: [token], startedAtTick: state.ticks, isToldToStand: false, isSteppedDown: false }
+  state.transfer = {
+    target,
+    tokens: [token],
+    startedAtTick: state.ticks,
+    isTimeoutNowSent: false,
+    isSteppedDown: false,
+  }
   continueTransfer(state)
 }
 
 const canLead = (member: Member | undefined): boolean => member?.kind === 'voter'
 
-/** Other voters that were heard of lately. */
+/** The other voters that were recently active. */
 function* successors(state: RaftState): Generator<Progress> {
   for (const progress of state.peers.values()) {
     if (
-      progress.wasHeard(state.ticks, state.config.electionTicks) &&
-      canLead(memberOf(state.placed.configuration, progress.id))
+      progress.wasActive(state.ticks, state.config.electionTicks) &&
+      canLead(memberOf(state.membership.configuration, progress.id))
     )
       yield progress
   }
 }
 
 /**
- * That of the highest priority, where one has any and is so close behind that it can be brought level; what is in
- * flight to it says nothing against it.
+ * The successor with the highest positive priority among those close enough to catch up. A small lag, such as entries
+ * in flight, does not disqualify it.
  */
 function preferred(state: RaftState): Progress | undefined {
   const { promoteWithinEntries } = state.config.options
@@ -52,7 +56,7 @@ function preferred(state: RaftState): Progress | undefined {
   return best
 }
 
-/** The voter with the longest log; of equal ones that of the highest priority. */
+/** The successor with the longest log. Priority breaks ties. */
 function mostUpToDate(state: RaftState): Progress | undefined {
   let best: Progress | undefined
   for (const progress of successors(state)) {
@@ -65,26 +69,27 @@ function mostUpToDate(state: RaftState): Progress | undefined {
   return best
 }
 
-/** Tells the one who takes over to stand once it is level with this leader. */
+/** Sends TimeoutNow once the target has caught up. */
 export function continueTransfer(state: RaftState): void {
   const { transfer } = state
-  if (transfer === null || transfer.isToldToStand || state.role !== 'leader') return
+  if (transfer === null || transfer.isTimeoutNowSent || state.role !== 'leader') return
   if (state.peers.get(transfer.target)?.match !== state.log.lastIndex) return
-  transfer.isToldToStand = true
-  tellToStand(state, transfer.target)
+  transfer.isTimeoutNowSent = true
+  sendTimeoutNow(state, transfer.target)
 }
 
-function tellToStand(state: RaftState, target: string): void {
-  // Those who vote for it will not heed this leader's lease.
-  state.lease.void()
+function sendTimeoutNow(state: RaftState, target: string): void {
+  // The target's voters will disregard this leader's lease.
+  state.lease.revoke()
   state.send(target, { kind: 'timeout-now', term: state.term })
 }
 
-/** Once a tick: given up after an election timeout, so that proposals are not refused for long. */
+/** Aborts the transfer after an election timeout, so that proposals are not refused for long. */
 export function tickTransfer(state: RaftState): void {
   const { transfer } = state
   if (transfer === null || state.ticks - transfer.startedAtTick < state.config.electionTicks) return
-  if (transfer.isToldToStand || transfer.isSteppedDown) return state.endTransfer({ kind: 'unknown', why: 'timed-out' })
+  if (transfer.isTimeoutNowSent || transfer.isSteppedDown)
+    return state.endTransfer({ kind: 'unknown', why: 'timed-out' })
   state.endTransfer({
     kind: 'refused',
     code: 'not-ready',
@@ -92,10 +97,10 @@ export function tickTransfer(state: RaftState): void {
   })
 }
 
-/** A leader that is no voter any more leaves office, and names who is most up to date (thesis, section 4.2.2). */
+/** A leader that is no longer a voter steps down in favour of the most up-to-date one (thesis, section 4.2.2). */
 export function stepDownRemoved(state: RaftState): void {
   const successor = mostUpToDate(state)
-  if (successor !== undefined && successor.match === state.log.lastIndex) tellToStand(state, successor.id)
+  if (successor !== undefined && successor.match === state.log.lastIndex) sendTimeoutNow(state, successor.id)
   state.becomeFollower(state.term, null, 'it is no voter any more')
 }
 

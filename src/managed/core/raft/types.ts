@@ -1,7 +1,7 @@
 /**
- * The words of the Raft machine (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014;
- * Ongaro's thesis for pre-vote, check-quorum, ReadIndex, membership and leadership transfer). Indexes and terms are
- * safe integers that start at 1; 0 is the place before the log. Messages are in messages.ts.
+ * Types of the Raft core (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014; Ongaro's
+ * thesis for PreVote, CheckQuorum, ReadIndex, membership and leadership transfer). Indexes and terms are safe integers
+ * that start at 1; 0 precedes the log. Messages are in messages.ts.
  */
 import type { Random } from '#core/base'
 import type { Entry, LogReader } from '../log'
@@ -24,17 +24,14 @@ import type { RaftOptions } from './options'
 export type { ReadAnswer, SafeReads } from '../machine'
 export type { Entry, EntryKind } from '../log'
 
-/** What must survive a crash beside the log. `commit` is a hint: a lower bound of what is committed. */
+/** Persistent state other than the log. `commit` is a hint: a lower bound of the commit index. */
 export interface HardState {
   readonly term: number
   readonly vote: string | null
   readonly commit: number
 }
 
-/**
- * Where a log begins: everything up to `index`, whose entry was of `term`, is in a snapshot, with the configuration as
- * of there.
- */
+/** The point after which a log starts: a snapshot's last included index and term, and its configuration. */
 export interface LogBase {
   readonly index: number
   readonly term: number
@@ -46,7 +43,7 @@ export interface Outgoing {
   readonly message: Message
 }
 
-/** Names a write: made in `term` with `vote`, after which the log ended at `index` with an entry of `logTerm`. */
+/** Identifies a write by the term, the vote and the last entry (`index`, `logTerm`) when it was issued. */
 export interface WriteCompletion {
   readonly term: number
   readonly vote: string | null
@@ -57,13 +54,13 @@ export interface WriteCompletion {
 /** One durable write. Writes are made durable in the order given: hard state, base, entries. */
 export interface PersistEffect {
   readonly hardState: HardState | null
-  /** The log begins anew behind this place: entries stored before are void. */
+  /** Resets the log to start after this base. Entries stored earlier become invalid. */
   readonly base: LogBase | null
-  /** Consecutive; replace everything stored from the first one's index on. */
+  /** Consecutive entries. They replace all stored entries from the first one's index on. */
   readonly entries: readonly Entry[]
   /** To be sent only once this write and all before it are durable. */
   readonly thenSend: readonly Outgoing[]
-  /** To be stepped back as `persisted` once this write and all before it are durable. */
+  /** To be passed back as a `persisted` input once this write and all before it are durable. */
   readonly completion: WriteCompletion
 }
 
@@ -74,7 +71,7 @@ export type RaftEvent =
     >
   | { readonly kind: 'role-changed'; readonly role: RaftRole; readonly term: number; readonly why: string }
 
-/** A proposal that was forwarded, and where the leader says that it put it. */
+/** A forwarded proposal, with the index and term that the leader assigned to it. */
 export interface PlacedProposal {
   readonly token: number
   /** The tick at which it was sent to the leader. */
@@ -83,18 +80,18 @@ export interface PlacedProposal {
   readonly term: number
 }
 
-/** What the owner must do after the inputs of one turn: start the write, then send, then install, then apply. */
+/** What the caller must do at the end of a turn: start the write, then send, then install, then apply. */
 export interface Effects {
   readonly persist: PersistEffect | null
   readonly send: readonly Outgoing[]
-  /** To be made durable and restored; answered by `installed`. Nothing is applied until then. */
+  /** A snapshot to persist and restore, confirmed by `installed`. Nothing is applied until then. */
   readonly install: ReceivedSnapshot | null
   readonly apply: readonly Entry[]
   readonly safeReads: readonly SafeReads[]
-  /** Reads that will never become safe here, since leadership was lost. */
+  /** Tokens of reads that cannot be served because leadership was lost. */
   readonly droppedReads: readonly number[]
   readonly placed: readonly PlacedProposal[]
-  /** Forwarded proposals that came to nothing, or whose fate is not known. */
+  /** Forwarded proposals that were rejected, or whose outcome is unknown. */
   readonly refused: readonly RefusedProposal[]
   readonly controls: readonly { readonly token: number; readonly outcome: ControlOutcome }[]
   readonly events: readonly RaftEvent[]
@@ -106,22 +103,20 @@ export type RaftInput =
   | { readonly kind: 'message'; readonly from: string; readonly message: Message }
   | { readonly kind: 'persisted'; readonly completion: WriteCompletion }
   | { readonly kind: 'applied'; readonly index: number }
-  /** A snapshot taken here is durable. */
+  /** A local snapshot is durable. */
   | { readonly kind: 'snapshot-durable'; readonly index: number }
   /** The snapshot of `install` is durable and the state restored from it. */
   | { readonly kind: 'installed'; readonly head: SnapshotHead }
-  /** The bytes of the snapshot of `install` were not what its head says. Nothing has changed. */
+  /** The snapshot of `install` did not match its header. The state is unchanged. */
   | { readonly kind: 'install-refused' }
   | { readonly kind: 'control'; readonly token: number; readonly control: Control }
 
-export type ProposeAnswer =
-  /**
-   * The first `accepted` of the commands got indexes from `firstIndex` on; the rest met the limit of uncommitted bytes.
-   */
+export type ProposeResult =
+  /** The first `accepted` commands were appended from `firstIndex` on. The rest hit the uncommitted-bytes limit. */
   | { readonly kind: 'appended'; readonly firstIndex: number; readonly term: number; readonly accepted: number }
-  /** Sent on to the leader: each token comes back in `placed` or in `refused`. */
+  /** Forwarded to the leader. Each token is returned in `placed` or `refused`. */
   | { readonly kind: 'forwarded' }
-  /** Nothing was appended: leadership is being handed over, or too much waits. */
+  /** Nothing was appended: a leadership transfer is in progress, or too much is pending. */
   | { readonly kind: 'busy' }
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
 
@@ -130,7 +125,7 @@ export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 export interface RaftConfig {
   readonly groupId: string
   readonly nodeId: string
-  /** The members the group was created with. What is in the log or in its base replaces them. */
+  /** The initial members. A configuration in the log or its base overrides them. */
   readonly members: readonly ReportedMember[]
   readonly electionTicks: number
   readonly heartbeatTicks: number
@@ -142,14 +137,14 @@ export interface RaftConfig {
   readonly options: RaftOptions
 }
 
-/** What was found at start. */
+/** The state recovered from storage at startup. */
 export interface RecoveredLog {
   readonly hardState: HardState
-  /** Null: the log begins at 1, with the members that the group was created with. */
+  /** Null if the log starts at index 1, with the initial members. */
   readonly base: LogBase | null
-  /** What the state machine holds: the newest snapshot's index, 0 without. */
+  /** Index of the snapshot that the state machine was restored from; 0 if none. */
   readonly appliedIndex: number
-  /** The first entry that storage holds; base + 1, or earlier where entries behind the snapshot were kept. */
+  /** The first entry in storage: base + 1, or earlier if trailing entries were retained. */
   readonly firstIndex: number
   /**
    * The terms of the log as runs: each starts at `index` and lasts until the next. The first covers `firstIndex - 1`.

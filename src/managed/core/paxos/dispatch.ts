@@ -1,4 +1,4 @@
-/** What each message does. */
+/** Dispatches an incoming Paxos message to its handler. */
 import { unreachable } from '#core/base'
 import { receiveAccept, receiveConfirm, receivePrepare } from './acceptor'
 import { receiveHeartbeat } from './ballot-election'
@@ -13,8 +13,8 @@ import type { PaxosState } from './state'
 import type { Message } from './types'
 
 export function receive(state: PaxosState, from: string, message: Message): void {
-  const heard = state.election.heard.get(from)
-  if (heard) heard.tick = state.ticks
+  const contact = state.election.lastContact.get(from)
+  if (contact) contact.tick = state.ticks
   switch (message.kind) {
     case 'prepare':
       return receivePrepare(state, from, message)

@@ -1,4 +1,4 @@
-/** One group for each story, whose invariants have to hold to its end. */
+/** Shared fixture of the PBFT scenarios: one group per test, whose invariants are asserted afterwards. */
 import { afterEach, expect } from 'vitest'
 import { utf8Decode } from '#core/base'
 import type { ProposalOutcome } from '#managed/runtime/driver'
@@ -7,7 +7,7 @@ import { PbftGroup, type PbftGroupOptions } from '../../group/pbft'
 
 export let group: PbftGroup
 
-export function begin(options: Partial<PbftGroupOptions> = {}): PbftGroup {
+export function setUp(options: Partial<PbftGroupOptions> = {}): PbftGroup {
   group = new PbftGroup({ ...options })
   return group
 }
@@ -17,15 +17,15 @@ afterEach(() => {
 })
 
 export const ALL = ['n0', 'n1', 'n2', 'n3']
-export const lists = (): string[] => group.correct.map((node) => node.state.commands.join(' '))
+export const executed = (): string[] => group.correct.map((node) => node.state.commands.join(' '))
 export const views = (): number[] => group.correct.map((node) => node.machine.view)
-export const isOf =
+export const involves =
   (...ids: string[]) =>
   (packet: Packet): boolean =>
     ids.includes(packet.from) || ids.includes(packet.to)
 
-/** The outcomes that replicas give to a client which sends the same bytes to all of them. */
-export function ask(command: string, at: readonly string[] = ALL): Map<string, ProposalOutcome> {
+/** Submits a command to several replicas. The returned map fills with their outcomes. */
+export function submit(command: string, at: readonly string[] = ALL): Map<string, ProposalOutcome> {
   const outcomes = new Map<string, ProposalOutcome>()
   group.request(command, at, (id, outcome) => {
     outcomes.set(id, outcome)

@@ -1,19 +1,19 @@
-/** What the kinds of lies work with: keys of their own, and ways to sign with them. */
+/** Context and signing helpers shared by the Byzantine behaviours. They sign only with the faulty replica's own key. */
 import type { Random } from '#core/base'
 import { encodeBody, encodeStatement, encodeStatementFrame, type Unsigned } from './codec'
 import type { Group } from './group'
 import type { Proposal, Statement, StatementKind } from './types'
 
-export interface LiarTools {
+export interface ByzantineTools {
   readonly group: Group
   readonly random: Random
   readonly inventsCommands: boolean
-  /** How often a pre-prepare was told, by receiver, view and sequence number. */
-  readonly told: Map<string, number>
+  /** How often a pre-prepare was sent, by receiver, view and sequence number. */
+  readonly sendCounts: Map<string, number>
 }
 
 export function signStatement(
-  tools: LiarTools,
+  tools: ByzantineTools,
   kind: StatementKind,
   about: Omit<Statement, 'kind'>,
   tail: Uint8Array | null,
@@ -27,18 +27,18 @@ export function signStatement(
   return encodeStatementFrame(signed, tools.group.sign(signed), tail)
 }
 
-export function signBody(tools: LiarTools, message: Unsigned): Uint8Array {
+export function signBody(tools: ByzantineTools, message: Unsigned): Uint8Array {
   const signed = encodeBody(tools.group.me, message)
   return encodeStatementFrame(signed, tools.group.sign(signed), null)
 }
 
-export function resigned(tools: LiarTools, { view, sequence, digest }: Omit<Proposal, 'signature'>): Proposal {
+export function signProposal(tools: ByzantineTools, { view, sequence, digest }: Omit<Proposal, 'signature'>): Proposal {
   const signed = encodeStatement(tools.group.me, { kind: 'pre-prepare', view, sequence, digest })
   return { view, sequence, digest, signature: tools.group.sign(signed) }
 }
 
 /** A copy with one bit changed. */
-export function flipped(bytes: Uint8Array, random: Random): Uint8Array {
+export function flipBit(bytes: Uint8Array, random: Random): Uint8Array {
   const copy = bytes.slice()
   const at = random.integer(0, Math.max(1, copy.length))
   if (at < copy.length) copy[at] = (copy[at] as number) ^ (1 << random.integer(0, 8))

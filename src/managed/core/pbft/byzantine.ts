@@ -1,7 +1,7 @@
 /**
- * A Byzantine replica: a correct machine whose words are twisted on their way out. It signs with its own key only, so
- * that what it cannot do in theory it cannot do here. The simulator and a sandbox node use the same one; `behave`
- * changes it while it runs.
+ * A Byzantine replica for fault injection: wraps a correct machine and tampers with its output. It signs only with its
+ * own key, so it has just the powers that the fault model allows. The simulator and managed clusters both use it;
+ * `behave` switches its behaviour at run time.
  */
 import { toHex, type Random } from '#core/base'
 import type {
@@ -21,20 +21,24 @@ import type { GroupObservation, ReportedMember } from '#core/observation'
 import { decodeBatch } from './batch'
 import { decodeFrame } from './codec'
 import { Group } from './group'
-import { OldCommands } from './liar-commands'
-import { doubleVotes, equivocate } from './liar-equivocation'
-import { Foresight } from './liar-foresight'
-import { forge } from './liar-forgery'
-import { GenuineViewChanges, reuse } from './liar-reuse'
-import { flipped, type LiarTools } from './liar-tools'
+import { CommandReplayer } from './byzantine-replay'
+import { doubleVotes, equivocate } from './byzantine-equivocation'
+import { MarkerPredictor } from './byzantine-prediction'
+import { forge } from './byzantine-forgery'
+import { GenuineViewChanges, reuse } from './byzantine-reuse'
+import { flipBit, type ByzantineTools } from './byzantine-tools'
 import type { SignedMessage } from './types'
 
 /**
- * equivocate: different batches, digests and votes to different replicas, all properly signed. forge: other replicas'
- * names, altered certificates, states and batches. silent: says nothing. withhold: drops some kinds to some replicas.
- * replay: old frames and commands again. garbage: bytes that mean nothing, or nearly something. reuse: what others
- * really signed, in another view or place. starve: one client's commands are not there for it, and all else is as it
- * should be. foresee: has the marks of others' reads ordered before they are made.
+ * - `equivocate`: sends different, validly signed batches, digests and votes to different replicas.
+ * - `forge`: impersonates others, and alters certificates, states and batches.
+ * - `silent`: sends nothing.
+ * - `withhold`: drops some message kinds to some replicas.
+ * - `replay`: resends old frames and commands.
+ * - `garbage`: sends random or corrupted bytes.
+ * - `reuse`: presents genuine signatures for the wrong view or sequence number.
+ * - `starve`: ignores one client's commands, and is otherwise correct.
+ * - `foresee`: predicts other replicas' read markers, and gets them ordered early.
  */
 export type Behaviour =
   | 'honest'
@@ -48,39 +52,39 @@ export type Behaviour =
   | 'starve'
   | 'foresee'
 
-export interface LiarOptions {
+export interface ByzantineOptions {
   readonly groupId: string
   readonly nodeId: string
   readonly members: readonly ReportedMember[]
-  /** Of this node, like the correct machine's. */
+  /** This node's signer, the same as the wrapped machine's. */
   readonly signer: Signer
   readonly random: Random
-  /** It makes up commands of clients as well: only where clients sign theirs (`authenticate`) can the others tell. */
+  /** Also fabricate client commands. Others can detect that only if clients sign theirs (`authenticate`). */
   readonly inventsCommands?: boolean
-  /** A command of the client that it starves. */
+  /** Selects the commands that `starve` ignores. */
   readonly isStarved?: (command: Uint8Array) => boolean
 }
 
 const REMEMBERED_FRAMES = 128
 const GARBAGE_BYTES_MAX = 200
-/** How often a frame is twisted rather than sent as it is, where the behaviour leaves a choice. */
+/** Probabilities for the behaviours' random choices. */
 const OFTEN = 0.5
 const SELDOM = 0.2
 
 export class LiarMachine implements ProtocolMachine {
   readonly #inner: ProtocolMachine
-  readonly #tools: LiarTools
+  readonly #tools: ByzantineTools
   readonly #remembered: Frame[] = []
   #behaviour: Behaviour = 'honest'
   #extra: Frame[] = []
   #withheld = new Set<string>()
-  readonly #answered = new Set<string>()
+  readonly #echoed = new Set<string>()
   readonly #genuine = new GenuineViewChanges()
   readonly #isStarved: (command: Uint8Array) => boolean
-  readonly #foresight = new Foresight()
-  readonly #commands = new OldCommands()
+  readonly #predictor = new MarkerPredictor()
+  readonly #replayer = new CommandReplayer()
 
-  constructor(inner: ProtocolMachine, options: LiarOptions) {
+  constructor(inner: ProtocolMachine, options: ByzantineOptions) {
     this.#inner = inner
     const voters = options.members.filter((member) => member.voter).map((member) => member.id)
     const { inventsCommands = false, isStarved = () => false } = options
@@ -89,7 +93,7 @@ export class LiarMachine implements ProtocolMachine {
       group: new Group(options.groupId, options.nodeId, voters, options.signer),
       random: options.random,
       inventsCommands,
-      told: new Map(),
+      sendCounts: new Map(),
     }
   }
 
@@ -117,8 +121,8 @@ export class LiarMachine implements ProtocolMachine {
     }
   }
 
-  /** What this replica tells a client in place of `reply`; null where it says nothing. */
-  lies(reply: Uint8Array): Uint8Array | null {
+  /** Returns what this replica sends a client instead of `reply`; null for no reply. */
+  tamperWithReply(reply: Uint8Array): Uint8Array | null {
     switch (this.#behaviour) {
       case 'honest':
       case 'reuse':
@@ -135,23 +139,23 @@ export class LiarMachine implements ProtocolMachine {
       case 'garbage':
         return reply.length === 0
           ? Uint8Array.of(this.#tools.random.integer(0, 256))
-          : flipped(reply, this.#tools.random)
+          : flipBit(reply, this.#tools.random)
     }
   }
 
   drain(): Effects {
     const effects = this.#inner.drain()
-    const send = effects.send.flatMap((frame) => this.#twist(frame))
+    const send = effects.send.flatMap((frame) => this.#tamper(frame))
     send.push(...this.#extra)
     this.#extra = []
     const persist = effects.persist && {
       ...effects.persist,
-      thenSend: effects.persist.thenSend.flatMap((frame) => this.#twist(frame)),
+      thenSend: effects.persist.thenSend.flatMap((frame) => this.#tamper(frame)),
     }
     return { ...effects, send, persist }
   }
 
-  #twist(frame: Frame): Frame[] {
+  #tamper(frame: Frame): Frame[] {
     const { random } = this.#tools
     this.#remembered.push(frame)
     if (this.#remembered.length > REMEMBERED_FRAMES) this.#remembered.shift()
@@ -165,38 +169,38 @@ export class LiarMachine implements ProtocolMachine {
         return this.#withheld.has(frame.kind) && this.#withheld.has(frame.to) ? [] : [frame]
       case 'replay': {
         const old = this.#remembered[random.integer(0, this.#remembered.length)]
-        const again = this.#commands.again(this.#tools, frame)
-        if (!old || random.next() >= OFTEN) return [frame, ...again]
-        return [frame, random.next() < OFTEN ? old : { ...old, to: frame.to }, ...again]
+        const replayed = this.#replayer.replay(this.#tools, frame)
+        if (!old || random.next() >= OFTEN) return [frame, ...replayed]
+        return [frame, random.next() < OFTEN ? old : { ...old, to: frame.to }, ...replayed]
       }
       case 'garbage':
         if (random.next() < SELDOM) return [frame]
-        return [{ ...frame, bytes: random.next() < OFTEN ? noise(random) : flipped(frame.bytes, random) }]
+        return [{ ...frame, bytes: random.next() < OFTEN ? noise(random) : flipBit(frame.bytes, random) }]
       case 'forge':
         return forge(this.#tools, frame)
       case 'equivocate':
         return equivocate(this.#tools, frame)
       case 'reuse': {
-        const found = this.#heard(frame.bytes)
+        const found = this.#observe(frame.bytes)
         return found ? reuse(this.#tools, this.#genuine, frame, found.message) : [frame]
       }
       case 'foresee':
-        return [frame, ...this.#foresight.ordered(this.#tools, frame)]
+        return [frame, ...this.#predictor.inject(this.#tools, frame)]
     }
   }
 
-  #heard(frame: Uint8Array): SignedMessage | null {
+  #observe(frame: Uint8Array): SignedMessage | null {
     const found = decodeFrame(frame)
-    if (found) this.#genuine.keep(found, frame)
+    if (found) this.#genuine.record(found, frame)
     return found
   }
 
-  /** Two liars would go on answering each other. */
+  /** Respond to each message only once, or two Byzantine replicas would echo each other forever. */
   #isFirst(from: string, signed: Uint8Array): boolean {
     const key = `${from} ${toHex(signed)}`
-    if (this.#answered.has(key)) return false
-    if (this.#answered.size >= REMEMBERED_FRAMES) this.#answered.clear()
-    this.#answered.add(key)
+    if (this.#echoed.has(key)) return false
+    if (this.#echoed.size >= REMEMBERED_FRAMES) this.#echoed.clear()
+    this.#echoed.add(key)
     return true
   }
 
@@ -205,8 +209,8 @@ export class LiarMachine implements ProtocolMachine {
       const found = decodeFrame(bytes)
       if (found && this.#isFirst(from, found.signed)) this.#extra.push(...doubleVotes(this.#tools, from, found))
     }
-    if (this.#behaviour === 'replay') this.#commands.hear(this.#tools, bytes)
-    if (this.#behaviour === 'foresee') this.#foresight.hear(this.#tools, bytes)
+    if (this.#behaviour === 'replay') this.#replayer.observe(this.#tools, bytes)
+    if (this.#behaviour === 'foresee') this.#predictor.observe(this.#tools, bytes)
     if (this.#behaviour === 'replay' && this.#tools.random.next() < SELDOM) {
       this.#remembered.push({
         to: this.#tools.group.idOf(this.#tools.random.integer(0, this.#tools.group.replicas.length)),
@@ -214,7 +218,7 @@ export class LiarMachine implements ProtocolMachine {
         bytes,
       })
     }
-    if (this.#behaviour === 'reuse') this.#heard(bytes)
+    if (this.#behaviour === 'reuse') this.#observe(bytes)
     if (this.#behaviour === 'starve') {
       const message = decodeFrame(bytes)?.message
       const items = message?.kind === 'request' ? decodeBatch(this.#tools.group, message.items) : null
@@ -232,9 +236,9 @@ export class LiarMachine implements ProtocolMachine {
   }
 
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
-    const isTaken = (_: unknown, i: number): boolean =>
+    const isAdmitted = (_: unknown, i: number): boolean =>
       this.#behaviour !== 'starve' || !this.#isStarved(commands[i] as Uint8Array)
-    this.#inner.propose(commands.filter(isTaken), tokens.filter(isTaken))
+    this.#inner.propose(commands.filter(isAdmitted), tokens.filter(isAdmitted))
   }
 
   read(token: number): ReadAnswer {

@@ -1,54 +1,55 @@
+/** PBFT end to end on the in-memory harness: ordering, reads, equivocation, checkpoints and administration. */
 import { describe, expect, it } from 'vitest'
 import { utf8Decode } from '#core/base'
 import type { ControlOutcome } from '#managed/core/machine'
 import { decodeFrame, ReplyQuorum } from '#managed/core/pbft'
 import type { Packet } from '../../group/group'
-import { ALL, ask, begin, group, isOf, lists, replyOf, views } from './story'
+import { ALL, submit, setUp, group, involves, executed, replyOf, views } from './fixture'
 
 describe('the normal case', () => {
-  it('orders a request in three phases, and every replica answers its client', () => {
-    begin()
+  it('orders a request in three phases, and every replica replies', () => {
+    setUp()
     const kinds = new Map<string, number>()
-    const outcomes = ask('a')
+    const outcomes = submit('a')
     group.settle((packet) => {
       kinds.set(packet.kind, (kinds.get(packet.kind) ?? 0) + 1)
       return false
     })
-    expect(lists()).toEqual(['a', 'a', 'a', 'a'])
+    expect(executed()).toEqual(['a', 'a', 'a', 'a'])
     expect(ALL.map((id) => replyOf(outcomes.get(id)))).toEqual(['0', '0', '0', '0'])
-    // Three backups pass the request on; one pre-prepare to each; every backup prepares, everyone commits.
+    // Three backups forward the request, and each gets a pre-prepare. All backups prepare, and all replicas commit.
     expect(Object.fromEntries(kinds)).toEqual({ request: 3, 'pre-prepare': 3, prepare: 9, commit: 12 })
   })
 
-  it('executes equal bytes once, and answers who asks again with the reply of the state machine', () => {
-    begin()
-    const first = ask('a', ['n1'])
+  it('executes a duplicate once, and gives a retry the same reply', () => {
+    setUp()
+    const first = submit('a', ['n1'])
     group.settle()
-    const again = ask('a', ['n2', 'n3'])
-    ask('b')
+    const again = submit('a', ['n2', 'n3'])
+    submit('b')
     group.settle()
     expect(replyOf(first.get('n1'))).toBe('0')
     expect(['n2', 'n3'].map((id) => replyOf(again.get(id)))).toEqual(['0', '0'])
-    expect(lists()).toEqual(['a b', 'a b', 'a b', 'a b'])
+    expect(executed()).toEqual(['a b', 'a b', 'a b', 'a b'])
   })
 
-  it('shares batches within the pipeline', () => {
-    begin()
-    for (let i = 0; i < 40; i++) ask(`c${i}`, ['n0'])
+  it('batches requests within the pipeline', () => {
+    setUp()
+    for (let i = 0; i < 40; i++) submit(`c${i}`, ['n0'])
     group.settle()
-    expect(new Set(lists()).size).toBe(1)
+    expect(new Set(executed()).size).toBe(1)
     expect(group.node('n0').state.commands).toHaveLength(40)
     expect(group.node('n0').machine.status().committedIndex).toBeLessThan(5)
   })
 
-  it('lets a client decide on f + 1 equal replies, one of them a lie', () => {
-    begin({ liars: ['n2'] })
+  it('lets a client decide on f + 1 matching replies despite a forged one', () => {
+    setUp({ byzantine: ['n2'] })
     group.behave('n2', 'forge')
-    const outcomes = ask('a')
+    const outcomes = submit('a')
     group.settle()
     const quorum = new ReplyQuorum(ALL)
-    const lie = group.liars.get('n2')?.lies(new Uint8Array([48])) ?? new Uint8Array(0)
-    expect(quorum.add('n2', lie)).toBeNull()
+    const forged = group.byzantine.get('n2')?.tamperWithReply(new Uint8Array([48])) ?? new Uint8Array(0)
+    expect(quorum.add('n2', forged)).toBeNull()
     for (const id of ['n0', 'n1']) {
       const outcome = outcomes.get(id)
       if (outcome?.kind === 'applied') quorum.add(id, outcome.reply)
@@ -58,11 +59,11 @@ describe('the normal case', () => {
 
   it('works for any number of replicas', () => {
     for (const replicas of [1, 2, 3, 5, 6, 7, 10]) {
-      begin({ replicas })
-      ask('a', ['n0'])
-      ask('b', [`n${replicas - 1}`])
+      setUp({ replicas })
+      submit('a', ['n0'])
+      submit('b', [`n${replicas - 1}`])
       group.settle()
-      expect(new Set(lists()).size, `${replicas}`).toBe(1)
+      expect(new Set(executed()).size, `${replicas}`).toBe(1)
       expect(group.node('n0').state.commands, `${replicas}`).toHaveLength(2)
       expect(group.violation).toBeNull()
     }
@@ -70,40 +71,40 @@ describe('the normal case', () => {
 })
 
 describe('reads', () => {
-  it('are ordered: they see every write that was answered before', () => {
-    begin()
-    ask('a')
+  it('are ordered, and see every write acknowledged before', () => {
+    setUp()
+    submit('a')
     group.settle()
-    const answers: (string | null)[] = []
+    const replies: (string | null)[] = []
     for (const id of ALL)
       group.node(id).driver.read(new Uint8Array(0), (outcome) => {
-        answers.push(outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind)
+        replies.push(outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind)
       })
     group.settle()
-    expect(answers).toEqual(['1', '1', '1', '1'])
+    expect(replies).toEqual(['1', '1', '1', '1'])
   })
 
-  it('wait at a replica that is cut off, and do not see the past', () => {
-    begin()
-    let answer: string | null = null
-    ask('a', ['n0'])
+  it('wait at a partitioned replica instead of returning stale data', () => {
+    setUp()
+    let reply: string | null = null
+    submit('a', ['n0'])
     group.node('n3').driver.read(new Uint8Array(0), (outcome) => {
-      answer = outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind
+      reply = outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind
     })
-    group.settle(isOf('n3'))
-    expect(answer).toBeNull()
+    group.settle(involves('n3'))
+    expect(reply).toBeNull()
     group.run(12)
-    expect(answer).toBe('1')
+    expect(reply).toBe('1')
   })
 })
 
 describe('a primary that equivocates', () => {
-  it('is proven to lie, is replaced, and nobody executes two things', () => {
-    begin({ liars: ['n0'] })
+  it('is exposed and replaced, and the replicas do not diverge', () => {
+    setUp({ byzantine: ['n0'] })
     group.behave('n0', 'equivocate')
-    for (const command of ['a', 'b', 'c']) ask(command)
+    for (const command of ['a', 'b', 'c']) submit(command)
     group.run(150)
-    expect(new Set(lists()).size).toBe(1)
+    expect(new Set(executed()).size).toBe(1)
     expect(group.node('n1').state.commands).toHaveLength(3)
     expect(views().every((view) => view > 0)).toBe(true)
     for (const node of group.correct) {
@@ -113,10 +114,10 @@ describe('a primary that equivocates', () => {
 
   it('cannot frame another: no correct replica is ever accused', () => {
     for (const behaviour of ['equivocate', 'forge', 'replay', 'garbage', 'withhold', 'reuse', 'starve'] as const) {
-      begin({ liars: ['n3'], seed: 7 })
+      setUp({ byzantine: ['n3'], seed: 7 })
       group.behave('n3', behaviour)
       for (let i = 0; i < 30; i++) {
-        ask(`${behaviour}${i}`)
+        submit(`${behaviour}${i}`)
         group.run(4)
       }
       const accused = group.correct.flatMap((node) =>
@@ -126,7 +127,7 @@ describe('a primary that equivocates', () => {
         accused.filter((id) => id !== 'n3'),
         behaviour,
       ).toEqual([])
-      expect(new Set(lists()).size, behaviour).toBe(1)
+      expect(new Set(executed()).size, behaviour).toBe(1)
       expect(group.node('n0').state.commands, behaviour).toHaveLength(30)
       expect(group.violation).toBeNull()
     }
@@ -135,9 +136,9 @@ describe('a primary that equivocates', () => {
 
 describe('checkpoints', () => {
   it('become stable with a quorum, move the watermarks and free the disk', () => {
-    begin()
+    setUp()
     for (let i = 0; i < 40; i++) {
-      ask(`c${i}`)
+      submit(`c${i}`)
       group.settle()
     }
     for (const node of group.all) {
@@ -146,77 +147,77 @@ describe('checkpoints', () => {
     }
     const used = group.all.map((node) => node.disk.bytesUsed())
     for (let i = 40; i < 80; i++) {
-      ask(`c${i}`)
+      submit(`c${i}`)
       group.settle()
     }
     for (const [i, node] of group.all.entries()) expect(node.disk.bytesUsed()).toBeLessThan((used[i] ?? 0) + 4000)
   })
 
-  it('are waited for: at the high watermark the primary stops, and goes on when one is stable', () => {
-    begin()
+  it('block the primary at the high watermark until one is stable', () => {
+    setUp()
     const isLost = (packet: Packet): boolean => packet.kind === 'checkpoint' || packet.kind === 'stable'
     for (let i = 0; i < 12; i++) {
-      ask(`c${i}`, ['n0'])
+      submit(`c${i}`, ['n0'])
       group.settle(isLost)
     }
     expect(group.all.map((node) => node.machine.status().committedIndex)).toEqual([8, 8, 8, 8])
     group.run(10)
-    expect(new Set(lists()).size).toBe(1)
+    expect(new Set(executed()).size).toBe(1)
     expect(group.node('n0').state.commands).toHaveLength(12)
   })
 
-  it('bring a replica that was away back by the state of one', () => {
-    begin()
+  it('let a lagging replica catch up by state transfer', () => {
+    setUp()
     for (let i = 0; i < 30; i++) {
-      ask(`c${i}`, ['n0'])
-      group.settle(isOf('n3'))
+      submit(`c${i}`, ['n0'])
+      group.settle(involves('n3'))
     }
     expect(group.node('n3').state.commands).toEqual([])
     group.run(40)
-    expect(lists()[3]).toBe(lists()[0])
+    expect(executed()[3]).toBe(executed()[0])
     expect(
       group
         .node('n3')
         .machine.trace.since(0)
         .some((entry) => entry.kind === 'installed'),
     ).toBe(true)
-    // It takes part again: without n0's help nothing would be decided.
+    // n3 participates again: with n1 down, every quorum needs it.
     group.node('n1').crash()
-    ask('again', ['n0', 'n2', 'n3'])
+    submit('again', ['n0', 'n2', 'n3'])
     group.run(40)
     expect(group.node('n3').state.commands).toContain('again')
   })
 
-  it('bring it back from a group in which one source lies about the state', () => {
-    begin({ liars: ['n1'] })
+  it('let it catch up even if one source forges the state', () => {
+    setUp({ byzantine: ['n1'] })
     for (let i = 0; i < 30; i++) {
-      ask(`c${i}`, ['n0'])
-      group.settle(isOf('n3'))
+      submit(`c${i}`, ['n0'])
+      group.settle(involves('n3'))
     }
     group.behave('n1', 'forge')
     group.run(150)
     expect(group.node('n3').state.commands).toEqual(group.node('n0').state.commands)
   })
 
-  it('answer a proposal that the transferred state covers', () => {
-    begin()
+  it('complete a proposal that the transferred state covers', () => {
+    setUp()
     for (let i = 0; i < 30; i++) {
-      ask(`c${i}`, ['n0'])
-      group.settle(isOf('n3'))
+      submit(`c${i}`, ['n0'])
+      group.settle(involves('n3'))
     }
-    const outcomes = ask('c3', ['n3'])
+    const outcomes = submit('c3', ['n3'])
     group.run(60)
     expect(replyOf(outcomes.get('n3'))).toBe('3')
-    expect(new Set(lists()).size).toBe(1)
+    expect(new Set(executed()).size).toBe(1)
   })
 })
 
 describe('old frames', () => {
-  it('change nothing when they come again', () => {
-    begin()
+  it('have no effect when replayed', () => {
+    setUp()
     const seen: Packet[] = []
     for (let i = 0; i < 6; i++) {
-      ask(`c${i}`)
+      submit(`c${i}`)
       group.settle((packet) => {
         seen.push(packet)
         return false
@@ -228,9 +229,9 @@ describe('old frames', () => {
     expect(group.all.map((node) => JSON.stringify([node.machine.status(), node.state.commands]))).toEqual(before)
   })
 
-  it('count for nobody when another carries them', () => {
-    begin()
-    ask('a', ['n0'])
+  it('are ignored when relayed by another replica', () => {
+    setUp()
+    submit('a', ['n0'])
     const held: Packet[] = []
     group.settle((packet) => {
       if (packet.kind === 'prepare' && packet.to === 'n1') held.push(packet)
@@ -261,20 +262,20 @@ describe('an operator', () => {
     return found
   }
 
-  it('moves the primary on, by one view', () => {
-    begin()
+  it('can move the primary role to the next view', () => {
+    setUp()
     expect(control('n1', null)).toEqual({ kind: 'not-leader', leaderId: 'n0' })
     expect(control('n0', 'n2')).toMatchObject({ kind: 'refused', code: 'not-supported' })
     expect(control('n0', 'stranger')).toMatchObject({ kind: 'refused', code: 'no-such-member' })
     expect(control('n0', 'n1')).toEqual({ kind: 'done' })
     expect(views()).toEqual([1, 1, 1, 1])
-    ask('a')
+    submit('a')
     group.settle()
-    expect(lists()).toEqual(['a', 'a', 'a', 'a'])
+    expect(executed()).toEqual(['a', 'a', 'a', 'a'])
   })
 
   it('cannot change the members', () => {
-    begin()
+    setUp()
     let outcome: ControlOutcome | null = null
     group
       .node('n0')
@@ -285,9 +286,9 @@ describe('an operator', () => {
     expect(outcome).toMatchObject({ kind: 'refused', code: 'not-supported' })
   })
 
-  it('sees what each replica says', () => {
-    begin()
-    ask('a')
+  it('sees the status that each replica reports', () => {
+    setUp()
+    submit('a')
     group.run(7)
     const seen = group.node('n2').machine.describe()
     expect(seen).toMatchObject({ role: 'replica', fence: { kind: 'view', value: 0n }, leaderId: 'n0' })

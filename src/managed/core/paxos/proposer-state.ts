@@ -1,13 +1,13 @@
-/** What a proposer knows of one ballot of its own: from phase 1 until it is preempted. Nothing of it survives. */
+/** A proposer's volatile state for one ballot, from the start of phase 1 until it steps down. */
 import { Inflights } from '#core/base'
 import type { Ballot } from './ballot'
 import type { Configuration } from './configuration'
-import type { TakenNumbers } from './forwards'
+import type { DuplicateFilter } from './forwards'
 import { PeerFlow } from './flow'
 import { ReadRounds } from './reads'
 import type { Accepted } from './types'
 
-/** How far one acceptor's report (phase 1b) has come. */
+/** Progress of one acceptor's paginated report (phase 1b). */
 export interface Report {
   /** Where the next page starts. */
   next: number
@@ -17,8 +17,8 @@ export interface Report {
 export interface Handover {
   readonly token: number
   readonly to: string
-  /** The request is not sent before the target has what was proposed, unless half of the time is over. */
-  isAsked: boolean
+  /** `take-over` is sent once the target has caught up, or after half an election timeout. */
+  isTakeOverSent: boolean
   readonly sinceTick: number
 }
 
@@ -29,9 +29,9 @@ export interface MemberChangeInFlight {
   slot: number
 }
 
-export class Reign {
+export class ProposerState {
   readonly ballot: Ballot
-  /** Phase 1 was asked for all slots from here on. */
+  /** Phase 1 covers all slots from this one on. */
   readonly from: number
   readonly sinceTick: number
   /** The ballot that was handed over to this one; 0 for none. */
@@ -39,28 +39,28 @@ export class Reign {
   readonly reports = new Map<string, Report>()
   /** Per slot that is not yet proposed: the value of the highest ballot that any acceptor reported. */
   readonly adopted = new Map<number, Accepted>()
-  /** The largest chosen index that an acceptor reported, and who. */
+  /** The highest chosen index reported in phase 1, and by which acceptor. */
   reportedChosen = 0
   reportedBy: string | null = null
-  /** Phase 1 is done and everything reported as chosen is known: it proposes. */
+  /** Phase 1 is complete and all reported choices are learnt, so phase 2 may run. */
   isLeading = false
   /** A quorum has promised: others should wait for it rather than campaign. */
   isPrepared = false
-  /** Everything that earlier ballots may have chosen lies up to here. */
+  /** The highest slot in which an earlier ballot may have chosen a value. */
   recoveredTo = 0
   nextSlot = 0
-  /** The first slot that it proposed in. */
+  /** The first slot of this ballot's phase 2. */
   startSlot = 0
   readonly flows = new Map<string, PeerFlow>()
   readonly reads = new ReadRounds()
   handover: Handover | null = null
-  /** A leader that has once asked another to take over cannot rely on leases any more. */
+  /** Once `take-over` has been sent, this ballot can never rely on a lease again. */
   hasForfeitedLease = false
   change: MemberChangeInFlight | null = null
   /** The ticks at which the latest rounds were sent, for leases. */
   readonly roundTicks = new Map<number, number>()
-  /** Forwarded commands that were taken, by sender and incarnation: a frame that arrives twice is taken once. */
-  readonly taken = new Map<string, TakenNumbers>()
+  /** Duplicate filters for forwarded commands, by sender and incarnation. */
+  readonly forwardFilters = new Map<string, DuplicateFilter>()
 
   constructor(ballot: Ballot, from: number, sinceTick: number, released: Ballot) {
     this.ballot = ballot
@@ -69,10 +69,7 @@ export class Reign {
     this.released = released
   }
 
-  /**
-   * An acceptor knows slots to be chosen that are not proposed in this reign: until they are learned, nothing can be
-   * proposed.
-   */
+  /** True if an acceptor reported chosen slots at or after `nextSlot`. They must be learnt before proposing. */
   get isBehindReports(): boolean {
     return this.nextSlot <= this.reportedChosen
   }
