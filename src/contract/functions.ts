@@ -1,6 +1,6 @@
 /** Functions: the user's programs and modules, which run on events (docs/reference/functions.md). */
 import * as v from 'valibot'
-import { formatExactly } from '#core/base'
+import { formatExactly, type Localized } from '#core/base'
 import { ADMIN_VIEW, call, stream } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'
@@ -242,7 +242,7 @@ export type RunOutcome = (typeof RUN_OUTCOMES)[number]
 /** `closed`: it did not succeed, and needs no attention: a veto, a test, or an event that was dismissed. */
 export type EventState = 'queued' | 'running' | 'done' | 'failed' | 'superseded' | 'closed'
 
-export interface FunctionRun {
+export interface FunctionRun extends Localized<'reason'> {
   readonly id: string
   readonly function: string
   readonly clusterId: string | null

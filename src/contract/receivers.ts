@@ -1,5 +1,6 @@
 /** Receivers: the services and commands that are notified. docs/reference/receivers.md describes each kind. */
 import * as v from 'valibot'
+import type { Localized } from '#core/base'
 import { ADMIN_VIEW, call, notForwarded, stream } from './define'
 import { clusterId } from './fields'
 import { REPORT_LANGUAGES, type ReportLanguage } from './incidents'
@@ -203,12 +204,14 @@ export interface Receiver {
   /** Null if nothing was delivered since the console started. */
   readonly deliveredAtMs: number | null
   /** Null if the last attempt succeeded. `retryAtMs` is null if no retry is planned. */
-  readonly failure: {
-    readonly atMs: number
-    readonly reason: string
-    readonly hint: string
-    readonly retryAtMs: number | null
-  } | null
+  readonly failure:
+    | (Localized<'reason' | 'hint'> & {
+        readonly atMs: number
+        readonly reason: string
+        readonly hint: string
+        readonly retryAtMs: number | null
+      })
+    | null
   /** How many messages are queued, and how many were dropped or refused since the console started. */
   readonly waiting: number
   readonly givenUp: number

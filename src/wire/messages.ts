@@ -4,11 +4,11 @@
  * clones.
  */
 import * as v from 'valibot'
+import { failureSchema } from '#contract/failure'
 
 const id = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 const name = v.pipe(v.string(), v.maxLength(64))
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(1))
-const failure = v.object({ code: v.string(), message: v.string(), hint: v.exactOptional(v.string()) })
 
 export const clientMessageSchema = v.variant('t', [
   v.object({ t: v.literal('call'), id, name, input: v.unknown() }),
@@ -22,11 +22,11 @@ export type ClientMessage = v.InferOutput<typeof clientMessageSchema>
 
 export const serverMessageSchema = v.variant('t', [
   v.object({ t: v.literal('ok'), id, value: v.unknown() }),
-  v.object({ t: v.literal('error'), id, error: failure }),
+  v.object({ t: v.literal('error'), id, error: failureSchema }),
   /** `dropped`: how many items were discarded since the last one that was sent. */
   v.object({ t: v.literal('item'), id, payload: v.unknown(), dropped: v.exactOptional(count) }),
   /** A stream ended: the console ended it, or could not open it. */
-  v.object({ t: v.literal('end'), id, error: v.exactOptional(failure) }),
+  v.object({ t: v.literal('end'), id, error: v.exactOptional(failureSchema) }),
 ])
 export type ServerMessage = v.InferOutput<typeof serverMessageSchema>
 

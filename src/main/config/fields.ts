@@ -5,8 +5,18 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import { clusterName } from '#contract/fields'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
-import { closestName, nameKey, parseDuration, parseTime, type DurationRule } from '#core/base'
+import {
+  closestName,
+  errorText,
+  nameKey,
+  parseDuration,
+  parseTime,
+  TextError,
+  type DurationRule,
+  type Text,
+} from '#core/base'
 import { readRegularTextFileSync } from '../text-file'
 
 /** What the values of a file are resolved against. */
@@ -42,12 +52,12 @@ export const converting = <Input, Output>(convert: (input: Input) => Output | Er
   v.rawTransform<Input, Output>(({ dataset, addIssue, NEVER }) => {
     const output = convert(dataset.value)
     if (!(output instanceof Error)) return output
-    addIssue({ message: output.message })
+    addIssue({ message: saying(errorText(output)) })
     return NEVER
   })
 
 /** The key or the keys that lead to a mistake (null: the object itself), and its message. */
-export type KeyMistake = readonly [key: string | readonly (string | number)[] | null, message: string]
+export type KeyMistake = readonly [key: string | readonly (string | number)[] | null, message: Text]
 
 /** Reports mistakes in an object or list, whatever other mistakes it has. So its values may have any type. */
 export const checkKeys = <Input>(find: (entries: Readonly<Record<string, unknown>>) => Iterable<KeyMistake>) =>
@@ -58,7 +68,7 @@ export const checkKeys = <Input>(find: (entries: Readonly<Record<string, unknown
       const [first, ...rest] = [keys ?? []]
         .flat()
         .map((key): v.UnknownPathItem => ({ type: 'unknown', origin: 'value', input: value, key, value: undefined }))
-      addIssue({ message, ...(first && { path: [first, ...rest] }) })
+      addIssue({ message: saying(message), ...(first && { path: [first, ...rest] }) })
     }
   })
 
@@ -148,11 +158,11 @@ export function secretKeys<const Name extends string>(
   source: Source,
   name: Name,
   what: string,
-  validate: (value: string) => string | null = () => null,
+  validate: (value: string) => Text | null = () => null,
 ): SecretEntries<Name> {
   const valid = converting((secret: Secret) => {
     const message = validate(secret.value)
-    return message === null ? secret : new Error(message)
+    return message === null ? secret : new TextError(message)
   })
   return {
     ...(source.isRequest && { [name]: optional(v.pipe(secretValue, valid), `The secret itself: ${what}.`) }),
