@@ -2,7 +2,14 @@
 // breadth|progress]: explores small clusters state by state and prints JSON: states, steps, depth, whether that was all
 // of them, CPU time. How far it is goes to standard error.
 import { parseArgs } from 'node:util'
-import { explore, paxosSubject, pbftSubject, raftSubject, type Explored, type ExploreScope } from '#managed/sim/explore'
+import {
+  explore,
+  paxosSubject,
+  pbftSubject,
+  raftSubject,
+  type ExploreResult,
+  type ExploreScope,
+} from '#managed/sim/explore'
 
 const MIB = 1024 * 1024
 
@@ -20,7 +27,7 @@ const secondsMax = Number(values.seconds)
 
 const order = values.order === 'progress' ? 'progress' : 'breadth'
 
-type Search = (scope: ExploreScope, onProgress: (states: number, level: number) => boolean) => Explored
+type Search = (scope: ExploreScope, onProgress: (states: number, level: number) => boolean) => ExploreResult
 const SEARCHES: Readonly<Record<string, Search>> = {
   raft: (scope, onProgress) => explore({ subject: raftSubject(), scope, order, onProgress }),
   'raft-asks-first': (scope, onProgress) =>

@@ -2,7 +2,7 @@
 // nodes under load, all faults and all checks on; then the kinds without consensus beside Raft. Prints JSON.
 import { parseArgs } from 'node:util'
 import type { ProtocolName } from '#managed/core/machine'
-import { drawPlan, Simulation, type SimulationPlan } from '#managed/sim'
+import { generatePlan, Simulation, type SimulationPlan } from '#managed/sim'
 
 const BUDGET_RATIO = 1000
 const OF_RAFT_MIN = 0.5
@@ -13,7 +13,7 @@ const secondsMax = Math.max(1, Number(values.seconds))
 
 /** WAN-like: a tick of 100 ms, ten operations a second. */
 function planOf(protocol: ProtocolName, seed: number, faults: boolean): SimulationPlan {
-  const drawn = drawPlan(protocol, seed, {
+  const drawn = generatePlan(protocol, seed, {
     profile: 'mixed',
     nodes: 5,
     spares: 0,

@@ -138,7 +138,7 @@ const startNode = v.pipe(
     'a member is listed twice',
   ),
   v.check(
-    ({ protocol, keys }) => PROTOCOLS[protocol].mayLie === (keys !== null),
+    ({ protocol, keys }) => PROTOCOLS[protocol].toleratesByzantine === (keys !== null),
     'members have keys exactly when the protocol is Byzantine fault tolerant',
   ),
   v.check(

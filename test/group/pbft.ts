@@ -2,10 +2,10 @@
 import { seededRandom, utf8Encode } from '#core/base'
 import type { Protocol, Signer } from '#managed/core/machine'
 import {
-  liarProtocol,
+  byzantineProtocol,
   pbftProtocol,
   type Behaviour,
-  type LiarMachine,
+  type ByzantineMachine,
   type PbftMachine,
   type PbftOptions,
 } from '#managed/core/pbft'
@@ -31,7 +31,7 @@ export interface PbftGroupOptions {
 
 export class PbftGroup extends Group<PbftMachine> {
   readonly keys: SimulatedKeys
-  readonly byzantine: ReadonlyMap<string, LiarMachine>
+  readonly byzantine: ReadonlyMap<string, ByzantineMachine>
   readonly #protocolOf: (id: string, isRefill: boolean) => Protocol<PbftMachine>
 
   constructor({
@@ -45,10 +45,10 @@ export class PbftGroup extends Group<PbftMachine> {
   }: PbftGroupOptions = {}) {
     const random = seededRandom(seed)
     const keys = new SimulatedKeys(seed)
-    const machines = new Map<string, LiarMachine>()
+    const machines = new Map<string, ByzantineMachine>()
     const begin =
       (id: string) =>
-      (machine: LiarMachine): void => {
+      (machine: ByzantineMachine): void => {
         machine.behave(machines.get(id)?.behaviour ?? 'honest')
         machines.set(id, machine)
       }
@@ -63,7 +63,7 @@ export class PbftGroup extends Group<PbftMachine> {
         isRefill,
       }
       return byzantine.includes(id)
-        ? (liarProtocol(all, { random, begin: begin(id) }) as unknown as Protocol<PbftMachine>)
+        ? (byzantineProtocol(all, { random, begin: begin(id) }) as unknown as Protocol<PbftMachine>)
         : pbftProtocol(all)
     }
     super({

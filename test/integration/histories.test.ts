@@ -9,7 +9,7 @@ import type { ProtocolOptions } from '#managed/core/protocols'
 import { present, seededRandom, type Random } from '#core/base'
 import type { ProtocolName } from '#managed/core/machine'
 import { isUnknown } from '#core/observation'
-import { judge } from '#managed/sim/judge'
+import { checkHistory } from '#managed/sim/check-history'
 import { ALL_VARIANTS } from '../variants'
 import { buildPlantedAgent } from './support/agent-bundle'
 import { built } from './support/built'
@@ -217,7 +217,7 @@ test(
     const agent = await buildPlantedAgent('raft/follower-read-from-own-commit')
     // Whether a client meets an old value depends on timing, which no seed fixes.
     const verdict = async (): Promise<string> =>
-      judge(
+      checkHistory(
         (
           await run(
             agent,

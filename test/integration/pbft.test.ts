@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Behaviour } from '#contract/agent'
 import { utf8Encode } from '#core/base'
 import { createClient, write } from '#managed/runtime/client'
-import { commandSigner, ownCommand } from '#managed/runtime/signer'
+import { commandSigner, unsignedCommand } from '#managed/runtime/signer'
 import { ALL_VARIANTS, variants } from '../variants'
 import { clientCredentials } from './support/agent-process'
 import { reignOf, testCluster, waitForLeader } from './support/cluster'
@@ -106,7 +106,7 @@ test('a client that believes one member is refused, in words', async () => {
 test('a client that does not sign, or signs with another key, is refused at once', async () => {
   const cluster = await testCluster(4, { protocol: 'pbft' })
   const strange = commandSigner(generateKeyPairSync('ed25519').privateKey)
-  for (const signCommand of [(command: Uint8Array) => command, ownCommand, strange]) {
+  for (const signCommand of [(command: Uint8Array) => command, unsignedCommand, strange]) {
     const client = createClient({
       credentials: clientCredentials(cluster.plan),
       members: cluster.plan.members,

@@ -7,7 +7,7 @@ import path from 'node:path'
 import { expect, it } from 'vitest'
 import type { ShardsState } from '#contract/shards'
 import { present, utf8Encode } from '#core/base'
-import { decodeLedgerRequest, run, waitFor, type Reach, type TransactionOutcome } from '#managed/core/shards'
+import { decodeLedgerRequest, run, waitFor, type Environment, type TransactionOutcome } from '#managed/core/shards'
 import { slotOf, slotsIn } from '#core/observation/slots'
 import { transact, type Client } from '#managed/runtime/client'
 import { runHere } from './support/command-here'
@@ -73,22 +73,22 @@ const transactUntilDecision = (
   text: string,
   harm: () => Promise<void>,
 ): Promise<TransactionOutcome | null> =>
-  present(cluster.shards, 'the cluster is sharded').carryOut(
+  present(cluster.shards, 'the cluster is sharded').execute(
     (router) =>
       waitFor<TransactionOutcome | null>((reach, resume) => {
-        const harmed: Reach = {
+        const harmed: Environment = {
           random: reach.random,
           nowMs: () => reach.nowMs(),
           after: (ms, then) => {
             reach.after(ms, then)
           },
-          ask: (ask, withinMs, done) => {
+          sendRequest: (ask, withinMs, done) => {
             const request = decodeLedgerRequest(ask.payload)
             if (request?.kind === 'decide' && request.outcome === 'commit')
               void harm().then(() => {
-                reach.ask(ask, 200, done)
+                reach.sendRequest(ask, 200, done)
               })
-            else reach.ask(ask, withinMs, done)
+            else reach.sendRequest(ask, withinMs, done)
           },
         }
         run(

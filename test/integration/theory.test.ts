@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { TheoryRun, TheoryRunInput } from '#contract/theory'
 import { fail } from '#core/base'
 import { TestCluster, runOnProcesses } from '#console/managed/theory/run'
-import { canRunOnProcesses, Inquiry, needsProcesses, SCENARIOS, settingsOf, type Verdict } from '#managed/theory'
+import { canRunOnProcesses, Evaluation, needsProcesses, SCENARIOS, settingsOf, type Verdict } from '#managed/theory'
 import fiveSets from '#managed/theory/scenarios/five-sets'
 import { built } from './support/built'
 import { CALM, eventsOf, isAlive, startConsole, value } from './support/console'
@@ -41,7 +41,7 @@ describe('on one shared cluster', () => {
 
   it.each(HALVES)('%s %s as the theory says', { repeats: ROUNDS - 1 }, async (_id, half, scenario) => {
     const { asExpected, sentence, reason, trial } = value(
-      await runOnProcesses(bench, new Inquiry(scenario, { half }, 'processes'), new AbortController().signal),
+      await runOnProcesses(bench, new Evaluation(scenario, { half }, 'processes'), new AbortController().signal),
     )
     expect(asExpected, sentence.en).toBe(true)
     expect(JSON.stringify([sentence, trial.sides.map(({ real }) => real?.sheet)])).not.toMatch(
@@ -132,7 +132,7 @@ it.each([
   bench.waitForStates = () => Promise.reject(new Error('It waits for members that will never come.'))
   const ended = await runOnProcesses(
     bench,
-    new Inquiry(fiveSets, { half: 'holds' }, 'processes'),
+    new Evaluation(fiveSets, { half: 'holds' }, 'processes'),
     new AbortController().signal,
   )
   expect(ended).toMatchObject({

@@ -2,12 +2,12 @@
 import { describe, expect, test } from 'vitest'
 import { paxosGroup } from '../group/paxos'
 import { raftGroup } from '../group/raft'
-import { Story } from './ordered/story'
+import { Scenario } from './ordered/scenario'
 
 type Reads = 'index' | 'lease'
 type AnyGroup = ReturnType<typeof raftGroup> | ReturnType<typeof paxosGroup>
 
-function hint(group: AnyGroup | Story['group'], goneId: string, ...to: string[]): void {
+function hint(group: AnyGroup | Scenario['group'], goneId: string, ...to: string[]): void {
   for (const id of to) group.node(id).driver.gone(goneId)
 }
 
@@ -46,7 +46,7 @@ describe.each([
     group.node(leader).crash()
     hint(group, leader, first, second)
     group.run(6)
-    expect([group.leaders(), group.node(first).machine.mayRest]).toEqual([[], false])
+    expect([group.leaders(), group.node(first).machine.mayQuiesce]).toEqual([[], false])
   })
 })
 
@@ -74,7 +74,7 @@ test('Raft: two members that ask at the same moment do not split the vote', () =
 test.each(['primary-backup', 'chain'] as const)(
   '%s: the first member is left out with the next tick, and joins again if it lives',
   (name) => {
-    const story = new Story(name)
+    const story = new Scenario(name)
     story.isolate('n1')
     hint(story.group, 'n1', 'n2', 'n3')
     story.run(1)

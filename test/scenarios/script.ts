@@ -107,7 +107,7 @@ class Script {
     garbage: ([nodeId = '', from = '']) => {
       this.#group.node(nodeId).driver.receive(from, Uint8Array.of(0xff, 1, 2))
       const statistics = this.#group.node(nodeId).driver.statistics()
-      this.#print(`malformed ${statistics.peers[from]?.malformed ?? 0}, from strangers ${statistics.strangers}`)
+      this.#print(`malformed ${statistics.peers[from]?.malformed ?? 0}, from strangers ${statistics.nonMemberFrames}`)
     },
     open: ([nodeId = '', client = '']) =>
       this.#propose(nodeId, `open ${client}`, encodeCommand({ kind: 'open-session', clientId: clientId(client) })),

@@ -1,7 +1,7 @@
 /** How quorum and multi-primary handle a session's position, whose counters and timestamp a client may have forged. */
 import { describe, expect, test } from 'vitest'
 import { POSITION_STAMP } from '#managed/core/machine'
-import { IDS, StoreGroup } from '#managed/core/replication/keys/group.fixture'
+import { IDS, LeaderlessGroup } from '#managed/core/replication/keys/group.fixture'
 import { MultiPrimaryMachine } from '#managed/core/replication/multi-primary'
 import { Group } from '#managed/core/replication/quorum/group.fixture'
 
@@ -13,7 +13,7 @@ const stamped = (stamp: number) => new Map([[POSITION_STAMP, stamp]])
 const KINDS = {
   quorum: () => new Group({ read: 1, write: 1 }),
   'multi-primary': () =>
-    new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'last-write' })),
+    new LeaderlessGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'last-write' })),
 }
 
 describe.each(Object.entries(KINDS))('%s', (_, open) => {
@@ -50,7 +50,7 @@ describe.each(Object.entries(KINDS))('%s', (_, open) => {
       const group = open()
       group.aheadMs.set('n1', aheadMs)
       group.wait(ticks)
-      group.cutOff('n1')
+      group.isolate('n1')
       group.put('n1', 'k', 'read')
       const session = stamped(clockOf(group, 'n1'))
       expect(group.put('n2', 'k', 'mine', LEVEL, session)).toBe(atFirst)

@@ -5,8 +5,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '#managed/core/machine'
 import {
-  aimingAt,
-  drawPlan,
+  overridesFor,
+  generatePlan,
   explain,
   PROTOCOLS,
   runSeed,
@@ -31,7 +31,9 @@ describe('a simulation', () => {
   it.each(PROTOCOLS)('of %s is the same byte for byte whenever it is run', (protocol) => {
     const runOf = (seed: number) => {
       const events: TraceEvent[] = []
-      const { replayHash } = new Simulation(drawPlan(protocol, seed), { onEvent: (event) => events.push(event) }).run()
+      const { replayHash } = new Simulation(generatePlan(protocol, seed), {
+        onEvent: (event) => events.push(event),
+      }).run()
       return { replayHash, trace: JSON.stringify(events) }
     }
     const runs = [1, 2, 3].map(runOf)
@@ -40,14 +42,14 @@ describe('a simulation', () => {
   })
 
   it('is unchanged by a JSON round trip of its plan and by an event listener', () => {
-    const plan = drawPlan('raft', 5)
+    const plan = generatePlan('raft', 5)
     const expected = new Simulation(plan).run().replayHash
     expect(new Simulation(JSON.parse(JSON.stringify(plan)) as typeof plan).run().replayHash).toBe(expected)
     expect(new Simulation(plan, { onEvent: () => undefined }).run().replayHash).toBe(expected)
   })
 
   it('forks: identical up to the injected fault, and different after it', () => {
-    const plan = drawPlan('raft', 4, { profile: 'calm', faults: [] })
+    const plan = generatePlan('raft', 4, { profile: 'calm', faults: [] })
     const original = new Simulation(plan)
     original.runUntil(5_000)
     const fork = new Simulation(original.inject({ kind: 'crash', node: 'n1', atMs: 0, untilMs: 2_000 }))
@@ -83,7 +85,7 @@ describe('our own code', () => {
   })
 
   it.each(REGRESSIONS)('$protocol seed $seed: $description', ({ protocol, seed, profile }) => {
-    expect(runSeed(protocol, seed, aimingAt(profile), false).violation).toBeNull()
+    expect(runSeed(protocol, seed, overridesFor(profile), false).violation).toBeNull()
   })
 })
 
@@ -119,7 +121,7 @@ describe('planted bugs', () => {
     const bug = PLANTED_BUGS.find((each) => each.id === id)
     if (bug === undefined) throw new Error(`${id} is no planted bug`)
     plant(id)
-    const overrides = aimingAt(bug.profile)
+    const overrides = overridesFor(bug.profile)
     const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => (bug.firstSeed ?? 1) + i).some(
       (seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null,
     )
@@ -132,7 +134,7 @@ describe('planted bugs', () => {
       Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => i + 1).find(
         (each) => runSeed('raft', each, {}, false).violation !== null,
       ) ?? 0
-    const plan = drawPlan('raft', seed)
+    const plan = generatePlan('raft', seed)
     const { violation } = new Simulation(plan).run()
     if (violation === null) throw new Error('the planted bug was not caught')
     const shrunk = shrink(plan, violation, { runsMax: 150 })

@@ -15,7 +15,7 @@ test.each(PROTOCOLS)(
     })
     const simulation = new Simulation(plan)
     expect(simulation.run().violation).toBeNull()
-    const { lost = NaN, staleReads = NaN, pauses = [], writesPerSecond, busiestBytes } = simulation.meter?.figures ?? {}
+    const { lost = NaN, staleReads = NaN, pauses = [], writesPerSecond, busiestBytes } = simulation.meter?.metrics ?? {}
     const harm = plan.store?.write === 1 ? 1 : 0
     expect([lost, staleReads].map(Math.sign)).toEqual([harm, harm])
     expect(pauses.some(({ untilMs }) => untilMs > BANDS[0].atMs && untilMs < BANDS[0].untilMs)).toBe(

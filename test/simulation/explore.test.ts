@@ -6,7 +6,7 @@ import {
   paxosSubject,
   pbftSubject,
   raftSubject,
-  type Explored,
+  type ExploreResult,
   type ExploreOptions,
   type ExploreScope,
   type Reduction,
@@ -42,7 +42,7 @@ const TWIN_PRIMARY: ExploreScope = {
 afterEach(() => plant(null))
 
 describe('every state of a small cluster is safe', () => {
-  const expectSafe = (explored: Explored): void => {
+  const expectSafe = (explored: ExploreResult): void => {
     expect(explored.violation).toBeNull()
     expect(explored.isComplete).toBe(true)
     expect(explored.met.committed).toBeGreaterThan(0)

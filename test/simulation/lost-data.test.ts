@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { present, seededRandom } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '#core/observe'
-import { drawPlan, Simulation } from '#managed/sim'
+import { generatePlan, Simulation } from '#managed/sim'
 import { ALL_VARIANTS } from '../variants'
 
 const SEEDS = Number(process.env['LOST_DATA_SEEDS'] ?? (ALL_VARIANTS ? 8 : 3))
@@ -17,7 +17,7 @@ const DELIVERY_SHARE = 0.1
 it.each(['raft', 'paxos'] as const)('no false data loss alarm for %s', (protocol) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = seededRandom(seed)
-    const simulation = new Simulation(drawPlan(protocol, seed))
+    const simulation = new Simulation(generatePlan(protocol, seed))
     const undelivered = new Map<string, NodeObservation[]>()
     const delivered = new Map<string, NodeObservation>()
     let known: DataLossState = INITIAL_DERIVATION_STATE

@@ -73,7 +73,7 @@ function codecOf(protocol: ProtocolName, nodeId: string, members: readonly strin
         encode: (message: multi.Message) =>
           multi.encodeMessage(
             message.kind === 'updates'
-              ? { ...message, updates: message.updates.map(({ update }) => multi.encoded(update)) }
+              ? { ...message, updates: message.updates.map(({ update }) => multi.encodeUpdate(update)) }
               : message,
           ),
       }

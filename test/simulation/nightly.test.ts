@@ -6,7 +6,7 @@ import { isClean, type NightlyReport } from '#main/cli/managed/sim/nightly'
 import {
   CampaignSummary,
   COVERAGE_EVENTS,
-  drawPlan,
+  generatePlan,
   isTargeted,
   NIGHTLY,
   possibleCells,
@@ -33,7 +33,7 @@ describe('the nightly list', () => {
     for (const { profile, seeds } of NIGHTLY[protocol]) {
       if (profile === null || !isTargeted(profile)) continue
       for (let seed = 1; seed <= Math.min(seeds, PLANS); seed++) {
-        for (const { kind, when } of drawPlan(protocol, seed, { profile }).faults)
+        for (const { kind, when } of generatePlan(protocol, seed, { profile }).faults)
           if (when?.startsWith('in-') === true) targeted.add(`${kind} in ${when.slice(3)}`)
       }
     }
@@ -91,7 +91,7 @@ function hitsIn(protocol: ProtocolName, profile: Profile, phase: Phase, seeds: n
   let targeted = 0
   let hits = 0
   for (let seed = 1; seed <= seeds; seed++) {
-    const plan = drawPlan(protocol, seed, { profile })
+    const plan = generatePlan(protocol, seed, { profile })
     targeted += plan.faults.filter(({ when }) => when === `in-${phase}`).length
     const { coverage, violation } = new Simulation(plan, {
       onEvent: (event) => {

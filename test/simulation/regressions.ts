@@ -3,13 +3,13 @@
  * --regressions` run them all.
  */
 import type { ProtocolName } from '#managed/core/machine'
-import type { Aim } from '#managed/sim'
+import type { CampaignProfile } from '#managed/sim'
 
 export interface Regression {
   readonly protocol: ProtocolName
   readonly seed: number
   /** Absent: the seed picks its own profile. */
-  readonly profile?: Aim
+  readonly profile?: CampaignProfile
   readonly description: string
 }
 

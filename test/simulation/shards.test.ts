@@ -4,7 +4,14 @@
  */
 import { afterEach, expect, it } from 'vitest'
 import { derive } from '#core/observe'
-import { drawShardPlan, KILL_CASES, ShardSimulation, shrinkShards, storyOf, type ShardPlan } from '#managed/sim'
+import {
+  generateShardPlan,
+  KILL_CASES,
+  ShardSimulation,
+  shrinkShards,
+  transcriptOf,
+  type ShardPlan,
+} from '#managed/sim'
 import { PLANTED_SHARD_BUGS } from './planted/shards'
 import { plant } from './planted/switch'
 
@@ -34,7 +41,7 @@ function firstSeedFrom(from: number, isFound: (seed: number) => boolean): number
 it.each(['shards', 'transactions'] as const)(
   'a run of %s is unchanged by a JSON round trip of its plan, by stepping and by observing it',
   (profile) => {
-    const plan = drawShardPlan(profile, 2)
+    const plan = generateShardPlan(profile, 2)
     const watched = new ShardSimulation(JSON.parse(JSON.stringify(plan)) as ShardPlan, { onEvent: () => undefined })
     watched.runUntil(2_000)
     expect(derive(watched.moment(), 2_000).shards?.groups.length).toBeGreaterThanOrEqual(plan.groups)
@@ -45,7 +52,7 @@ it.each(['shards', 'transactions'] as const)(
 it.each(Array.from({ length: 6 }, (_, i) => (i * 32) % KILL_CASES))(
   'kill %i fires at its step, and all work finishes',
   (seed) => {
-    const transcript = storyOf(drawShardPlan('kills', seed))
+    const transcript = transcriptOf(generateShardPlan('kills', seed))
     expect(transcript.some((line) => line.includes('This is over'))).toBe(true)
     expect(transcript.at(-1)).toContain('Everything has ended')
   },
@@ -56,13 +63,13 @@ it.each(PLANTED_SHARD_BUGS)('$id is caught by its invariant', ({ id, profile, vi
   const named = violates.slice(0, violates.indexOf(':'))
   expect(
     firstSeedFrom(CAUGHT_BY[id] ?? 2, (seed) =>
-      named.includes(new ShardSimulation(drawShardPlan(profile, seed)).run().violation?.invariant ?? 'nothing'),
+      named.includes(new ShardSimulation(generateShardPlan(profile, seed)).run().violation?.invariant ?? 'nothing'),
     ),
   ).toBeDefined()
 })
 
 it('three-phase commit has a mixed outcome in an asynchronous plan, which is no violation', () => {
-  const reportOf = (seed: number) => new ShardSimulation(drawShardPlan('three-phase', seed)).run()
+  const reportOf = (seed: number) => new ShardSimulation(generateShardPlan('three-phase', seed)).run()
   expect(reportOf(firstSeedFrom(2, (seed) => reportOf(seed).mixedOutcome !== null) ?? 0)).toMatchObject({
     violation: null,
     figures: { transactions: { mixed: 1 } },
@@ -71,7 +78,7 @@ it('three-phase commit has a mixed outcome in an asynchronous plan, which is no 
 
 it('a failing plan is shrunk, and its transcript ends with the violation', () => {
   plant('commit/unlocks-at-yes')
-  const shrunk = shrinkShards(drawShardPlan('transactions', 1), 10)
+  const shrunk = shrinkShards(generateShardPlan('transactions', 1), 10)
   expect(shrunk?.plan.faults).toEqual([])
   expect(shrunk?.story.at(-1)).toContain('Locked Until Resolved')
 })

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Simulation } from '#managed/sim'
-import { Inquiry, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '#managed/theory'
+import { Evaluation, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '#managed/theory'
 import twoPhaseCommit from '#managed/theory/scenarios/two-phase-commit'
 import type { ShardFork } from '#managed/theory/shards/types'
 import { shardTrial } from '#managed/theory/trial'
@@ -25,7 +25,7 @@ describe.each(
 
   it.each(['holds', 'breaks'] as const)('%s as the theory predicts', (half) => {
     for (const seed of seeds) {
-      const { asExpected, sentence, reason } = new Inquiry(scenario, { half, seed }).finish()
+      const { asExpected, sentence, reason } = new Evaluation(scenario, { half, seed }).finish()
       expect(asExpected, `seed ${seed}: ${sentence.en}`).toBe(true)
       expect(`${sentence.en} ${sentence.zh}`).not.toMatch(/undefined|NaN|\[object/)
       const { breaks, assumptions } = scenario
@@ -55,7 +55,7 @@ describe.each(
             ? assumption.options.map(({ value }) => value)
             : [true, false]
       for (const value of extremes.filter((each) => each !== assumption.value)) {
-        const { outcome, sentence } = new Inquiry(scenario, {
+        const { outcome, sentence } = new Evaluation(scenario, {
           half: 'holds',
           settings: { [assumption.id]: value },
         }).step()
@@ -101,7 +101,7 @@ it.each(PLANTED_BUGS)('%s does not hold with the bug %s', (id, bug) => {
     plant(null)
   })
   const scenario = scenarioOf(id)
-  expect(scenario && new Inquiry(scenario, { half: 'holds' }).finish()).toMatchObject({
+  expect(scenario && new Evaluation(scenario, { half: 'holds' }).finish()).toMatchObject({
     outcome: 'breaks',
     asExpected: false,
   })

@@ -1,6 +1,6 @@
 /** Runs the protocol's invariant checks during one simulation, and reports their failures to the cluster. */
 import type { MachineEvent, Position } from '../core/machine'
-import type { StoreOperation } from '../core/replication/keys'
+import type { LeaderlessOperation } from '../core/replication/keys'
 import type { InvariantCheck, World } from './invariant'
 import type { InvariantFailure } from './applied-log'
 import type { SimulatedNode } from './node'
@@ -73,7 +73,7 @@ export class Checks {
     if (!node.isByzantine) this.#runAll(node, (check) => check.afterRestart?.(node))
   }
 
-  afterAcknowledged(node: SimulatedNode, operation: StoreOperation, position: Position): void {
+  afterAcknowledged(node: SimulatedNode, operation: LeaderlessOperation, position: Position): void {
     if ('vector' in position) this.#runAll(node, (check) => check.afterAcknowledged?.(node, operation, position.vector))
   }
 

@@ -1,6 +1,6 @@
 /** The interface of safety invariants, which are checked after every step. See invariants/<protocol>/. */
 import type { LogRecord, PositionVector, ProtocolMachine } from '../core/machine'
-import type { StoreOperation } from '../core/replication/keys'
+import type { LeaderlessOperation } from '../core/replication/keys'
 
 /** A node as an invariant sees it. */
 export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
@@ -35,7 +35,7 @@ export interface InvariantCheck<Machine extends ProtocolMachine = ProtocolMachin
   /** `node` has recovered from its disk. */
   afterRestart?(node: NodeView<Machine>): string | null
   /** `node`, a member of a leaderless group, is acknowledging a write with this position. */
-  afterAcknowledged?(node: NodeView<Machine>, operation: StoreOperation, position: PositionVector): string | null
+  afterAcknowledged?(node: NodeView<Machine>, operation: LeaderlessOperation, position: PositionVector): string | null
 }
 
 export interface Invariant<Machine extends ProtocolMachine = ProtocolMachine> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawPlan } from './generate'
+import { generatePlan } from './generate'
 import type { FaultEvent, PlanOverrides } from './plan'
 import { Simulation } from './simulation'
 import type { Coverage } from './types'
@@ -10,7 +10,7 @@ const cellsOf = (
   overrides: PlanOverrides = {},
 ): Coverage['cells'] =>
   new Simulation(
-    drawPlan(protocol, 3, { profile: 'calm', durationMs: 8_000, byzantine: [], faults, ...overrides }),
+    generatePlan(protocol, 3, { profile: 'calm', durationMs: 8_000, byzantine: [], faults, ...overrides }),
   ).run().coverage.cells
 
 const clean: PlanOverrides['network'] = {
@@ -23,7 +23,7 @@ const clean: PlanOverrides['network'] = {
 }
 const quiet: PlanOverrides = {
   network: clean,
-  options: { ...drawPlan('raft', 3).options, snapshotAfterEntries: 0, checkpointInterval: 100 },
+  options: { ...generatePlan('raft', 3).options, snapshotAfterEntries: 0, checkpointInterval: 100 },
 }
 
 describe('a fault is counted', () => {

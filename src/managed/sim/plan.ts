@@ -82,7 +82,7 @@ export interface WorkloadPlan {
    * How many clients share one session, each with its own operation in flight; default 1. They would count as one lock
    * holder, so such plans use no locks.
    */
-  readonly askers?: number
+  readonly requesters?: number
   /** Share of the operations before which a member expires the least recently used session that it knows. */
   readonly expireShare?: number
   /** Share of the operations, other than those on locks, that are sent without a session. */

@@ -87,7 +87,7 @@ export const MIXED: Weights = {
 }
 /** Crash-fault protocols with a single log, whose members serve the weaker levels from their prefix of it. */
 const CRASH_FAULT_LOG_PROTOCOLS = PROTOCOL_NAMES.filter(
-  (name) => !PROTOCOLS[name].mayLie && PROTOCOLS[name].leaderless !== true,
+  (name) => !PROTOCOLS[name].toleratesByzantine && PROTOCOLS[name].leaderless !== true,
 )
 const SMALL_SIZES = [3, 3, 5] as const
 

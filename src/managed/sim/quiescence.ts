@@ -3,7 +3,7 @@
  * which here can also be lost, late or false. Checks that no member stays quiescent while a peer is silent or busy.
  */
 import type { Random } from '#core/base'
-import { Rest } from '../runtime/driver'
+import { Quiescence } from '../runtime/driver'
 import type { GroupEnvironment, ConfigurationService } from './configuration'
 import type { InvariantFailure } from './applied-log'
 import type { SimulatedNode } from './node'
@@ -23,7 +23,7 @@ interface World extends GroupEnvironment {
 }
 
 interface NodeState {
-  readonly quiescence: Rest
+  readonly quiescence: Quiescence
   /** Ticks of the node's clock. Quiescence uses this as its time, so it drifts and stops with the clock. */
   ticks: number
   dueTick: number
@@ -59,7 +59,7 @@ export class QuiescenceHost {
       nowMs,
     } = this.#world
     const clock = { ticks: 0, dueTick: 0 }
-    const quiescence: Rest = new Rest({
+    const quiescence: Quiescence = new Quiescence({
       timing,
       nowMs: () => clock.ticks * timing.tickMs,
       peerIds: () => this.#peersOf(node),
@@ -71,7 +71,7 @@ export class QuiescenceHost {
       },
       onChange: () => {
         clock.dueTick = clock.ticks + quiescence.tickMs / timing.tickMs
-        if (quiescence.isResting) trace.cover('rest')
+        if (quiescence.isQuiesced) trace.cover('rest')
       },
     })
     this.#states.set(
@@ -86,7 +86,7 @@ export class QuiescenceHost {
     if (state === undefined || ++state.ticks < state.dueTick) return false
     state.dueTick = state.ticks + state.quiescence.tickMs / this.#world.plan.timing.tickMs
     state.quiescence.tick()
-    if (state.quiescence.isResting) this.#check(node, state)
+    if (state.quiescence.isQuiesced) this.#check(node, state)
     this.#world.configuration?.groupOf(node)?.tick()
     return true
   }

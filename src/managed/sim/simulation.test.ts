@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { drawPlan } from './generate'
+import { generatePlan } from './generate'
 import type { SimulationPlan } from './plan'
 import { Simulation } from './simulation'
 
@@ -19,7 +19,7 @@ it.each(['raft', 'paxos', 'pbft'] as const)(
   'inspecting the logs does not change a run of %s, even with misdirected reads',
   (protocol) => {
     const nodes = protocol === 'pbft' ? 4 : 3
-    const plan = drawPlan(protocol, 1, { nodes, spares: 0, profile: 'disk', durationMs: 5_000 })
+    const plan = generatePlan(protocol, 1, { nodes, spares: 0, profile: 'disk', durationMs: 5_000 })
     const misread = Array.from({ length: nodes }, (_, i) => ({
       kind: 'misdirected-read' as const,
       node: `n${i + 1}`,

@@ -2,7 +2,7 @@
 import type { ClusterMoment } from '#core/observation'
 import { Cluster } from './cluster'
 import { Meter } from './compare/meter'
-import { judge } from './judge'
+import { checkHistory } from './check-history'
 import { Liveness } from './liveness'
 import { MemberMeters, PROBE_EVERY_MS, REPORT_EVERY_MS } from './member-meters'
 import { momentOf } from './observation'
@@ -175,7 +175,7 @@ export class Simulation {
       )
     }
     if (this.violation !== null && !this.#continuesAfterViolation) return
-    const checked = this.#leaderlessHistory?.check() ?? judge(this.#workload.history())
+    const checked = this.#leaderlessHistory?.check() ?? checkHistory(this.#workload.history())
     this.#verdict = checked.verdict
     const broken = checked.broken ?? this.#workload.levels.check()
     if (broken !== null) cluster.fail(broken, null)

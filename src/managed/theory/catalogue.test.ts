@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { CHAPTERS, SCENARIOS, sensible, settingsOf, applySettings, type Text } from '.'
+import { CHAPTERS, SCENARIOS, normaliseSettings, settingsOf, applySettings, type Text } from '.'
 
 function textsOf(data: unknown): Text[] {
   if (typeof data !== 'object' || data === null) return []
@@ -28,7 +28,7 @@ describe.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))('%s
   })
 
   it.each(['holds', 'breaks'] as const)('has valid settings for %s, which resolve every placeholder', (half) => {
-    expect(sensible(scenario, settingsOf(scenario, half)).notes).toEqual([])
+    expect(normaliseSettings(scenario, settingsOf(scenario, half)).notes).toEqual([])
     expect(JSON.stringify(applySettings<unknown>(scenario.runs, settingsOf(scenario, half)))).not.toContain('"$"')
   })
 

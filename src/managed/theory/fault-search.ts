@@ -5,8 +5,8 @@
  */
 import { present, seededRandom } from '#core/base'
 import {
-  drawPlan,
-  drawShardPlan,
+  generatePlan,
+  generateShardPlan,
   possibleProfiles,
   STARTED_MS,
   type FaultEvent,
@@ -71,7 +71,7 @@ function withRandomFaults(scripted: SimulationPlan, { clients }: FaultSearch): S
   const random = seededRandom(seed)
   const untilMs = typeof clients === 'object' ? clients.faultsUntilMs : LOAD.faultsUntilMs
   const profile = (['byzantine', 'elections'] as const).find((each) => possibleProfiles(protocol).includes(each))
-  const generated = drawPlan(protocol, seed, {
+  const generated = generatePlan(protocol, seed, {
     profile: profile ?? 'mixed',
     nodes,
     spares: 0,
@@ -124,7 +124,7 @@ const CLIENT_CRASHES = Array.from({ length: 6 }, (_, i): ShardFault => {
 /** A sharded run generates its whole plan, and is checked only by the simulator's invariants. */
 function shardRun(runs: ShardRuns, settings: Settings, seed: number): Trial {
   const { commit = 'two-phase', changes } = applySettings<ShardScript>(runs.story, settings)
-  const plan = drawShardPlan(changes === undefined ? 'transactions' : 'shards', seed, {
+  const plan = generateShardPlan(changes === undefined ? 'transactions' : 'shards', seed, {
     commit,
     // Three-phase commit assumes bounded delays.
     ...(commit === 'three-phase' && { synchrony: { kind: 'synchronous', deltaMs: 10 } }),

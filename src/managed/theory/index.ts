@@ -1,14 +1,31 @@
 /** Executable demonstrations of distributed systems theory. scenario.ts defines the terms. */
 export { SCENARIOS, scenarioOf } from './catalogue'
 export type { Finding, Outcome, Reason, Step } from './finding'
-export { Inquiry, type Question, type Verdict } from './inquiry'
-export { fileOf, isLink, linkOf, readFile, readLink, SHARED_CHARACTERS_MAX, type Opened, type Shared } from './link'
-export { judgeRecords } from './processes/checks'
-export { canRunOnProcesses, needsProcesses, procedureOf, stepsOnProcesses } from './processes/offer'
-export type { Ask, Awaited, ClusterShape, ProcessSide, ProcessStep } from './processes/plan'
-export type { Deed, Look, Lookup, RealOperation, RealSide, RunRecord, Sight } from './processes/record'
-export { isIn } from './processes/conditions'
-export { SHORT_PATIENCE_MS, stagesOf } from './processes/describe'
+export { Evaluation, type EvaluationOptions, type Verdict } from './evaluation'
+export {
+  fileOf,
+  isLink,
+  linkOf,
+  readFile,
+  readLink,
+  SHARED_CHARACTERS_MAX,
+  type OpenedScenario,
+  type SharedScenario,
+} from './link'
+export { checkRecords } from './processes/checks'
+export { canRunOnProcesses, needsProcesses, procedureOf, stepsOnProcesses } from './processes/procedure'
+export type { RequestStep, WaitCondition, ClusterShape, ProcessSide, ProcessStep } from './processes/plan'
+export type {
+  ExecutedStep,
+  Checkpoint,
+  Lookup,
+  RealOperation,
+  RealSide,
+  RunRecord,
+  ConsoleSnapshot,
+} from './processes/record'
+export { conditionHolds } from './processes/conditions'
+export { SHORT_TIMEOUT_MS, stagesOf } from './processes/describe'
 export {
   CHAPTERS,
   type Assumption,
@@ -21,6 +38,6 @@ export {
   type Settings,
   type Tunable,
 } from './scenario'
-export { SEED_MAX, sensible, settingsOf, applySettings } from './settings'
+export { SEED_MAX, normaliseSettings, settingsOf, applySettings } from './settings'
 export type { Text } from './text'
-export { judgePlans, outcomeOf, plansOf, runTrial, type Trial, type TrialSide } from './trial'
+export { checkPlans, outcomeOf, plansOf, runTrial, type Trial, type TrialSide } from './trial'

@@ -1,9 +1,20 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { fileOf, isLink, linkOf, readFile, readLink, SCENARIOS, scenarioOf, sensible, settingsOf, type Opened } from '.'
+import {
+  fileOf,
+  isLink,
+  linkOf,
+  readFile,
+  readLink,
+  SCENARIOS,
+  scenarioOf,
+  normaliseSettings,
+  settingsOf,
+  type OpenedScenario,
+} from '.'
 
 const QUORUM = 'quorate://theory/quorum-replication'
-const notesOf = ({ notes }: Opened): string => notes.map(({ en }) => en).join(' ')
+const notesOf = ({ notes }: OpenedScenario): string => notes.map(({ en }) => en).join(' ')
 
 describe('a link or a file', () => {
   it('round-trips every scenario', () => {
@@ -72,7 +83,7 @@ describe('a link or a file', () => {
         )
         for (const { shared } of [...files.map(readFile), readLink(`${QUORUM}?${text}`)]) {
           const scenario = scenarioOf(shared?.id ?? '')
-          expect(scenario && shared && sensible(scenario, shared.settings).notes).toEqual([])
+          expect(scenario && shared && normaliseSettings(scenario, shared.settings).notes).toEqual([])
         }
       }),
     )

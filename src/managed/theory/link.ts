@@ -4,7 +4,7 @@
  */
 import { scenarioOf } from './catalogue'
 import type { Half, Settings } from './scenario'
-import { numberOf, quoted, SEED_MAX, sensible, formatSetting, settingsOf } from './settings'
+import { numberOf, quoted, SEED_MAX, normaliseSettings, formatSetting, settingsOf } from './settings'
 import type { Text } from './text'
 
 const VERSION = 1
@@ -13,7 +13,7 @@ const LINK = /^quorate:\/\/theory(?:\/([^?#]*))?(?:\?([^#]*))?(?:#.*)?$/is
 /** The maximum length of a link or file. */
 export const SHARED_CHARACTERS_MAX = 16_384
 
-export interface Shared {
+export interface SharedScenario {
   readonly id: string
   readonly half: Half
   readonly seed: number
@@ -21,13 +21,13 @@ export interface Shared {
 }
 
 /** `shared` is null if the scenario is missing or unknown, which opens the catalogue. `notes` lists the corrections. */
-export interface Opened {
-  readonly shared: Shared | null
+export interface OpenedScenario {
+  readonly shared: SharedScenario | null
   readonly notes: readonly Text[]
 }
 
 /** Includes only the settings that differ from the defaults of the half ("holds" or "breaks"). */
-export function linkOf({ id, half, seed, settings }: Shared): string {
+export function linkOf({ id, half, seed, settings }: SharedScenario): string {
   const scenario = scenarioOf(id)
   const defaults = scenario ? settingsOf(scenario, half) : {}
   const changed = Object.entries(settings)
@@ -36,7 +36,7 @@ export function linkOf({ id, half, seed, settings }: Shared): string {
   return `${PREFIX}/${id}?${[`v=${VERSION}`, ...(half === 'breaks' ? ['half=breaks'] : []), `seed=${seed}`, ...changed].join('&')}`
 }
 
-export const fileOf = ({ id, half, seed, settings }: Shared): string =>
+export const fileOf = ({ id, half, seed, settings }: SharedScenario): string =>
   `${JSON.stringify({ version: VERSION, scenario: id, half, seed, settings }, null, 2)}\n`
 
 export const isLink = (text: string): boolean => LINK.test(text.trim().slice(0, SHARED_CHARACTERS_MAX))
@@ -49,9 +49,9 @@ function decoded(text: string): string {
   }
 }
 
-const unreadable = (en: string, zh: string): Opened => ({ shared: null, notes: [{ en, zh }] })
+const unreadable = (en: string, zh: string): OpenedScenario => ({ shared: null, notes: [{ en, zh }] })
 
-export function readLink(text: string): Opened {
+export function readLink(text: string): OpenedScenario {
   const match = LINK.exec(text.trim().slice(0, SHARED_CHARACTERS_MAX))
   if (match === null)
     return unreadable(
@@ -70,7 +70,7 @@ export function readLink(text: string): Opened {
   return validate({ version, scenario: id, half, seed, settings })
 }
 
-export function readFile(text: string): Opened {
+export function readFile(text: string): OpenedScenario {
   try {
     const given: unknown = text.length > SHARED_CHARACTERS_MAX ? null : JSON.parse(text.replace(/^\uFEFF/, ''))
     if (typeof given === 'object' && given !== null && 'scenario' in given) return validate(given)
@@ -82,7 +82,7 @@ export function readFile(text: string): Opened {
 
 function validate(given: {
   readonly [Name in 'version' | 'scenario' | 'half' | 'seed' | 'settings']?: unknown
-}): Opened {
+}): OpenedScenario {
   const scenario = typeof given.scenario === 'string' ? scenarioOf(given.scenario.toLowerCase()) : null
   if (scenario === null)
     return unreadable(
@@ -120,6 +120,10 @@ function validate(given: {
       en: 'The settings cannot be read, so the usual ones are used.',
       zh: '无法读取这些设置，已使用默认设置。',
     })
-  const { settings, notes: changes } = sensible(scenario, isRecord ? { ...(given.settings as object) } : {}, half)
+  const { settings, notes: changes } = normaliseSettings(
+    scenario,
+    isRecord ? { ...(given.settings as object) } : {},
+    half,
+  )
   return { shared: { id: scenario.id, half, seed, settings }, notes: [...notes, ...changes] }
 }

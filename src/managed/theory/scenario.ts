@@ -6,7 +6,7 @@
  * - A scenario has two halves. `holds` runs with all assumptions, and `breaks` removes one to show a violation.
  * - A side is one of the clusters that a scenario compares. Its `story` is the script of its clients and faults.
  */
-import type { Story } from '../sim'
+import type { ScriptedScenario } from '../sim'
 import type { NoisyDaySetup } from './adaptive/noisy-day'
 import type { HiddenFaultSetup } from './anomalies/hidden-fault'
 import type { Check } from './checks'
@@ -83,7 +83,7 @@ export type Tunable<Value> = Placeholder<Value> | TunableParts<Value>
 
 export interface Side {
   readonly title: Text
-  readonly story: Story
+  readonly story: ScriptedScenario
 }
 
 /** Plans of the simulator: one, or up to three side by side. */

@@ -88,7 +88,7 @@ function nearest(assumption: Assumption, given: unknown, earlier: Settings): rea
  * Coerces arbitrary input to the nearest valid settings. Missing ones take the defaults of `half`. Each note describes
  * one correction.
  */
-export function sensible(
+export function normaliseSettings(
   scenario: Scenario,
   given: Readonly<Record<string, unknown>>,
   half: Half = 'holds',

@@ -19,7 +19,7 @@ import type { Scenario, CounterexampleSearch, Settings, ShardRuns, Side } from '
 import { applySettings } from './settings'
 import { checkRecording } from './shards/checks'
 import { recordRun } from './shards/recording'
-import type { ShardFilm, ShardFork, ShardScript } from './shards/types'
+import type { ShardRecording, ShardFork, ShardScript } from './shards/types'
 import { runBurst, type BurstRecord, type BurstSetup } from './serverless/burst'
 import { checkNoisyDay } from './adaptive/checks'
 import { runNoisyDay, type NoisyDayRecord, type NoisyDaySetup } from './adaptive/noisy-day'
@@ -29,7 +29,7 @@ import type { Text } from './text'
 export interface TrialSide {
   readonly title: Text
   /** The record of the run. Only the field for the scenario's kind is set. */
-  readonly shards?: ShardFilm
+  readonly shards?: ShardRecording
   readonly anomalies?: HiddenFaultRecord
   readonly mesh?: MeshRecord
   readonly burst?: BurstRecord
@@ -97,7 +97,7 @@ export function plansOf(
 }
 
 /** Runs these plans, which may be forks of an earlier run, and applies the scenario's checks. */
-export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Trial {
+export function checkPlans(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Trial {
   const checks = checksOf(scenario, settings)
   const bySide = sides.map(({ plan }, side) => checkRun(plan, checks, side))
   return {
@@ -160,7 +160,7 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
     case 'processes':
       throw new Error(`The scenario ${scenario.id} needs real processes.`)
     case 'simulation':
-      return judgePlans(scenario, settings, plansOf(scenario, settings, seed))
+      return checkPlans(scenario, settings, plansOf(scenario, settings, seed))
   }
 }
 
@@ -174,5 +174,5 @@ export function searchTrial(
   const random = seededRandom(seed)
   const settings = { ...defaults, ...Object.fromEntries(draws.map((id) => [id, random.next() < 0.5])) }
   const index = seed % among.length
-  return judgePlans(scenario, settings, plansOf(scenario, settings, seed, among.slice(index, index + 1)))
+  return checkPlans(scenario, settings, plansOf(scenario, settings, seed, among.slice(index, index + 1)))
 }

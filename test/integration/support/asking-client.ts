@@ -7,7 +7,12 @@ import type { HistoryRecorder } from '#managed/core/checker'
 import { encodeCommand, encodeQuery } from '#managed/core/statemachine'
 import { openSession, type OperationClient } from '#managed/runtime/client'
 import type { WorkloadPlan } from '#managed/sim/plan'
-import { drawAsk, meaningOf, type Ask, type Memory } from '#managed/sim/workload/asks'
+import {
+  generateRequest,
+  interpretReply,
+  type WorkloadRequest,
+  type ClientMemory,
+} from '#managed/sim/workload/requests'
 
 /** Short, so that faults leave operations whose outcome nobody knows, ... */
 const WRITE_TIMEOUT_MS = 1_500
@@ -67,9 +72,9 @@ export class AskingClient {
       const process = `c${this.index}.${this.lives++}`
       const clientId = await this.session()
       if (clientId === null) return
-      const memory: Memory = { seen: new Map(), tokens: new Map(), written }
+      const memory: ClientMemory = { seen: new Map(), tokens: new Map(), written }
       for (let sequence = 1; !this.stopped; sequence++) {
-        const ask = drawAsk(this.random, this.plan, this.index, memory)
+        const ask = generateRequest(this.random, this.plan, this.index, memory)
         if (!(await this.ask(process, clientId, sequence, ask, memory))) break
       }
       ;({ written } = memory)
@@ -89,7 +94,13 @@ export class AskingClient {
     })
   }
 
-  private async ask(process: string, clientId: string, sequence: number, ask: Ask, memory: Memory): Promise<boolean> {
+  private async ask(
+    process: string,
+    clientId: string,
+    sequence: number,
+    ask: WorkloadRequest,
+    memory: ClientMemory,
+  ): Promise<boolean> {
     const operation = this.recorder.invoke(process, ask.f, ask.key, ask.value, performance.now())
     const told = await this.tell(clientId, sequence, ask)
     this.patience = told.kind === 'ok' ? Math.max(1, this.patience * 0.8) : Math.min(PATIENCE_MAX, this.patience * 2)
@@ -106,7 +117,7 @@ export class AskingClient {
     }
     if (told.kind === 'failed') return complete('fail')
     this.answered += 1
-    const meaning = meaningOf(ask, told.reply, memory)
+    const meaning = interpretReply(ask, told.reply, memory)
     if (meaning.kind === 'ok' || meaning.kind === 'fail')
       return complete(meaning.kind, meaning.kind === 'ok' ? meaning.value : null)
     this.problems.push(
@@ -115,7 +126,7 @@ export class AskingClient {
     return complete('info')
   }
 
-  private tell(clientId: string, sequence: number, ask: Ask): Promise<Told> {
+  private tell(clientId: string, sequence: number, ask: WorkloadRequest): Promise<Told> {
     const { operation, query } = ask
     const deadlineMs = this.cluster.nowMs() + this.patience * (query === null ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS)
     return new Promise((done) => {

@@ -4,7 +4,7 @@ import path from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { HistoryRecorder, type History } from '#managed/core/checker'
 import type { OperationClient } from '#managed/runtime/client'
-import { judge } from '#managed/sim/judge'
+import { checkHistory } from '#managed/sim/check-history'
 import type { WorkloadPlan } from '#managed/sim/plan'
 import { AskingClient } from './asking-client'
 import { until } from './until'
@@ -73,7 +73,7 @@ export class AskingClients {
  */
 export function expectLinearizable(name: string, { history, problems, unknown }: Asked, told: string): void {
   expect(problems, told).toEqual([])
-  const { verdict, broken } = judge(history)
+  const { verdict, broken } = checkHistory(history)
   if (verdict !== 'linearizable')
     throw new Error(`${broken?.message ?? verdict}\n${told}\nthe histories: ${keep(name, history)}`)
   console.log(`${name}: ${history.operations.length} operations, ${unknown} of unknown outcome, linearizable; ${told}`)

@@ -30,7 +30,7 @@ async function openShop() {
     keysIn,
     groups: shards.groups,
     unfinishedIn: (group: number) =>
-      present(cluster.shards, 'the cluster is sharded').carryOut(() => listUnfinished(group, 1_000, 'read'), null),
+      present(cluster.shards, 'the cluster is sharded').execute(() => listUnfinished(group, 1_000, 'read'), null),
     node: async (action: 'kill' | 'start' | 'pause' | 'resume', nodeIds: readonly string[]) => {
       await Promise.all(
         nodeIds.map(async (nodeId) => value(await console.call('sandbox.node', { clusterId, nodeId, action }))),

@@ -17,7 +17,7 @@ import type {
   Persist,
   Protocol,
   ProtocolMachine,
-  ReadAnswer,
+  ReadAdmission,
   ReceivedSnapshot,
   RecordLocation,
   RefusedProposal,
@@ -138,7 +138,7 @@ export class JournalMachine implements ProtocolMachine {
     }
   }
 
-  read(token: number): ReadAnswer {
+  read(token: number): ReadAdmission {
     this.#safeReads.push({ index: this.#persistedIndex, tokens: [token] })
     return { kind: 'waiting' }
   }

@@ -14,7 +14,7 @@ describe('a snapshot that is taken', () => {
     node.write(9)
     expect(node.ends()).toEqual([8])
     expect(node.driver.status()).toMatchObject({ snapshotIndex: 8, firstIndex: 7, appliedIndex: 9 })
-    expect(node.driver.statistics().snapshots).toMatchObject({ taken: 2, installed: 0, underWay: 0 })
+    expect(node.driver.statistics().snapshots).toMatchObject({ taken: 2, installed: 0, inFlight: 0 })
     const { stateHash } = node.driver.status()
     node.crash()
     expect(node.restored).toEqual([8])
@@ -39,7 +39,7 @@ describe('a snapshot that is taken', () => {
       node.flush()
       node.disk.sync(1)
       node.flush()
-      expect(node.driver.statistics().snapshots.underWay).toBeLessThanOrEqual(1)
+      expect(node.driver.statistics().snapshots.inFlight).toBeLessThanOrEqual(1)
     }
     node.settle()
     expect(node.driver.statistics().snapshots.taken).toBeGreaterThan(1)
@@ -80,7 +80,7 @@ describe('a snapshot that is taken', () => {
     node.disk.sync(1)
     node.flush()
     // Both were of their moment although the second waits for the first to be written.
-    expect(node.driver.statistics().snapshots.underWay).toBe(2)
+    expect(node.driver.statistics().snapshots.inFlight).toBe(2)
     const heads: unknown[] = []
     for (; node.disk.pendingWrites > 0; node.flush()) {
       node.disk.sync(1)
@@ -268,7 +268,7 @@ describe('a snapshot from another member', () => {
     node.flush()
     node.disk.sync(1)
     node.flush()
-    expect(node.driver.statistics().snapshots.underWay).toBe(1)
+    expect(node.driver.statistics().snapshots.inFlight).toBe(1)
     node.offer(snapshotOf(numbered(9, 'theirs')))
     node.settle()
     expect(node.driver.statistics().snapshots).toMatchObject({ taken: 0, installed: 1 })

@@ -6,11 +6,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { present, toJson, utf8Decode, utf8Encode } from '#core/base'
 import { dotText, vectorText } from '#managed/core/clock'
-import { IDS, StoreGroup } from '#managed/core/replication/keys/group.fixture'
+import { IDS, LeaderlessGroup } from '#managed/core/replication/keys/group.fixture'
 import { decodeMessage, MultiPrimaryMachine } from '#managed/core/replication/multi-primary'
 
 function createRunner(): (line: string) => string[] {
-  const group = new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'siblings' }))
+  const group = new LeaderlessGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'siblings' }))
   const contexts = new Map<string, string>()
   const sent: string[] = []
   let isolated = ''

@@ -2,17 +2,17 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { Control, FrameRefusal } from '#managed/core/machine'
 import { encodeMessage, type Message } from '#managed/core/replication/ordered'
 import { MemoryDisk } from '../../group/memory-disk'
-import { Story } from './story'
+import { Scenario } from './scenario'
 
 const ROUTES = [
   { name: 'primary-backup', reader: 'n1' },
   { name: 'chain', reader: 'n3' },
 ] as const
-let scenario: Story
-let group: Story['group']
+let scenario: Scenario
+let group: Scenario['group']
 
-function begin(...args: ConstructorParameters<typeof Story>): void {
-  scenario = new Story(...args)
+function begin(...args: ConstructorParameters<typeof Scenario>): void {
+  scenario = new Scenario(...args)
   group = scenario.group
   expect(scenario.write('n1', 'a')).toBe('applied')
 }
@@ -29,7 +29,7 @@ function backUp(id: string): () => void {
   }
 }
 
-function runControl(id: string, control: Control): ReturnType<Story['outcome']> {
+function runControl(id: string, control: Control): ReturnType<Scenario['outcome']> {
   const request = group.control(id, control)
   scenario.run()
   return scenario.outcome(request)

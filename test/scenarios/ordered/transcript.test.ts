@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { utf8Decode } from '#core/base'
 import { decodeMessage } from '#managed/core/replication/ordered'
 import type { Packet } from '../../group/group'
-import { Story } from './story'
+import { Scenario } from './scenario'
 
 const FILE = path.join(import.meta.dirname, 'former-head-returns.txt')
 
@@ -22,7 +22,7 @@ function describePacket({ bytes }: Packet): string | null {
 
 it('a former head rejoins, matching the transcript', () => {
   const happened = new Set<string>()
-  const scenario = new Story('chain', {
+  const scenario = new Scenario('chain', {
     onArrival: (packet, isLost) => {
       if (describePacket(packet) !== null)
         happened.add(`${packet.from}->${packet.to} ${describePacket(packet)}${isLost ? ' (lost)' : ''}`)

@@ -50,7 +50,7 @@ describe('a replica with a stalled disk', () => {
       exchange((node) => node !== slow)
     }
     expect(group.node('n0').state.commands).toEqual(commands)
-    expect(slow.driver.statistics().snapshots.underWay).toBe(CHECKPOINTS_UNWRITTEN_MAX)
+    expect(slow.driver.statistics().snapshots.inFlight).toBe(CHECKPOINTS_UNWRITTEN_MAX)
     // It did not blame the primary for its own stall.
     expect(slow.machine).toMatchObject({ view: 0, isInView: true })
     const writes = slow.disk.pendingWrites

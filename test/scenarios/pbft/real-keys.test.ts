@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Signer } from '#managed/core/machine'
-import { provenLiar } from '#managed/core/pbft'
+import { provenEquivocator } from '#managed/core/pbft'
 import { generateGroupKeys, signerOf } from '#managed/runtime/signer/keys.fixture'
 import { PbftGroup } from '../../group/pbft'
 
@@ -47,11 +47,11 @@ describe('with Ed25519 keys and SHA-256', () => {
     const verify = (id: string, bytes: Uint8Array, signature: Uint8Array): boolean =>
       keys.get('n1')?.verify(id, bytes, signature) === true
     for (const proof of proofs) {
-      expect(provenLiar('group', IDS, verify, proof)).toBe('n0')
-      expect(provenLiar('another group', IDS, verify, proof)).toBeNull()
+      expect(provenEquivocator('group', IDS, verify, proof)).toBe('n0')
+      expect(provenEquivocator('another group', IDS, verify, proof)).toBeNull()
       for (let at = 0; at < proof.length; at += 7)
         expect(
-          provenLiar(
+          provenEquivocator(
             'group',
             IDS,
             verify,
@@ -60,7 +60,7 @@ describe('with Ed25519 keys and SHA-256', () => {
         ).toBeNull()
       // The same statement twice proves nothing.
       expect(
-        provenLiar(
+        provenEquivocator(
           'group',
           IDS,
           verify,

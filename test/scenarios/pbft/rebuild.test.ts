@@ -46,7 +46,7 @@ describe('a replica that lost its disk', () => {
         return false
       })
       expect(node.state.commands).toEqual(HISTORY)
-      expect(node.machine.isRefilling).toBe(true)
+      expect(node.machine.isRebuilding).toBe(true)
       expect(votesSent).toBe(0)
       handOver()
       group.run(60)
@@ -73,10 +73,10 @@ describe('a replica that lost its disk', () => {
     node.crash()
     node.restart()
     group.run(60)
-    expect(node.machine.isRefilling).toBe(false)
+    expect(node.machine.isRebuilding).toBe(false)
     node.crash()
     node.restart()
-    expect(node.machine.isRefilling).toBe(false)
+    expect(node.machine.isRebuilding).toBe(false)
     expect(group.violation).toBeNull()
   })
 
@@ -88,8 +88,8 @@ describe('a replica that lost its disk', () => {
     for (let i = 0; i < 4; i++) handOver()
     expect(node.machine.isSilent).toBe(true)
     group.node('n3').restart()
-    for (let i = 0; i < 6 && node.machine.isRefilling; i++) handOver()
-    expect(node.machine.isRefilling).toBe(false)
+    for (let i = 0; i < 6 && node.machine.isRebuilding; i++) handOver()
+    expect(node.machine.isRebuilding).toBe(false)
     expect(group.violation).toBeNull()
   })
 
@@ -137,13 +137,13 @@ function randomRun(seed: number): unknown {
   const any = <Item>(items: readonly Item[]): Item => items[random.integer(0, items.length)] as Item
   const commands: string[] = []
   const isPending = (): boolean =>
-    group.correct.some(({ machine, state }) => machine.isRefilling || state.commands.length < commands.length)
+    group.correct.some(({ machine, state }) => machine.isRebuilding || state.commands.length < commands.length)
   group.behave(faulty, any(['equivocate', 'forge', 'silent', 'withhold', 'replay', 'garbage']))
   const loss = random.next() * 0.2
   for (let step = 0; step < STEPS; step++) {
     const node = any(group.all)
     const roll = random.next()
-    if (roll < 0.01 && node.id !== faulty && !group.correct.some(({ machine }) => machine.isRefilling))
+    if (roll < 0.01 && node.id !== faulty && !group.correct.some(({ machine }) => machine.isRebuilding))
       group.rebuild(node.id)
     else if (roll < 0.03) node.crash(random.integer(0, 4))
     else if (roll < 0.08) node.restart()

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import {
   calmPlan,
   ShardSimulation,
-  storyOf,
+  transcriptOf,
   type Scripted,
   type ShardOverrides,
   type ShardPlan,
@@ -29,7 +29,7 @@ const outcomesOf = ({ figures }: ShardReport): string[] =>
 
 function expectTranscript(name: string, heading: string, plan: ShardPlan): ShardReport {
   const file = path.join(import.meta.dirname, `${name}.txt`)
-  const text = `# ${heading}\n\n${storyOf(plan).join('\n')}\n`
+  const text = `# ${heading}\n\n${transcriptOf(plan).join('\n')}\n`
   if (process.env['REWRITE'] === '1') writeFileSync(file, text)
   expect(text).toBe(readFileSync(file, 'utf8'))
   return new ShardSimulation(plan).run()

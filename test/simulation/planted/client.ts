@@ -81,7 +81,7 @@ export const PLANTED_CLIENT_BUGS = [
       {
         file: `${ROUTER}/router.ts`,
         text: "if (outcome.kind === 'unknown') return outcome",
-        run: "if (outcome.kind === 'unknown') { if (reach.nowMs() < untilMs) continue; return outcome }",
+        run: "if (outcome.kind === 'unknown') { if (env.nowMs() < untilMs) continue; return outcome }",
       },
       { file: `${ROUTER}/writes.ts`, text: "first.kind === 'unknown' && leftMs > 0", instead: 'false' },
     ],

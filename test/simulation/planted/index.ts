@@ -10,7 +10,7 @@ import { PLANTED_PAXOS_BUGS } from './paxos'
 import { PLANTED_PBFT_BUGS, PLANTED_TENTATIVE_BUGS } from './pbft'
 import { PLANTED_QUORUM_BUGS } from './quorum'
 import { PLANTED_RAFT_BUGS } from './raft'
-import { PLANTED_REST_BUGS } from './rests'
+import { PLANTED_QUIESCENCE_BUGS } from './quiescence'
 import { PLANTED_SHARD_BUGS } from './shards'
 import { PLANTED_STATE_BUGS } from './state'
 
@@ -69,7 +69,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_STATE_BUGS,
   ...PLANTED_LEVEL_BUGS,
   ...PLANTED_ORDERED_BUGS,
-  ...PLANTED_REST_BUGS,
+  ...PLANTED_QUIESCENCE_BUGS,
   ...PLANTED_QUORUM_BUGS,
   ...PLANTED_MULTI_PRIMARY_BUGS,
   ...PLANTED_SHARD_BUGS,

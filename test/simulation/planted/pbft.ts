@@ -467,8 +467,8 @@ export const PLANTED_TENTATIVE_BUGS = [
       {
         file: 'src/managed/runtime/driver/driver.ts',
         text: `if (effects.tentative && !hasMoreSteps && !this.#hasStopped())
-      this.#ahead.execute(effects.tentative, this.#proposals)`,
-        run: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals); if (effects.checkpoint) this.#snapshots.take(this.#appliedIndex)',
+      this.#tentative.execute(effects.tentative, this.#proposals)`,
+        run: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#tentative.execute(effects.tentative, this.#proposals); if (effects.checkpoint) this.#snapshots.take(this.#appliedIndex)',
       },
     ],
   },

@@ -174,7 +174,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     violates: 'Nothing Lost.',
     edits: [
       {
-        file: 'src/managed/core/machine/store-host.ts',
+        file: 'src/managed/core/machine/leaderless-host.ts',
         text: 'this.#turn = new Turn()',
         instead: '(released.push(turn), this.#turn = new Turn())',
       },

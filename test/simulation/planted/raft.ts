@@ -355,7 +355,7 @@ export const PLANTED_RAFT_BUGS = [
       {
         file: 'src/managed/core/raft/reads.ts',
         text: "state.send(state.leaderId, { kind: 'read-request', term: state.term, id })",
-        run: 'markSafe(state, state.log.committed, state.remoteReads.answered(id)?.tokens ?? [], state.readCount)',
+        run: 'markSafe(state, state.log.committed, state.remoteReads.takeBatch(id)?.tokens ?? [], state.readCount)',
       },
     ],
   },
@@ -475,7 +475,7 @@ export const PLANTED_RAFT_BUGS = [
     edits: [
       {
         file: 'src/managed/core/raft/transfer.ts',
-        text: 'stand(state, `${from} hands over`, true)',
+        text: 'startElection(state, `${from} hands over`, true)',
         run: "state.role = 'candidate'; state.becomeLeader()",
       },
     ],
@@ -592,7 +592,7 @@ export const PLANTED_RAFT_BUGS = [
       {
         file: 'src/managed/core/raft/election.ts',
         text: 'state.becomePreCandidate()',
-        run: "return stand(state, 'nothing heard from a leader', false)",
+        run: "return startElection(state, 'nothing heard from a leader', false)",
       },
     ],
   },

@@ -27,7 +27,7 @@ export function localize<Fields extends Readonly<Record<string, Text | number | 
   return record as ReturnType<typeof localize<Fields>>
 }
 
-/** Returns a field with its translations. The English decides: once that was replaced or redacted, they are outdated. */
+/** Returns a field with its translations, unless its English has been replaced or redacted since. */
 export function textOf<Holder extends Localized<Field>, Field extends keyof Holder & string>(
   holder: Holder,
   field: Field,

@@ -7,7 +7,7 @@ type Tag = (strings: TemplateStringsArray, ...values: readonly (Text | number | 
 
 const chinese = new Map<string, string>()
 
-/** A process that shows or stores Chinese calls this first. Until then, and without an entry, a text reads as English. */
+/** A process that shows or stores Chinese calls this first. Without an entry, a text reads as English. */
 export function addCatalogues(...catalogues: readonly Catalogue[]): void {
   for (const catalogue of catalogues)
     for (const [key, translation] of Object.entries(catalogue)) chinese.set(key, translation)

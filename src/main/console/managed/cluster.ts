@@ -290,7 +290,7 @@ export class Cluster {
   ): Result<null, 'not-found' | 'protocol-unsupported' | 'wrong-state'> {
     const node = this.nodes.get(nodeId)?.node
     if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
-    if (!PROTOCOLS[this.protocol].mayLie)
+    if (!PROTOCOLS[this.protocol].toleratesByzantine)
       return fail(
         'protocol-unsupported',
         'Only members of a PBFT cluster can be made Byzantine: the other protocols assume honest members.',

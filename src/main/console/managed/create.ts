@@ -88,7 +88,7 @@ export async function provisionCluster(
   const folders = file.founders.map((each) => memberFolder(file, each, hostOf))
   const credentials = await ensureCredentials(home, file.clusterId, folders)
   if (!credentials.ok) return credentials
-  const keys = PROTOCOLS[file.protocol].mayLie ? await generateSigningKeys(home, folders) : null
+  const keys = PROTOCOLS[file.protocol].toleratesByzantine ? await generateSigningKeys(home, folders) : null
   if (keys !== null && !keys.ok) return keys
   const complete = keys === null ? file : { ...file, ...keys.value }
   const written = await writeClusterFile(home, complete)

@@ -6,7 +6,7 @@
 import { createPublicKey, verify } from 'node:crypto'
 import { fail, ok, type Result } from '#core/base'
 import type { Alarm, NodeObservation } from '#core/observation'
-import { provenLiar } from '#managed/core/pbft'
+import { provenEquivocator } from '#managed/core/pbft'
 import { AGENT_LIMITS, type MisbehaviourProof } from '#contract/agent'
 import type { ClusterFile } from './cluster-file'
 
@@ -84,7 +84,7 @@ export class MisbehaviourProofs {
         )
       )
     }
-    const culprit = provenLiar(
+    const culprit = provenEquivocator(
       clusterId,
       founders.map(({ nodeId }) => nodeId),
       isSigned,

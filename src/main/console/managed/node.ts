@@ -172,7 +172,7 @@ export class Node {
   }
 
   applyBehaviour(): void {
-    if (PROTOCOLS[this.startedWith.protocol].mayLie)
+    if (PROTOCOLS[this.startedWith.protocol].toleratesByzantine)
       this.process?.post({ kind: 'behave', behaviour: this.options.behaviour() })
   }
 

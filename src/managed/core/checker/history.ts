@@ -4,7 +4,7 @@
  * later time, or never.
  */
 import { assert } from '#core/base'
-import { canonical, shown, type Value } from './values'
+import { canonical, formatValue, type Value } from './values'
 
 export type ProcessId = number | string
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info'
@@ -147,7 +147,7 @@ export function pairEvents(events: readonly HistoryEvent[]): History | Mismatch 
     ) {
       return {
         at,
-        expected: `the completion of what process ${String(event.process)} invoked last, of key ${shown(invocation.key)}, not ${shown(event.key)}`,
+        expected: `the completion of what process ${String(event.process)} invoked last, of key ${formatValue(invocation.key)}, not ${formatValue(event.key)}`,
       }
     }
     open.delete(event.process)

@@ -1,8 +1,8 @@
-export { shown, type Value } from './values'
+export { formatValue, type Value } from './values'
 export { HistoryRecorder, type History, type Operation } from './history'
 export { MODELS, type ModelName } from './models'
 export { checkLinearizable, linearizabilityCheck, type LinearizabilityReport } from './linearizability/check'
-export { described } from './linearizability/describe'
+export { describeOperation } from './linearizability/describe'
 export { readHistory, type HistoryFormat } from './formats/read-history'
 export {
   ISOLATIONS,
@@ -21,6 +21,6 @@ export {
   type WeakerName,
 } from './consistency'
 export { bankExpects, checkBank } from './consistency/bank'
-export { judgeLevel, LEVEL_GUARANTEES } from './consistency/levels'
+export { checkLevel, LEVEL_GUARANTEES } from './consistency/levels'
 export { checkSiblings, hasSiblings, SIBLING_CHECKS } from './consistency/siblings'
 export { sequentialCheck } from './consistency/sequential'

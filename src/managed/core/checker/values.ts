@@ -51,7 +51,7 @@ export class ValueTable {
 }
 
 /** Formats a value for a message, eliding the middle of a long one. */
-export function shown(value: Value, charactersMax = 60): string {
+export function formatValue(value: Value, charactersMax = 60): string {
   const text = canonical(value)
   if (text.length <= charactersMax) return text
   const half = Math.floor((charactersMax - 3) / 2)

@@ -7,9 +7,9 @@ import {
   groupOf,
   ROUTER_LIMITS,
   run,
-  type Answer,
-  type Ask,
-  type Reach,
+  type GroupResponse,
+  type GroupRequest,
+  type Environment,
   type Router,
 } from '../shards'
 import { SHARDED_PROTOCOL } from '../wire'
@@ -18,7 +18,7 @@ import { Connections } from './connections'
 import type { ClientOptions } from './ports'
 import type { Outcome } from './types'
 
-function responseOf(outcome: Outcome, leader: string | null): Answer {
+function responseOf(outcome: Outcome, leader: string | null): GroupResponse {
   if (outcome.kind !== 'ok') return outcome
   const { reply, repeated, source } = outcome
   const by = source?.by[0] ?? leader ?? ''
@@ -27,8 +27,8 @@ function responseOf(outcome: Outcome, leader: string | null): Answer {
     : { kind: 'answered', reply, repeated, by }
 }
 
-export class GroupClients implements Reach {
-  readonly random: Reach['random']
+export class GroupClients implements Environment {
+  readonly random: Environment['random']
   readonly nowMs: () => number
   readonly connections: Connections
   private readonly options: ClientOptions
@@ -77,7 +77,11 @@ export class GroupClients implements Reach {
     return client
   }
 
-  ask({ group, kind, payload, demand, member }: Ask, withinMs: number, done: (response: Answer) => void): void {
+  sendRequest(
+    { group, kind, payload, demand, member }: GroupRequest,
+    withinMs: number,
+    done: (response: GroupResponse) => void,
+  ): void {
     const client = this.of(group)
     client.run({
       kind,

@@ -2,7 +2,7 @@
  * The client's I/O interfaces. The runtime implements them with sockets and timers, the simulator with virtual ones.
  */
 import type { Random } from '#core/base'
-import type { Demand } from '../machine'
+import type { ConsistencyRequirement } from '../machine'
 import type { ClientReply } from '../wire'
 import type { Member, Operation } from './types'
 
@@ -28,7 +28,7 @@ export interface Connection {
     kind: Operation['kind'] | 'who-leads',
     payload: Uint8Array,
     onReply: OnReply,
-    demand?: Demand,
+    demand?: ConsistencyRequirement,
     group?: number,
   ): void
   /** Closes the connection. Every pending request completes with null. */

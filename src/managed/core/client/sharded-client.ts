@@ -11,12 +11,12 @@ import {
   Router,
   run,
   type Procedure,
-  type Routed,
-  type Wish,
+  type RoutedResult,
+  type RequestOptions,
 } from '../shards'
 import { slotOf } from '#core/observation/slots'
 import {
-  BARE,
+  BARE_REPLIES,
   decodeCommand,
   decodeQuery,
   encodeReply,
@@ -30,7 +30,7 @@ import type { FailureCode, Member, Operation, OperationClient, Outcome } from '.
 
 const NONE: ReadonlyMap<string, number> = new Map()
 const CLOSED = 'The client was closed.'
-const DONE: Outcome = { kind: 'ok', reply: BARE.done, repeated: false }
+const DONE: Outcome = { kind: 'ok', reply: BARE_REPLIES.done, repeated: false }
 /** A dummy reply to the query `place`, which precedes a one-off command. The router queries each group itself. */
 const ANY_PLACE: Outcome = { kind: 'ok', reply: encodeReply({ kind: 'number', value: 0 }), repeated: false }
 const NOT_ROUTED: Outcome = {
@@ -39,14 +39,14 @@ const NOT_ROUTED: Outcome = {
   message: 'A sharded cluster does not take this request.',
 }
 
-function outcomeOf(routed: Routed): Outcome {
+function outcomeOf(routed: RoutedResult): Outcome {
   if (routed.kind === 'unknown') return routed
   if (routed.kind === 'failed')
     return { ...routed, code: routed.code === 'session-expired' ? 'busy' : (routed.code as FailureCode) }
   const { reply, by, standing, group } = routed
   const outcome = {
     kind: 'ok',
-    reply: reply.kind === 'done' ? BARE.done : encodeReply(reply),
+    reply: reply.kind === 'done' ? BARE_REPLIES.done : encodeReply(reply),
     repeated: false,
   } as const
   return standing === undefined
@@ -131,7 +131,7 @@ export class ShardedClient implements OperationClient {
   }
 
   /** `session`: the packed id of the caller's session; null if it has none. */
-  private change(operation: Operation, change: Change, session: string | null, routeOptions: Wish): void {
+  private change(operation: Operation, change: Change, session: string | null, routeOptions: RequestOptions): void {
     if (change.kind === 'acquire' || change.kind === 'release') this.lock(operation, unpackClientId(session ?? ''))
     else if (change.kind === 'transact') this.completeSoon(operation, NOT_ROUTED)
     else
@@ -158,7 +158,7 @@ export class ShardedClient implements OperationClient {
     this.groups.of(CONFIGURATION_GROUP).run({ kind, payload, repeatable, deadlineMs, done })
   }
 
-  private route({ kind, done }: Operation, procedure: Procedure<Routed>): void {
+  private route({ kind, done }: Operation, procedure: Procedure<RoutedResult>): void {
     this.start(
       procedure,
       kind === 'propose' ? { kind: 'unknown', message: CLOSED } : { kind: 'failed', code: 'closed', message: CLOSED },

@@ -1,5 +1,5 @@
 /** The interface that all clients implement, with its operations and outcomes. */
-import type { Demand, DemandRefusal, Position } from '../machine'
+import type { ConsistencyRequirement, DemandRefusal, Position } from '../machine'
 import type { Failed } from '../shards'
 
 export interface Member {
@@ -73,7 +73,7 @@ export interface Operation {
    */
   readonly repeatable: boolean
   /** The consistency level and the session's position. Default: `strong`, and the outcome has no `source`. */
-  readonly demand?: Demand | undefined
+  readonly demand?: ConsistencyRequirement | undefined
   /** Pins the operation to this member. Ignored in PBFT. */
   readonly member?: string | undefined
   /**

@@ -31,10 +31,10 @@ export class EntryLocations implements LogReader {
   }
 
   /** Registers the records of one write. `marks` and `locations` are parallel arrays. */
-  noteAll(marks: readonly RecordMark[], locations: readonly RecordLocation[]): void {
+  addAll(marks: readonly RecordMark[], locations: readonly RecordLocation[]): void {
     for (const [i, mark] of marks.entries()) {
       const location = locations[i] as RecordLocation
-      if (mark?.kind === 'entries') this.note(mark.index, location)
+      if (mark?.kind === 'entries') this.add(mark.index, location)
       else if (mark?.kind === 'base') this.addBase(mark.index, location)
     }
   }
@@ -51,7 +51,7 @@ export class EntryLocations implements LogReader {
   }
 
   /** Registers a record whose entries start at `firstIndex`. It supersedes all entries from that index on. */
-  note(firstIndex: number, location: RecordLocation): void {
+  add(firstIndex: number, location: RecordLocation): void {
     while (this.#firstIndexes.length > this.#head && (this.#firstIndexes.at(-1) as number) >= firstIndex) {
       this.#firstIndexes.pop()
       this.#locations.pop()

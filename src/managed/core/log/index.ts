@@ -1,7 +1,7 @@
 export { ENTRY_OVERHEAD_BYTES, entryBytes, runsOf, type Entry, type EntryKind, type LogReader } from './entry'
 export { ENTRIES_RECORD, readEntries, writeEntries } from './entry-codec'
 export { EntryLocations, type RecordMark } from './entry-locations'
-export { EntryLog, type FoundLog, type Place } from './log'
+export { EntryLog, type StoredLog, type EntryId } from './log'
 export { LogAges } from './log-ages'
 export { ReadRounds, type Round } from './read-rounds'
 export { RemoteReads } from './remote-reads'

@@ -11,19 +11,19 @@ const WINDOW_HEAD_MAX = 1024
 const NONE: readonly Entry[] = []
 
 /** An index with its term. */
-export interface Place {
+export interface EntryId {
   readonly index: number
   readonly term: number
 }
 
 /** The log as recovered from storage at startup. */
-export interface FoundLog {
+export interface StoredLog {
   readonly firstIndex: number
   readonly lastIndex: number
   readonly committed: number
   readonly appliedIndex: number
   /** The first index of each term. The first element covers `firstIndex - 1`. */
-  readonly terms: readonly Place[]
+  readonly terms: readonly EntryId[]
 }
 
 export class EntryLog {
@@ -39,7 +39,7 @@ export class EntryLog {
   replacedFrom = 0
   readonly #reader: LogReader
   readonly #windowBytesMax: number
-  #termRuns: Place[]
+  #termRuns: EntryId[]
   #window: Entry[] = []
   /** Position in #window of the entry with index #windowFirst. */
   #head = 0
@@ -50,7 +50,7 @@ export class EntryLog {
   /** The first index that `takeCommitted` has not returned yet. */
   #nextToApply: number
 
-  constructor(recovered: FoundLog, reader: LogReader, windowBytesMax: number) {
+  constructor(recovered: StoredLog, reader: LogReader, windowBytesMax: number) {
     this.#reader = reader
     this.#windowBytesMax = windowBytesMax
     this.#termRuns = [...recovered.terms]
@@ -82,11 +82,11 @@ export class EntryLog {
   #runOf(index: number): number {
     const runs = this.#termRuns
     let high = runs.length - 1
-    if (high < 0 || (runs[high] as Place).index <= index) return high
+    if (high < 0 || (runs[high] as EntryId).index <= index) return high
     let low = -1
     while (high - low > 1) {
       const middle = (low + high) >> 1
-      if ((runs[middle] as Place).index <= index) low = middle
+      if ((runs[middle] as EntryId).index <= index) low = middle
       else high = middle
     }
     return low
@@ -98,8 +98,8 @@ export class EntryLog {
    */
   agreementBound(index: number, term: number): number {
     let bound = Math.min(index, this.lastIndex)
-    for (let run = this.#runOf(bound); run >= 0 && (this.#termRuns[run] as Place).term > term; run--) {
-      bound = (this.#termRuns[run] as Place).index - 1
+    for (let run = this.#runOf(bound); run >= 0 && (this.#termRuns[run] as EntryId).term > term; run--) {
+      bound = (this.#termRuns[run] as EntryId).index - 1
     }
     return bound
   }
@@ -144,7 +144,7 @@ export class EntryLog {
   }
 
   /** Resets the log to start after `base`, which is committed and durable. */
-  reset(base: Place): void {
+  reset(base: EntryId): void {
     assert(base.index > this.committed, 'a log is never reset to before what was committed')
     this.version++
     this.replacedFrom = 0

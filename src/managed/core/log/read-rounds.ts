@@ -17,7 +17,7 @@ export interface Round {
   readonly index: number
   readonly startedAtTick: number
   readonly tokens: readonly number[]
-  readonly askers: readonly Requester[]
+  readonly requesters: readonly Requester[]
   /** Sequence number of the last of these reads among all that this node received. For invariant checks. */
   readonly readCount: number
 }
@@ -51,7 +51,7 @@ export class ReadRounds {
     this.#waiting++
   }
 
-  ask(requester: Requester): void {
+  addRemote(requester: Requester): void {
     this.#requesters.push(requester)
     this.#waiting++
   }
@@ -63,8 +63,8 @@ export class ReadRounds {
     this.#requesters = []
   }
 
-  get #collected(): Pick<Round, 'tokens' | 'askers' | 'readCount'> {
-    return { tokens: this.#tokens, askers: this.#requesters, readCount: this.#readCount }
+  get #collected(): Pick<Round, 'tokens' | 'requesters' | 'readCount'> {
+    return { tokens: this.#tokens, requesters: this.#requesters, readCount: this.#readCount }
   }
 
   /** Starts a round without reads. Its confirmation renews the lease. */
@@ -75,17 +75,17 @@ export class ReadRounds {
       index: commitIndex,
       startedAtTick: tick,
       tokens: [],
-      askers: [],
+      requesters: [],
       readCount: 0,
     })
   }
 
   /** Removes and returns this turn's reads without starting a round, as when a lease covers them. */
-  takeCollected(): Pick<Round, 'tokens' | 'askers' | 'readCount'> {
+  takeCollected(): Pick<Round, 'tokens' | 'requesters' | 'readCount'> {
     const taken = this.#collected
     this.#tokens = []
     this.#requesters = []
-    this.#waiting -= taken.tokens.length + taken.askers.length
+    this.#waiting -= taken.tokens.length + taken.requesters.length
     return taken
   }
 
@@ -98,7 +98,7 @@ export class ReadRounds {
     let count = 0
     while (count < this.#rounds.length && (this.#rounds[count] as Round).number <= upTo) count++
     const taken = this.#rounds.splice(0, count)
-    for (const round of taken) this.#waiting -= round.tokens.length + round.askers.length
+    for (const round of taken) this.#waiting -= round.tokens.length + round.requesters.length
     return taken
   }
 

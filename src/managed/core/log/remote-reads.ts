@@ -39,7 +39,7 @@ export class RemoteReads {
   }
 
   /** Puts this turn's reads in flight as one batch, and returns its request id. */
-  ask(tick: number, readCount: number): number {
+  startBatch(tick: number, readCount: number): number {
     if (this.#lastId === 0) this.#lastId = Math.floor(this.#random.next() * FIRST_ID_MAX)
     this.#lastId++
     this.#inFlight.set(this.#lastId, { tokens: this.#collected, readCount, sentAtTick: tick })
@@ -48,7 +48,7 @@ export class RemoteReads {
   }
 
   /** Removes and returns batch `id`; null if it is no longer pending. */
-  answered(id: number): Pick<Batch, 'tokens' | 'readCount'> | null {
+  takeBatch(id: number): Pick<Batch, 'tokens' | 'readCount'> | null {
     const batch = this.#inFlight.get(id)
     if (batch === undefined) return null
     this.#inFlight.delete(id)

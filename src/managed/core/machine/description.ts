@@ -125,7 +125,7 @@ export const SNAPSHOT_AFTER_BYTES = 64 * 1024 * 1024
  * Number of entries retained after a snapshot for slightly lagging members: a tenth of the snapshot interval, at most
  * 10,000.
  */
-export const entriesKept = (snapshotAfterEntries: number): number =>
+export const entriesRetained = (snapshotAfterEntries: number): number =>
   Math.min(10_000, Math.floor(snapshotAfterEntries / 10))
 
 export interface ProtocolDescription {
@@ -137,7 +137,7 @@ export interface ProtocolDescription {
    * True: tolerates Byzantine members. Clients sign their commands and wait for f + 1 matching replies, members sign
    * their messages, and a quorum is larger than a majority. False: tolerates only crashes, and one reply suffices.
    */
-  readonly mayLie: boolean
+  readonly toleratesByzantine: boolean
   /** True: every member accepts writes, and no log orders them. */
   readonly leaderless?: boolean
   /**

@@ -1,6 +1,6 @@
 export { MEMBER_KINDS, type Control, type ControlOutcome, type MemberChange, type MemberKind } from './control'
 export {
-  entriesKept,
+  entriesRetained,
   LEADER_OPTIONS,
   SNAPSHOT_AFTER_BYTES,
   withDefaults,
@@ -16,12 +16,12 @@ export {
   lineageOf,
   POSITION_STAMP,
   SessionPositions,
-  type Demand,
+  type ConsistencyRequirement,
   type DemandRefusal,
   type Level,
   type Position,
   type PositionVector,
-  type Standing,
+  type Freshness,
 } from './levels'
 export type {
   Committed,
@@ -39,7 +39,7 @@ export type {
   Protocol,
   ProtocolMachine,
   ProtocolName,
-  ReadAnswer,
+  ReadAdmission,
   RefusedProposal,
   SafeReads,
   Tentative,
@@ -48,10 +48,18 @@ export type {
 } from './machine'
 export type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 export { MACHINE_RECORD_TYPE_MAX } from './records'
-export { EPOCH_END, EPOCHS_RISE, frameRefused, INDEXES_RISE, Reach, type FrameRefusal, type Headroom } from './refusals'
+export {
+  EPOCH_END,
+  EPOCH_HEADROOM,
+  frameRefused,
+  INDEX_HEADROOM,
+  Ceiling,
+  type FrameRefusal,
+  type Headroom,
+} from './refusals'
 export type { Signer } from './signer'
 export type { ReceivedSnapshot, SnapshotHead, SnapshotSource } from './snapshot'
-export type { StoreConfig, StoreMachine, StoreOutput } from './store'
-export { hostStore, type StoreHost } from './store-host'
-export type { StoreAnswer, StoreOutcome, StoreRequest, StoreState } from './store-requests'
+export type { LeaderlessConfig, LeaderlessMachine, LeaderlessOutput } from './leaderless'
+export { hostLeaderless, type LeaderlessHost } from './leaderless-host'
+export type { LeaderlessResponse, LeaderlessOutcome, LeaderlessRequest, LeaderlessState } from './leaderless-requests'
 export { ticksUntilTurn, TURN_TICKS } from './succession'

@@ -22,14 +22,14 @@ export type Position =
   | { readonly lineage: string; readonly vector: PositionVector }
 
 /** The consistency that a client requires for one request. */
-export interface Demand {
+export interface ConsistencyRequirement {
   readonly level: Level
   /** The member must reach this position before it replies. Null if any state will do. */
   readonly after: Position | null
 }
 
 /** Describes the state from which a reply was served. */
-export interface Standing {
+export interface Freshness {
   readonly position: Position
   /** Staleness bound: the reply reflects every write acknowledged more than this long ago. Null if unknown. */
   readonly ageMs: number | null
@@ -69,7 +69,7 @@ export class SessionPositions {
   seen: Position | null = null
 
   /** Returns the requirement for the session's next request at `level`. */
-  demand(level: Level): Demand {
+  demand(level: Level): ConsistencyRequirement {
     if (level === 'eventual') return { level, after: null }
     return { level, after: level === 'read-your-writes' ? this.written : this.seen }
   }

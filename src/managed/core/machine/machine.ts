@@ -14,7 +14,7 @@ import type { Control, ControlOutcome } from './control'
 import type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 import type { FrameRefusal } from './refusals'
 import type { ReceivedSnapshot, SnapshotHead, SnapshotSource } from './snapshot'
-import type { StoreAnswer, StoreRequest, StoreState } from './store-requests'
+import type { LeaderlessResponse, LeaderlessRequest, LeaderlessState } from './leaderless-requests'
 
 export type ProtocolName = 'raft' | 'paxos' | 'pbft' | 'primary-backup' | 'chain' | 'quorum' | 'multi-primary'
 
@@ -77,7 +77,7 @@ export interface Protocol<Machine extends ProtocolMachine = ProtocolMachine> {
 /** Rebuilds a machine at startup. Receives all stored records and snapshots, in write order. */
 export interface MachineRecovery<Machine extends ProtocolMachine = ProtocolMachine> {
   /** A leaderless protocol owns its state, which the driver uses instead of the state machine. */
-  readonly state?: StoreState
+  readonly state?: LeaderlessState
   /** A record that this machine persisted earlier. */
   record(record: RecoveredRecord): Result<undefined, 'corrupt'>
   /** A complete snapshot, either taken locally or received. */
@@ -142,7 +142,7 @@ export interface SafeReads {
   readonly tokens: readonly number[]
 }
 
-export type ReadAnswer =
+export type ReadAdmission =
   | { readonly kind: 'waiting' }
   | { readonly kind: 'busy' }
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
@@ -200,7 +200,7 @@ export interface Effects {
   readonly checkpoint: boolean
   readonly refused: readonly RefusedProposal[]
   /** Outcomes of requests to a leaderless protocol. */
-  readonly answers?: readonly StoreAnswer[]
+  readonly answers?: readonly LeaderlessResponse[]
   readonly safeReads: readonly SafeReads[]
   /** Tokens of reads that this node will never be able to serve. */
   readonly droppedReads: readonly number[]
@@ -247,22 +247,22 @@ export interface ProtocolMachine {
    * Starts a linearizable read. Unless it is refused at once, `token` is returned in `safeReads` or `droppedReads`.
    * `here`: a follower requests a read index from the leader instead of redirecting the client.
    */
-  read(token: number, here?: boolean): ReadAnswer
+  read(token: number, here?: boolean): ReadAdmission
   /**
    * Replaces `propose` and `read` in leaderless protocols. Returns false if busy; otherwise the token is returned in
    * `answers`.
    */
-  request?(request: StoreRequest): boolean
+  request?(request: LeaderlessRequest): boolean
   control(token: number, control: Control): void
   /** Delivers a configuration that the configuration group committed. It may be stale. */
-  told?(configuration: Uint8Array): void
+  receiveConfiguration?(configuration: Uint8Array): void
   /**
    * Hints that a member's process has exited, which saves waiting for a timeout. The hint may be wrong, late or
    * repeated.
    */
   gone?(memberId: string): void
   /** True: an idle group may quiesce, which slows all members' ticks. Never true if ticks measure a lease. */
-  readonly mayRest?: boolean
+  readonly mayQuiesce?: boolean
   /** Reports the storage locations of a queued write's records, in order. Called before `persisted`. */
   located(completion: unknown, locations: readonly RecordLocation[]): void
   /** The write and all before it are durable. */

@@ -31,9 +31,9 @@ export interface Headroom {
 }
 
 /** `atOnce` covers one election every 150 ms for 5 years. */
-export const EPOCHS_RISE: Headroom = { atOnce: 2 ** 30, eachTick: 2 ** 10 }
+export const EPOCH_HEADROOM: Headroom = { atOnce: 2 ** 30, eachTick: 2 ** 10 }
 /** `atOnce` covers 100,000 entries per second for 5 years. */
-export const INDEXES_RISE: Headroom = { atOnce: 2 ** 44, eachTick: 2 ** 24 }
+export const INDEX_HEADROOM: Headroom = { atOnce: 2 ** 44, eachTick: 2 ** 24 }
 
 /**
  * The highest term, ballot or index that this member accepts from peers.
@@ -42,7 +42,7 @@ export const INDEXES_RISE: Headroom = { atOnce: 2 ** 44, eachTick: 2 ** 24 }
  * a faulty peer would need years to exhaust the number range. It rises only while peers send higher values, so that
  * members that received different values converge.
  */
-export class Reach {
+export class Ceiling {
   readonly #headroom: Headroom
   #limit: number
   #raisedAtTick = 0
@@ -53,7 +53,7 @@ export class Reach {
   }
 
   /** `isJoining`: this member knows nothing about its group yet, and accepts any value. */
-  has(value: number, tick: number, isJoining: boolean): boolean {
+  admits(value: number, tick: number, isJoining: boolean): boolean {
     if (value <= this.#limit) return true
     if (isJoining) this.#limit = value + this.#headroom.atOnce
     else if (tick > this.#raisedAtTick) this.#limit += this.#headroom.eachTick

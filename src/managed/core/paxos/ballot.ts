@@ -4,7 +4,7 @@
  * and never reuses, so no two proposers share a ballot. 0 is below all ballots.
  */
 import { assert } from '#core/base'
-import { EPOCHS_RISE, type Headroom } from '../machine'
+import { EPOCH_HEADROOM, type Headroom } from '../machine'
 
 export type Ballot = number
 
@@ -13,8 +13,8 @@ export const ORDINALS_MAX = 1024
 
 /** How far peers can raise the ballot (see `Ceiling`). Each election uses one round. */
 export const BALLOT_HEADROOM: Headroom = {
-  atOnce: EPOCHS_RISE.atOnce * ORDINALS_MAX,
-  eachTick: EPOCHS_RISE.eachTick * ORDINALS_MAX,
+  atOnce: EPOCH_HEADROOM.atOnce * ORDINALS_MAX,
+  eachTick: EPOCH_HEADROOM.eachTick * ORDINALS_MAX,
 }
 
 export const ballotOf = (round: number, ordinal: number): Ballot => round * ORDINALS_MAX + ordinal

@@ -6,7 +6,7 @@ export const PAXOS = {
   // No witnesses: every acceptor stores the values that it accepts.
   title: 'Multi-Paxos',
   sizes: [1, 3, 5, 7],
-  mayLie: false,
+  toleratesByzantine: false,
   easyRatePerSecond: 200,
   members: ['voter', 'learner'],
   epoch: 'ballot',

@@ -34,11 +34,11 @@ export class PaxosInspector {
     return this.#state.config.snapshots.latest()?.index ?? 0
   }
   /** The ballot in which this member is candidate or leader; 0 if none. */
-  get reigns(): Ballot {
+  get ownBallot(): Ballot {
     return this.#state.proposer?.ballot ?? 0
   }
   /** The ballot in which this acceptor last granted a lease; 0 for none. */
-  get grants(): Ballot {
+  get leaseBallot(): Ballot {
     return this.#state.lease.ballot
   }
 

@@ -23,7 +23,7 @@ import type {
   MachineStatus,
   Persist,
   ProtocolMachine,
-  ReadAnswer,
+  ReadAdmission,
   RecordLocation,
   SnapshotHead,
 } from '../machine'
@@ -105,7 +105,7 @@ export class PaxosMachine implements ProtocolMachine {
     memberGone(this.#state, memberId)
   }
 
-  get mayRest(): boolean {
+  get mayQuiesce(): boolean {
     return this.#state.options.reads !== 'lease'
   }
 
@@ -133,7 +133,7 @@ export class PaxosMachine implements ProtocolMachine {
     }
   }
 
-  read(token: number, here = false): ReadAnswer {
+  read(token: number, here = false): ReadAdmission {
     const state = this.#state
     const { proposer } = state
     const { readsWaitingMax } = state.config.limits

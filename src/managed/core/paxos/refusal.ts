@@ -9,8 +9,8 @@ export function refusalOf(state: PaxosState, from: string, message: Message): Fr
   const { ballotCeiling: ballots, slotCeiling: slots, log, ticks } = state
   // A non-voter with an empty log has no basis for bounding ballots or slots.
   const isJoining = log.last === 0 && !state.isVoter
-  if (!ballots.has(highestBallot(message), ticks, isJoining)) return 'epoch-out-of-reach'
-  if (!slots.has(highestSlot(message), ticks, isJoining)) return 'index-out-of-reach'
+  if (!ballots.admits(highestBallot(message), ticks, isJoining)) return 'epoch-out-of-reach'
+  if (!slots.admits(highestSlot(message), ticks, isJoining)) return 'index-out-of-reach'
   if (isOwnedByAnother(state, from, claimedBallot(message))) return 'second-leader'
   return isConsistent(state, message) ? null : 'contradiction'
 }

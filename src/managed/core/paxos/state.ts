@@ -1,8 +1,8 @@
 /** The mutable state of one Paxos member, shared by its acceptor, proposer, learner and election modules. */
 import { assert } from '#core/base'
 import {
-  INDEXES_RISE,
-  Reach,
+  INDEX_HEADROOM,
+  Ceiling,
   type MachineConfig,
   type MachineEvent,
   type ReceivedSnapshot,
@@ -44,8 +44,8 @@ export class PaxosState {
   /** The persisted chosen index. It determines the configuration after a restart. */
   chosenDurable: number
   /** The highest ballots and slots accepted from peers. */
-  readonly ballotCeiling: Reach
-  readonly slotCeiling: Reach
+  readonly ballotCeiling: Ceiling
+  readonly slotCeiling: Ceiling
   /** The highest ballot seen in any message. */
   highestSeen: Ballot
   role: PaxosRole = 'follower'
@@ -98,8 +98,8 @@ export class PaxosState {
     this.promisedDurable = hardState.promised
     this.chosenDurable = hardState.chosen
     this.highestSeen = hardState.promised
-    this.ballotCeiling = new Reach(hardState.promised, BALLOT_HEADROOM)
-    this.slotCeiling = new Reach(log.last, INDEXES_RISE)
+    this.ballotCeiling = new Ceiling(hardState.promised, BALLOT_HEADROOM)
+    this.slotCeiling = new Ceiling(log.last, INDEX_HEADROOM)
     this.#written = hardState
     this.forwards = new PendingForwards(config.random.integer(1, Number.MAX_SAFE_INTEGER))
     this.election = new Election(config.timing, config.random)

@@ -12,7 +12,7 @@ import type {
   LogRecord,
   MachineStatus,
   ProtocolMachine,
-  ReadAnswer,
+  ReadAdmission,
   RecordLocation,
   Signer,
   SnapshotHead,
@@ -71,7 +71,7 @@ const GARBAGE_BYTES_MAX = 200
 const OFTEN = 0.5
 const SELDOM = 0.2
 
-export class LiarMachine implements ProtocolMachine {
+export class ByzantineMachine implements ProtocolMachine {
   readonly #inner: ProtocolMachine
   readonly #tools: ByzantineTools
   readonly #remembered: Frame[] = []
@@ -241,7 +241,7 @@ export class LiarMachine implements ProtocolMachine {
     this.#inner.propose(commands.filter(isAdmitted), tokens.filter(isAdmitted))
   }
 
-  read(token: number): ReadAnswer {
+  read(token: number): ReadAdmission {
     return this.#inner.read(token)
   }
 

@@ -4,7 +4,7 @@ import type { ProtocolDescription } from '../machine'
 export const PBFT = {
   title: 'PBFT',
   sizes: [1, 4, 7],
-  mayLie: true,
+  toleratesByzantine: true,
   easyRatePerSecond: 10,
   members: ['voter'],
   epoch: 'view',

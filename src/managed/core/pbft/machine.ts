@@ -19,7 +19,7 @@ import type {
   LogRecord,
   MachineStatus,
   ProtocolMachine,
-  ReadAnswer,
+  ReadAdmission,
   RecordLocation,
   SnapshotHead,
 } from '../machine'
@@ -183,7 +183,7 @@ export class PbftMachine implements ProtocolMachine {
     propose(this.#state, commands, tokens)
   }
 
-  read(token: number): ReadAnswer {
+  read(token: number): ReadAdmission {
     const state = this.#state
     if (state.readsWaiting >= state.config.limits.readsWaitingMax) return { kind: 'busy' }
     state.readsForNext.push(token)
@@ -347,7 +347,7 @@ export class PbftMachine implements ProtocolMachine {
   }
 
   /** True if this replica lost its log and does not fully participate yet. */
-  get isRefilling(): boolean {
+  get isRebuilding(): boolean {
     return this.#state.isRebuilding
   }
 

@@ -22,7 +22,7 @@ export function proofOf(replica: number, one: SignedStatement, other: SignedStat
 }
 
 /** Returns the id of the replica that `proof` convicts, or null if the proof is invalid. */
-export function provenLiar(
+export function provenEquivocator(
   groupId: string,
   replicas: readonly string[],
   verify: Signer['verify'],

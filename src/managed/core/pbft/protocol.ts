@@ -1,6 +1,6 @@
 import { assert, ok, type Random } from '#core/base'
 import type { MachineConfig, MachineRecovery, Protocol } from '../machine'
-import { LiarMachine } from './byzantine'
+import { ByzantineMachine } from './byzantine'
 import type { PbftMachine } from './machine'
 import { PbftRecovery } from './recovery'
 import type { PbftOptions } from './types'
@@ -21,14 +21,14 @@ export interface ByzantineControl {
   /** Randomness for the Byzantine behaviours. Default: the node's own. */
   readonly random?: Random
   /** Receives the recovered machine, which is honest until `behave` is called. */
-  readonly begin: (byzantine: LiarMachine) => void
+  readonly begin: (byzantine: ByzantineMachine) => void
   /** See `ByzantineOptions`. */
   readonly inventsCommands?: boolean
   readonly isStarved?: (command: Uint8Array) => boolean
 }
 
 /** Like `pbftProtocol`, with the same records on disk, but the replica can be made Byzantine. */
-export function liarProtocol(options: PbftOptions, control: ByzantineControl): Protocol<LiarMachine> {
+export function byzantineProtocol(options: PbftOptions, control: ByzantineControl): Protocol<ByzantineMachine> {
   return { name: 'pbft', takesCheckpoints: true, recover: (config) => byzantineRecovery(config, options, control) }
 }
 
@@ -36,7 +36,7 @@ function byzantineRecovery(
   config: MachineConfig,
   options: PbftOptions,
   { random = config.random, begin, ...behaviourOptions }: ByzantineControl,
-): MachineRecovery<LiarMachine> {
+): MachineRecovery<ByzantineMachine> {
   const inner = new PbftRecovery(config, options)
   return {
     record: (record) => inner.record(record),
@@ -45,7 +45,7 @@ function byzantineRecovery(
       const machine = inner.finish()
       if (!machine.ok) return machine
       const { groupId, nodeId, members } = config
-      const byzantine = new LiarMachine(machine.value, {
+      const byzantine = new ByzantineMachine(machine.value, {
         groupId,
         nodeId,
         members,

@@ -162,8 +162,9 @@ export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
 
 /** How many members may fail without stopping writes. With a configuration group, they must fail one at a time. */
 export function toleratedBy({ protocol, nodes, witnesses = 0, options }: Shape): number {
-  const { mayLie, leaderless } = PROTOCOLS[protocol]
-  if (leaderless !== true) return Math.min(nodes - 1, Math.floor((nodes + witnesses - 1) / (mayLie ? 3 : 2)))
+  const { toleratesByzantine, leaderless } = PROTOCOLS[protocol]
+  if (leaderless !== true)
+    return Math.min(nodes - 1, Math.floor((nodes + witnesses - 1) / (toleratesByzantine ? 3 : 2)))
   const { read = 1, write = 1 } = optionsOf(protocol, options)
   return Math.max(0, nodes - Math.max(...[read, write].map((count) => count || Math.floor(nodes / 2) + 1)))
 }

@@ -5,7 +5,7 @@ import type { RaftOptions } from './options'
 export const RAFT = {
   title: 'Raft',
   sizes: [1, 3, 5, 7],
-  mayLie: false,
+  toleratesByzantine: false,
   mayShard: true,
   easyRatePerSecond: 200,
   members: ['voter', 'learner', 'witness'],

@@ -78,7 +78,7 @@ function voteRequest(state: RaftState, kind: VoteRequest['kind'], term: number):
  * Starts the real election. Requests are sent only once term, own vote and log are durable: a vote requested before a
  * crash must not count for a log that the crash shortened.
  */
-export function stand(state: RaftState, why: string, isTransfer: boolean): void {
+export function startElection(state: RaftState, why: string, isTransfer: boolean): void {
   state.becomeCandidate(why)
   state.isTransferCandidate = isTransfer
   const request = voteRequest(state, 'vote-request', state.term)
@@ -100,7 +100,7 @@ function countVotes(state: RaftState): boolean {
     state.becomeFollower(state.term, null, 'a majority refused to vote for this node')
   } else if (state.role === 'pre-candidate') {
     state.preVotedTerm = state.term + 1
-    stand(state, 'a majority would vote for this node', false)
+    startElection(state, 'a majority would vote for this node', false)
   } else {
     state.becomeLeader()
   }

@@ -64,7 +64,7 @@ export class RaftInspector {
     return this.#state.log.applied
   }
   /** The configuration in effect, with its log index. */
-  get placed(): IndexedConfiguration {
+  get membership(): IndexedConfiguration {
     return this.#state.membership
   }
   get configuration(): Configuration {
@@ -99,7 +99,7 @@ export class RaftInspector {
     return this.#state.role === 'leader' && hasLease(this.#state)
   }
   /** Number of reads accepted since startup. */
-  get readsAsked(): number {
+  get readCount(): number {
     return this.#state.readCount
   }
   /** The reads confirmed in the last turn. */

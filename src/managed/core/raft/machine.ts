@@ -17,7 +17,7 @@ import type {
   ProposalRefusal,
   Protocol,
   ProtocolMachine,
-  ReadAnswer,
+  ReadAdmission,
   RecordLocation,
   RefusedProposal,
   SnapshotHead,
@@ -117,7 +117,7 @@ export class RaftMachine implements ProtocolMachine {
     this.#raft.step({ kind: 'gone', memberId })
   }
 
-  get mayRest(): boolean {
+  get mayQuiesce(): boolean {
     return !this.#raft.isLeased
   }
 
@@ -141,7 +141,7 @@ export class RaftMachine implements ProtocolMachine {
     for (let i = accepted; i < tokens.length; i++) this.#refused.push({ token: tokens[i] as number, refusal })
   }
 
-  read(token: number, here = false): ReadAnswer {
+  read(token: number, here = false): ReadAdmission {
     return this.isStateless ? { kind: 'not-leader', leaderId: this.#raft.leaderId } : this.#raft.read(token, here)
   }
 
@@ -150,7 +150,7 @@ export class RaftMachine implements ProtocolMachine {
   }
 
   located(completion: unknown, locations: readonly RecordLocation[]): void {
-    this.#locations.noteAll((completion as Completion).marks, locations)
+    this.#locations.addAll((completion as Completion).marks, locations)
   }
 
   persisted(completion: unknown): void {

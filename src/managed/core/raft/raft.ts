@@ -66,7 +66,7 @@ import type {
   RaftConfig,
   RaftInput,
   RaftRole,
-  ReadAnswer,
+  ReadAdmission,
   RecoveredLog,
   WriteCompletion,
 } from './types'
@@ -183,7 +183,7 @@ export class Raft {
   }
 
   /** Starts a linearizable read. `token` is returned in `safeReads` or `droppedReads`. */
-  read(token: number, here = false): ReadAnswer {
+  read(token: number, here = false): ReadAdmission {
     return read(this.#state, token, here)
   }
 

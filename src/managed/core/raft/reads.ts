@@ -3,12 +3,12 @@ import type { ReadRequest, ReadResponse } from './messages'
 import type { Progress } from './progress'
 import type { Round } from '../log'
 import type { RaftState } from './state'
-import type { ReadAnswer } from './types'
+import type { ReadAdmission } from './types'
 
 /** Election timeouts for which a follower waits for the leader's response. */
 const RESPONSE_TIMEOUTS = 2
 
-export function read(state: RaftState, token: number, here: boolean): ReadAnswer {
+export function read(state: RaftState, token: number, here: boolean): ReadAdmission {
   const isLeader = state.role === 'leader'
   const { readsWaitingMax } = state.config.limits
   if (!isLeader && !((here || state.config.options.followerReads) && state.leaderId !== null))
@@ -65,7 +65,7 @@ export function confirmReads(state: RaftState): void {
 function releaseReads(
   state: RaftState,
   index: number,
-  { tokens, askers: requesters, readCount }: Pick<Round, 'tokens' | 'askers' | 'readCount'>,
+  { tokens, requesters, readCount }: Pick<Round, 'tokens' | 'requesters' | 'readCount'>,
 ): void {
   if (tokens.length > 0) markSafe(state, index, tokens, readCount)
   for (const { to, id } of requesters) state.send(to, { kind: 'read-response', term: state.term, id, index })
@@ -73,7 +73,7 @@ function releaseReads(
 
 function markSafe(state: RaftState, index: number, tokens: readonly number[], readCount: number): void {
   state.safeReads.push({ index, tokens })
-  state.serving.push({ index, asked: readCount })
+  state.serving.push({ index, readCount })
 }
 
 /** Starts an empty round, so that this tick's heartbeats renew the lease. */
@@ -85,7 +85,7 @@ export function beginLeaseRound(state: RaftState): void {
 export function requestReadIndex(state: RaftState): void {
   if (!state.remoteReads.hasCollected) return
   if (state.leaderId === null) return state.remoteReads.drop(state.droppedReads)
-  const id = state.remoteReads.ask(state.ticks, state.readCount)
+  const id = state.remoteReads.startBatch(state.ticks, state.readCount)
   state.send(state.leaderId, { kind: 'read-request', term: state.term, id })
 }
 
@@ -100,12 +100,12 @@ export function receiveReadRequest(state: RaftState, from: string, request: Read
   if (state.reads.waiting >= state.config.limits.readsWaitingMax) {
     state.send(from, { kind: 'read-response', term: state.term, id: request.id, index: null })
   } else {
-    state.reads.ask({ to: from, id: request.id })
+    state.reads.addRemote({ to: from, id: request.id })
   }
 }
 
 export function receiveReadResponse(state: RaftState, response: ReadResponse): void {
-  const batch = state.remoteReads.answered(response.id)
+  const batch = state.remoteReads.takeBatch(response.id)
   if (batch === null) return
   if (response.index === null) state.droppedReads.push(...batch.tokens)
   else markSafe(state, response.index, batch.tokens, batch.readCount)

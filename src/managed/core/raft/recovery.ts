@@ -141,7 +141,7 @@ export class LogRecovery {
       return corrupt(`Log entry ${first.index} was committed and is written again.`)
     // The entries between an older snapshot and these were freed, so their terms are unknown.
     if (first.index > this.#lastIndex + 1) this.#terms = []
-    this.#locations.note(first.index, record.location)
+    this.#locations.add(first.index, record.location)
     if (this.#first === null || first.index < this.#first) this.#first = first.index
     while ((this.#terms.at(-1)?.index ?? 0) >= first.index) this.#terms.pop()
     while ((this.#configurations.at(-1)?.index ?? 0) >= first.index) this.#configurations.pop()

@@ -8,7 +8,7 @@ import type { RaftState } from './state'
 import type { Entry } from './types'
 
 export function refusalOf(state: RaftState, from: string, message: Message): FrameRefusal | null {
-  if (!state.termCeiling.has(message.term, state.ticks, isJoining(state))) return 'epoch-out-of-reach'
+  if (!state.termCeiling.admits(message.term, state.ticks, isJoining(state))) return 'epoch-out-of-reach'
   switch (message.kind) {
     case 'pre-vote-request':
     case 'vote-request':
@@ -34,7 +34,7 @@ function refusalOfLeader(state: RaftState, from: string, term: number): FrameRef
 }
 
 function refusalOfSnapshot(state: RaftState, { head }: SnapshotChunk): FrameRefusal | null {
-  if (!state.indexCeiling.has(head.index, state.ticks, isJoining(state))) return 'index-out-of-reach'
+  if (!state.indexCeiling.admits(head.index, state.ticks, isJoining(state))) return 'index-out-of-reach'
   if (!isViable(baseOf(head).configuration)) return 'contradiction'
   return head.chunks === 0 && storageMode(state) === 'data' ? 'no-data' : null
 }

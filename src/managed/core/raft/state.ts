@@ -1,9 +1,9 @@
 /** The mutable state of one Raft member, with its role and term transitions. The other modules here operate on it. */
 import { assert, Inflights } from '#core/base'
 import {
-  EPOCHS_RISE,
-  INDEXES_RISE,
-  Reach,
+  EPOCH_HEADROOM,
+  INDEX_HEADROOM,
+  Ceiling,
   type ControlOutcome,
   type ReceivedSnapshot,
   type RefusedProposal,
@@ -39,7 +39,7 @@ export const DEPARTURE_TIMEOUTS = 4
 /** For invariant checks: a read index, and the sequence number of the last read that it serves. */
 export interface ServedReads {
   readonly index: number
-  readonly asked: number
+  readonly readCount: number
 }
 
 /** A leadership transfer in progress. */
@@ -72,8 +72,8 @@ export class RaftState {
   readonly forwarded: ForwardedProposals
   readonly lease = new Lease()
   /** The highest terms and indexes accepted from peers. */
-  readonly termCeiling: Reach
-  readonly indexCeiling: Reach
+  readonly termCeiling: Ceiling
+  readonly indexCeiling: Ceiling
   /** Reset on becoming leader. */
   readonly ages = new LogAges()
   /** The configuration in effect. `quorum`, `self` and `members` are derived from it. */
@@ -151,8 +151,8 @@ export class RaftState {
     )
     this.remoteReads = new RemoteReads(config.random)
     this.forwarded = new ForwardedProposals(config.random)
-    this.termCeiling = new Reach(recovered.hardState.term, EPOCHS_RISE)
-    this.indexCeiling = new Reach(recovered.lastIndex, INDEXES_RISE)
+    this.termCeiling = new Ceiling(recovered.hardState.term, EPOCH_HEADROOM)
+    this.indexCeiling = new Ceiling(recovered.lastIndex, INDEX_HEADROOM)
     this.membership = this.log.configurations.current
     const { configuration } = this.membership
     this.quorum = quorumOf(configuration)

@@ -1,6 +1,6 @@
 /** Leadership transfer (thesis, section 3.10): bring the target's log up to date, then send it TimeoutNow. */
 import { memberOf, type Member } from './configuration'
-import { stand } from './election'
+import { startElection } from './election'
 import type { TimeoutNow } from './messages'
 import type { Progress } from './progress'
 import type { RaftState } from './state'
@@ -107,5 +107,5 @@ export function stepDownRemoved(state: RaftState): void {
 export function receiveTimeoutNow(state: RaftState, from: string, message: TimeoutNow): void {
   if (message.term !== state.term || state.role === 'leader' || state.leaderId !== from) return
   if (!canLead(state.self) || state.installing !== null) return
-  stand(state, `${from} hands over`, true)
+  startElection(state, `${from} hands over`, true)
 }

@@ -21,7 +21,7 @@ import type { Configuration } from './configuration'
 import type { Message } from './messages'
 import type { RaftOptions } from './options'
 
-export type { ReadAnswer, SafeReads } from '../machine'
+export type { ReadAdmission, SafeReads } from '../machine'
 export type { Entry, EntryKind } from '../log'
 
 /** Persistent state other than the log. `commit` is a hint: a lower bound of the commit index. */

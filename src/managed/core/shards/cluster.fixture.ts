@@ -3,9 +3,16 @@ import { present, seededRandom } from '#core/base'
 import type { MoveProgress, ShardTable } from '#core/observation'
 import { decodeReply, encodeCommand, encodeQuery, type Query, type Reply, type SingleOperation } from '../statemachine'
 import { ConfigurationMachine } from './configuration'
-import { carryOutPlan, type MoveHost, type MoveLimits } from './moves'
+import { executePlan, type MoveHost, type MoveLimits } from './moves'
 import type { ShardNode } from './placement'
-import { CONFIGURATION_GROUP, run, type Answer, type Ask, type Procedure, type Reach } from './procedure'
+import {
+  CONFIGURATION_GROUP,
+  run,
+  type GroupResponse,
+  type GroupRequest,
+  type Procedure,
+  type Environment,
+} from './procedure'
 import { ShardMachine } from './shard'
 import { slotOf } from '#core/observation/slots'
 import { firstTable, ownerOf } from './table'
@@ -23,9 +30,9 @@ export class MemoryCluster {
   /** Groups whose disks are full. */
   readonly full = new Set<number>()
   /** The requests that reached a group, in order. */
-  readonly requests: Ask[] = []
+  readonly requests: GroupRequest[] = []
   /** Runs after a group has handled a request, and before the response arrives. */
-  onRequest: (request: Ask) => void = () => undefined
+  onRequest: (request: GroupRequest) => void = () => undefined
   progress: MoveProgress | null = null
   nowMs = 0
   readonly #shards = new Map<number, ShardMachine>()
@@ -33,8 +40,8 @@ export class MemoryCluster {
   #clients = 0
 
   /** A request and its response each take 1 ms. */
-  readonly env: Reach = {
-    ask: (request, withinMs, done) => {
+  readonly env: Environment = {
+    sendRequest: (request, withinMs, done) => {
       this.#deliver(request, this.nowMs + withinMs, done)
     },
     after: (ms, fire) => {
@@ -65,7 +72,7 @@ export class MemoryCluster {
     return group === CONFIGURATION_GROUP ? this.configuration : this.shard(group)
   }
 
-  #deliver(request: Ask, untilMs: number, done: (execute: Answer) => void): void {
+  #deliver(request: GroupRequest, untilMs: number, done: (execute: GroupResponse) => void): void {
     this.env.after(this.down.has(request.group) ? 50 : 1, () => {
       if (this.down.has(request.group)) {
         if (this.nowMs < untilMs) this.#deliver(request, untilMs, done)
@@ -82,7 +89,7 @@ export class MemoryCluster {
   }
 
   /** Executes the request at its group synchronously. */
-  execute({ group, kind, payload }: Ask): Uint8Array {
+  execute({ group, kind, payload }: GroupRequest): Uint8Array {
     return kind === 'propose' ? this.machine(group).apply(payload) : this.machine(group).query(payload)
   }
 
@@ -129,7 +136,7 @@ export class MemoryCluster {
         return !full.has(group)
       },
     }
-    return carryOutPlan(host)
+    return executePlan(host)
   }
 
   /** Starts a procedure. Its result is appended to the returned array when it finishes. */

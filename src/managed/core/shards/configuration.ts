@@ -5,7 +5,7 @@
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { ShardTable } from '#core/observation'
 import {
-  BARE,
+  BARE_REPLIES,
   encodeReply,
   keysOf,
   ReplicatedMachine,
@@ -49,7 +49,7 @@ class Configuration implements Extension {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    if (command[0] !== CODES.table) return BARE.malformed
+    if (command[0] !== CODES.table) return BARE_REPLIES.malformed
     const change = decodeTableChange(command)
     const changed = change ? changeTable(this.table, change) : UNREADABLE_CHANGE
     if (changed.ok) this.#set(changed.value)
@@ -57,7 +57,7 @@ class Configuration implements Extension {
   }
 
   query(query: Uint8Array): Uint8Array {
-    return query.length === 1 && query[0] === CODES.table ? this.#bytes : BARE.malformed
+    return query.length === 1 && query[0] === CODES.table ? this.#bytes : BARE_REPLIES.malformed
   }
 
   save(out: ByteWriter): void {

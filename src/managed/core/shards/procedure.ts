@@ -4,30 +4,30 @@
  * runs in the simulator.
  */
 import type { Random } from '#core/base'
-import type { Demand, Standing } from '../machine'
+import type { ConsistencyRequirement, Freshness } from '../machine'
 
 /** The group that stores the shard table and the locks. Data groups have the ids 1, 2, ... */
 export const CONFIGURATION_GROUP = 0
 
-export interface Ask {
+export interface GroupRequest {
   readonly group: number
   /** `look` is a local, possibly stale read at any member. */
   readonly kind: 'propose' | 'read' | 'look'
   /** It may be sent several times, so duplicates must be harmless. */
   readonly payload: Uint8Array
-  readonly demand?: Demand
+  readonly demand?: ConsistencyRequirement
   /** Sends the request to this member only. */
   readonly member?: string
 }
 
-export type Answer =
+export type GroupResponse =
   /** `repeated`: an earlier copy went unanswered, and may have taken effect first. */
   | {
       readonly kind: 'answered'
       readonly reply: Uint8Array
       readonly repeated: boolean
       readonly by: string
-      readonly standing?: Standing
+      readonly standing?: Freshness
     }
   /** It certainly had no effect. */
   | { readonly kind: 'failed'; readonly code: string; readonly message: string }
@@ -35,28 +35,28 @@ export type Answer =
   | { readonly kind: 'unknown'; readonly message: string }
 
 /** A procedure's access to the groups, timers and randomness. Members, clients and the simulator each implement it. */
-export interface Reach {
+export interface Environment {
   /**
    * Finds the leader and retries until a response or the timeout. Calls `done` exactly once, and never synchronously.
    */
-  ask(request: Ask, withinMs: number, done: (response: Answer) => void): void
+  sendRequest(request: GroupRequest, withinMs: number, done: (response: GroupResponse) => void): void
   after(ms: number, run: () => void): void
   /** A monotonic clock. Values from different environments are not comparable. */
   nowMs(): number
   readonly random: Random
 }
 
-type Wait = (env: Reach, resume: (value: unknown) => void) => void
+type Wait = (env: Environment, resume: (value: unknown) => void) => void
 export type Procedure<Value> = Generator<Wait, Value, unknown>
 
 /** Waits until `begin` calls back, which it must not do synchronously. */
-export function* waitFor<Value>(begin: (env: Reach, resume: (value: Value) => void) => void): Procedure<Value> {
+export function* waitFor<Value>(begin: (env: Environment, resume: (value: Value) => void) => void): Procedure<Value> {
   return (yield begin) as Value
 }
 
-export const ask = (request: Ask, withinMs: number): Procedure<Answer> =>
+export const sendRequest = (request: GroupRequest, withinMs: number): Procedure<GroupResponse> =>
   waitFor((env, resume) => {
-    env.ask(request, withinMs, resume)
+    env.sendRequest(request, withinMs, resume)
   })
 
 export const pause = (ms: number): Procedure<undefined> =>
@@ -70,7 +70,7 @@ export const pause = (ms: number): Procedure<undefined> =>
  * Returns the environment that runs the procedure, for its clock and randomness. This is the only wait that resumes
  * synchronously.
  */
-export const currentEnvironment = (): Procedure<Reach> =>
+export const currentEnvironment = (): Procedure<Environment> =>
   waitFor((env, resume) => {
     resume(env)
   })
@@ -95,7 +95,7 @@ export const all = <Value>(procedures: readonly Procedure<Value>[]): Procedure<r
   })
 
 /** Runs a procedure. If the environment stops calling back, it is abandoned and `done` is never called. */
-export function run<Value>(procedure: Procedure<Value>, env: Reach, done: (value: Value) => void): void {
+export function run<Value>(procedure: Procedure<Value>, env: Environment, done: (value: Value) => void): void {
   const resume = (value: unknown): void => {
     const next = procedure.next(value)
     if (next.done === true) done(next.value)
@@ -105,9 +105,9 @@ export function run<Value>(procedure: Procedure<Value>, env: Reach, done: (value
 }
 
 /** Wraps an environment so that its procedures stop, as if their process had died, once `isWanted` is false. */
-export const reachWhile = (env: Reach, isWanted: () => boolean): Reach => ({
-  ask: (request, withinMs, done) => {
-    env.ask(request, withinMs, (response) => {
+export const environmentWhile = (env: Environment, isWanted: () => boolean): Environment => ({
+  sendRequest: (request, withinMs, done) => {
+    env.sendRequest(request, withinMs, (response) => {
       if (isWanted()) done(response)
     })
   },

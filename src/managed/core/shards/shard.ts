@@ -5,7 +5,7 @@
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { ShardObservation, ShardTable } from '#core/observation'
 import {
-  BARE,
+  BARE_REPLIES,
   encodeReply,
   keysOf,
   LIST_BYTES_MAX,
@@ -140,7 +140,7 @@ class Shard implements Extension {
   apply(command: Uint8Array): Uint8Array {
     if (isLedgerRequest(command)) return this.ledger.apply(command)
     const step = decodeStep(command)
-    if (step === null) return BARE.malformed
+    if (step === null) return BARE_REPLIES.malformed
     this.ownership.apply(step)
     return encodeStatus(this.status())
   }
@@ -154,11 +154,11 @@ class Shard implements Extension {
         return encodeSizes(this.sizes())
       case CODES.ownedScan: {
         const scan = decodeOwnedScan(query)
-        return scan ? encodeOwnedPage(this.#ownedPage(scan)) : BARE.malformed
+        return scan ? encodeOwnedPage(this.#ownedPage(scan)) : BARE_REPLIES.malformed
       }
       default: {
         const request = decodePageRequest(query)
-        return request ? (this.ownership.page(request) ?? BARE['not-found']) : BARE.malformed
+        return request ? (this.ownership.page(request) ?? BARE_REPLIES['not-found']) : BARE_REPLIES.malformed
       }
     }
   }

@@ -13,7 +13,7 @@ import { Pairs } from './pairs'
 import { decodeQuery } from './queries'
 import { Queues } from './queues'
 import { dryRun, type TransactionResult } from './dry-run'
-import { BARE, encodeReply, type Reply } from './replies'
+import { BARE_REPLIES, encodeReply, type Reply } from './replies'
 import { SESSION_LIMITS, Sessions, type SessionLimits } from './sessions'
 import { Sets } from './sets'
 import { holdsSets, openSnapshot, SnapshotWriter } from './snapshot'
@@ -73,7 +73,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
 
   apply(bytes: Uint8Array): Uint8Array {
     const command = decodeCommand(bytes)
-    if (command === null) return this.#extension?.apply(bytes) ?? BARE.malformed
+    if (command === null) return this.#extension?.apply(bytes) ?? BARE_REPLIES.malformed
     const { sessions } = this.#state
     switch (command.kind) {
       case 'operate':
@@ -82,12 +82,12 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
         return this.#once(command)
       case 'open-session': {
         const opened = sessions.open(command.clientId, command.after)
-        return typeof opened === 'string' ? BARE[opened] : encodeReply(opened)
+        return typeof opened === 'string' ? BARE_REPLIES[opened] : encodeReply(opened)
       }
       case 'close-session':
-        return BARE[sessions.close(command.clientId)]
+        return BARE_REPLIES[sessions.close(command.clientId)]
       case 'expire-session':
-        return BARE[sessions.close(command.clientId, command.lastUse)]
+        return BARE_REPLIES[sessions.close(command.clientId, command.lastUse)]
       case 'ask':
         return this.query(command.query)
     }
@@ -101,7 +101,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   }: Extract<DecodedCommand, { kind: 'operate' }>): Uint8Array {
     const answer = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
     if (answer.kind === 'answered') return answer.reply
-    if (answer.kind !== 'fresh') return BARE[answer.kind]
+    if (answer.kind !== 'fresh') return BARE_REPLIES[answer.kind]
     const reply = this.#extension?.interceptOperation(operation) ?? this.#execute(clientId, operation)
     answer.session.cacheReply(sequence, reply)
     return reply
@@ -127,7 +127,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
         const { key, value, context } = operation
         return context === null
           ? this.#execute(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
-          : BARE['bad-context']
+          : BARE_REPLIES['bad-context']
       }
       default:
         return this.#extension?.track?.(operation, () => this.#write(operation)) ?? this.#write(operation)
@@ -140,7 +140,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
       case 'delete':
       case 'compare-and-swap':
       case 'append':
-        return BARE[this.#state.pairs.operate(operation)]
+        return BARE_REPLIES[this.#state.pairs.operate(operation)]
       case 'enqueue':
       case 'dequeue':
         return bytesOf(this.#state.queues.operate(operation))
@@ -148,7 +148,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
         return bytesOf(this.#state.counters.operate(operation))
       case 'set-add':
       case 'set-remove':
-        return BARE[this.#state.sets.operate(operation)]
+        return BARE_REPLIES[this.#state.sets.operate(operation)]
     }
   }
 
@@ -166,7 +166,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
 
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
-    if (query === null) return this.#extension?.query(bytes) ?? BARE.malformed
+    if (query === null) return this.#extension?.query(bytes) ?? BARE_REPLIES.malformed
     const answer = this.#extension?.interceptQuery(query)
     if (answer) return answer
     const { pairs, locks, queues, counters, sets, sessions } = this.#state
@@ -242,6 +242,6 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
 }
 
 const bytesOf = (reply: Reply): Uint8Array =>
-  Object.hasOwn(BARE, reply.kind) ? BARE[reply.kind as keyof typeof BARE] : encodeReply(reply)
+  Object.hasOwn(BARE_REPLIES, reply.kind) ? BARE_REPLIES[reply.kind as keyof typeof BARE_REPLIES] : encodeReply(reply)
 const valueOf = (value: Uint8Array | undefined): Uint8Array =>
-  value === undefined ? BARE['not-found'] : encodeReply({ kind: 'value', value })
+  value === undefined ? BARE_REPLIES['not-found'] : encodeReply({ kind: 'value', value })

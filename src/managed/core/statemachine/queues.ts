@@ -19,10 +19,10 @@ interface Item extends Digest {
 class Queue {
   #items: (Item | null)[] = []
   #head = 0
-  taken: number
+  dequeued: number
 
-  constructor(taken: number) {
-    this.taken = taken
+  constructor(dequeued: number) {
+    this.dequeued = dequeued
   }
 
   get length(): number {
@@ -34,7 +34,7 @@ class Queue {
   }
 
   item(number: number): Item | null {
-    return this.#items[this.#head + number - this.taken - 1] ?? null
+    return this.#items[this.#head + number - this.dequeued - 1] ?? null
   }
 
   push(item: Item): void {
@@ -43,7 +43,7 @@ class Queue {
 
   shift(): void {
     this.#items[this.#head++] = null
-    this.taken++
+    this.dequeued++
     if (this.#head < COMPACT_AFTER_ITEMS || this.#head * 2 < this.#items.length) return
     this.#items = this.#items.slice(this.#head)
     this.#head = 0
@@ -66,8 +66,8 @@ export class Queues {
   }
 
   /** Returns the head's item number minus one. */
-  taken(key: string): number {
-    return this.#queues.get(key)?.taken ?? this.numberedAfter
+  dequeued(key: string): number {
+    return this.#queues.get(key)?.dequeued ?? this.numberedAfter
   }
 
   item(key: string, number: number): Uint8Array | undefined {
@@ -93,7 +93,7 @@ export class Queues {
   #enqueue(key: string, queue: Queue, value: Uint8Array): void {
     const digest = new Fingerprint()
       .text(key)
-      .number(queue.taken + queue.length + 1)
+      .number(queue.dequeued + queue.length + 1)
       .bytes(value)
       .finish()
     queue.push({ value: value.slice(), a: digest.a, b: digest.b })
@@ -120,7 +120,7 @@ export class Queues {
     out.varint(this.#queues.size)
     for (const key of [...this.#queues.keys()].sort()) {
       const queue = this.#queues.get(key) as Queue
-      out.text(key).varint(queue.taken)
+      out.text(key).varint(queue.dequeued)
       out.varint(queue.length)
       for (const value of queue.values()) out.sized(value)
     }
@@ -134,7 +134,7 @@ export class Queues {
       if (
         length === 0 ||
         length > Math.min(QUEUE_ITEMS_MAX, reader.left) ||
-        !Number.isSafeInteger(queue.taken + QUEUE_ITEMS_MAX)
+        !Number.isSafeInteger(queue.dequeued + QUEUE_ITEMS_MAX)
       )
         reader.fail()
       for (let i = 0; i < length && !reader.failed; i++) this.#enqueue(key, queue, reader.sized())

@@ -133,7 +133,7 @@ const KINDS: readonly Reply['kind'][] = [
 const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexOf(kind))
 
 /** Replies without a payload, encoded once and shared. They must not be modified. */
-export const BARE = {
+export const BARE_REPLIES = {
   done: bare('done'),
   'not-found': bare('not-found'),
   mismatch: bare('mismatch'),
@@ -148,7 +148,7 @@ export const BARE = {
   'bad-context': bare('bad-context'),
 } satisfies Record<BareReply['kind'], Uint8Array>
 
-const BARE_BY_CODE = new Map(Object.values(BARE).map((bytes) => [bytes[0], bytes]))
+const BARE_BY_CODE = new Map(Object.values(BARE_REPLIES).map((bytes) => [bytes[0], bytes]))
 
 /** Returns bytes that are safe to retain: the shared encoding of a reply without payload, or else a copy. */
 export const retainReply = (bytes: Uint8Array): Uint8Array =>

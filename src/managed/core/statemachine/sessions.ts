@@ -15,7 +15,7 @@ import type { ByteReader } from '#core/base'
 import { CLIENT_ID_BYTES, readPackedClientId, unpackClientId } from './client-id'
 import { FingerprintSum, type Digest } from './fingerprint-sum'
 import { Fingerprint } from './hash'
-import { BARE, retainReply, type Reply, type SessionUse } from './replies'
+import { BARE_REPLIES, retainReply, type Reply, type SessionUse } from './replies'
 import type { SnapshotWriter } from './snapshot'
 
 export interface SessionLimits {
@@ -156,9 +156,11 @@ export class Sessions {
   replyToOnce(clientId: string, after: number): Uint8Array | null {
     const reply = this.#onceReplies.get(clientId)
     if (reply) return reply
-    if (this.#ended.has(clientId)) return BARE['already-answered']
+    if (this.#ended.has(clientId)) return BARE_REPLIES['already-answered']
     this.#floor ??= this.#lowestFloor()
-    return after < this.#floor || after > this.#clock || this.#sessions.has(clientId) ? BARE['session-expired'] : null
+    return after < this.#floor || after > this.#clock || this.#sessions.has(clientId)
+      ? BARE_REPLIES['session-expired']
+      : null
   }
 
   cacheOnceReply(clientId: string, reply: Uint8Array): void {

@@ -9,7 +9,7 @@
  * tentative execution, `tentative` replies may precede it.
  */
 import { ByteReader, ByteWriter } from '#core/base'
-import type { Demand, DemandRefusal, Standing } from '../machine'
+import type { ConsistencyRequirement, DemandRefusal, Freshness } from '../machine'
 import { readDemand, readStanding, writeDemand, writeStanding } from './positions'
 
 /**
@@ -21,7 +21,7 @@ export type ClientRequest = { readonly group?: number } & (
   | {
       readonly kind: 'propose-at' | 'read-at'
       readonly id: number
-      readonly demand: Demand
+      readonly demand: ConsistencyRequirement
       readonly payload: Uint8Array
     }
   /** Leader discovery. The reply is `leading` or `not-leader`. */
@@ -32,7 +32,7 @@ export type ClientRequest = { readonly group?: number } & (
 
 export type ClientReply =
   | { readonly code: 'ok'; readonly id: number; readonly payload: Uint8Array }
-  | { readonly code: 'ok-at'; readonly id: number; readonly standing: Standing; readonly payload: Uint8Array }
+  | { readonly code: 'ok-at'; readonly id: number; readonly standing: Freshness; readonly payload: Uint8Array }
   /** The result of a tentative execution in `view`, which may not commit. A final reply follows. */
   | { readonly code: 'tentative'; readonly id: number; readonly view: number; readonly payload: Uint8Array }
   | { readonly code: 'leading'; readonly id: number; readonly term: number }

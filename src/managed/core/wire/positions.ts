@@ -3,7 +3,7 @@
  * Decoding never throws; invalid input fails the reader.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
-import { LEVELS, type Demand, type Position, type Standing } from '../machine'
+import { LEVELS, type ConsistencyRequirement, type Position, type Freshness } from '../machine'
 
 /** The most entries that a vector position may have. */
 const POSITION_NAMES_MAX = 16_384
@@ -32,20 +32,20 @@ function readPosition(reader: ByteReader): Position | null {
   return { lineage, vector }
 }
 
-export const writeDemand = (writer: ByteWriter, { level, after }: Demand): ByteWriter =>
+export const writeDemand = (writer: ByteWriter, { level, after }: ConsistencyRequirement): ByteWriter =>
   writePosition(writer.byte(LEVELS.indexOf(level)), after)
 
-export function readDemand(reader: ByteReader): Demand | undefined {
+export function readDemand(reader: ByteReader): ConsistencyRequirement | undefined {
   const level = LEVELS[reader.byte()]
   const after = readPosition(reader)
   return level === undefined || reader.failed ? undefined : { level, after }
 }
 
 /** The age is rounded up and stored plus one; 0 means unknown. */
-export const writeStanding = (writer: ByteWriter, { position, ageMs }: Standing): ByteWriter =>
+export const writeStanding = (writer: ByteWriter, { position, ageMs }: Freshness): ByteWriter =>
   writePosition(writer, position).varint(ageMs === null ? 0 : Math.ceil(ageMs) + 1)
 
-export function readStanding(reader: ByteReader): Standing | undefined {
+export function readStanding(reader: ByteReader): Freshness | undefined {
   const position = readPosition(reader)
   const age = reader.varint()
   return position === null || reader.failed ? undefined : { position, ageMs: age === 0 ? null : age - 1 }

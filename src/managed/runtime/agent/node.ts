@@ -15,7 +15,7 @@ import {
   type NodeStart,
   type PeerAddress,
 } from '#contract/agent'
-import { Rest, type DriverOptions } from '../driver'
+import { Quiescence, type DriverOptions } from '../driver'
 import type { Log } from '../ports'
 import { TcpTransport, type TcpOptions } from '../tcp'
 import { postQuantumFailure, requirePostQuantum } from '#trust/key-exchange'
@@ -165,7 +165,7 @@ interface NodeParts {
 interface Assembled {
   readonly groups: NodeGroups
   readonly ticker: Ticker
-  readonly quiescence: Rest
+  readonly quiescence: Quiescence
   readonly transport: TcpTransport
   readonly meter: MetricsMeter
   readonly accusations: Accusations
@@ -287,7 +287,7 @@ function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
 const handshakeOptionsOf = ({ protocol, shards }: NodeStart): Pick<TcpOptions, 'protocol' | 'requiresClientProtocol'> =>
   shards
     ? { protocol: SHARDED_PROTOCOL, requiresClientProtocol: true }
-    : { protocol, requiresClientProtocol: PROTOCOLS[protocol].mayLie }
+    : { protocol, requiresClientProtocol: PROTOCOLS[protocol].toleratesByzantine }
 
 function groupsOf(
   { start, chosen, logs, host }: NodeParts,
@@ -325,7 +325,9 @@ function groupsOf(
 
 /** PBFT clients trust no single member, so its members need not track their staleness. */
 const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost): Pick<DriverOptions, 'levels'> =>
-  PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } }
+  PROTOCOLS[protocol].toleratesByzantine
+    ? {}
+    : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } }
 
 function logSuffix(group: number, isSharded: boolean): string {
   if (group === (isSharded ? CONFIGURATION_GROUP : GROUP.configuration)) return ' of the configuration group'
@@ -359,7 +361,7 @@ function clockOf(
     quiescence.tick()
     groups().tick()
   })
-  const quiescence: Rest = new Rest({
+  const quiescence: Quiescence = new Quiescence({
     timing: start.timing,
     nowMs,
     peerIds,
@@ -371,7 +373,7 @@ function clockOf(
     },
     onChange: () => {
       ticker.setTickMs(quiescence.tickMs)
-      transport().setQuiesced(quiescence.isResting)
+      transport().setQuiesced(quiescence.isQuiesced)
     },
   })
   return { ticker, quiescence }

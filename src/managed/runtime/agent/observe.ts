@@ -2,7 +2,7 @@
 import type { FromAgent } from '#contract/agent'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '#core/observation'
-import type { Driver, PeerTraffic, Rest } from '../driver'
+import type { Driver, PeerTraffic, Quiescence } from '../driver'
 import type { LinkStatistics } from '../ports'
 import type { TcpTransport } from '../tcp'
 import type { NodeGroups } from './groups'
@@ -16,7 +16,7 @@ export interface ObserverOptions {
   readonly nodeId: string
   readonly endpoint: string
   readonly groups: NodeGroups
-  readonly quiescence: Pick<Rest, 'isResting'>
+  readonly quiescence: Pick<Quiescence, 'isQuiesced'>
   readonly transport: TcpTransport
   readonly meter: MetricsMeter
   readonly alarms: () => readonly Alarm[]
@@ -131,7 +131,7 @@ export class Observer {
     const seconds = (now - this.countedAtMs) / 1000
     if (
       seconds * 1000 <
-      (this.options.quiescence.isResting
+      (this.options.quiescence.isQuiesced
         ? AGENT_PROCESS_LIMITS.quiescedRateWindowMs
         : AGENT_PROCESS_LIMITS.rateWindowMs)
     )
@@ -183,7 +183,7 @@ export class Observer {
       proposalsWaiting: total(statistics, ({ proposals }) => proposals.waiting),
       readsWaiting: total(statistics, ({ reads }) => reads.waiting),
       clients: clients(),
-      resting: this.options.quiescence.isResting,
+      resting: this.options.quiescence.isQuiesced,
       // Connections that failed to authenticate.
       strangersRefused: this.options.transport.authFailures,
       ...groups.extras(),

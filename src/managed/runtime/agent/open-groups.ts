@@ -5,7 +5,7 @@ import { hasConfigurationGroup } from '../../core/protocols'
 import { openSessions } from '../../core/statemachine'
 import type { NodeStart } from '#contract/agent'
 import { ConfigurationGroup, Driver, type DriverOptions } from '../driver'
-import { ownCommand, systemRandom } from '../signer'
+import { unsignedCommand, systemRandom } from '../signer'
 import type { TcpTransport } from '../tcp'
 import type { OpenedWal } from '../wal'
 import { GROUP, type Groups } from './groups'
@@ -69,7 +69,7 @@ export function openGroups(
       },
     })
     if (!opened.ok) return opened
-    const wrap = start.keys?.clientKey === undefined ? (command: Uint8Array) => command : ownCommand
+    const wrap = start.keys?.clientKey === undefined ? (command: Uint8Array) => command : unsignedCommand
     const expiry = new SessionExpiry({
       driver: opened.value,
       sessions: () => openSessions(data.stateMachine),
@@ -84,8 +84,8 @@ export function openGroups(
       members,
       forcedMembers: forcedMembersOf(start),
       keys: [KEY],
-      told: (_key, committed) => {
-        groups.get(GROUP.data)?.driver.told(committed)
+      onConfiguration: (_key, committed) => {
+        groups.get(GROUP.data)?.driver.setConfiguration(committed)
       },
     })
     if (!opened.ok) return opened

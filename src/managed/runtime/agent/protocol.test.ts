@@ -9,7 +9,7 @@ import { OPTIONS, optionsOf } from '../../core/protocols'
 import { raftOptionsOf } from '../../core/raft'
 import { encodeCommand } from '../../core/statemachine'
 import { DRIVER_LIMITS } from '../driver'
-import { commandSigner, ownCommand } from '../signer'
+import { commandSigner, unsignedCommand } from '../signer'
 import { toReportedMember, limitsOf, protocolOf } from './protocol'
 
 const member = (nodeId: string, port: number) => ({ nodeId, host: '127.0.0.1', port })
@@ -129,7 +129,9 @@ test('with a client key, only signed commands and session expiries are accepted;
     encodeCommand({ kind: 'expire-session', clientId: '0123456789abcdef', lastUse: 1 }),
   ]
   expect(
-    [sign(open), sign(expire), open, ownCommand(open), ownCommand(expire)].map((command) => commands?.isValid(command)),
+    [sign(open), sign(expire), open, unsignedCommand(open), unsignedCommand(expire)].map((command) =>
+      commands?.isValid(command),
+    ),
   ).toEqual([true, true, false, false, true])
   const machine = chosen.value.protocol
     .recover({
@@ -148,7 +150,7 @@ test('with a client key, only signed commands and session expiries are accepted;
     })
     .finish()
   if (!machine.ok) throw new Error(machine.error.message)
-  machine.value.propose([sign(open), open, ownCommand(open)], [1, 2, 3])
+  machine.value.propose([sign(open), open, unsignedCommand(open)], [1, 2, 3])
   expect(machine.value.drain().refused.map(({ token }) => token)).toEqual([2, 3])
   expect(nameOrError(start('bm8ga2V5'))).toBe(
     'The node cannot tell what its clients signed: a public key cannot be read.',

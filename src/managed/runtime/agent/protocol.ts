@@ -1,9 +1,9 @@
 /** Builds a node's protocol machine from its start message. */
 import { fail, ok, type Result } from '#core/base'
-import { entriesKept, type Protocol, type ProtocolName, type Signer } from '../../core/machine'
+import { entriesRetained, type Protocol, type ProtocolName, type Signer } from '../../core/machine'
 import type { ReportedMember } from '#core/observation'
 import { paxosOptionsOf, paxosProtocol } from '../../core/paxos'
-import { liarProtocol, type LiarMachine, type PbftOptions } from '../../core/pbft'
+import { byzantineProtocol, type ByzantineMachine, type PbftOptions } from '../../core/pbft'
 import type { ProtocolOptions } from '../../core/protocols'
 import { raftOptionsOf, raftProtocol, type RaftOptions } from '../../core/raft'
 import { orderedProtocol } from '../../core/replication/ordered'
@@ -43,7 +43,7 @@ export function toReportedMember({ nodeId, host, port, member = 'voter' }: Membe
 export function limitsOf(options: ProtocolOptions): Partial<DriverLimits> {
   const chosen = Object.fromEntries(Object.entries(options).filter(([name]) => name in DRIVER_LIMITS))
   const { snapshotAfterEntries: entries } = options
-  return entries === undefined ? chosen : { ...chosen, trailingEntriesMax: entriesKept(entries) }
+  return entries === undefined ? chosen : { ...chosen, trailingEntriesMax: entriesRetained(entries) }
 }
 
 /** The factory of each protocol. */
@@ -121,15 +121,15 @@ function pbftOf({ nodeId, keys, options, forced, isRefill = false }: NodeStart):
 
 /** A correct replica whose outgoing messages are altered once a Byzantine behaviour is set. */
 function pbftReplica(options: PbftOptions): ChosenProtocol {
-  let machine: LiarMachine | null = null
+  let machine: ByzantineMachine | null = null
   let behaviour: Behaviour = 'honest'
-  const begin = (opened: LiarMachine): void => {
+  const begin = (opened: ByzantineMachine): void => {
     machine = opened
     machine.behave(behaviour)
   }
   return {
     // If clients sign, forged commands are one more fault that the others can detect.
-    protocol: liarProtocol(options, { begin, inventsCommands: options.authenticate !== undefined }),
+    protocol: byzantineProtocol(options, { begin, inventsCommands: options.authenticate !== undefined }),
     behave: (next) => {
       behaviour = next
       machine?.behave(next)

@@ -1,5 +1,5 @@
 /** Serves the clients of a node: their commands and queries go to the driver, its outcomes go back as replies. */
-import type { Standing } from '../../core/machine'
+import type { Freshness } from '../../core/machine'
 import { encodeReply, decodeRequest, type ClientReply, type ClientRequest } from '../../core/wire'
 import type { PeerAddress } from '#contract/agent'
 import type { ProposalOutcome, ReadOutcome } from '../driver'
@@ -24,7 +24,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
   const reply = (each: ClientReply): void => {
     connection.send(encodeReply(each))
   }
-  const replyOk = (id: number, payload: Uint8Array, standing?: Standing): void => {
+  const replyOk = (id: number, payload: Uint8Array, standing?: Freshness): void => {
     const outgoing = host.alterReply(payload)
     if (outgoing !== null)
       reply(standing ? { code: 'ok-at', id, standing, payload: outgoing } : { code: 'ok', id, payload: outgoing })

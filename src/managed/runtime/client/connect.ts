@@ -21,7 +21,7 @@ export interface ConnectOptions {
 }
 
 class AsyncShardedClient extends ShardedClient implements Shards {
-  carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value> {
+  execute<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value> {
     return new Promise((resolve) => {
       this.start(procedure(this.router), ifClosed, resolve)
     })
@@ -41,7 +41,7 @@ export function connectCluster(options: ConnectOptions): OperationClient {
   const ports = realPorts(credentials, nowMs)
   if (options.isSharded === true) return new AsyncShardedClient({ members, ports })
   const description = options.protocol === undefined ? undefined : PROTOCOLS[options.protocol]
-  return description?.mayLie === true
+  return description?.toleratesByzantine === true
     ? new QuorumClient({ members, ports, signCommand })
     : new ClusterClient({ members, ports }, description?.leaderless)
 }

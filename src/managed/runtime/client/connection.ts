@@ -3,7 +3,7 @@
  */
 import type { Socket } from 'node:net'
 import { CLIENT_LIMITS, type Connection as ConnectionPort, type OnReply, type Operation } from '../../core/client'
-import type { Demand } from '../../core/machine'
+import type { ConsistencyRequirement } from '../../core/machine'
 import { decodeReply, encodeRequest, framed } from '../../core/wire'
 import { dialMember, type Dialled } from '../handshake'
 import type { Credentials } from '#trust/credentials'
@@ -78,7 +78,7 @@ export class Connection implements ConnectionPort {
     kind: Operation['kind'] | 'who-leads',
     payload: Uint8Array,
     onReply: OnReply,
-    demand?: Demand,
+    demand?: ConsistencyRequirement,
     group = 0,
   ): void {
     if (this.ended) {

@@ -15,14 +15,14 @@ export const runSaga = (
   saga: Saga,
   deadlineMs: number,
   onProgress?: (progress: SagaProgress) => void,
-): Promise<SagaEnd> => shards.carryOut<SagaEnd>((router) => router.saga(saga, deadlineMs, onProgress), CLOSED)
+): Promise<SagaEnd> => shards.execute<SagaEnd>((router) => router.saga(saga, deadlineMs, onProgress), CLOSED)
 
 export async function transact(
   cluster: OperationClient,
   transaction: Transaction,
   deadlineMs: number,
 ): Promise<TransactionOutcome> {
-  if (cluster.shards) return cluster.shards.carryOut((router) => router.transact(transaction, deadlineMs), CLOSED)
+  if (cluster.shards) return cluster.shards.execute((router) => router.transact(transaction, deadlineMs), CLOSED)
   const outcome = await operateOnce(cluster, { kind: 'transact', transaction }, deadlineMs)
   if (outcome.kind !== 'answered') return outcome.kind === 'unknown' ? { ...outcome, id: null } : outcome
   const { reply } = outcome

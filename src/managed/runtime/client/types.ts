@@ -14,7 +14,7 @@ export interface MemberAddress {
 /** What the client of a sharded cluster can do beyond operations. */
 export interface Shards {
   /** Resolves with `ifClosed` if the client is closed first. */
-  carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value>
+  execute<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value>
   /** Waits for requests in flight, such as those that unlock a transaction's keys. */
   settle(): Promise<void>
   /** The members of the key's group; null before the table is known. */

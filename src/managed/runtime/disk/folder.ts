@@ -105,7 +105,7 @@ export class FolderDisk implements Disk {
     fs.unlinkSync(this.pathOf(name))
   }
 
-  removeAside(name: string, ended: () => void): void {
+  removeAsync(name: string, ended: () => void): void {
     fs.unlink(this.pathOf(name), () => {
       ended()
     })

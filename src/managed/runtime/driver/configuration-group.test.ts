@@ -43,7 +43,7 @@ function threeVoters() {
           at(nodeId).flush()
         }),
       keys: ['data'],
-      told: (_key, bytes) => {
+      onConfiguration: (_key, bytes) => {
         learned[nodeId] = utf8Decode(bytes)
       },
     })

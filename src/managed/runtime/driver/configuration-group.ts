@@ -27,7 +27,7 @@ export interface ConfigurationGroupOptions extends Omit<
   /** The keys that this member watches. */
   readonly keys: readonly string[]
   /** Called from `flush` whenever entries were applied, also after a restart. The value may be stale or unchanged. */
-  readonly told: (key: string, configuration: Uint8Array) => void
+  readonly onConfiguration: (key: string, configuration: Uint8Array) => void
 }
 
 interface Request {
@@ -115,7 +115,7 @@ export class ConfigurationGroup {
     if (isLeader) this.driver.read(encodeQuery({ kind: 'place' }), () => undefined)
     for (const key of this.#options.keys) {
       const stored = this.#queryLocal({ kind: 'get', key })
-      if (stored?.kind === 'value') this.#options.told(key, stored.value)
+      if (stored?.kind === 'value') this.#options.onConfiguration(key, stored.value)
     }
   }
 

@@ -296,10 +296,10 @@ describe('a follower', () => {
     harness.driver.receive('z', new Uint8Array(3))
     harness.receive('b', { kind: 'heartbeat-request', term: 1, commit: 0, readRound: 0 })
     harness.settle()
-    const { peers, strangers } = harness.driver.statistics()
+    const { peers, nonMemberFrames } = harness.driver.statistics()
     expect([
       peers['b']?.malformed,
-      strangers,
+      nonMemberFrames,
       peers['b']?.received['heartbeat-request'],
       peers['b']?.sent['heartbeat-response'],
     ]).toEqual([1, 1, 1, 1])

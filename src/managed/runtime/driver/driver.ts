@@ -19,7 +19,7 @@ import type {
   Committed,
   Control,
   ControlOutcome,
-  Demand,
+  ConsistencyRequirement,
   Effects,
   Frame,
   LogRecord,
@@ -30,7 +30,7 @@ import type {
 } from '../../core/machine'
 import type { GroupObservation } from '#core/observation'
 import type { Room, StorageFailureCode } from '../ports'
-import { TentativeExecutor } from './ahead'
+import { TentativeExecutor } from './tentative'
 import { Controls } from './controls'
 import { Levels } from './levels'
 import { DRIVER_LIMITS, type DriverLimits } from './limits'
@@ -72,7 +72,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #controls = new Controls()
   readonly #traffic: GroupTraffic
   readonly #writes = new Writes()
-  readonly #ahead: TentativeExecutor
+  readonly #tentative: TentativeExecutor
   readonly #snapshots: Snapshots
   /** Queued state changes, in order. They may wait for a snapshot installation, or for the next turn. */
   #steps: StateStep[] = []
@@ -111,7 +111,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#applyBudget = new TurnBudget(limits, options.nowMs)
     this.#reads = new Reads(limits, options.timing.electionTicks, options.nowMs)
     this.#localReads = new Reads(limits, options.timing.electionTicks, options.nowMs)
-    this.#ahead = new TentativeExecutor(stateMachine)
+    this.#tentative = new TentativeExecutor(stateMachine)
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
     this.#levels = new Levels(
@@ -170,7 +170,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     command: Uint8Array,
     done: (outcome: ProposalOutcome) => void,
     onTentative?: OnTentative,
-    demand?: Demand,
+    demand?: ConsistencyRequirement,
   ): void {
     const { commandBytesMax, proposalsWaitingMax, turnBytesMax } = this.#limits
     const proposals = this.#proposals
@@ -187,7 +187,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
         ++this.#token,
         command,
         demand ? this.#levels.withPosition('strong', done) : done,
-        this.#ahead.isSupported ? onTentative : undefined,
+        this.#tentative.isSupported ? onTentative : undefined,
       )
     this.#requestFlush()
   }
@@ -197,7 +197,12 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
    * refusal may come before `read` returns. The reply is deferred while `room` reports that the client's buffer is
    * full.
    */
-  read(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room = ALWAYS_FREE, demand?: Demand): void {
+  read(
+    query: Uint8Array,
+    done: (outcome: ReadOutcome) => void,
+    room: () => Room = ALWAYS_FREE,
+    demand?: ConsistencyRequirement,
+  ): void {
     const reads = this.#reads
     if (this.#isStopped) return reads.refuse(done, { kind: 'dropped', why: 'stopped' })
     if (reads.waiting >= this.#limits.readsWaitingMax) return reads.refuse(done, { kind: 'busy' })
@@ -245,8 +250,8 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   }
 
   /** Passes the machine a configuration that the configuration group has committed. */
-  told(configuration: Uint8Array): void {
-    this.machine.told?.(configuration)
+  setConfiguration(configuration: Uint8Array): void {
+    this.machine.receiveConfiguration?.(configuration)
     this.#requestFlush()
   }
 
@@ -275,14 +280,14 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#hasStopped()) return
     this.#send(effects.send)
     if (effects.reconfigure) this.#options.onReconfigure?.(effects.reconfigure)
-    if (effects.undoTentative === true) this.#ahead.undo()
+    if (effects.undoTentative === true) this.#tentative.undo()
     this.#steps.push(effects)
     this.#advanceState()
     if (this.#hasStopped()) return
     const hasMoreReads = this.#respond(effects)
     const hasMoreSteps = this.#steps.length > 0
     if (effects.tentative && !hasMoreSteps && !this.#hasStopped())
-      this.#ahead.execute(effects.tentative, this.#proposals)
+      this.#tentative.execute(effects.tentative, this.#proposals)
     for (const event of effects.events) {
       if (event.kind === 'misbehaviour' && event.refusal !== undefined)
         this.#traffic.ofPeer(event.nodeId)?.refused(event.refusal)
@@ -316,10 +321,10 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       proposals: { applied, refused, unknown, waiting },
       reads: { answered: reads.answered, refused: reads.refused, waiting: reads.waiting },
       entriesApplied: this.#entriesApplied,
-      tentative: { confirmed: this.#ahead.confirmed, undone: this.#ahead.undone },
+      tentative: { confirmed: this.#tentative.confirmed, undone: this.#tentative.undone },
       appends: this.#appends,
       peers: this.#traffic.snapshot(),
-      strangers: this.#nonMemberFrames,
+      nonMemberFrames: this.#nonMemberFrames,
       snapshots: this.#snapshots.statistics(),
       stopped: this.#failure,
     }
@@ -400,7 +405,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       if (remaining.length > 0) this.#steps.unshift({ ...step, install: null, apply: remaining })
       // Snapshot only once all entries that the machine has emitted are applied.
       const mayBeDue =
-        this.#options.protocol.takesCheckpoints !== true && !this.#ahead.isPending && this.#steps.length === 0
+        this.#options.protocol.takesCheckpoints !== true && !this.#tentative.isPending && this.#steps.length === 0
       const isDue = mayBeDue && this.#snapshots.isDue(this.#appliedIndex)
       if ((step.checkpoint && remaining.length === 0) || isDue) this.#snapshots.take(this.#appliedIndex)
     }
@@ -438,7 +443,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   #apply(committed: readonly Committed[]): readonly Committed[] {
     if (committed.length === 0) return committed
     const { stateMachine, onApply } = this.#options
-    const replies = this.#ahead.confirm(committed)
+    const replies = this.#tentative.confirm(committed)
     let commands = 0
     let bytes = 0
     let count = 0
@@ -471,7 +476,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     // These reads arrived before the member learned that it is a witness.
     if (this.machine.isStateless === true) this.#reads.dropAll('leadership-lost')
     const hasMore =
-      !this.#ahead.isPending && this.#reads.serve(this.#appliedIndex, (query) => stateMachine.query(query))
+      !this.#tentative.isPending && this.#reads.serve(this.#appliedIndex, (query) => stateMachine.query(query))
     this.#leaderless?.complete(effects.answers)
     for (const { token, refusal } of effects.refused) this.#proposals.refuse(token, refusal)
     for (const { token, outcome } of effects.controls) this.#controls.settle(token, outcome)

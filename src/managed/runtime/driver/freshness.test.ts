@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { Freshness } from './freshness'
+import { FreshnessTracker } from './freshness'
 
 test('after quiescence a reply waits for a new read index, for at most one heartbeat', () => {
   let [nowMs, token] = [0, 0]
-  const freshness = new Freshness(
+  const freshness = new FreshnessTracker(
     () => nowMs,
     { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 },
     () => ++token,

@@ -15,7 +15,7 @@ interface InternalRead {
   index: number | null
 }
 
-export class Freshness {
+export class FreshnessTracker {
   readonly #nowMs: () => number
   readonly #timing: Timing
   readonly #beginRead: () => number | null

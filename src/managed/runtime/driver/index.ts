@@ -1,6 +1,6 @@
 export { ConfigurationGroup } from './configuration-group'
 export { Driver } from './driver'
 export { DRIVER_LIMITS, type DriverLimits } from './limits'
-export { Rest, QUIESCENCE_LIMITS } from './quiescence'
+export { Quiescence, QUIESCENCE_LIMITS } from './quiescence'
 export { decodeChunk, decodeEnd, encodeEnd, SNAPSHOT_RECORD_TYPES } from './snapshot-records'
 export type { DriverOptions, OnTentative, PeerTraffic, ProposalOutcome, ReadOutcome } from './types'

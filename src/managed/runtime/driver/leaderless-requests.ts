@@ -2,18 +2,24 @@
  * Passes commands and queries to a leaderless protocol, which enforces consistency levels and computes replies itself.
  * They share the limits and counters of proposals and reads.
  */
-import type { Demand, ProtocolMachine, StoreAnswer, StoreOutcome, StoreRequest } from '../../core/machine'
+import type {
+  ConsistencyRequirement,
+  ProtocolMachine,
+  LeaderlessResponse,
+  LeaderlessOutcome,
+  LeaderlessRequest,
+} from '../../core/machine'
 import type { Proposals } from './proposals'
 import type { Reads } from './reads'
 
-const STRONG: Demand = { level: 'strong', after: null }
+const STRONG: ConsistencyRequirement = { level: 'strong', after: null }
 
 export class LeaderlessRequests {
   readonly #machine: ProtocolMachine
   readonly #proposals: Proposals
   readonly #reads: Reads
   readonly #lineage: () => string
-  readonly #waiting = new Map<number, { readonly kind: StoreRequest['kind']; readonly wantsPosition: boolean }>()
+  readonly #waiting = new Map<number, { readonly kind: LeaderlessRequest['kind']; readonly wantsPosition: boolean }>()
 
   constructor(machine: ProtocolMachine, proposals: Proposals, reads: Reads, lineage: () => string) {
     this.#machine = machine
@@ -23,7 +29,12 @@ export class LeaderlessRequests {
   }
 
   /** The token must already be registered with the proposals or the reads. */
-  submit(token: number, kind: StoreRequest['kind'], bytes: Uint8Array, demand: Demand | undefined): void {
+  submit(
+    token: number,
+    kind: LeaderlessRequest['kind'],
+    bytes: Uint8Array,
+    demand: ConsistencyRequirement | undefined,
+  ): void {
     const { level, after } = demand ?? STRONG
     this.#waiting.set(token, { kind, wantsPosition: demand !== undefined })
     if (after !== null && (after.lineage !== this.#lineage() || 'index' in after))
@@ -32,11 +43,11 @@ export class LeaderlessRequests {
       this.#settle(token, { kind: 'busy' })
   }
 
-  complete(responses: readonly StoreAnswer[] = []): void {
+  complete(responses: readonly LeaderlessResponse[] = []): void {
     for (const { token, outcome } of responses) this.#settle(token, outcome)
   }
 
-  #settle(token: number, outcome: StoreOutcome): void {
+  #settle(token: number, outcome: LeaderlessOutcome): void {
     const request = this.#waiting.get(token)
     if (request === undefined) return
     this.#waiting.delete(token)

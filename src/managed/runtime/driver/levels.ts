@@ -5,8 +5,16 @@
  *
  * Positions are comparable only within one lineage, the history of a group between two forced recoveries.
  */
-import type { Demand, DemandRefusal, Effects, Level, ProtocolMachine, ReadAnswer, Standing } from '../../core/machine'
-import { Freshness } from './freshness'
+import type {
+  ConsistencyRequirement,
+  DemandRefusal,
+  Effects,
+  Level,
+  ProtocolMachine,
+  ReadAdmission,
+  Freshness,
+} from '../../core/machine'
+import { FreshnessTracker } from './freshness'
 import type { Reads } from './reads'
 import type { DriverOptions, ProposalOutcome, ReadOutcome } from './types'
 
@@ -21,7 +29,7 @@ export class Levels {
   readonly lineage: () => string
   readonly #machine: ProtocolMachine
   readonly #reads: Reads
-  readonly #freshness: Freshness | null
+  readonly #freshness: FreshnessTracker | null
   /** How long a read waits for its position. The client then retries, possibly at another member. */
   readonly #waitTicks: number
   #waiting: WaitingRead[] = []
@@ -42,14 +50,14 @@ export class Levels {
     this.#freshness =
       levels === undefined
         ? null
-        : new Freshness(levels.nowMs, timing, () => {
+        : new FreshnessTracker(levels.nowMs, timing, () => {
             const token = newToken()
             return machine.read(token, true).kind === 'waiting' ? token : null
           })
   }
 
   /** Returns why this member can never serve the request; null if it may. */
-  refusalOf({ after }: Demand): DemandRefusal | null {
+  refusalOf({ after }: ConsistencyRequirement): DemandRefusal | null {
     if (after !== null && after.lineage !== this.lineage()) return 'other-lineage'
     if (after !== null && !('index' in after)) return 'other-lineage'
     return this.#machine.isStateless === true ? 'no-data' : null
@@ -65,7 +73,7 @@ export class Levels {
     }
   }
 
-  #positionAndAge(level: Level): Standing {
+  #positionAndAge(level: Level): Freshness {
     return {
       position: { lineage: this.lineage(), index: this.#appliedIndex() },
       ageMs: level === 'strong' ? 0 : (this.#freshness?.ageMs() ?? null),
@@ -73,7 +81,7 @@ export class Levels {
   }
 
   /** Begins a read. One below `strong` is held until the state has reached its position. */
-  read(token: number, demand: Demand): ReadAnswer | ReadOutcome {
+  read(token: number, demand: ConsistencyRequirement): ReadAdmission | ReadOutcome {
     const { level, after } = demand
     const reason = this.refusalOf(demand)
     if (reason !== null) return { kind: 'unmet', why: reason }

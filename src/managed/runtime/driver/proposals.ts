@@ -1,7 +1,7 @@
 /**
  * Tracks this node's proposals by token: they are batched during a turn, then passed to the machine until completion.
  */
-import type { LeadershipTerm, Standing } from '../../core/machine'
+import type { LeadershipTerm, Freshness } from '../../core/machine'
 import type { OnTentative, ProposalOutcome } from './types'
 
 type Done = (outcome: ProposalOutcome) => void
@@ -60,7 +60,7 @@ export class Proposals {
     this.#onTentative.get(token)?.(reply, term)
   }
 
-  complete(token: number, reply: Uint8Array, standing?: Standing): void {
+  complete(token: number, reply: Uint8Array, standing?: Freshness): void {
     const done = this.#waiting.get(token)
     if (done === undefined) return
     this.#waiting.delete(token)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { present } from '#core/base'
-import { Rest, QUIESCENCE_LIMITS } from './quiescence'
+import { Quiescence, QUIESCENCE_LIMITS } from './quiescence'
 
 const IDS = ['a', 'b', 'c']
 const timing = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 }
@@ -14,7 +14,7 @@ function three(isLost = (_from: string, _to: string) => false) {
   const gone: string[] = []
   const members = IDS.map((id) => {
     const own = { id, dueMs: 0, inbox: [] as [string, Uint8Array][] }
-    const quiescence: Rest = new Rest({
+    const quiescence: Quiescence = new Quiescence({
       timing,
       nowMs: () => nowMs,
       peerIds: () => IDS.filter((each) => each !== id),
@@ -41,7 +41,7 @@ function three(isLost = (_from: string, _to: string) => false) {
         for (const [from, frame] of member.inbox.splice(0)) member.quiescence.receive(from, frame)
       }
     }
-    return members.map(({ id, quiescence }) => (quiescence.isResting ? id : '')).join('')
+    return members.map(({ id, quiescence }) => (quiescence.isQuiesced ? id : '')).join('')
   }
   return { advance, gone, a: present(members[0], 'a member').quiescence }
 }

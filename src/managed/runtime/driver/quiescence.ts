@@ -33,12 +33,12 @@ export interface QuiescenceOptions {
 
 /** True if a turn has brought nothing but heartbeats, in a group that has a leader and nothing left to apply. */
 export function isIdle(machine: ProtocolMachine, { persist, apply, events }: Effects): boolean {
-  if (machine.mayRest !== true || (persist?.records.length ?? 0) + apply.length + events.length > 0) return false
+  if (machine.mayQuiesce !== true || (persist?.records.length ?? 0) + apply.length + events.length > 0) return false
   const { leaderId, appliedIndex, lastIndex } = machine.status()
   return leaderId !== null && appliedIndex === lastIndex
 }
 
-export class Rest {
+export class Quiescence {
   readonly #options: QuiescenceOptions
   /** The last reported stage of each peer that is not busy. */
   readonly #peers = new Map<string, { readonly stage: number; readonly atMs: number }>()
@@ -57,7 +57,7 @@ export class Rest {
     this.#tickedAtMs = options.nowMs()
   }
 
-  get isResting(): boolean {
+  get isQuiesced(): boolean {
     return this.#isQuiesced
   }
 

@@ -2,7 +2,7 @@
  * This node's pending reads. A linearizable read waits until it is safe (the protocol has confirmed its read index),
  * then until that index is applied, then for a turn with budget left.
  */
-import type { SafeReads, Standing } from '../../core/machine'
+import type { SafeReads, Freshness } from '../../core/machine'
 import type { Room } from '../ports'
 import type { DriverLimits } from './limits'
 import { TurnBudget } from './turn-budget'
@@ -68,7 +68,7 @@ export class Reads {
   }
 
   /** Completes a read with a leaderless protocol's reply. If the client's buffer is full, the reply is discarded. */
-  complete(token: number, reply: Uint8Array, standing?: Standing): void {
+  complete(token: number, reply: Uint8Array, standing?: Freshness): void {
     const read = this.#reads.get(token)
     if (read?.room() !== 'free') return this.end(token, { kind: 'busy' })
     this.#reads.delete(token)

@@ -3,7 +3,7 @@
  * machine from the newest snapshot.
  */
 import { AssertionError, fail, ok, type Result } from '#core/base'
-import { MACHINE_RECORD_TYPE_MAX, type ProtocolMachine, type StoreState } from '../../core/machine'
+import { MACHINE_RECORD_TYPE_MAX, type ProtocolMachine, type LeaderlessState } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
 import type { DriverLimits } from './limits'
 import { SnapshotStore } from './snapshot-store'
@@ -54,7 +54,7 @@ export function recover<Machine extends ProtocolMachine>(
   return machine.ok ? ok({ machine: machine.value, store, stateMachine }) : machine
 }
 
-const stateMachineOf = (state: StoreState): StateMachine => ({
+const stateMachineOf = (state: LeaderlessState): StateMachine => ({
   query: (query) => state.query(query),
   snapshot: () => state.snapshot(),
   restore: (snapshot) => state.restore(snapshot),

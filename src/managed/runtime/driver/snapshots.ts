@@ -74,7 +74,7 @@ export class Snapshots {
       sent,
       installed: this.#installed,
       refused: this.#refused,
-      underWay: this.#queue.length,
+      inFlight: this.#queue.length,
       bytesWritten: this.#bytesWritten,
       bytesSent,
       newest: this.#host.store.latest(),

@@ -12,7 +12,7 @@ import type {
   ProtocolMachine,
   Reconfiguration,
   SnapshotHead,
-  Standing,
+  Freshness,
   Timing,
 } from '../../core/machine'
 import type { ReportedMember } from '#core/observation'
@@ -75,7 +75,7 @@ interface Unmet {
 
 /** A reply carries the state's position and staleness if the request named a consistency level. */
 export type ProposalOutcome =
-  | { readonly kind: 'applied'; readonly reply: Uint8Array; readonly standing?: Standing }
+  | { readonly kind: 'applied'; readonly reply: Uint8Array; readonly standing?: Freshness }
   | Unmet
   /** Nothing was appended: the command is over `commandBytesMax`. */
   | { readonly kind: 'too-large' }
@@ -85,7 +85,7 @@ export type ProposalOutcome =
 export type OnTentative = (reply: Uint8Array, term: LeadershipTerm) => void
 
 export type ReadOutcome =
-  | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly standing?: Standing }
+  | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly standing?: Freshness }
   | Unmet
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
   | { readonly kind: 'busy' }
@@ -119,7 +119,7 @@ export interface SnapshotStatistics {
   readonly bytesWritten: number
   readonly bytesSent: number
   /** Snapshots that are being written or queued. */
-  readonly underWay: number
+  readonly inFlight: number
   /** The newest durable one. */
   readonly newest: SnapshotHead | null
 }
@@ -138,7 +138,7 @@ export interface DriverStatistics {
   readonly appends: number
   readonly peers: Readonly<Record<string, PeerTraffic>>
   /** Frames from nodes that are not members. */
-  readonly strangers: number
+  readonly nonMemberFrames: number
   readonly snapshots: SnapshotStatistics
   readonly stopped: Failure<StorageFailureCode> | null
 }

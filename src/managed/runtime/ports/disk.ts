@@ -18,7 +18,7 @@ export interface Disk {
   create(name: string, data: Uint8Array, bytes: number, created: (error: unknown, file: DiskFile | null) => void): void
   remove(name: string): void
   /** Removes a file asynchronously, ignoring errors. */
-  removeAside(name: string, ended: () => void): void
+  removeAsync(name: string, ended: () => void): void
   /** Calls back once the present turn of the event loop has ended. */
   soon(run: () => void): void
   later(ms: number, run: () => void): void

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { present, seededRandom } from '#core/base'
-import type { Answer } from '../../core/shards'
+import type { GroupResponse } from '../../core/shards'
 import { decodeRequest, encodeReply, type ClientReply } from '../../core/wire'
 import { CALL_KINDS, Calls } from './calls'
 import { MEMBER_LIMITS } from './limits'
@@ -14,7 +14,7 @@ function proposal() {
   let nowMs = 0
   let timers: { readonly atMs: number; readonly run: () => void }[] = []
   const sent: { readonly to: string; readonly id: number }[] = []
-  const answers: Answer[] = []
+  const answers: GroupResponse[] = []
   const calls = new Calls({
     nodeId: 'n1',
     random: seededRandom(1),
@@ -26,7 +26,9 @@ function proposal() {
     leaderOf: () => null,
     candidatesOf: () => ['n2', 'n3', 'n4'],
   })
-  calls.ask({ group: 1, kind: 'propose', payload: Uint8Array.of(9) }, WITHIN_MS, (answer) => answers.push(answer))
+  calls.sendRequest({ group: 1, kind: 'propose', payload: Uint8Array.of(9) }, WITHIN_MS, (answer) =>
+    answers.push(answer),
+  )
   return {
     calls,
     sent,

@@ -5,7 +5,7 @@
  *     frame: kind u8 | request or reply of core/wire
  */
 import { nextBackoff, ByteWriter } from '#core/base'
-import type { Answer, Ask, Reach } from '../../core/shards'
+import type { GroupResponse, GroupRequest, Environment } from '../../core/shards'
 import { decodeReply, decodeRequest, encodeReply, encodeRequest, type ClientReply } from '../../core/wire'
 import type { ProposalOutcome, ReadOutcome } from '../driver'
 import type { MemberLimits } from './limits'
@@ -22,7 +22,7 @@ export type Outcome = ProposalOutcome | ReadOutcome
 export interface CallHost extends Pick<MemberOptions, 'nodeId' | 'random' | 'nowMs' | 'after' | 'send'> {
   readonly limits: MemberLimits
   /** Executes a request on this member. */
-  readonly serve: (request: Ask, done: (outcome: Outcome) => void) => void
+  readonly serve: (request: GroupRequest, done: (outcome: Outcome) => void) => void
   /** Null if this member does not run the group, or knows no leader. */
   readonly leaderOf: (group: number) => string | null
   /** The members that may lead the group. */
@@ -30,9 +30,9 @@ export interface CallHost extends Pick<MemberOptions, 'nodeId' | 'random' | 'now
 }
 
 interface Call {
-  readonly request: Ask
+  readonly request: GroupRequest
   readonly untilMs: number
-  readonly done: (response: Answer) => void
+  readonly done: (response: GroupResponse) => void
   /** The request ids of the attempts that have no reply yet. */
   readonly attempts: Set<number>
   /** How many attempts may have taken effect. */
@@ -54,8 +54,8 @@ const FATAL_ERRORS: Readonly<Partial<Record<ClientReply['code'], string>>> = {
   'level-refused': 'The group does not offer this consistency level.',
 }
 
-export class Calls implements Reach {
-  readonly random: Reach['random']
+export class Calls implements Environment {
+  readonly random: Environment['random']
   readonly #host: CallHost
   readonly #attempts = new Map<number, { readonly call: Call; readonly to: string }>()
   /** The presumed leader of each group: the member that replied last, or that a redirect named. */
@@ -78,7 +78,7 @@ export class Calls implements Reach {
     this.#host.after(ms, run)
   }
 
-  ask(request: Ask, withinMs: number, done: (response: Answer) => void): void {
+  sendRequest(request: GroupRequest, withinMs: number, done: (response: GroupResponse) => void): void {
     const untilMs = this.nowMs() + withinMs
     this.#sendAttempt({
       request,
@@ -214,7 +214,7 @@ export class Calls implements Reach {
     )
   }
 
-  #end(call: Call, response: Answer): void {
+  #end(call: Call, response: GroupResponse): void {
     call.isDone = true
     call.awaited = null
     for (const id of call.attempts) this.#attempts.delete(id)

@@ -5,22 +5,22 @@
 import type { Control, MachineEvent } from '../../core/machine'
 import type { GroupObservation, ShardEntry, ShardTable } from '#core/observation'
 import {
-  ask,
+  sendRequest,
   CONFIGURATION_GROUP,
   decodeTable,
   encodeTableChange,
   finishWork,
   groupOf,
   isForMembersOnly,
-  needsTending,
+  needsReconciling,
   ownerOf,
   pause,
   TABLE_QUERY,
-  tendShard,
+  reconcileShard,
   TransactionWatch,
   waitFor,
   type Procedure,
-  type Reach,
+  type Environment,
   type ShardMachine,
 } from '../../core/shards'
 import type { Driver } from '../driver'
@@ -31,7 +31,7 @@ import type { MemberOptions } from './types'
 
 export interface GroupHost extends Pick<MemberOptions, 'nodeId' | 'timing' | 'commitTimes'> {
   readonly limits: MemberLimits
-  readonly reach: Reach
+  readonly reach: Environment
   /** The local, possibly stale copy of the shard table. */
   readonly table: () => ShardTable
   readonly addressOf: (memberId: string) => string
@@ -98,7 +98,7 @@ export class DataGroup {
     const leadership = this.#activeLeadership()
     const entry = this.#entry()
     if (leadership === null) return
-    if (needsTending(this.#machine, table())) leadership.start('tend', () => tendShard(this.#machine, table))
+    if (needsReconciling(this.#machine, table())) leadership.start('tend', () => reconcileShard(this.#machine, table))
     if (entry === undefined) return
     this.#inSync.update(entry.preferredLeader === this.#host.nodeId ? [] : this.driver.describe().peers, nowMs)
     if (this.#membersIndex > this.driver.machine.status().committedIndex) return
@@ -161,7 +161,7 @@ export class DataGroup {
 
   *#reportMembers(members: readonly string[]): Procedure<void> {
     const { tableCallMs, reconcileEveryMs } = this.#host.limits
-    yield* ask(
+    yield* sendRequest(
       {
         group: CONFIGURATION_GROUP,
         kind: 'propose',
@@ -175,7 +175,7 @@ export class DataGroup {
   /** Reads the table linearizably first: with a stale one, this leader would undo its predecessor's changes. */
   *#reconcileMembers(): Procedure<void> {
     const { tableCallMs, reconcileEveryMs } = this.#host.limits
-    const response = yield* ask({ group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY }, tableCallMs)
+    const response = yield* sendRequest({ group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY }, tableCallMs)
     const table = response.kind === 'answered' ? decodeTable(response.reply) : null
     const entry = table ? groupOf(table, this.id) : undefined
     const step = entry ? this.#stepFor(entry) : null

@@ -1,30 +1,30 @@
 /**
  * Runs a leader's background procedures for one term. They are cancelled when it ends; the next leader restarts them.
  */
-import { reachWhile, run, type Procedure, type Reach } from '../../core/shards'
+import { environmentWhile, run, type Procedure, type Environment } from '../../core/shards'
 import type { Driver } from '../driver'
 
 export class Leadership {
   readonly #driver: Driver
   readonly #term: number
-  readonly #reach: Reach
+  readonly #reach: Environment
   readonly #running = new Set<string>()
   /** The log holds entries of earlier leaders up to here. */
   readonly #inheritedIndex: number
   #isEnded = false
 
   /** Returns the driver's current leadership: `previous` if that term continues, and null if it is not the leader. */
-  static of(driver: Driver, reach: Reach, previous: Leadership | null): Leadership | null {
+  static of(driver: Driver, reach: Environment, previous: Leadership | null): Leadership | null {
     if (previous !== null && previous.#isCurrent()) return previous
     return driver.machine.status().isLeader ? new Leadership(driver, reach) : null
   }
 
-  private constructor(driver: Driver, reach: Reach) {
+  private constructor(driver: Driver, reach: Environment) {
     const { term, lastIndex } = driver.machine.status()
     this.#driver = driver
     this.#term = term
     this.#inheritedIndex = lastIndex
-    this.#reach = reachWhile(reach, () => this.#isCurrent())
+    this.#reach = environmentWhile(reach, () => this.#isCurrent())
   }
 
   /** All entries of earlier terms are applied. */

@@ -10,7 +10,7 @@ import { ok, present, type Failure, type Result } from '#core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
 import type { GroupObservation, ReportedMember, MoveProgress, ShardEntry, ShardTable } from '#core/observation'
 import {
-  carryOutPlan,
+  executePlan,
   CONFIGURATION_GROUP,
   ConfigurationMachine,
   decodeChanged,
@@ -19,7 +19,7 @@ import {
   isPlanRunning,
   membersOf,
   ShardMachine,
-  type Ask,
+  type GroupRequest,
 } from '../../core/shards'
 import type { StateMachine } from '../../core/statemachine'
 import { Driver } from '../driver'
@@ -117,7 +117,7 @@ export class ShardMember {
   }
 
   /** Executes a client's request. `done` is called exactly once, possibly before `serve` returns. */
-  serve(request: Ask, done: (outcome: Outcome | { readonly kind: 'malformed' }) => void): void {
+  serve(request: GroupRequest, done: (outcome: Outcome | { readonly kind: 'malformed' }) => void): void {
     if (request.kind === 'propose' && isForMembersOnly(request.payload)) done({ kind: 'malformed' })
     else this.#execute(request, done)
   }
@@ -165,7 +165,7 @@ export class ShardMember {
     return present(this.driverOf(CONFIGURATION_GROUP), 'every process runs the configuration group')
   }
 
-  #execute({ group, kind, payload, demand }: Ask, done: (outcome: Outcome) => void): void {
+  #execute({ group, kind, payload, demand }: GroupRequest, done: (outcome: Outcome) => void): void {
     const driver = this.driverOf(group)
     if (driver === undefined)
       done(kind === 'look' ? { kind: 'unmet', why: 'no-data' } : { kind: 'not-leader', leaderId: this.memberOf(group) })
@@ -306,7 +306,7 @@ export class ShardMember {
     if (this.#leadership !== before) this.#progress = null
     if (this.#leadership?.isCaughtUp === true && isPlanRunning(this.table))
       this.#leadership.start('moves', () =>
-        carryOutPlan({
+        executePlan({
           table: () => this.table,
           report: (progress) => {
             this.#progress = progress

@@ -3,7 +3,7 @@ import { ok, present, seededRandom, utf8Decode, utf8Encode } from '#core/base'
 import type { ControlOutcome } from '../../core/machine'
 import type { ShardTable } from '#core/observation'
 import { raftProtocol } from '../../core/raft'
-import { encodeTableChange, firstTable, ownerOf, type Ask, type TableChange } from '../../core/shards'
+import { encodeTableChange, firstTable, ownerOf, type GroupRequest, type TableChange } from '../../core/shards'
 import { slotOf } from '#core/observation/slots'
 import { decodeReply, encodeCommand, encodeQuery } from '../../core/statemachine'
 import type { LogRecord } from '../ports'
@@ -98,7 +98,7 @@ export class Members {
   }
 
   /** Sends a request to the group's leader, as a client would. */
-  request(request: Ask) {
+  request(request: GroupRequest) {
     this.until(() => this.leaderOf(request.group) !== undefined)
     return this.#outcome<Parameters<Parameters<ShardMember['serve']>[1]>[0]>((done) => {
       this.at(this.leaderOf(request.group)).serve(request, done)

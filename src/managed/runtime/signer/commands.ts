@@ -26,7 +26,8 @@ export function commandSigner(key: KeyObject): SignCommand {
 }
 
 /** Wraps a command that a replica proposes itself. */
-export const ownCommand: SignCommand = (command) => Uint8Array.from(Buffer.concat([Uint8Array.of(UNSIGNED), command]))
+export const unsignedCommand: SignCommand = (command) =>
+  Uint8Array.from(Buffer.concat([Uint8Array.of(UNSIGNED), command]))
 
 /** Strips the tag and the signature. Empty if the bytes are malformed. */
 export function unwrapCommand(bytes: Uint8Array): Uint8Array {

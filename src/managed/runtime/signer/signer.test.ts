@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8Encode, type Result } from '#core/base'
-import { CommandVerifier, unwrapCommand, commandSigner, ownCommand } from './index'
+import { CommandVerifier, unwrapCommand, commandSigner, unsignedCommand } from './index'
 import { generateGroupKeys, signerOf } from './keys.fixture'
 import { openSigner, publicKeyOfSeed } from './signer'
 
@@ -67,7 +67,7 @@ describe('commands of clients', () => {
     fc.assert(
       fc.property(some, (command) => {
         expect(unwrapCommand(sign(command))).toEqual(command)
-        expect(unwrapCommand(ownCommand(command))).toEqual(command)
+        expect(unwrapCommand(unsignedCommand(command))).toEqual(command)
         expect(sign(command)).toEqual(sign(command))
       }),
     )
@@ -98,9 +98,9 @@ describe('commands of clients', () => {
   it('without a signature are valid only if the predicate allows them', () => {
     const checked = check()
     expect([
-      checked.isSigned(ownCommand(Uint8Array.of(7))),
-      checked.isValid(ownCommand(Uint8Array.of(7))),
-      checked.isValid(ownCommand(Uint8Array.of(8))),
+      checked.isSigned(unsignedCommand(Uint8Array.of(7))),
+      checked.isValid(unsignedCommand(Uint8Array.of(7))),
+      checked.isValid(unsignedCommand(Uint8Array.of(8))),
     ]).toEqual([false, true, false])
   })
 })

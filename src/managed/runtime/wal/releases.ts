@@ -66,7 +66,7 @@ export class Releases {
     this.segments.delete(sequence)
     this.firstBatches.delete(sequence)
     oldest.close()
-    this.disk.removeAside(segmentName(sequence), () => {
+    this.disk.removeAsync(segmentName(sequence), () => {
       this.removeBefore(segment, finished)
     })
   }

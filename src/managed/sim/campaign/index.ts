@@ -1,4 +1,4 @@
 export { NIGHTLY, nightlyOf } from './nightly'
 export { possibleCells, possibleCoverageEvents } from './possible'
-export { aimingAt, possibleAims, runSeed, type Aim, type SeedOutcome } from './seed'
+export { overridesFor, possibleCampaignProfiles, runSeed, type CampaignProfile, type SeedOutcome } from './seed'
 export { CampaignSummary, type CampaignReport, type CampaignViolation } from './summary'

@@ -8,9 +8,9 @@ import type { Profile } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { PROTOCOLS } from '../protocols'
 import { KILL_CASES } from '../shards'
-import type { Aim } from './seed'
+import type { CampaignProfile } from './seed'
 
-export interface NightlyCampaign<Name extends Aim = Profile> {
+export interface NightlyCampaign<Name extends CampaignProfile = Profile> {
   readonly name: string
   /** Null: each seed picks its own profile. */
   readonly profile: Name | null
@@ -33,7 +33,7 @@ export const NIGHTLY = Object.fromEntries(PROTOCOLS.map((protocol) => [protocol,
   Record<ProtocolName, readonly NightlyCampaign[]>
 >
 
-const SHARDED: readonly NightlyCampaign<Aim>[] = [
+const SHARDED: readonly NightlyCampaign<CampaignProfile>[] = [
   { name: 'kills', profile: 'kills', seeds: 4 * KILL_CASES },
   ...(['shards', 'transactions', 'three-phase'] as const).map((profile) => ({
     name: profile,
@@ -43,7 +43,7 @@ const SHARDED: readonly NightlyCampaign<Aim>[] = [
 ]
 
 /** Returns the list of a protocol. That of Raft ends with the campaigns of sharded clusters. */
-export const nightlyOf = (protocol: ProtocolName): readonly NightlyCampaign<Aim>[] => [
+export const nightlyOf = (protocol: ProtocolName): readonly NightlyCampaign<CampaignProfile>[] => [
   ...NIGHTLY[protocol],
   ...(protocol === 'raft' ? SHARDED : []),
 ]

@@ -1,16 +1,16 @@
 /** Runs one seed of a campaign (a batch of simulations) and condenses its report. */
 import type { ProtocolName } from '../../core/machine'
-import { drawPlan } from '../generate'
+import { generatePlan } from '../generate'
 import type { PlanOverrides, Profile } from '../plan'
 import { possibleProfiles } from '../profiles'
-import { drawShardPlan, isShardProfile, SHARD_PROFILES, ShardSimulation, type ShardProfile } from '../shards'
+import { generateShardPlan, isShardProfile, SHARD_PROFILES, ShardSimulation, type ShardProfile } from '../shards'
 import { Simulation } from '../simulation'
 import type { SimulationReport, Violation } from '../types'
 
 /** The profile that a campaign fixes for all its plans. Sharded profiles run on Raft only. */
-export type Aim = Profile | ShardProfile
+export type CampaignProfile = Profile | ShardProfile
 
-export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [
+export const possibleCampaignProfiles = (protocol: ProtocolName): readonly CampaignProfile[] => [
   ...possibleProfiles(protocol),
   ...(protocol === 'raft' ? SHARD_PROFILES : []),
 ]
@@ -18,7 +18,7 @@ export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [
 /** The part of a report that a campaign aggregates. It is passed between threads, so it omits the plan. */
 export interface SeedOutcome extends Omit<SimulationReport, 'plan' | 'liveness'> {
   readonly seed: number
-  readonly profile: Aim
+  readonly profile: CampaignProfile
   readonly nodes: number
   /** Run twice, and both runs were the same. */
   readonly isVerified: boolean
@@ -30,8 +30,8 @@ export interface SeedOutcome extends Omit<SimulationReport, 'plan' | 'liveness'>
 
 function runOnce(protocol: ProtocolName, seed: number, overrides: Overrides): Omit<SeedOutcome, 'isVerified'> {
   const report = isSharded(overrides)
-    ? new ShardSimulation(drawShardPlan(overrides.profile, seed)).run()
-    : new Simulation(drawPlan(protocol, seed, overrides)).run()
+    ? new ShardSimulation(generateShardPlan(overrides.profile, seed)).run()
+    : new Simulation(generatePlan(protocol, seed, overrides)).run()
   const { plan, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability } = report
   const mixed = 'mixedOutcome' in report && report.mixedOutcome !== null ? { mixedOutcome: report.mixedOutcome } : {}
   return {
@@ -52,8 +52,8 @@ function runOnce(protocol: ProtocolName, seed: number, overrides: Overrides): Om
 type Overrides = PlanOverrides | { readonly profile: ShardProfile }
 const isSharded = (overrides: Overrides): overrides is { readonly profile: ShardProfile } =>
   isShardProfile(overrides.profile)
-export const aimingAt = (profile: Aim | null | undefined): Overrides =>
-  isShardProfile(profile) ? { profile: profile } : profile ? { profile: profile } : {}
+export const overridesFor = (profile: CampaignProfile | null | undefined): Overrides =>
+  isShardProfile(profile) ? { profile } : profile ? { profile } : {}
 
 /** With `isVerifying` the seed runs twice, and any difference between the traces violates Determinism. */
 export function runSeed(protocol: ProtocolName, seed: number, overrides: Overrides, isVerifying: boolean): SeedOutcome {

@@ -11,7 +11,7 @@ import {
   type SimulationCounts,
 } from '../types'
 import { possibleCells, possibleCoverageEvents } from './possible'
-import type { Aim, SeedOutcome } from './seed'
+import type { CampaignProfile, SeedOutcome } from './seed'
 
 export interface CampaignViolation {
   readonly seed: number
@@ -20,7 +20,7 @@ export interface CampaignViolation {
   readonly message: string
   readonly nodeId: string | null
   readonly atMs: number
-  readonly profile: Aim
+  readonly profile: CampaignProfile
 }
 
 export interface CampaignReport {
@@ -47,7 +47,7 @@ type Numbers = Record<string, number>
 
 export class CampaignSummary {
   readonly #protocol: ProtocolName
-  readonly #profile: Aim | null
+  readonly #profile: CampaignProfile | null
   readonly violations: CampaignViolation[] = []
   readonly #mixedOutcomes: CampaignViolation[] = []
   readonly #counts: Numbers = {}
@@ -65,7 +65,7 @@ export class CampaignSummary {
   #hashHigh = 0
   #hashLow = 0
 
-  constructor(protocol: ProtocolName, profile: Aim | null = null) {
+  constructor(protocol: ProtocolName, profile: CampaignProfile | null = null) {
     this.#profile = profile
     this.#protocol = protocol
   }

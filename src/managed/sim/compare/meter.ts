@@ -23,7 +23,7 @@ const READ_EVERY_MS = 50
 /** The writers' client numbers start here. */
 const FIRST_CLIENT = 2_000
 
-export interface Figures {
+export interface ComparisonMetrics {
   readonly writesPerSecond: number
   /** Acknowledged writes in each `BUCKET_MS` from `METERED_FROM_MS` on. */
   readonly buckets: readonly number[]
@@ -54,7 +54,7 @@ interface Target {
 
 export class Meter {
   /** Null until the safety phase ends. */
-  figures: Figures | null = null
+  metrics: ComparisonMetrics | null = null
   readonly #cluster: Cluster
   readonly #value: Uint8Array
   readonly #demand
@@ -81,7 +81,7 @@ export class Meter {
       if (this.#written.length > 0) this.#busiestBytes = Math.max(...sent) / this.#written.length
     })
     cluster.call(durationMs - 1, () => {
-      this.figures = this.#summarise()
+      this.metrics = this.#summarise()
     })
   }
 
@@ -148,7 +148,7 @@ export class Meter {
     let isEnded = false
     const end = (afterMs: number, reply: Reply | null, leaderId: string | null = null): void =>
       cluster.call(cluster.nowMs + afterMs, () => {
-        if (isEnded || this.figures !== null) return
+        if (isEnded || this.metrics !== null) return
         isEnded = true
         if (reply === null) target.at = leaderId === null ? target.at + 1 : ids.indexOf(leaderId)
         then(reply)
@@ -175,7 +175,7 @@ export class Meter {
     end(TIMEOUT_MS, null)
   }
 
-  #summarise(): Figures {
+  #summarise(): ComparisonMetrics {
     const {
       nodes,
       plan: { durationMs },

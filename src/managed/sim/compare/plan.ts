@@ -4,7 +4,7 @@
  */
 import type { ProtocolName } from '../../core/machine'
 import { levelsOf, PROTOCOLS } from '../../core/protocols'
-import { drawPlan } from '../generate'
+import { generatePlan } from '../generate'
 import type { FaultEvent, MeterPlan, SimulationPlan } from '../plan'
 
 export interface Comparison extends MeterPlan {
@@ -47,8 +47,8 @@ export function comparisonPlan(
   protocol: ProtocolName,
   { seed, tolerates, hasFaults, ...meter }: Comparison,
 ): SimulationPlan {
-  const nodes = (PROTOCOLS[protocol].mayLie ? 3 : 2) * tolerates + 1
-  const plan = drawPlan(protocol, seed, {
+  const nodes = (PROTOCOLS[protocol].toleratesByzantine ? 3 : 2) * tolerates + 1
+  const plan = generatePlan(protocol, seed, {
     profile: 'calm',
     nodes,
     spares: 0,

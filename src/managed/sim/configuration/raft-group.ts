@@ -48,9 +48,9 @@ export class RaftGroup extends ConfigurationService {
       onBusy: () => {
         cluster.quiescence?.busy(node)
       },
-      told: (_key, configuration) => {
+      onConfiguration: (_key, configuration) => {
         this.decided(configuration)
-        node.driver?.told(configuration)
+        node.driver?.setConfiguration(configuration)
       },
     })
     assert(opened.ok, 'the configuration group opens its own log')

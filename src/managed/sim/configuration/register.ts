@@ -47,7 +47,7 @@ export class Register extends ConfigurationService {
     const value = this.#value
     if (value === null) return
     cluster.callIn(node, cluster.nowMs + afterMs, () => {
-      if (this.#reaches(node)) node.driver?.told(value)
+      if (this.#reaches(node)) node.driver?.setConfiguration(value)
       else if (value === this.#value) this.#notify(node, cluster.plan.timing.tickMs)
     })
   }

@@ -261,7 +261,7 @@ export class SimulatedDisk implements Disk {
     this.#files.delete(name)
   }
 
-  removeAside(name: string, ended: () => void): void {
+  removeAsync(name: string, ended: () => void): void {
     this.#scheduleOperation(() => {
       this.remove(name)
     }, ended)

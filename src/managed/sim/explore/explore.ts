@@ -12,7 +12,7 @@ import { checkPair, type InvariantViolation } from './invariants'
 import type { NodeState } from './invariants'
 import { formatTrace } from './trace'
 import { PairMemo } from './pair-memo'
-import type { Explored, ExploredViolation, ExploreOptions } from './types'
+import type { ExploreResult, ExploredViolation, ExploreOptions } from './types'
 
 /** The number of states between two calls of `onProgress`. */
 const PROGRESS_STATES = 4096
@@ -25,7 +25,7 @@ interface Coverage {
   secondTerm: number
 }
 
-export function explore<Machine extends ProtocolMachine>(options: ExploreOptions<Machine>): Explored {
+export function explore<Machine extends ProtocolMachine>(options: ExploreOptions<Machine>): ExploreResult {
   return new Search(options).run()
 }
 
@@ -73,7 +73,7 @@ class Search<Machine extends ProtocolMachine> {
     this.#inboxes = new Int32Array(instances.length)
   }
 
-  run(): Explored {
+  run(): ExploreResult {
     const { scope, onProgress, isAudited } = this.#options
     const cluster = this.#cluster
     this.#addState(cluster.start(), -1)
@@ -171,7 +171,7 @@ class Search<Machine extends ProtocolMachine> {
   }
 
   /** Breadth first, a covered state of a lower depth is still expanded: a trace through its cover might be longer. */
-  #markVisited(state: Int32Array, key: number, number: number, steps: number): void {
+  #markVisited(state: Int32Array, key: number, number, steps: number): void {
     this.#cluster.symmetry.writeInboxes(state, 0, this.#inboxes)
     this.#covering.add(key, this.#inboxes, number, (covered) => {
       if (this.#isByProgress || (this.#depths[covered] as number) >= steps) this.#isCovered[covered] = 1

@@ -99,7 +99,7 @@ export interface Audit {
   readonly difference: string | null
 }
 
-export interface Explored {
+export interface ExploreResult {
   /** The cluster states visited, not counting those that were already covered when they were reached. */
   readonly states: number
   /** The steps that changed the state. */

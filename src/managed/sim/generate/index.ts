@@ -1,1 +1,1 @@
-export { drawPlan } from './plan'
+export { generatePlan } from './plan'

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { FAULT_KINDS, type Profile } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { adapterOf, PROTOCOLS } from '../protocols'
-import { drawPlan } from './plan'
+import { generatePlan } from './plan'
 
 const seeds = Array.from({ length: 400 }, (_, i) => i + 1)
 
@@ -11,8 +11,8 @@ describe('generated plans', () => {
     const kinds = new Set<string>()
     const profiles = new Set<Profile>()
     for (const seed of seeds) {
-      const plan = drawPlan('raft', seed)
-      expect(JSON.parse(JSON.stringify(plan))).toEqual(drawPlan('raft', seed))
+      const plan = generatePlan('raft', seed)
+      expect(JSON.parse(JSON.stringify(plan))).toEqual(generatePlan('raft', seed))
       profiles.add(plan.profile)
       for (const fault of plan.faults) kinds.add(fault.kind)
     }
@@ -28,7 +28,9 @@ describe('generated plans', () => {
     for (const plan of [
       undefined,
       ...possibleProfiles(protocol).filter((profile) => traitsOf(profile).weight === undefined),
-    ].flatMap((profile) => seeds.map((seed) => drawPlan(protocol, seed, profile === undefined ? {} : { profile })))) {
+    ].flatMap((profile) =>
+      seeds.map((seed) => generatePlan(protocol, seed, profile === undefined ? {} : { profile })),
+    )) {
       const { nodes, byzantine, faults, options } = plan
       const bad = new Set(byzantine.map((each) => each.node))
       for (const fault of faults)
@@ -40,7 +42,7 @@ describe('generated plans', () => {
   })
 
   it('respect overrides', () => {
-    const plan = drawPlan('raft', 9, { nodes: 5, spares: 0, durationMs: 1234, faults: [] })
+    const plan = generatePlan('raft', 9, { nodes: 5, spares: 0, durationMs: 1234, faults: [] })
     expect([plan.nodes, plan.durationMs, plan.faults.length, plan.clocks.length]).toEqual([5, 1234, 0, 5])
   })
 })

@@ -28,7 +28,7 @@ const LIVENESS_ELECTIONS = 110
 const NIGHTLY_WEIGHT = 2
 
 /** Overrides are applied first, so that the generated parts fit them. */
-export function drawPlan(protocol: ProtocolName, seed: number, requested: PlanOverrides = {}): SimulationPlan {
+export function generatePlan(protocol: ProtocolName, seed: number, requested: PlanOverrides = {}): SimulationPlan {
   const random = streamOf(seed, `draw ${protocol}`)
   const seedProfile = generateProfile(protocol, random)
   const profile = requested.profile ?? seedProfile

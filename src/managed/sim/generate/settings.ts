@@ -127,14 +127,14 @@ export function generateWorkload(profile: Profile, seed: number): WorkloadPlan {
 /** Enough concurrency to fill the queues, and sessions that are shared or expire while in use. */
 function generateStressWorkload({ mix }: WorkloadPlan, seed: number): Partial<WorkloadPlan> {
   const random = streamOf(seed, 'draw seldom workload')
-  const askers = oneOf(random, 1, 1, 2, 3)
+  const requesters = oneOf(random, 1, 1, 2, 3)
   return {
     clients: 6,
     operationsPerSecond: oneOf(random, 30, 60, 300),
-    askers,
+    requesters,
     expireShare: oneOf(random, 0, 0, 0.02),
     singleShare: oneOf(random, 0, 0.5, 1),
-    mix: askers === 1 ? mix : { ...mix, lock: 0 },
+    mix: requesters === 1 ? mix : { ...mix, lock: 0 },
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import { utf8Encode, type Random } from '#core/base'
 import { SessionPositions } from '../../core/machine'
-import type { StoreOperation } from '../../core/replication/keys'
+import type { LeaderlessOperation } from '../../core/replication/keys'
 import { decodeReply, encodeQuery, type Query, type Reply } from '../../core/statemachine'
 import type { ProposalOutcome, ReadOutcome } from '../../runtime/driver'
 import type { Cluster } from '../cluster'
@@ -77,7 +77,7 @@ export class LeaderlessClient {
     this.#run(key, encodeQuery(isScan ? scan : query), null, null)
   }
 
-  #generateWrite(key: string): readonly [StoreOperation, Intent] {
+  #generateWrite(key: string): readonly [LeaderlessOperation, Intent] {
     const random = this.#random
     const adding = (value: string | number): Intent => ({ value, saw: [], isBlind: false })
     if (key.startsWith('c')) {
@@ -111,7 +111,7 @@ export class LeaderlessClient {
       : [{ kind: 'put', key, value: utf8Encode(value) }, adding(value)]
   }
 
-  #run(key: string, bytes: Uint8Array, operation: StoreOperation | null, intent: Intent | null): void {
+  #run(key: string, bytes: Uint8Array, operation: LeaderlessOperation | null, intent: Intent | null): void {
     const [cluster, history] = [this.#cluster, this.#history]
     if (this.#member === null || this.#random.next() < MOVE_SHARE)
       this.#member = pick(this.#random, cluster.founders)?.id ?? 'n1'

@@ -36,7 +36,7 @@ const TRIGGER_TEXTS: Readonly<Record<string, string>> = {
 }
 
 /** Describes a fault and its trigger in one sentence, without a full stop. */
-export function faultInWords(fault: FaultEvent): string {
+export function describeFault(fault: FaultEvent): string {
   const text = describeEffect(fault)
   return fault.when === undefined ? text : `${text} ${TRIGGER_TEXTS[fault.when] ?? fault.when}`
 }

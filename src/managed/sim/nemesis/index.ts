@@ -1,2 +1,2 @@
 export { Nemesis } from './nemesis'
-export { faultInWords } from './describe'
+export { describeFault } from './describe'

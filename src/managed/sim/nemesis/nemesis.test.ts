@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawPlan } from '../generate'
+import { generatePlan } from '../generate'
 import type { FaultEvent } from '../plan'
 import { Simulation } from '../simulation'
 import type { TraceEvent } from '../types'
@@ -8,7 +8,7 @@ type FaultTrace = Extract<TraceEvent, { kind: 'fault-began' | 'fault-ended' }>
 
 function faultEventsOf(faults: readonly FaultEvent[]): readonly FaultTrace[] {
   const events: FaultTrace[] = []
-  const simulation = new Simulation(drawPlan('raft', 1, { nodes: 3, spares: 0, profile: 'calm', faults }), {
+  const simulation = new Simulation(generatePlan('raft', 1, { nodes: 3, spares: 0, profile: 'calm', faults }), {
     onEvent: (event) => {
       if (event.kind === 'fault-began' || event.kind === 'fault-ended') events.push(event)
     },

@@ -6,7 +6,7 @@ import type { SimulatedNode } from '../node'
 import type { ClockFault, DiskFault, FaultEvent, NodeName, ProcessFault, Trigger } from '../plan'
 import { injectExplicit, isExplicit } from './explicit'
 import { changeMembers, leaderOf, transferLeadership } from './operator'
-import { describeEffect, faultInWords } from './describe'
+import { describeEffect, describeFault } from './describe'
 
 /** Triggers are polled at least this often. */
 const POLL_INTERVAL_TICKS = 0.25
@@ -115,7 +115,7 @@ export class Nemesis {
     if (undo === null) return
     if (takesEffect && !isExplicit(fault)) trace.faultBegan(fault.kind, phase)
     trace.hash.text(fault.kind)
-    trace.emit({ kind: 'fault-began', atMs: nowMs, fault: index, what: fault, phase, text: faultInWords(fault) })
+    trace.emit({ kind: 'fault-began', atMs: nowMs, fault: index, what: fault, phase, text: describeFault(fault) })
     // Other faults may be waiting for a reconfiguration.
     if (fault.kind === 'change-members') this.#checkTriggers()
     if (!('untilMs' in fault)) return

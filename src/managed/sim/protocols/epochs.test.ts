@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { drawPlan } from '../generate'
+import { generatePlan } from '../generate'
 import { Simulation } from '../simulation'
 
 it('a ballot is shown with its round and owner, in the trace and in the log', () => {
   const led: string[] = []
-  const simulation = new Simulation(drawPlan('paxos', 1, { nodes: 3, spares: 0, profile: 'calm' }), {
+  const simulation = new Simulation(generatePlan('paxos', 1, { nodes: 3, spares: 0, profile: 'calm' }), {
     onEvent: (event) => {
       if (event.kind === 'role' && event.role === 'leader') led.push(`${event.node} ${event.epoch}`)
     },

@@ -1,7 +1,7 @@
 /** The simulator's adapter for PBFT: simulated signatures, Byzantine replicas, and the clients' tally of replies. */
 import { toHex } from '#core/base'
 import type { Protocol } from '../../core/machine'
-import { liarProtocol, pbftProtocol, ReplyQuorum, REQUEST_WINDOW, type LiarMachine } from '../../core/pbft'
+import { byzantineProtocol, pbftProtocol, ReplyQuorum, REQUEST_WINDOW, type ByzantineMachine } from '../../core/pbft'
 import { ByzantineQuorum } from '#core/quorum'
 import { PBFT_INVARIANTS } from '../invariants/pbft'
 import type { ByzantineBehaviour, SimulationPlan } from '../plan'
@@ -16,7 +16,7 @@ class SimulatedPbft implements AdaptedProtocol {
   readonly #plan: SimulationPlan
   readonly #keys: SimulatedKeys
   readonly #commands = new Set<number>()
-  readonly #machines = new Map<string, LiarMachine>()
+  readonly #machines = new Map<string, ByzantineMachine>()
   readonly byzantineIds: readonly string[]
   readonly #behaviours = new Map<string, ByzantineBehaviour>()
 
@@ -41,7 +41,7 @@ class SimulatedPbft implements AdaptedProtocol {
       authenticate: (command: Uint8Array) => this.#commands.has(fingerprint(command)),
     }
     if (!this.byzantineIds.includes(nodeId)) return this.#withSecrets(nodeId, pbftProtocol(options))
-    return liarProtocol(options, {
+    return byzantineProtocol(options, {
       random: streamOf(this.#plan.seed, `liar ${nodeId}`),
       inventsCommands: true,
       isStarved: isOfFirstClient,

@@ -23,11 +23,11 @@ const protocolOf = ({ options, workload, timing }: SimulationPlan): Protocol<Raf
 /** True if the newest configuration is uncommitted or joint. */
 function isChangingMembers(machines: readonly ProtocolMachine[]): boolean {
   let committed = 0
-  let newest: RaftMachine['inspect']['placed'] | null = null
+  let newest: RaftMachine['inspect']['membership'] | null = null
   for (const machine of machines) {
     const { inspect } = machine as RaftMachine
     committed = Math.max(committed, inspect.committed)
-    if (newest === null || inspect.placed.index > newest.index) newest = inspect.placed
+    if (newest === null || inspect.membership.index > newest.index) newest = inspect.membership
   }
   return newest !== null && (newest.index > committed || newest.configuration.outgoing !== null)
 }

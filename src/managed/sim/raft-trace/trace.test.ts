@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawPlan } from '../generate'
+import { generatePlan } from '../generate'
 import type { RaftTraceEvent } from './recorder'
 import { raftTraceOf } from './trace'
 
@@ -28,7 +28,7 @@ const traced = new Map<number, readonly RaftTraceEvent[]>()
 function eventsOf(seed: number): readonly RaftTraceEvent[] {
   const known = traced.get(seed)
   if (known !== undefined) return known
-  const events = (raftTraceOf(drawPlan('raft', seed, { durationMs: 4_000 })) ?? []).map((line) => {
+  const events = (raftTraceOf(generatePlan('raft', seed, { durationMs: 4_000 })) ?? []).map((line) => {
     const parsed = JSON.parse(line) as { tag: string; event: RaftTraceEvent }
     expect(parsed.tag).toBe('trace')
     return parsed.event

@@ -12,7 +12,7 @@ import {
   type LeaderlessPlan,
 } from '../plan'
 
-export interface Story
+export interface ScriptedScenario
   extends
     Pick<SimulationPlan, 'protocol' | 'nodes' | 'durationMs'>,
     Partial<Pick<SimulationPlan, 'faults' | 'byzantine' | 'synchrony' | 'timing'>> {
@@ -27,7 +27,7 @@ export interface Story
 const TIMEOUT_MS = 2_000
 
 /** `invariants`: see `ScriptPlan`. */
-export function scriptedPlan(scenario: Story, seed: number, invariants?: readonly string[]): SimulationPlan {
+export function scriptedPlan(scenario: ScriptedScenario, seed: number, invariants?: readonly string[]): SimulationPlan {
   const {
     protocol,
     nodes,

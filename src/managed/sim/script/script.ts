@@ -1,6 +1,6 @@
 /** Runs scripted clients, which perform fixed reads and writes for the theory scenarios, and records their history. */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
-import { HistoryRecorder, shown, type Operation, type Value } from '../../core/checker'
+import { HistoryRecorder, formatValue, type Operation, type Value } from '../../core/checker'
 import { SessionPositions, type Level } from '../../core/machine'
 import { decodeReply, encodeQuery, type Reply } from '../../core/statemachine'
 import type { ProposalOutcome, ReadOutcome } from '../../runtime/driver'
@@ -117,13 +117,13 @@ export class Script {
         cluster.trace.counts[
           outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown'
         ]++
-        cluster.trace.hash.text(`${outcome} ${shown(value)}`)
+        cluster.trace.hash.text(`${outcome} ${formatValue(value)}`)
         cluster.trace.emit({
           kind: 'completed',
           atMs: cluster.nowMs,
           ...about,
           outcome,
-          value: value === null ? null : shown(value),
+          value: value === null ? null : formatValue(value),
           node: request.responses.node,
         })
         then(value)
@@ -231,7 +231,7 @@ class Actor {
       replies[nodeId] = value
       if (
         request.isEnded ||
-        Object.values(replies).filter((each) => shown(each) === shown(value)).length < this.#repliesNeeded
+        Object.values(replies).filter((each) => formatValue(each) === formatValue(value)).length < this.#repliesNeeded
       )
         return
       if (outcome.kind === 'applied') this.#positions.wrote(outcome.standing?.position ?? null)

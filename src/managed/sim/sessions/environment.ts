@@ -1,5 +1,5 @@
 /** The interface between sessions of the production client and a simulation, sharded or not. */
-import type { Ask } from '../../core/shards'
+import type { GroupRequest } from '../../core/shards'
 import type { ClientReply } from '../../core/wire'
 import type { InvariantFailure } from '../applied-log'
 import type { Network } from '../network'
@@ -9,8 +9,8 @@ import type { Trace } from '../trace'
 /** All keys of sessions lie in the slot of this tag, so that a plan can move them. */
 export const SESSION_TAG = 'r0'
 
-export interface Request extends Omit<Ask, 'kind' | 'member'> {
-  readonly kind: Ask['kind'] | 'who-leads'
+export interface Request extends Omit<GroupRequest, 'kind' | 'member'> {
+  readonly kind: GroupRequest['kind'] | 'who-leads'
 }
 
 export interface SessionEnvironment {

@@ -1,7 +1,7 @@
 /** The real client's connections and timers, in virtual time. */
 import type { Random } from '#core/base'
 import { CLIENT_LIMITS, type ClientPorts, type Connection, type Member, type OnReply } from '../../core/client'
-import type { Demand } from '../../core/machine'
+import type { ConsistencyRequirement } from '../../core/machine'
 import { exponential } from '../streams'
 import type { Request, SessionEnvironment } from './environment'
 
@@ -78,7 +78,13 @@ class SimulatedConnection implements Connection {
     return this.#environment.cluster.nowMs - this.#lastReceivedMs
   }
 
-  request(kind: Request['kind'], payload: Uint8Array, onReply: OnReply, demand?: Demand, group = 0): void {
+  request(
+    kind: Request['kind'],
+    payload: Uint8Array,
+    onReply: OnReply,
+    demand?: ConsistencyRequirement,
+    group = 0,
+  ): void {
     const { cluster } = this.#environment
     if (this.#state === 'ended')
       return cluster.call(cluster.nowMs, () => {

@@ -9,11 +9,11 @@ import {
   decodeLedgerRequest,
   groupOf,
   isForMembersOnly,
-  reachWhile,
+  environmentWhile,
   Router,
   run,
   type Procedure,
-  type Reach,
+  type Environment,
 } from '../../core/shards'
 import { Calls, MEMBER_LIMITS } from '../../runtime/shards'
 import { shuffled, streamOf } from '../streams'
@@ -23,7 +23,7 @@ export class Caller {
   /** Its address and incarnation. */
   readonly name: string
   readonly router: Router
-  readonly #io: Reach
+  readonly #io: Environment
   #isAlive = true
 
   constructor(cluster: ShardCluster, address: string, incarnation = 0) {
@@ -53,7 +53,7 @@ export class Caller {
     cluster.clients.set(address, (from, frame) => {
       if (this.#isAlive) calls.receive(from, frame)
     })
-    const ask: Reach['ask'] = (request, withinMs, done) => {
+    const ask: Environment['sendRequest'] = (request, withinMs, done) => {
       const { group, kind, payload } = request
       assert(
         kind !== 'propose' || group === CONFIGURATION_GROUP || !isForMembersOnly(payload),
@@ -62,11 +62,11 @@ export class Caller {
       const step = decodeLedgerRequest(payload)
       const coordinator = step?.kind === 'pre-commit' ? coordinatorOf(step.id) : group
       if (coordinator !== group) cluster.steps.happened('voted', { coordinator, participant: group, stepping: group })
-      calls.ask(request, withinMs, done)
+      calls.sendRequest(request, withinMs, done)
     }
-    this.#io = reachWhile(
+    this.#io = environmentWhile(
       {
-        ask,
+        sendRequest: ask,
         random,
         after: (ms, then) => {
           calls.after(ms, then)

@@ -15,7 +15,7 @@ import { textOf } from './oracle/contents'
 import type { Oracle } from './oracle/replay'
 import { REQUEST_KINDS, type Scripted } from './plan'
 import { preloadedValue, Requests, type WorkloadClient, type World } from './requests'
-import type { ScriptAnswer } from './types'
+import type { ScriptResult } from './types'
 
 const PRELOAD_BATCH_KEYS = 500
 /** A pausing client checks this often whether a slot move has begun. */
@@ -26,7 +26,7 @@ export class Clients implements World {
   readonly oracle: Oracle
   readonly histories: Histories
   readonly filled: string[] = []
-  readonly answers: ScriptAnswer[] = []
+  readonly answers: ScriptResult[] = []
   writeMsMax = 0
   #operator: Caller
   readonly #clients: WorkloadClient[]
@@ -179,7 +179,7 @@ export class Clients implements World {
     )
   }
 
-  *#execute(request: Scripted): Procedure<Pick<ScriptAnswer, 'outcome' | 'values'>> {
+  *#execute(request: Scripted): Procedure<Pick<ScriptResult, 'outcome' | 'values'>> {
     const { router } = this.#operator
     const untilMs = this.cluster.nowMs + this.cluster.plan.workload.patienceMs
     if (request.kind === 'transact' || request.kind === 'saga') {

@@ -1,6 +1,6 @@
 /** English descriptions of the plans and faults of sharded clusters. */
 import { CONFIGURATION_GROUP } from '../../core/shards'
-import { faultInWords } from '../nemesis'
+import { describeFault } from '../nemesis'
 import type { ShardFault, ShardPlan, TableChangeRequest, Timed, FaultTarget } from './plan'
 
 export const describeGroup = (group: number): string =>
@@ -45,7 +45,7 @@ export function describeShardFault(fault: ShardFault, affected?: readonly string
     case 'clock-drift':
       return `The clock of ${named(fault.whom)} runs at ${fault.rate} of its speed`
     default:
-      return 'whom' in fault ? `${NODE_FAULT_TEXTS[fault.kind]} ${named(fault.whom)}` : faultInWords(fault)
+      return 'whom' in fault ? `${NODE_FAULT_TEXTS[fault.kind]} ${named(fault.whom)}` : describeFault(fault)
   }
 }
 
@@ -53,7 +53,7 @@ const describeChange = (change: TableChangeRequest): string =>
   `An operator asks for ${change.kind}${'without' in change && change.without?.length ? ` without ${change.without.join(', ')}` : ''}`
 
 /** Returns what the plan is made of, and its schedule. */
-export function shardPlanInWords({
+export function describeShardPlan({
   seed,
   profile,
   nodes,

@@ -33,7 +33,7 @@ const HOUR_MS = 3_600_000
 /** Of the plans of `transactions`, the share that commits in three phases. */
 const THREE_PHASE_SHARE = 0.2
 
-export function drawShardPlan(profile: ShardProfile, seed: number, overrides: ShardOverrides = {}): ShardPlan {
+export function generateShardPlan(profile: ShardProfile, seed: number, overrides: ShardOverrides = {}): ShardPlan {
   if (profile === 'kills') return calmPlan(profile, seed, { ...killOf(seed), ...overrides })
   const random = streamOf(seed, `draw ${profile}`)
   const isThreePhase = profile === 'three-phase' || (profile === 'transactions' && random.next() < THREE_PHASE_SHARE)

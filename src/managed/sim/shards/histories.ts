@@ -7,7 +7,7 @@ import {
   type History,
   type Value,
 } from '../../core/checker'
-import { judge, type HistoryCheck } from '../judge'
+import { checkHistory, type HistoryCheck } from '../check-history'
 import type { InvariantFailure } from '../applied-log'
 import { checkAtLevel } from '../workload/levels'
 import type { ShardCluster } from './cluster'
@@ -53,7 +53,7 @@ export class Histories {
   }
 
   check(): HistoryCheck {
-    const objects = judge(this.#history('objects'))
+    const objects = checkHistory(this.#history('objects'))
     const broken =
       objects.broken ??
       checkAtLevel(this.#history('read-your-writes'), 'read-your-writes').broken ??

@@ -1,5 +1,5 @@
 export { calmPlan, STARTED_MS } from './calm'
-export { drawShardPlan } from './generate'
+export { generateShardPlan } from './generate'
 export { KILL_CASES } from './kills'
 export {
   isShardProfile,
@@ -12,6 +12,6 @@ export {
   type Step,
 } from './plan'
 export { ShardSimulation } from './simulation'
-export { shrinkShards, storyOf, type ShrunkShards } from './shrink'
+export { shrinkShards, transcriptOf, type ShrunkShards } from './shrink'
 export type * from './types'
-export { shardPlanInWords } from './describe'
+export { describeShardPlan } from './describe'

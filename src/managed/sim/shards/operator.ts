@@ -4,7 +4,7 @@
  */
 import type { ShardTable } from '#core/observation'
 import {
-  ask,
+  sendRequest,
   CONFIGURATION_GROUP,
   decodeChanged,
   encodeTableChange,
@@ -54,7 +54,7 @@ export function* operate(
     table(),
     cluster.nodes.map(({ id }) => id),
   )
-  const response = yield* ask(
+  const response = yield* sendRequest(
     { group: CONFIGURATION_GROUP, kind: 'propose', payload: encodeTableChange(change) },
     REQUEST_TIMEOUT_MS,
   )

@@ -11,15 +11,15 @@ import {
   ownerOf,
   type KeyOperation,
   type Procedure,
-  type Routed,
+  type RoutedResult,
   type TransactionOutcome,
-  type Wish,
+  type RequestOptions,
 } from '../../core/shards'
 import { slotOf } from '#core/observation/slots'
 import { encodeReply, type Query, type Transaction, type TransactionWrite } from '../../core/statemachine'
 import { SOURCES } from '../applied-log'
 import { oneOf, pick, shuffled } from '../streams'
-import { drawAsk, meaningOf, type Ask, type Memory } from '../workload/asks'
+import { generateRequest, interpretReply, type WorkloadRequest, type ClientMemory } from '../workload/requests'
 import type { Caller } from './caller'
 import type { ShardCluster } from './cluster'
 import { FIRST_BALANCE, type Histories } from './histories'
@@ -69,7 +69,7 @@ export interface WorkloadClient {
   readonly caller: Caller
   readonly random: Random
   readonly number: number
-  readonly memory: Memory
+  readonly memory: ClientMemory
 }
 
 export class Requests {
@@ -104,7 +104,12 @@ export class Requests {
       default: {
         const shares = { readShare: 0.3, deleteShare: 0.25, waitShare: 0, valueBytes: 7 }
         return this.#onObject(
-          drawAsk(random, { ...shares, keys: this.#workload.keys, mix: { ...NO_MODELS, [kind]: 1 } }, number, memory),
+          generateRequest(
+            random,
+            { ...shares, keys: this.#workload.keys, mix: { ...NO_MODELS, [kind]: 1 } },
+            number,
+            memory,
+          ),
         )
       }
     }
@@ -140,11 +145,11 @@ export class Requests {
     return shuffled(this.#client.random, keysWith(letter, this.#workload)).slice(0, count)
   }
 
-  #query(query: Query, options: Partial<Wish> = {}): Procedure<Routed> {
+  #query(query: Query, options: Partial<RequestOptions> = {}): Procedure<RoutedResult> {
     return this.#client.caller.router.query(query, { untilMs: this.#untilMs, ...options })
   }
 
-  *#write(operation: KeyOperation, options: Partial<Wish> = {}): Procedure<Routed> {
+  *#write(operation: KeyOperation, options: Partial<RequestOptions> = {}): Procedure<RoutedResult> {
     const {
       caller: { router },
       random,
@@ -166,7 +171,7 @@ export class Requests {
     return outcome
   }
 
-  *#onObject(request: Ask): Procedure<boolean> {
+  *#onObject(request: WorkloadRequest): Procedure<boolean> {
     const {
       caller: { name },
       memory,
@@ -177,7 +182,7 @@ export class Requests {
       end(routed.kind === 'unknown' ? 'info' : 'void')
       return false
     }
-    const result = meaningOf(request, encodeReply(routed.reply), memory)
+    const result = interpretReply(request, encodeReply(routed.reply), memory)
     if (result.kind === 'ok') end('ok', result.value)
     else if (result.kind === 'fail') end('fail')
     else

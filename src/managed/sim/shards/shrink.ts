@@ -17,7 +17,7 @@ export interface ShrunkShards {
   readonly story: readonly string[]
 }
 
-export function storyOf(plan: ShardPlan): readonly string[] {
+export function transcriptOf(plan: ShardPlan): readonly string[] {
   const lines: string[] = []
   new ShardSimulation(plan, { onEvent: ({ atMs, text }) => lines.push(lineAt(atMs, text)) }).run()
   return lines
@@ -52,5 +52,5 @@ export function shrinkShards(original: ShardPlan, runsMax: number): ShrunkShards
   )
   for (let clients = 1; clients < plan.workload.clients; clients++)
     tryChange({ workload: { ...plan.workload, clients } })
-  return { plan, violation, runs, story: storyOf(plan).slice(-TRANSCRIPT_LINES_MAX) }
+  return { plan, violation, runs, story: transcriptOf(plan).slice(-TRANSCRIPT_LINES_MAX) }
 }

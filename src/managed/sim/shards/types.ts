@@ -25,7 +25,7 @@ export interface ShardSimulationOptions {
 }
 
 /** The result of a scripted request. */
-export interface ScriptAnswer {
+export interface ScriptResult {
   /** Its index in the script. */
   readonly at: number
   readonly askedAtMs: number
@@ -36,7 +36,7 @@ export interface ScriptAnswer {
   readonly values: readonly (string | null)[]
 }
 
-export interface ShardFigures {
+export interface ShardRunMetrics {
   /** Keys that came to another group, summed over all moves. */
   readonly keysMoved: number
   /** The table at the end, and how many keys each of its groups holds. */
@@ -48,7 +48,7 @@ export interface ShardFigures {
   readonly blockedMsMax: number
   /** The longest time that a write of one key took. */
   readonly writeMsMax: number
-  readonly answers: readonly ScriptAnswer[]
+  readonly answers: readonly ScriptResult[]
 }
 
 export interface ShardReport extends Omit<SimulationReport, 'plan' | 'liveness'> {
@@ -60,5 +60,5 @@ export interface ShardReport extends Omit<SimulationReport, 'plan' | 'liveness'>
    * null.
    */
   readonly mixedOutcome: Violation | null
-  readonly figures: ShardFigures
+  readonly figures: ShardRunMetrics
 }

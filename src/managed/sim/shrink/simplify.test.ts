@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { drawPlan } from '../generate'
+import { generatePlan } from '../generate'
 import type { SimulationPlan } from '../plan'
 import { SIMPLIFICATIONS } from './simplify'
 
@@ -7,7 +7,7 @@ const simpler = (text: string, plan: SimulationPlan): SimulationPlan | null =>
   SIMPLIFICATIONS.find((each) => each.text === text)?.apply(plan) ?? null
 
 it('a node that a fault refers to is not removed', () => {
-  const plan = drawPlan('raft', 1, {
+  const plan = generatePlan('raft', 1, {
     profile: 'membership',
     nodes: 5,
     spares: 2,

@@ -11,7 +11,7 @@ import type { SimulatedNode } from '../node'
 import type { ReplyCount } from '../protocols'
 import { exponential, pick, quantise, streamOf } from '../streams'
 import { fingerprint } from '../trace-hash'
-import { drawAsk, meaningOf, queryBytes, type Ask, type Memory } from './asks'
+import { generateRequest, interpretReply, queryBytes, type WorkloadRequest, type ClientMemory } from './requests'
 import { ClientSession } from './session'
 import type { Workload } from './workload'
 
@@ -26,7 +26,7 @@ const LATE_MS_MAX = 3000
 
 interface InFlight {
   /** Null: the session is being opened or closed. */
-  readonly request: Ask | null
+  readonly request: WorkloadRequest | null
   /** Its id in the history; -1 when opening or closing a session. */
   readonly operation: number
   /** Its sequence number in the session; 0 for reads, sessionless operations, and opening or closing. */
@@ -48,7 +48,7 @@ export class Client {
   readonly #cluster: Cluster
   readonly #workload: Workload
   readonly #random: Random
-  #memory: Memory = { seen: new Map(), tokens: new Map(), written: 0 }
+  #memory: ClientMemory = { seen: new Map(), tokens: new Map(), written: 0 }
   readonly #session: ClientSession
   #leader: string | null = null
   #inFlight: InFlight | null = null
@@ -93,7 +93,7 @@ export class Client {
   #wake(): void {
     if (this.#inFlight !== null || this.#workload.isStopped) return
     const session = this.#session
-    const { closeShare, expireShare, askers = 1 } = this.#cluster.plan.workload
+    const { closeShare, expireShare, requesters = 1 } = this.#cluster.plan.workload
     if (!session.isOpen) {
       if (session.isOpening)
         this.#later(this.#thinkMs(), () => {
@@ -102,12 +102,12 @@ export class Client {
       else this.#run(null, { bytes: session.open(), isQuery: false })
       return
     }
-    if (session.isUsed && askers === 1 && this.#random.next() < closeShare) {
+    if (session.isUsed && requesters === 1 && this.#random.next() < closeShare) {
       return this.#close()
     }
     if (expireShare !== undefined && this.#random.next() < expireShare)
       this.#workload.expireOldest(this.#copyOf(this.#leader ?? pick(this.#random, this.#workload.memberIds()) ?? 'n1'))
-    const request = drawAsk(this.#random, this.#cluster.plan.workload, this.#index, this.#memory)
+    const request = generateRequest(this.#random, this.#cluster.plan.workload, this.#index, this.#memory)
     if (request.query !== null) {
       this.#run(request, { bytes: queryBytes(request.query), isQuery: true })
       return
@@ -147,7 +147,7 @@ export class Client {
   }
 
   #run(
-    request: Ask | null,
+    request: WorkloadRequest | null,
     { bytes, isQuery, sequence = 0 }: { bytes: Uint8Array; isQuery: boolean; sequence?: number },
     existingOperation: number | null = null,
   ): void {
@@ -328,7 +328,7 @@ export class Client {
       if (this.#session.isOpening) this.#session.handleOpenReply(reply)
     } else {
       this.#session.settled(inFlight.session, inFlight.sequence)
-      const result = meaningOf(request, reply, this.#memory)
+      const result = interpretReply(request, reply, this.#memory)
       if (result.kind === 'waiting') {
         // The client polls until it gets the lock, and the operation stays open. To give up, it abandons its session.
         const { operation } = request
@@ -361,12 +361,12 @@ export class Client {
   }
 }
 
-/** The clients of a plan; `askers` of them share a session. */
+/** The clients of a plan; `requesters` of them share a session. */
 export function clientsOf(cluster: Cluster, workload: Workload): readonly Client[] {
-  const { clients, askers = 1 } = cluster.plan.workload
-  const sessions = Array.from({ length: Math.ceil(clients / askers) }, (_, i) => new ClientSession(i))
+  const { clients, requesters = 1 } = cluster.plan.workload
+  const sessions = Array.from({ length: Math.ceil(clients / requesters) }, (_, i) => new ClientSession(i))
   return Array.from(
     { length: clients },
-    (_, i) => new Client(i, present(sessions[Math.floor(i / askers)], 'a session for each'), cluster, workload),
+    (_, i) => new Client(i, present(sessions[Math.floor(i / requesters)], 'a session for each'), cluster, workload),
   )
 }

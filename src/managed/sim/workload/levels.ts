@@ -4,12 +4,12 @@
  */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { checkConsistency, checkLinearizable, HistoryRecorder, type History } from '../../core/checker'
-import { LEVELS, SessionPositions, type Level, type Standing } from '../../core/machine'
+import { LEVELS, SessionPositions, type Level, type Freshness } from '../../core/machine'
 import { decodeReply, encodeQuery } from '../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'
 import type { Cluster } from '../cluster'
 import { EVENTS } from '../events'
-import type { HistoryCheck } from '../judge'
+import type { HistoryCheck } from '../check-history'
 import type { InvariantFailure } from '../applied-log'
 import type { SimulatedNode } from '../node'
 import { exponential, pick, streamOf } from '../streams'
@@ -86,7 +86,7 @@ export class LevelSessions {
   }
 
   /** Checks that the staleness that a member reports with a reply is no less than the true staleness. */
-  checkStaleness(nodeId: string, isWrite: boolean, { position, ageMs }: Standing): void {
+  checkStaleness(nodeId: string, isWrite: boolean, { position, ageMs }: Freshness): void {
     const { nowMs } = this.#cluster
     if (!('index' in position)) return
     if (isWrite) return void this.#acknowledged.push({ index: position.index, atMs: nowMs })

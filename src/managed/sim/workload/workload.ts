@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster'
 import { EVENTS } from '../events'
 import type { SimulatedNode } from '../node'
 import { fingerprint } from '../trace-hash'
-import type { Ask, ReplyOutcome } from './asks'
+import type { WorkloadRequest, ReplyOutcome } from './requests'
 import { LevelSessions } from './levels'
 import { isOfFirstClient } from './session'
 
@@ -128,7 +128,7 @@ export class Workload {
     this.#recorder.complete(operation, 'ok', null, this.#cluster.nowMs)
   }
 
-  invoked(process: string, request: Ask, bytes: Uint8Array): number {
+  invoked(process: string, request: WorkloadRequest, bytes: Uint8Array): number {
     const { trace, nowMs } = this.#cluster
     const operation = this.#recorder.invoke(process, request.f, request.key, request.value, nowMs)
     trace.hash.number(operation)
@@ -143,7 +143,7 @@ export class Workload {
 
   completed(
     client: string,
-    request: Ask,
+    request: WorkloadRequest,
     operation: number,
     bytes: Uint8Array,
     invokedAtMs: number,

@@ -1,6 +1,6 @@
 /** Checks that the anomaly detectors identify the member with the injected fault. They never see the fault plan. */
 import { changedFirst } from '#core/foresight'
-import { faultInWords } from '../../sim'
+import { describeFault } from '../../sim'
 import { findingOf } from '../checks'
 import { fail, pass, labels, step, trace, type CheckResult } from '../checks/observed'
 import { faultInChinese } from '../checks/steps'
@@ -15,7 +15,7 @@ function identifiesFaultyMember(record: HiddenFaultRecord): CheckResult {
   const [first] = listedChanges(record)
   const name = first?.nodeId ?? ''
   const reason = trace([
-    ...faults.map((fault) => step(fault.atMs, `${faultInWords(fault)}.`, `${faultInChinese(fault)}。`)),
+    ...faults.map((fault) => step(fault.atMs, `${describeFault(fault)}.`, `${faultInChinese(fault)}。`)),
     ...(first ? [step(first.noticedAtMs, `The detector names ${name}.`, `检测器指出 ${name}。`)] : []),
   ])
   if (first === undefined)

@@ -2,7 +2,7 @@
  * The theory scenarios' checks of a client history: consistency, availability, progress and durability. Each returns an
  * outcome with an explanation in English and Chinese.
  */
-import { checkConsistency, checkLinearizable, shown, type Operation, type Value } from '../../core/checker'
+import { checkConsistency, checkLinearizable, formatValue, type Operation, type Value } from '../../core/checker'
 import { cutsOf, type ScriptedOperation } from '../../sim'
 import { seconds, type Text } from '../text'
 import { fail, history, pass, undecided, type CheckResult, type ObservedRun } from './observed'
@@ -17,16 +17,16 @@ const NO_READS = undecided('no read was answered', '没有任何读取得到答�
 
 /** As in "Ben read x = 1 at n3". */
 function describe({ operations }: ObservedRun, { index, process, f, key, input, output }: Operation): Text {
-  const [who, name, node] = [String(process), shown(key).replaceAll('"', ''), operations[index]?.node ?? '?']
+  const [who, name, node] = [String(process), formatValue(key).replaceAll('"', ''), operations[index]?.node ?? '?']
   if (f !== 'read')
     return {
-      en: `${who} wrote ${name} = ${shown(input)} at ${node}`,
-      zh: `${who} 在 ${node} 写入 ${name} = ${shown(input)}`,
+      en: `${who} wrote ${name} = ${formatValue(input)} at ${node}`,
+      zh: `${who} 在 ${node} 写入 ${name} = ${formatValue(input)}`,
     }
   if (output === null) return { en: `${who} found no ${name} at ${node}`, zh: `${who} 在 ${node} 没有读到 ${name}` }
   return {
-    en: `${who} read ${name} = ${shown(output)} at ${node}`,
-    zh: `${who} 在 ${node} 读到 ${name} = ${shown(output)}`,
+    en: `${who} read ${name} = ${formatValue(output)} at ${node}`,
+    zh: `${who} 在 ${node} 读到 ${name} = ${formatValue(output)}`,
   }
 }
 
@@ -36,7 +36,7 @@ function contradiction(observed: ObservedRun, evidence: readonly Operation[], cu
     .filter(
       (each) =>
         each.completed < culprit.invoked &&
-        shown(each.f === 'read' ? each.output : each.input) !== shown(culprit.output),
+        formatValue(each.f === 'read' ? each.output : each.input) !== formatValue(culprit.output),
     )
     .at(-1)
   const read = describe(observed, culprit)
@@ -215,14 +215,14 @@ export function equalReplies({ operations, plan }: ObservedRun): CheckResult {
   const needed = Math.floor((plan.nodes - 1) / 3) + 1
   const accepted = operations.filter(({ outcome, f }) => outcome === 'ok' && f !== 'read')
   for (const operation of accepted) {
-    const [who, result] = [String(operation.process), shown(operation.output)]
-    const replies = Object.entries(operation.replies).map(([node, value]) => ({ node, value: shown(value) }))
+    const [who, result] = [String(operation.process), formatValue(operation.output)]
+    const replies = Object.entries(operation.replies).map(([node, value]) => ({ node, value: formatValue(value) }))
     const { length } = replies.filter(({ value }) => value === result)
     const other = replies.find(
       ({ node, value }) => value !== result && !plan.byzantine.some((byzantine) => byzantine.node === node),
     )
     const reason = history(
-      accepted.filter(({ output, key }) => key === operation.key && shown(output) === result),
+      accepted.filter(({ output, key }) => key === operation.key && formatValue(output) === result),
       operation,
     )
     if (length < needed)

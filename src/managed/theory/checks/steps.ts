@@ -1,5 +1,5 @@
 /** Formats simulator events as the short trace that explains a failed check, in English and Chinese. */
-import { faultInWords, type FaultEvent, type TraceEvent } from '../../sim'
+import { describeFault, type FaultEvent, type TraceEvent } from '../../sim'
 import type { Step } from '../finding'
 import { step } from './observed'
 
@@ -38,7 +38,8 @@ export function faultInChinese(fault: FaultEvent): string {
 
 function stepOf(event: TraceEvent): Step | null {
   const { atMs } = event
-  if (event.kind === 'fault-began') return step(atMs, `${faultInWords(event.what)}.`, `${faultInChinese(event.what)}。`)
+  if (event.kind === 'fault-began')
+    return step(atMs, `${describeFault(event.what)}.`, `${faultInChinese(event.what)}。`)
   if (event.kind === 'restart') return step(atMs, `${event.node} starts again.`, `${event.node} 重新启动。`)
   if (event.kind === 'role' && event.role === 'leader')
     return step(

@@ -5,14 +5,14 @@ import { DEFAULT_THRESHOLDS, derive } from '#core/observe'
 import { responding, leader, link, momentOf, NOW, peer, unreachable } from '#core/observe/cluster.fixture'
 import { checkRecord } from './checks'
 import type { ProcessCheck, ProcessStep } from './plan'
-import { altered, type Deed, type Look, type RealOperation, type RunRecord } from './record'
-import { isIn } from './conditions'
+import { altered, type ExecutedStep, type Checkpoint, type RealOperation, type RunRecord } from './record'
+import { conditionHolds } from './conditions'
 
 const listOf = (...states: readonly string[]) => states.map((state, i) => ({ nodeId: `n${i + 1}`, state }))
 const DEAD_LINK = { ...link('n3', false), rttMs: unknown('not-measured') }
 
 /** n3 is killed, and the link from n1 to n2 is slow and loses half of its messages. */
-function checkpointWith(extras: NodeObservation['extras'], more: Partial<Look> = {}): Look {
+function checkpointWith(extras: NodeObservation['extras'], more: Partial<Checkpoint> = {}): Checkpoint {
   const moment = momentOf([
     {
       ...responding('n1', { links: [{ ...link('n2', true), rttMs: 160 }, DEAD_LINK] }),
@@ -47,7 +47,7 @@ function checkpointWith(extras: NodeObservation['extras'], more: Partial<Look> =
   }
 }
 
-const executed = (step: ProcessStep, afterEvent: number, more: Partial<Deed> = {}): Deed => ({
+const executed = (step: ProcessStep, afterEvent: number, more: Partial<ExecutedStep> = {}): ExecutedStep => ({
   step,
   nodeId: 'n3',
   atMs: NOW,
@@ -83,7 +83,7 @@ const CORRECT: RunRecord = {
   first: checkpointWith({}, { processes: listOf('running', 'running') }),
   last: CHECKPOINT,
   looks: [CHECKPOINT],
-  deeds: [
+  executedSteps: [
     executed({ do: 'offer', flaw: 'port' }, 0, {
       refusal: { code: 'invalid-input', message: 'It is not valid at "port".' },
     }),
@@ -115,7 +115,7 @@ const ROLLING_RESTART = {
   ),
 }
 
-const withCheckpoint = (more: Partial<Look>): RunRecord => ({ ...CORRECT, looks: [{ ...CHECKPOINT, ...more }] })
+const withCheckpoint = (more: Partial<Checkpoint>): RunRecord => ({ ...CORRECT, looks: [{ ...CHECKPOINT, ...more }] })
 const alterCheckpoint = (value: number, ...path: readonly (string | Record<string, string>)[]): RunRecord =>
   altered(CORRECT, { path: ['looks', { name: 'look' }, ...path], value })
 const withRtt = (peerId: string, ms: number): RunRecord =>
@@ -137,7 +137,7 @@ it.each<[ProcessCheck, string, RunRecord, RunRecord?]>([
   [
     { name: 'validated' },
     'not refused for its port',
-    { ...CORRECT, deeds: [executed({ do: 'offer', flaw: 'port' }, 0)] },
+    { ...CORRECT, executedSteps: [executed({ do: 'offer', flaw: 'port' }, 0)] },
   ],
   [{ name: 'life' }, 'n3 became “failed”, and no event gives a cause', without('event.node-kill')],
   [
@@ -235,15 +235,15 @@ it.each<[ProcessCheck, string, RunRecord]>([
 
 it('explains a failure by the steps before it, and no later one', () => {
   const muted = executed({ do: 'rules', codes: ['node-failed'], isOff: true }, 0)
-  const deeds = [
+  const executedSteps = [
     muted,
-    ...CORRECT.deeds.slice(0, 3),
+    ...CORRECT.executedSteps.slice(0, 3),
     executed({ do: 'look', until: [] }, 4),
     executed({ do: 'heal' }, 4, { atMs: CHECKPOINT.moment.atMs + 1 }),
   ]
   const { reason } = checkRecord(
     { name: 'issues-named', withinMs: 1_000 },
-    { ...withCheckpoint({ alerts: [] }), deeds },
+    { ...withCheckpoint({ alerts: [] }), executedSteps },
   )
   expect(reason?.kind === 'trace' && reason.steps.map(({ text }) => text.en)).toEqual([
     'Switch off the rule node-failed.',
@@ -254,7 +254,7 @@ it('explains a failure by the steps before it, and no later one', () => {
 })
 
 it('does not mistake heartbeats for replication traffic', () => {
-  const withRate = (rate: number): Look => {
+  const withRate = (rate: number): Checkpoint => {
     const moment = momentOf([
       responding('n1'),
       leader('n2', {
@@ -264,5 +264,8 @@ it('does not mistake heartbeats for replication traffic', () => {
     ])
     return { ...CHECKPOINT, moment, derivation: derive(moment, NOW) }
   }
-  expect([0, 30].map((rate) => isIn({ is: 'replicating' }, withRate(rate), CHECKPOINT))).toEqual([false, true])
+  expect([0, 30].map((rate) => conditionHolds({ is: 'replicating' }, withRate(rate), CHECKPOINT))).toEqual([
+    false,
+    true,
+  ])
 })

@@ -11,8 +11,8 @@ import { ledger, matchesInjectedFaults, unknownNotZero } from './links'
 import { fiveSets, lifeCycle, noFailedWrite, quorumMaintained, rejectsInvalidMembers } from './members'
 import { resolvesToLiveMembers } from './discovery'
 import type { Procedure, ProcessCheck } from './plan'
-import type { TabularResult } from './check-helpers'
-import { altered, type Look, type RunRecord } from './record'
+import type { TabularResult } from './record-queries'
+import { altered, type Checkpoint, type RunRecord } from './record'
 
 const LABELS = {
   'five-sets': labels('equal sets', '集合相同', 'sets differ', '集合不同'),
@@ -30,11 +30,11 @@ const LABELS = {
 } as const
 
 /** Converts a real run's history and partitions to the form that the checks of simulated runs take. */
-function observedIn({ cluster: { protocol, nodes }, first, last, deeds, operations }: RunRecord): ObservedRun {
+function observedIn({ cluster: { protocol, nodes }, first, last, executedSteps, operations }: RunRecord): ObservedRun {
   const since = (atMs: number): number => atMs - first.moment.atMs
-  const events = deeds.flatMap(({ step, atMs }, fault): TraceEvent[] => {
+  const events = executedSteps.flatMap(({ step, atMs }, fault): TraceEvent[] => {
     if (step.do !== 'partition') return []
-    const untilMs = since(deeds.slice(fault).find((later) => later.step.do === 'heal')?.atMs ?? Infinity)
+    const untilMs = since(executedSteps.slice(fault).find((later) => later.step.do === 'heal')?.atMs ?? Infinity)
     return [
       {
         kind: 'fault-began',
@@ -57,7 +57,7 @@ function observedIn({ cluster: { protocol, nodes }, first, last, deeds, operatio
 }
 
 export function checkRecord(check: ProcessCheck, record: RunRecord, side = 0): Finding & TabularResult {
-  const checkpoint = (wanted: string): Look =>
+  const checkpoint = (wanted: string): Checkpoint =>
     present(
       record.looks.find(({ name }) => name === wanted),
       'a check names a look of its steps',
@@ -65,7 +65,7 @@ export function checkRecord(check: ProcessCheck, record: RunRecord, side = 0): F
   const labelled = (name: keyof typeof LABELS, checked: TabularResult): Finding & TabularResult =>
     findingOf(name, side, checked, LABELS[name])
   const since = (name: string): number =>
-    record.deeds.reduce(
+    record.executedSteps.reduce(
       (atMs, executed) => (executed.step.do === 'look' && executed.step.name === name ? executed.atMs : atMs),
       NaN,
     ) - record.first.moment.atMs
@@ -109,7 +109,7 @@ export function checkRecord(check: ProcessCheck, record: RunRecord, side = 0): F
 }
 
 /** `records` has one entry for each side. The `alter` steps, which falsify a record on purpose, are applied here. */
-export function judgeRecords(
+export function checkRecords(
   scenario: Scenario,
   { sides, checks }: Procedure,
   records: readonly RunRecord[],

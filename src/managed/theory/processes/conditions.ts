@@ -1,12 +1,12 @@
 /** Evaluates the conditions that a theory scenario on real processes waits for. plan.ts describes each. */
 import { withoutHostIssues } from './console'
 import { measurementsOf, REPLICATION } from './links'
-import type { Awaited } from './plan'
-import { responseOf, responsesIn, leaderIn, frameCountsOf, linkIn, pairsOf, rttOf } from './check-helpers'
-import type { Sight } from './record'
+import type { WaitCondition } from './plan'
+import { responseOf, responsesIn, leaderIn, frameCountsOf, linkIn, pairsOf, rttOf } from './record-queries'
+import type { ConsoleSnapshot } from './record'
 
 /** Exactly these members respond, and they are connected to each other and to no other member. */
-function areLinked(snapshot: Sight, ids: readonly string[]): boolean {
+function areLinked(snapshot: ConsoleSnapshot, ids: readonly string[]): boolean {
   const responses = responsesIn(snapshot)
   return (
     responses.length === ids.length &&
@@ -15,17 +15,17 @@ function areLinked(snapshot: Sight, ids: readonly string[]): boolean {
   )
 }
 
-const hasLeader = (snapshot: Sight): boolean =>
+const hasLeader = (snapshot: ConsoleSnapshot): boolean =>
   ['quorate', 'at-risk'].includes(snapshot.derivation.state) &&
   responseOf(snapshot, leaderIn(snapshot) ?? '') !== undefined
 
-function isLagging(snapshot: Sight, id: string): boolean {
+function isLagging(snapshot: ConsoleSnapshot, id: string): boolean {
   const leader = responseOf(snapshot, leaderIn(snapshot) ?? '')
   const lag = leader?.groups[0]?.peers.find((peer) => peer.id === id)?.lag.entries
   return typeof leader?.vitals?.['commit-p50-ms'] === 'number' && lag !== undefined && lag !== 0n
 }
 
-function isReplicating(snapshot: Sight): boolean {
+function isReplicating(snapshot: ConsoleSnapshot): boolean {
   const links = responseOf(snapshot, leaderIn(snapshot) ?? '')?.links ?? []
   return (
     links.length > 0 &&
@@ -35,7 +35,10 @@ function isReplicating(snapshot: Sight): boolean {
   )
 }
 
-function hasOnlyIssues({ derivation, alerts, thresholds: { rulesOff = [] } }: Sight, keys: readonly string[]): boolean {
+function hasOnlyIssues(
+  { derivation, alerts, thresholds: { rulesOff = [] } }: ConsoleSnapshot,
+  keys: readonly string[],
+): boolean {
   const issues = withoutHostIssues(derivation.issues.map(({ key }) => key))
   return (
     issues.join() === keys.toSorted().join() &&
@@ -44,7 +47,7 @@ function hasOnlyIssues({ derivation, alerts, thresholds: { rulesOff = [] } }: Si
 }
 
 /** `first` is the snapshot before the first step. The condition must name members by id, not as `new`. */
-export function isIn(condition: Awaited, snapshot: Sight, first: Sight): boolean {
+export function conditionHolds(condition: WaitCondition, snapshot: ConsoleSnapshot, first: ConsoleSnapshot): boolean {
   const ids = snapshot.processes.map(({ nodeId }) => nodeId)
   const { derivation } = snapshot
   switch (condition.is) {

@@ -7,8 +7,8 @@ import { samplesOf } from '#core/observe'
 import { undecided } from '../checks/observed'
 import { joined, seconds, type Text } from '../text'
 import type { ProcessStep } from './plan'
-import { responsesIn, leaderIn, resultOf, type Comparison, type TabularResult } from './check-helpers'
-import type { RecordedEvent, RunRecord, Sight } from './record'
+import { responsesIn, leaderIn, resultOf, type Comparison, type TabularResult } from './record-queries'
+import type { RecordedEvent, RunRecord, ConsoleSnapshot } from './record'
 import { percent, describeStep, text } from './describe'
 
 const EFFECTS: Readonly<Record<string, Text>> = {
@@ -30,7 +30,7 @@ const RECORDED: Readonly<Partial<Record<ProcessStep['do'], { readonly key: strin
 
 /** Each change has exactly one event. A kill is also detected by polling, exactly once and after its cause. */
 export function oneEventEach(record: RunRecord): TabularResult {
-  const changes = record.deeds.filter(({ step }) => RECORDED[step.do])
+  const changes = record.executedSteps.filter(({ step }) => RECORDED[step.do])
   const lines = changes.map(({ step, nodeId, atMs, afterEvent }, i): Comparison => {
     const { key, effect } = RECORDED[step.do] ?? {}
     const events = record.events.filter(({ id }) => id > afterEvent && id <= (changes[i + 1]?.afterEvent ?? Infinity))
@@ -92,7 +92,7 @@ const format = (value: unknown, unit = ''): string =>
 
 type Metric = readonly [name: Text, derived: string, raw: string, sources: readonly NodeObservation[]]
 
-function metricsOf(snapshot: Sight, leader: NodeObservation): readonly Metric[] {
+function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly Metric[] {
   const {
     derivation: { topology, margin, lag, positions },
     moment,
@@ -151,7 +151,7 @@ function metricsOf(snapshot: Sight, leader: NodeObservation): readonly Metric[] 
 }
 
 /** The console's metrics equal those recomputed from the raw responses. An unreachable member's position is unknown. */
-export function recomputed(record: RunRecord, snapshot: Sight): TabularResult {
+export function recomputed(record: RunRecord, snapshot: ConsoleSnapshot): TabularResult {
   const leader = responsesIn(snapshot).find(({ nodeId }) => nodeId === leaderIn(snapshot))
   if (leader === undefined) return undecided('no leader answered', '没有领导者应答')
   const toText = (value: string): Text => (value === '?' ? text('unknown', '未知') : text(value, value))

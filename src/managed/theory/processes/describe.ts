@@ -1,7 +1,7 @@
 /** Describes the steps of a theory scenario on real processes in English and Chinese, and estimates their durations. */
 import { PROTOCOLS } from '../../core/protocols'
 import { joined, type Text } from '../text'
-import type { Ask, Awaited, ProcessSide, ProcessStep, MemberRef } from './plan'
+import type { RequestStep, WaitCondition, ProcessSide, ProcessStep, MemberRef } from './plan'
 
 export const text = (en: string, zh: string): Text => ({ en, zh })
 export const percent = (share: number): string => `${Math.round(share * 100)} %`
@@ -9,7 +9,7 @@ export const percent = (share: number): string => `${Math.round(share * 100)} %`
 const describeMember = (member: MemberRef): Text =>
   member === 'new' ? text('the new member', '新节点') : text(member, ` ${member} `)
 
-function describeCondition(condition: Awaited): Text {
+function describeCondition(condition: WaitCondition): Text {
   switch (condition.is) {
     case 'whole':
       return text('all members take part', '所有节点都正常参与')
@@ -45,7 +45,7 @@ function describeCondition(condition: Awaited): Text {
   }
 }
 
-function describeRequest({ client, f, keys, at }: Ask): Text {
+function describeRequest({ client, f, keys, at }: RequestStep): Text {
   return text(
     `${client} ${f}s ${keys.join(', ')}${at === undefined ? '' : ` at ${at}`}`,
     `${client} ${at === undefined ? '' : `在 ${at} `}${f === 'write' ? '写入' : '读取'} ${keys.join('、')}`,
@@ -148,7 +148,7 @@ const STEP_DURATIONS_MS: Readonly<Partial<Record<ProcessStep['do'], number>>> = 
 const DEFAULT_DURATION_MS = 100
 const START_DURATION_MS = 1_500
 /** The client timeout for a request that is allowed to fail. */
-export const SHORT_PATIENCE_MS = 700
+export const SHORT_TIMEOUT_MS = 700
 
 export interface Stage {
   readonly text: Text
@@ -171,7 +171,7 @@ export const stagesOf = (sides: readonly ProcessSide[]): readonly Stage[] =>
         text: text(en, zh.trim()),
         takesMs:
           step.do === 'ask' && step.mayFail === true
-            ? SHORT_PATIENCE_MS
+            ? SHORT_TIMEOUT_MS
             : (STEP_DURATIONS_MS[step.do] ?? DEFAULT_DURATION_MS),
       }
     }),

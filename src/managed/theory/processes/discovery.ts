@@ -1,6 +1,6 @@
 /** The check of the service discovery scenario: compares each lookup with the processes that were really running. */
 import { seconds } from '../text'
-import { resultOf, type Comparison, type TabularResult } from './check-helpers'
+import { resultOf, type Comparison, type TabularResult } from './record-queries'
 import type { RunRecord } from './record'
 import { text } from './describe'
 

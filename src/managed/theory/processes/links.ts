@@ -16,8 +16,8 @@ import {
   resultOf,
   type Comparison,
   type TabularResult,
-} from './check-helpers'
-import type { RunRecord, Sight } from './record'
+} from './record-queries'
+import type { RunRecord, ConsoleSnapshot } from './record'
 import { percent, text } from './describe'
 
 const TOLERANCE = 0.2
@@ -39,7 +39,7 @@ interface Measurement extends LinkEnds {
  * Returns one measurement for each injected delay or loss. A busy machine adds to every round trip, so that of the
  * fastest link is subtracted before the upper bound is applied.
  */
-export function measurementsOf(first: Sight, snapshot: Sight): readonly Measurement[] {
+export function measurementsOf(first: ConsoleSnapshot, snapshot: ConsoleSnapshot): readonly Measurement[] {
   const fastestMs = Math.min(...pairsOf(runningIn(snapshot)).map((ends) => rttOf(snapshot, ends) ?? Infinity))
   return snapshot.linkFaults.map(({ from, to, latencyMs, loss }) => {
     if (latencyMs > 0) {
@@ -62,7 +62,7 @@ export function measurementsOf(first: Sight, snapshot: Sight): readonly Measurem
   })
 }
 
-export function matchesInjectedFaults(record: RunRecord, snapshot: Sight): TabularResult {
+export function matchesInjectedFaults(record: RunRecord, snapshot: ConsoleSnapshot): TabularResult {
   const all = measurementsOf(record.first, snapshot)
   if (all.length === 0) return undecided('no link had a fault', '没有任何连接被设置故障')
   const lines = all.map(({ set, measured, isClose, ...ends }): Comparison => {
@@ -90,7 +90,7 @@ export function matchesInjectedFaults(record: RunRecord, snapshot: Sight): Tabul
 }
 
 /** Only a connected link may report a round-trip time, and a real one is never 0. */
-export function unknownNotZero(record: RunRecord, snapshot: Sight): TabularResult {
+export function unknownNotZero(record: RunRecord, snapshot: ConsoleSnapshot): TabularResult {
   const running = runningIn(snapshot)
   const lines = responsesIn(snapshot).flatMap(({ nodeId: from, links }) =>
     links.map(({ peerId: to, connected }): Comparison => {
@@ -128,7 +128,7 @@ const TYPES: readonly (readonly [Text, RegExp])[] = [
   [text('Replication/s', '复制/秒'), REPLICATION],
 ]
 
-function ratesOf(snapshot: Sight, ends: LinkEnds): readonly string[] {
+function ratesOf(snapshot: ConsoleSnapshot, ends: LinkEnds): readonly string[] {
   const rates = Object.entries(linkIn(snapshot, ends)?.messagesPerSecond ?? {})
   return TYPES.map(([, pattern]) => rates.filter(([kind]) => pattern.test(kind))).map((own) =>
     own.length === 0 ? '–' : String(Math.round(own.reduce((sum, [, rate]) => sum + rate, 0))),
@@ -136,7 +136,7 @@ function ratesOf(snapshot: Sight, ends: LinkEnds): readonly string[] {
 }
 
 /** No link delivers a message twice, and gaps are found on the links that lose messages, and only there. */
-export function ledger(record: RunRecord, snapshot: Sight): TabularResult {
+export function ledger(record: RunRecord, snapshot: ConsoleSnapshot): TabularResult {
   const gaps: Text[] = []
   const lines = pairsOf(runningIn(snapshot)).map((ends): Comparison => {
     const [name, counts, nodeIds] = [arrow(ends), frameCountsOf(record.first, snapshot, ends), [ends.from, ends.to]]

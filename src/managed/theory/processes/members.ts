@@ -17,8 +17,8 @@ import {
   resultOf,
   type Comparison,
   type TabularResult,
-} from './check-helpers'
-import type { RecordedEvent, RunRecord, Sight } from './record'
+} from './record-queries'
+import type { RecordedEvent, RunRecord, ConsoleSnapshot } from './record'
 import { describeStep, text } from './describe'
 
 interface Element {
@@ -41,7 +41,7 @@ function slow({ from, to }: LinkEnds): Element {
   return element('F', text(`${ids.join(' – ')} is slow`, `${ids.join(' – ')} 变慢`), ...ids)
 }
 
-function supervisorElements(snapshot: Sight, slowFromMs: number): readonly Element[] {
+function supervisorElements(snapshot: ConsoleSnapshot, slowFromMs: number): readonly Element[] {
   const { processes, protocol, hasLoad, linkFaults } = snapshot
   return [
     ...processes.map(({ nodeId }) => element('N', nodeId, nodeId)),
@@ -54,7 +54,7 @@ function supervisorElements(snapshot: Sight, slowFromMs: number): readonly Eleme
 }
 
 /** The elements of the five sets according to the members' responses alone. */
-function observedElements(snapshot: Sight, slowFromMs: number): readonly Element[] {
+function observedElements(snapshot: ConsoleSnapshot, slowFromMs: number): readonly Element[] {
   const responses = responsesIn(snapshot)
   const groups = responses.flatMap((each) => each.groups)
   const ids = [...new Set(groups.flatMap(({ members }) => knownOr(members, []).map(({ id }) => id)))]
@@ -74,7 +74,7 @@ function observedElements(snapshot: Sight, slowFromMs: number): readonly Element
 }
 
 /** The supervisor and the members agree on the nodes (N), links (C), services (S), protocols (P) and faults (F). */
-export function fiveSets(record: RunRecord, snapshot: Sight, slowFromMs: number): TabularResult {
+export function fiveSets(record: RunRecord, snapshot: ConsoleSnapshot, slowFromMs: number): TabularResult {
   const [listed, seen] = [supervisorElements(snapshot, slowFromMs), observedElements(snapshot, slowFromMs)]
   const all = [...new Map([...listed, ...seen].map((each) => [each.name.en, each])).values()]
   // Faults come first: they explain the other differences.
@@ -119,7 +119,7 @@ export function fiveSets(record: RunRecord, snapshot: Sight, slowFromMs: number)
 const FIELDS = { id: 'nodeId', address: 'host.name', port: 'port' } as const
 
 export function rejectsInvalidMembers(record: RunRecord): TabularResult {
-  const lines = record.deeds.flatMap(({ step, atMs, refusal }): Comparison[] => {
+  const lines = record.executedSteps.flatMap(({ step, atMs, refusal }): Comparison[] => {
     if (step.do !== 'offer') return []
     const [field, request] = [FIELDS[step.flaw], describeStep(step)]
     const isRefused = refusal?.code === 'invalid-input' && refusal.message.includes(field)
@@ -177,7 +177,7 @@ const CAUSES: Readonly<Record<string, Text>> = {
 
 /** The added member makes only legal state transitions, and each has its own recorded event as a cause. */
 export function lifeCycle(record: RunRecord): TabularResult {
-  const id = record.deeds.find(({ step }) => step.do === 'add')?.nodeId ?? null
+  const id = record.executedSteps.find(({ step }) => step.do === 'add')?.nodeId ?? null
   const listed = record.lists.flatMap(({ atMs, processes }) =>
     processes.flatMap(({ nodeId, state }) => (nodeId === id ? [{ atMs, state }] : [])),
   )

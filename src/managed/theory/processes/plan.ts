@@ -12,7 +12,7 @@ export interface LinkEnds {
 }
 
 /** A condition on the console's view of the cluster, which a `look` step waits for. */
-export type Awaited =
+export type WaitCondition =
   /** Every member responds and votes, and every link is up. */
   | { readonly is: 'whole' }
   /** This member is unreachable and its links are down, while all others respond and are connected. */
@@ -33,7 +33,7 @@ export type Awaited =
   /** Exactly these issues exist, and the alerts match them. */
   | { readonly is: 'only'; readonly keys: readonly string[] }
 
-export interface Ask {
+export interface RequestStep {
   readonly do: 'ask'
   readonly client: string
   /** Each write uses a unique number as its value. */
@@ -65,7 +65,7 @@ export type ProcessStep =
    * Waits until all conditions hold at once and each member has responded to `rounds` polls. Then records the console's
    * view as the checkpoint `name`.
    */
-  | { readonly do: 'look'; readonly name?: string; readonly until: readonly Awaited[]; readonly rounds?: number }
+  | { readonly do: 'look'; readonly name?: string; readonly until: readonly WaitCondition[]; readonly rounds?: number }
   /** `freeze` sends SIGSTOP without the console's knowledge. `lead` transfers leadership to the member. */
   | { readonly do: 'kill' | 'stop' | 'start' | 'freeze' | 'lead' | 'remove'; readonly node: MemberRef }
   /**
@@ -84,7 +84,7 @@ export type ProcessStep =
   | { readonly do: 'rules'; readonly codes: readonly string[]; readonly isOff?: true; readonly limit?: number }
   /** A client resolves the cluster's service names. With `isPinned`, it reuses its first result. */
   | { readonly do: 'resolve'; readonly isPinned?: boolean }
-  | Ask
+  | RequestStep
   | AlterStep
 
 /** `look` and `untilLook` name checkpoints, which `look` steps record. */

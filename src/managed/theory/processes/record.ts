@@ -4,7 +4,7 @@ import type { Operation } from '../../core/checker'
 import type { ClusterMoment } from '#core/observation'
 import type { ClusterDerivation, Thresholds } from '#core/observe'
 import type { Text } from '../text'
-import type { AlterStep, Awaited, ClusterShape, LinkEnds, ProcessStep } from './plan'
+import type { AlterStep, WaitCondition, ClusterShape, LinkEnds, ProcessStep } from './plan'
 
 /** A process as listed by the supervisor, the part of the console that starts members and injects faults. */
 export interface SupervisedProcess {
@@ -19,7 +19,7 @@ export interface InjectedLinkFault extends LinkEnds {
 }
 
 /** The console's view of the cluster at one time. */
-export interface Sight {
+export interface ConsoleSnapshot {
   readonly moment: ClusterMoment
   readonly derivation: ClusterDerivation
   readonly thresholds: Thresholds
@@ -33,9 +33,9 @@ export interface Sight {
 }
 
 /** The snapshot that a `look` step recorded after waiting for the conditions `until`. */
-export interface Look extends Sight {
+export interface Checkpoint extends ConsoleSnapshot {
   readonly name: string
-  readonly until: readonly Awaited[]
+  readonly until: readonly WaitCondition[]
   /**
    * How long the first condition took to hold, counted in polling rounds so that a stall adds nothing. Null if it never
    * held.
@@ -43,7 +43,7 @@ export interface Look extends Sight {
   readonly afterMs: number | null
 }
 
-export interface Deed {
+export interface ExecutedStep {
   readonly step: ProcessStep
   /** The member that the step acted on. */
   readonly nodeId: string | null
@@ -81,10 +81,10 @@ export interface RealOperation extends Operation {
 export interface RunRecord {
   readonly cluster: ClusterShape
   /** The healthy cluster, before the first step. */
-  readonly first: Sight
-  readonly last: Sight
-  readonly looks: readonly Look[]
-  readonly deeds: readonly Deed[]
+  readonly first: ConsoleSnapshot
+  readonly last: ConsoleSnapshot
+  readonly looks: readonly Checkpoint[]
+  readonly executedSteps: readonly ExecutedStep[]
   readonly lookups?: readonly Lookup[]
   /** Oldest first. */
   readonly events: readonly RecordedEvent[]

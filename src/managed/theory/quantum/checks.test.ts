@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { checkQuantum } from './checks'
 import { experiment, type QuantumRecord, type QuantumSetup } from './experiments'
-import { keyFigures } from './figures'
+import { keyStatistics } from './statistics'
 
 const IDEAL: QuantumSetup = {
   photons: 2_000,
@@ -43,7 +43,7 @@ it('the samples approach the published values', () => {
     { ...IDEAL, photons: 20_000, interceptedShare: 1, state: 'separate', qubits: 10_000, noiseShare: 1 },
     1,
   )
-  expect(keyFigures(record.photons).errorRate).toBeCloseTo(0.25, 1)
+  expect(keyStatistics(record.photons).errorRate).toBeCloseTo(0.25, 1)
   expect(record.relay.teleported / 10_000).toBeCloseTo(0.5, 1)
   expect(record.relay.copied / 10_000).toBeCloseTo(2 / 3, 1)
   expect(notPassed(record)).toEqual(['shares-key broken', 'elects-one broken', 'beats-copying broken'])

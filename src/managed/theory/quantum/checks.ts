@@ -3,7 +3,7 @@ import { findingOf } from '../checks'
 import { fail, pass, labels, trace, undecided, type CheckResult } from '../checks/observed'
 import type { Finding, Step } from '../finding'
 import type { Photon, Polarised, QuantumRecord } from './experiments'
-import { CLASSICAL_FIDELITY, electionFigures, ERROR_RATE_MAX, isWrong, keyFigures } from './figures'
+import { CLASSICAL_FIDELITY, electionStatistics, ERROR_RATE_MAX, isWrong, keyStatistics } from './statistics'
 
 /** With three degrees of freedom, fair elections exceed this once in 10^12 runs, and there are far fewer seeds. */
 const CHI_SQUARE_MAX = 60
@@ -34,7 +34,7 @@ function traceOf({ alice, eve, bob }: Photon, number: number): readonly Step[] {
 }
 
 function sharesKey({ photons }: QuantumRecord): CheckResult {
-  const { compared, errors, errorRate, keyBits, differing } = keyFigures(photons)
+  const { compared, errors, errorRate, keyBits, differing } = keyStatistics(photons)
   if (compared === 0) return undecided('no bits were compared', '没有比对任何比特')
   const [rate, limit] = [percent(errorRate), percent(ERROR_RATE_MAX)]
   const first = photons.find((photon) => photon.use === 'compared' && isWrong(photon))
@@ -56,7 +56,7 @@ function sharesKey({ photons }: QuantumRecord): CheckResult {
 function electsOne({ elections }: QuantumRecord): CheckResult {
   const all = elections.length
   if (all === 0) return undecided('there was no election', '没有进行选举')
-  const { wins, none, several, chiSquare } = electionFigures(elections)
+  const { wins, none, several, chiSquare } = electionStatistics(elections)
   if (none + several > 0) {
     const at = elections.findIndex((leaders) => leaders.length !== 1)
     const names = elections[at]?.map((member) => `n${member + 1}`) ?? []

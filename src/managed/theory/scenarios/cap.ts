@@ -1,5 +1,5 @@
 /** Theory scenario (CAP): in a partition, Raft gives up availability, and a multi-primary register consistency. */
-import type { Story } from '../../sim'
+import type { ScriptedScenario } from '../../sim'
 import type { ProcessStep } from '../processes/plan'
 import type { Scenario, Tunable } from '../scenario'
 
@@ -60,7 +60,7 @@ const SCRIPT = {
       },
     },
   ],
-} as const satisfies Tunable<Omit<Story, 'protocol'>>
+} as const satisfies Tunable<Omit<ScriptedScenario, 'protocol'>>
 
 /** The two requests of the proof, on three members with coarse ticks, so that a thousand runs take seconds. */
 const PROOF = {
@@ -75,7 +75,7 @@ const PROOF = {
     { name: 'Ann', fromMs: 1_300, steps: [{ f: 'write', key: 'x', at: 'n1' }] },
     { name: 'Ben', fromMs: 1_500, steps: [{ f: 'read', key: 'x', at: 'n3' }] },
   ],
-} as const satisfies Tunable<Omit<Story, 'protocol'>>
+} as const satisfies Tunable<Omit<ScriptedScenario, 'protocol'>>
 
 const REAL_STEPS = [
   { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1' },

@@ -1,5 +1,5 @@
 /** Theory scenario: under Raft, Paxos and PBFT, equal logs give equal states, unless a member's memory is corrupted. */
-import type { Story } from '../../sim'
+import type { ScriptedScenario } from '../../sim'
 import type { Scenario, Tunable } from '../scenario'
 
 const SCRIPT = {
@@ -21,7 +21,7 @@ const SCRIPT = {
       ],
     },
   ],
-} as const satisfies Tunable<Omit<Story, 'protocol' | 'nodes'>>
+} as const satisfies Tunable<Omit<ScriptedScenario, 'protocol' | 'nodes'>>
 
 export default {
   id: 'state-machine-replication',

@@ -1,11 +1,11 @@
 /** Each check must pass on a correct recording and fail on an incorrect one. */
 import { expect, it } from 'vitest'
 import { checkRecording, applyShardCheck } from './checks'
-import type { ShardCheck, ShardFilm } from './types'
+import type { ShardCheck, ShardRecording } from './types'
 
-type Part = Partial<ShardFilm>
+type Part = Partial<ShardRecording>
 const TEXT = { en: 'text', zh: '文字' }
-const EMPTY: ShardFilm = {
+const EMPTY: ShardRecording = {
   durationMs: 20_000,
   faultsUntilMs: 20_000,
   frames: [],
@@ -23,7 +23,7 @@ const request = (
   outcome: string,
   is?: 'first' | 'last' | 'between',
   ...values: (string | null)[]
-): ShardFilm['requests'][number] => ({
+): ShardRecording['requests'][number] => ({
   at: 0,
   askedAtMs: 1,
   answeredAtMs: 1,

@@ -4,7 +4,7 @@ import { findingOf } from '../checks'
 import { fail, pass, labels, step, trace, undecided, type CheckResult } from '../checks/observed'
 import type { Finding, Reason, Step } from '../finding'
 import { joined, seconds } from '../text'
-import type { Lock, ShardCheck, ShardFilm } from './types'
+import type { Lock, ShardCheck, ShardRecording } from './types'
 
 /** The maximum number of steps shown as evidence. */
 const STEPS_MAX = 5
@@ -14,11 +14,11 @@ const formatCount = (count: number): string => Math.round(count).toLocaleString(
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0)
 const lastSteps = (steps: readonly Step[]): Reason =>
   trace(steps.slice(-STEPS_MAX).map(({ atMs, text }) => ({ atMs, text })))
-const heldMs = ({ fromMs, untilMs }: Lock, { durationMs }: ShardFilm): number => (untilMs ?? durationMs) - fromMs
-const responseStep = ({ answeredAtMs, label, answer }: ShardFilm['requests'][number]): Step =>
+const heldMs = ({ fromMs, untilMs }: Lock, { durationMs }: ShardRecording): number => (untilMs ?? durationMs) - fromMs
+const responseStep = ({ answeredAtMs, label, answer }: ShardRecording['requests'][number]): Step =>
   step(answeredAtMs, `${label.en}: ${answer.en}.`, `${label.zh}：${answer.zh}。`)
 
-function evenLoad({ quiescentFrames }: ShardFilm, times: number): CheckResult {
+function evenLoad({ quiescentFrames }: ShardRecording, times: number): CheckResult {
   const loads = quiescentFrames.flatMap(({ atMs, groups }) => {
     const all = sum(groups.map(({ keys }) => keys))
     return all === 0
@@ -60,7 +60,7 @@ function evenLoad({ quiescentFrames }: ShardFilm, times: number): CheckResult {
   )
 }
 
-function fewMoves({ resizes, frames }: ShardFilm, times: number): CheckResult {
+function fewMoves({ resizes, frames }: ShardRecording, times: number): CheckResult {
   if (frames.at(-1)?.moves.some(isUnfinished) === true) return undecided('a move has not ended', '有一次迁移尚未结束')
   if (resizes.length === 0) return undecided('no group was added or removed', '没有增加或移除任何组')
   const over = resizes.find(({ from, to, keys, moved }) => moved > (times * keys) / Math.max(from, to))
@@ -86,7 +86,7 @@ function fewMoves({ resizes, frames }: ShardFilm, times: number): CheckResult {
   )
 }
 
-function noReadMisses({ violations, answered }: ShardFilm): CheckResult {
+function noReadMisses({ violations, answered }: ShardRecording): CheckResult {
   const lost = violations.find(({ invariant }) => invariant === 'Nothing Lost')
   if (lost)
     return fail(
@@ -99,7 +99,7 @@ function noReadMisses({ violations, answered }: ShardFilm): CheckResult {
     : pass(`none of ${formatCount(answered)} reads misses its key`, `${formatCount(answered)} 次读取无一落空`)
 }
 
-function allOrNone(recording: ShardFilm, wanted: number): CheckResult {
+function allOrNone(recording: ShardRecording, wanted: number): CheckResult {
   const { committed, aborted, mixed } = recording.transactions
   const last = recording.requests.filter(({ is }) => is === 'last')
   if (committed + aborted + mixed === 0 || last.length === 0 || last.some(({ values }) => values.length === 0))
@@ -130,7 +130,7 @@ function allOrNone(recording: ShardFilm, wanted: number): CheckResult {
 }
 
 /** A group that is down itself cannot unlock, so only the locks of the others count. */
-function neverBlocks(recording: ShardFilm, withinMs: number): CheckResult {
+function neverBlocks(recording: ShardRecording, withinMs: number): CheckResult {
   const isDown = ({ group, fromMs, untilMs }: Lock): boolean =>
     recording.outages.some(
       (outage) =>
@@ -153,7 +153,7 @@ function neverBlocks(recording: ShardFilm, withinMs: number): CheckResult {
   )
 }
 
-function doneOrUndone({ requests, steps }: ShardFilm): CheckResult {
+function doneOrUndone({ requests, steps }: ShardRecording): CheckResult {
   const saga = requests.find(({ outcome }) => outcome === 'done' || outcome === 'undone')
   const last = requests.find(
     ({ is, values, askedAtMs }) => is === 'last' && values.length > 0 && askedAtMs >= (saga?.answeredAtMs ?? 0),
@@ -183,7 +183,7 @@ function doneOrUndone({ requests, steps }: ShardFilm): CheckResult {
 }
 
 /** Each read covers all keys of the saga in one transaction, so under isolation it finds all of them or none. */
-function isolated({ requests, steps }: ShardFilm): CheckResult {
+function isolated({ requests, steps }: ShardRecording): CheckResult {
   const reads = requests.filter(({ is, values }) => is !== undefined && values.length > 0)
   if (reads.length === 0) return undecided('no read was answered', '没有读请求得到答复')
   const partial = reads.find(({ values }) => values.includes(null) && values.some((value) => value !== null))
@@ -207,7 +207,7 @@ const LABELS: Readonly<Record<ShardCheck['name'], ReturnType<typeof labels>>> = 
   isolated: labels('nothing half done is seen', '没有看到中间状态', 'seen half done', '看到了中间状态'),
 }
 
-export function applyShardCheck(check: ShardCheck, recording: ShardFilm): CheckResult {
+export function applyShardCheck(check: ShardCheck, recording: ShardRecording): CheckResult {
   switch (check.name) {
     case 'even-load':
       return evenLoad(recording, check.times)
@@ -227,7 +227,7 @@ export function applyShardCheck(check: ShardCheck, recording: ShardFilm): CheckR
 }
 
 /** The simulator continues after a violation or an exception. Such a run can refute a statement, but not confirm it. */
-export function checkRecording(recording: ShardFilm, checks: readonly ShardCheck[]): readonly Finding[] {
+export function checkRecording(recording: ShardRecording, checks: readonly ShardCheck[]): readonly Finding[] {
   const findings = checks.map((check) =>
     findingOf(check.name, 0, applyShardCheck(check, recording), LABELS[check.name]),
   )

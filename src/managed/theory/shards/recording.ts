@@ -9,18 +9,18 @@ import {
   STARTED_MS,
   type Scripted,
   type ShardEvent,
-  type ShardFigures,
+  type ShardRunMetrics,
   type ShardPlan,
 } from '../../sim'
 import { describeResponse, stepOf } from './steps'
-import type { Lock, Resize, ShardFilm, ShardFrame, ShardRequest, ShardScript } from './types'
+import type { Lock, Resize, ShardRecording, ShardFrame, ShardRequest, ShardScript } from './types'
 
 /** A frame is recorded at this interval, and after every notable event. */
 const FRAME_EVERY_MS = 500
 
 interface Sample {
   readonly frame: ShardFrame
-  readonly figures: ShardFigures
+  readonly figures: ShardRunMetrics
 }
 
 const scriptedOf = ({ atMs, after, asks }: ShardRequest): Scripted => ({
@@ -63,7 +63,7 @@ function locksOf(events: readonly ShardEvent[]): readonly Lock[] {
   })
 }
 
-function outagesOf(events: readonly ShardEvent[]): ShardFilm['outages'] {
+function outagesOf(events: readonly ShardEvent[]): ShardRecording['outages'] {
   return events.flatMap(({ kind, fault, group, atMs }) => {
     if (
       kind !== 'fault' ||
@@ -106,7 +106,11 @@ function resizesOf(quiescent: readonly Sample[], { workload: { filled } }: Shard
  * Records until the script and its slot moves have ended. With `isAudited`, it runs to the simulation's own end, when
  * all transactions are resolved and all keys have been read back.
  */
-export function recordRun({ requests = [], ...overrides }: ShardScript, seed: number, isAudited = false): ShardFilm {
+export function recordRun(
+  { requests = [], ...overrides }: ShardScript,
+  seed: number,
+  isAudited = false,
+): ShardRecording {
   const plan = calmPlan('transactions', seed, {
     ...overrides,
     workload: { ...overrides.workload, script: requests.map(scriptedOf) },

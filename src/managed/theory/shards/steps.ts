@@ -1,9 +1,9 @@
 /** Describes a simulated sharded cluster's events and responses in English and Chinese, for the theory scenarios. */
-import type { ScriptAnswer, ShardEvent } from '../../sim'
+import type { ScriptResult, ShardEvent } from '../../sim'
 import type { Text } from '../text'
-import type { ShardFilm, ShardRequest } from './types'
+import type { ShardRecording, ShardRequest } from './types'
 
-type RecordedStep = ShardFilm['steps'][number]
+type RecordedStep = ShardRecording['steps'][number]
 
 function describeFault({ kind, fault, group }: ShardEvent): Text | null {
   if (fault === undefined) return null
@@ -87,7 +87,7 @@ const OUTCOMES: Readonly<Record<string, Text>> = {
   locked: { en: 'refused: locked', zh: '被拒绝：键已锁定' },
 }
 
-export function describeResponse({ outcome, values }: ScriptAnswer, { asks }: ShardRequest): Text {
+export function describeResponse({ outcome, values }: ScriptResult, { asks }: ShardRequest): Text {
   if (values.length === 0) return OUTCOMES[outcome] ?? { en: `failed (${outcome})`, zh: `失败（${outcome}）` }
   const keys = 'key' in asks ? [asks.key] : (asks.body.read ?? [])
   const found = values.flatMap((value, at) => (value === null ? [] : [`${keys[at]} = ${value}`]))

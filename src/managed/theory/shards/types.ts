@@ -1,7 +1,7 @@
 /** The script of a theory scenario on a sharded cluster, and the recording of its run. Both are plain data. */
 import type { Move, SagaSummary } from '#core/observation'
 import type { ShardGroup, TransactionInDoubt } from '#core/observe'
-import type { ScriptAnswer, ShardFigures, ShardOverrides, Violation } from '../../sim'
+import type { ScriptResult, ShardRunMetrics, ShardOverrides, Violation } from '../../sim'
 import type { Text } from '../text'
 
 /**
@@ -78,7 +78,7 @@ export interface Resize {
   readonly movedByModulo: number
 }
 
-export interface ShardFilm {
+export interface ShardRecording {
   readonly durationMs: number
   /** No fault begins after this time. The recording continues while slots are moving. */
   readonly faultsUntilMs: number
@@ -92,13 +92,13 @@ export interface ShardFilm {
   readonly locks: readonly Lock[]
   /** The faults that affected a majority of a group. */
   readonly outages: readonly (GroupSpan & { readonly kind: 'down' | 'cut' })[]
-  readonly requests: readonly (ScriptAnswer & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Text })[]
+  readonly requests: readonly (ScriptResult & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Text })[]
   readonly resizes: readonly Resize[]
   /**
    * The quiescent frames, with all keys written and none moving: before each change of the slot table, and at the end.
    */
   readonly quiescentFrames: readonly Pick<ShardFrame, 'atMs' | 'groups'>[]
-  readonly transactions: ShardFigures['transactions']
+  readonly transactions: ShardRunMetrics['transactions']
   /** The number of successful requests of the generated clients. */
   readonly answered: number
   readonly violations: readonly Violation[]

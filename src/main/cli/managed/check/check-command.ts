@@ -1,7 +1,7 @@
 /** `quorate check FILE --model NAME` */
 import { Command, Option } from 'commander'
 import { parseDuration } from '#core/base'
-import { CONSISTENCY_CHECKS, ISOLATIONS, MODELS, shown, type HistoryFormat } from '#managed/core/checker'
+import { CONSISTENCY_CHECKS, ISOLATIONS, MODELS, formatValue, type HistoryFormat } from '#managed/core/checker'
 import { nameOf, readBytes } from '#main/text-file'
 import { jsonOption } from '../../flags'
 import type { Outcome, Finish } from '../../outcome'
@@ -37,7 +37,7 @@ async function check(file: string, options: Options, context: CheckContext): Pro
   const guarantees = GUARANTEES[model] ?? ['linearizable']
   if (consistency !== undefined && !guarantees.includes(consistency))
     return inputError(
-      `The model ${model} cannot be checked for ${shown(consistency)}.`,
+      `The model ${model} cannot be checked for ${formatValue(consistency)}.`,
       `Choose one of: ${guarantees.join(', ')}.`,
     )
   if (total !== undefined && (model !== 'bank' || !/^-?\d+$/.test(total)))

@@ -11,7 +11,7 @@ import {
   MODELS,
   parseTransactions,
   readHistory,
-  shown,
+  formatValue,
   SIBLING_CHECKS,
   type ConsistencyReport,
   type History,
@@ -57,7 +57,7 @@ export const inputError = (message: string, hint?: string): Outcome => ({
 
 const unexpectedOperation = ({ line, f, input }: Operation, expected: string): Outcome =>
   inputError(
-    `Line ${String(line)}: expected ${expected}, found ${f}${input === null ? '' : ` ${shown(input)}`}.`,
+    `Line ${String(line)}: expected ${expected}, found ${f}${input === null ? '' : ` ${formatValue(input)}`}.`,
     'Is it a history of another model? See --model.',
   )
 

@@ -1,6 +1,6 @@
 /** The output of `quorate check`: text, or JSON as in docs/reference/json.md. */
 import {
-  described,
+  describeOperation,
   timeline,
   type ConsistencyReport,
   type History,
@@ -164,7 +164,8 @@ function failureLines({ failure }: LinearizabilityReport, printOptions: PrintOpt
 
 function partLines(part: readonly Operation[], culprit: Operation | null, { draw, columns }: PrintOptions): string[] {
   const isLong = part.length > LISTED_MAX
-  const lines = draw && !isLong ? timeline(part, culprit, columns - 2) : part.slice(0, LISTED_MAX).map(described)
+  const lines =
+    draw && !isLong ? timeline(part, culprit, columns - 2) : part.slice(0, LISTED_MAX).map(describeOperation)
   return [...lines, ...(isLong ? [`… and ${pluralize(part.length - LISTED_MAX, 'more operation')}`] : [])].map((line) =>
     line === '' ? '' : `  ${line}`,
   )

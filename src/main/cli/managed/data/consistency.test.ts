@@ -3,7 +3,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import type { ManagedClusterState } from '#contract/managed'
-import { lineageOf, type Demand } from '#managed/core/machine'
+import { lineageOf, type ConsistencyRequirement } from '#managed/core/machine'
 import { encodeReply } from '#managed/core/statemachine'
 import type { OperationClient } from '#managed/runtime/client'
 import { get } from './operations'
@@ -16,7 +16,7 @@ const NODES = [
   { nodeId: 'n3', member: 'witness', state: 'running' },
 ]
 let data: string
-let demands: (Demand | undefined)[]
+let demands: (ConsistencyRequirement | undefined)[]
 
 beforeEach(() => {
   data = mkdtempSync(path.join(os.tmpdir(), 'quorate-sessions-'))

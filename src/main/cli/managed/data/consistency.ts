@@ -30,7 +30,7 @@ function chooseLevel(
   const level = requestedLevel ?? levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
   const offered = offersLevel(protocol, level, options, nodes.length)
   return offered.ok
-    ? ok(PROTOCOLS[protocol].mayLie || (shards !== undefined && level === 'causal') ? 'strong' : level)
+    ? ok(PROTOCOLS[protocol].toleratesByzantine || (shards !== undefined && level === 'causal') ? 'strong' : level)
     : offered
 }
 

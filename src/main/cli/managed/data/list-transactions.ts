@@ -138,7 +138,7 @@ export async function listPendingTransactions(
       hint: 'Try again once the cluster has started.',
     })
   const queriedGroups = shards.groups.filter(({ margin }) => margin?.answering !== 0).map(({ id }) => id)
-  const found = await client.shards.carryOut(function* (router) {
+  const found = await client.shards.execute(function* (router) {
     yield* router.table(client.nowMs() + timeoutMs)
     return yield* all(queriedGroups.map((group) => listUnfinished(group, Math.min(timeoutMs, LIMITS.lookMs))))
   }, [])

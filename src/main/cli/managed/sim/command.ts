@@ -2,7 +2,14 @@
 import { Command, Option } from 'commander'
 import { fail, ok, type Result } from '#core/base'
 import type { ProtocolName } from '#managed/core/machine'
-import { isShardProfile, possibleAims, PROFILES, PROTOCOLS, SHARD_PROFILES, type Aim } from '#managed/sim'
+import {
+  isShardProfile,
+  possibleCampaignProfiles,
+  PROFILES,
+  PROTOCOLS,
+  SHARD_PROFILES,
+  type CampaignProfile,
+} from '#managed/sim'
 import { EXIT, type ExitCode } from '../../exit-codes'
 import { failed, type Outcome } from '../../outcome'
 import { clearProgress, createProgressReporter, type ProgressTerminal } from '../../progress'
@@ -30,7 +37,7 @@ export interface SimEnvironment extends ProgressTerminal {
   readonly planted: readonly PlantedBug[] | null
   /** Seeds of previously found bugs, by protocol; null in a build without the tests. */
   readonly regressions:
-    | ((protocol: ProtocolName) => readonly { readonly seed: number; readonly profile: Aim | null }[])
+    | ((protocol: ProtocolName) => readonly { readonly seed: number; readonly profile: CampaignProfile | null }[])
     | null
 }
 
@@ -43,7 +50,7 @@ interface Flags {
   readonly json?: boolean
   readonly verify?: boolean
   readonly shrink?: boolean
-  readonly profile?: Aim
+  readonly profile?: CampaignProfile
   readonly commit?: 'three-phase'
   readonly nightly?: boolean
   readonly planted?: boolean
@@ -87,7 +94,7 @@ function parse(flags: Flags): Result<SimOptions, string> {
   const secondsMax = flags.seconds === undefined ? ok(null) : parseWholeSeconds(flags.seconds, 7 * 86_400)
   if (!secondsMax.ok) return secondsMax
   const protocol = flags.protocol ?? 'raft'
-  const profiles = possibleAims(protocol)
+  const profiles = possibleCampaignProfiles(protocol)
   if (flags.profile !== undefined && !profiles.includes(flags.profile)) {
     return fail(
       'usage',

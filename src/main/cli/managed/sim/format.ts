@@ -1,14 +1,14 @@
 /** Formats campaigns, seeds and violations as text. */
 import { isPackaged } from '#main/installed'
 import {
-  drawPlan,
-  drawShardPlan,
-  faultInWords,
+  generatePlan,
+  generateShardPlan,
+  describeFault,
   isShardProfile,
   possibleCells,
-  shardPlanInWords,
-  storyOf,
-  type Aim,
+  describeShardPlan,
+  transcriptOf,
+  type CampaignProfile,
   type CampaignReport,
   type CampaignViolation,
   type SimulationPlan,
@@ -27,7 +27,7 @@ const seconds = (value: number): string =>
 const percent = (value: number): string => `${Math.round(value * 1000) / 10} %`
 const at = (ms: number): string => `${(ms / 1000).toFixed(3).padStart(9)} s`
 
-export function replayCommand(protocol: ProtocolName, seed: number, profile: Aim | null): string {
+export function replayCommand(protocol: ProtocolName, seed: number, profile: CampaignProfile | null): string {
   return `${isPackaged ? 'quorate sim' : 'npm run sim --'} --protocol ${protocol} --seed ${seed}${profile === null ? '' : ` --profile ${profile}`}`
 }
 
@@ -66,7 +66,7 @@ export function formatFaultSchedule(plan: SimulationPlan): readonly string[] {
   if (plan.faults.length === 0) return ['no faults']
   return plan.faults.map((fault) => {
     const lasts = 'untilMs' in fault ? `, for ${seconds((fault.untilMs - fault.atMs) / 1000)}` : ''
-    return `${at(fault.atMs)}  ${faultInWords(fault)}${lasts}`
+    return `${at(fault.atMs)}  ${describeFault(fault)}${lasts}`
   })
 }
 
@@ -149,7 +149,7 @@ export function formatNightlyReport({ protocol, runs, joint, fewest, fullAfterSe
 export function formatCampaignViolation(
   protocol: ProtocolName,
   violation: CampaignViolation,
-  profile: Aim | null,
+  profile: CampaignProfile | null,
   shrunk: ShrinkOutcome,
 ): string {
   return formatFinding(
@@ -175,7 +175,7 @@ function formatFinding(
   head: string,
   protocol: ProtocolName,
   { seed, message }: CampaignViolation,
-  profile: Aim | null,
+  profile: CampaignProfile | null,
   shrunk: ShrinkOutcome,
 ): string {
   const lines = ['', head, `  ${message}`, `  replay: ${replayCommand(protocol, seed, profile)}`]
@@ -185,7 +185,7 @@ function formatFinding(
       ...lines,
       '',
       `shrunk in ${shrunk.runs} runs`,
-      ...shardPlanInWords(shrunk.plan),
+      ...describeShardPlan(shrunk.plan),
       '',
       'what leads to it',
       ...shrunk.story,
@@ -210,9 +210,9 @@ export function formatPlantedOutcome({ id, caught, invariant, seeds }: PlantedOu
 }
 
 /** Formats the plan that the seed generates. For a sharded cluster it also lists the events of the run. */
-export function formatSeed(protocol: ProtocolName, seed: number, profile: Aim | null): string {
+export function formatSeed(protocol: ProtocolName, seed: number, profile: CampaignProfile | null): string {
   if (!isShardProfile(profile))
-    return formatSimulationPlan(drawPlan(protocol, seed, profile === null ? {} : { profile }))
-  const plan = drawShardPlan(profile, seed)
-  return [...shardPlanInWords(plan), '', 'what happens', ...storyOf(plan)].join('\n')
+    return formatSimulationPlan(generatePlan(protocol, seed, profile === null ? {} : { profile }))
+  const plan = generateShardPlan(profile, seed)
+  return [...describeShardPlan(plan), '', 'what happens', ...transcriptOf(plan)].join('\n')
 }

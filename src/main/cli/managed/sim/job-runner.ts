@@ -1,9 +1,9 @@
 /** A worker thread of a campaign: receives jobs and runs them. */
 import { parentPort, workerData } from 'node:worker_threads'
 import {
-  aimingAt,
-  drawPlan,
-  drawShardPlan,
+  overridesFor,
+  generatePlan,
+  generateShardPlan,
   explain,
   isShardProfile,
   runSeed,
@@ -29,7 +29,7 @@ function threadCpuMs(): number {
 }
 
 function runSeedsJob(job: Extract<Job, { kind: 'seeds' }>): void {
-  const overrides = aimingAt(job.profile)
+  const overrides = overridesFor(job.profile)
   for (let seed = job.from; seed < job.from + job.count && !isStopped(); seed++) {
     const before = threadCpuMs()
     const isVerifying = job.verifyEvery > 0 && seed % job.verifyEvery === 0
@@ -41,8 +41,8 @@ function runSeedsJob(job: Extract<Job, { kind: 'seeds' }>): void {
 
 function runShrinkJob(job: Extract<Job, { kind: 'shrink' }>): void {
   if (isShardProfile(job.profile))
-    return post({ kind: 'shrunk', shrunk: shrinkShards(drawShardPlan(job.profile, job.seed), job.runsMax) })
-  const plan = drawPlan(job.protocol, job.seed, job.profile === null ? {} : { profile: job.profile })
+    return post({ kind: 'shrunk', shrunk: shrinkShards(generateShardPlan(job.profile, job.seed), job.runsMax) })
+  const plan = generatePlan(job.protocol, job.seed, job.profile === null ? {} : { profile: job.profile })
   const { violation } = new Simulation(plan).run()
   if (violation === null) {
     post({ kind: 'shrunk', shrunk: null })
@@ -54,7 +54,7 @@ function runShrinkJob(job: Extract<Job, { kind: 'shrink' }>): void {
 
 function runPlantedJob({ bug, seedsMax }: Extract<Job, { kind: 'planted' }>, plant: Plant): void {
   const { id, protocol, firstSeed = 1 } = bug
-  const overrides = aimingAt(bug.profile)
+  const overrides = overridesFor(bug.profile)
   plant(id)
   try {
     for (let seed = firstSeed; seed < firstSeed + seedsMax; seed++) {

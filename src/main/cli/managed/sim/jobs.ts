@@ -1,6 +1,6 @@
 /** The messages between the command and its worker threads. */
 import type { ProtocolName } from '#managed/core/machine'
-import type { Aim, Explanation, SeedOutcome, ShrunkShards, SimulationPlan, Violation } from '#managed/sim'
+import type { CampaignProfile, Explanation, SeedOutcome, ShrunkShards, SimulationPlan, Violation } from '#managed/sim'
 
 /** A bug planted in our own code that the simulator must find. */
 export interface PlantedBug {
@@ -11,7 +11,7 @@ export interface PlantedBug {
   /** The invariant that it should violate. */
   readonly violates: string
   /** The profile used to search for it; the default swarm if absent. */
-  readonly profile?: Aim
+  readonly profile?: CampaignProfile
   /** Where the search begins. Default: 1. */
   readonly firstSeed?: number
 }
@@ -23,13 +23,13 @@ export type Job =
       readonly from: number
       readonly count: number
       readonly verifyEvery: number
-      readonly profile: Aim | null
+      readonly profile: CampaignProfile | null
     }
   | {
       readonly kind: 'shrink'
       readonly protocol: ProtocolName
       readonly seed: number
-      readonly profile: Aim | null
+      readonly profile: CampaignProfile | null
       readonly runsMax: number
     }
   | { readonly kind: 'planted'; readonly bug: PlantedBug; readonly seedsMax: number }

@@ -1,6 +1,6 @@
 /** `--nightly`: runs each protocol's list of campaigns, with one coverage matrix over all of them. */
 import type { ProtocolName } from '#managed/core/machine'
-import { CampaignSummary, nightlyOf, type Aim, type CampaignReport } from '#managed/sim'
+import { CampaignSummary, nightlyOf, type CampaignProfile, type CampaignReport } from '#managed/sim'
 import type { ShrinkOutcome } from './jobs'
 import { runCampaign, type SimHost, type SimOptions } from './run'
 
@@ -12,7 +12,7 @@ export interface NightlyOptions extends Omit<SimOptions, 'protocol' | 'seeds' | 
 
 export interface NightlyRun {
   readonly name: string
-  readonly profile: Aim | null
+  readonly profile: CampaignProfile | null
   /** The number of seeds in the list. `report.seeds` is the number that ran. */
   readonly seeds: number
   readonly report: CampaignReport

@@ -1,6 +1,6 @@
 /** Campaigns over many seeds, and the search for planted bugs, on several threads. */
 import { availableParallelism } from 'node:os'
-import { CampaignSummary, type Aim, type CampaignReport, type SeedOutcome } from '#managed/sim'
+import { CampaignSummary, type CampaignProfile, type CampaignReport, type SeedOutcome } from '#managed/sim'
 import type { ProtocolName } from '#managed/core/machine'
 import type { Job, PlantedBug, PlantedOutcome, ShrinkOutcome } from './jobs'
 import { runPool } from './pool'
@@ -27,7 +27,7 @@ export interface SimOptions {
   readonly secondsMax: number | null
   readonly isVerifying: boolean
   readonly isShrinking: boolean
-  readonly profile: Aim | null
+  readonly profile: CampaignProfile | null
 }
 
 export interface SimHost {

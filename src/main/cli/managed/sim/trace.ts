@@ -1,6 +1,6 @@
 /** `quorate sim --trace FILE`. */
 import { writeFileSync } from 'node:fs'
-import { drawPlan, isShardProfile, raftTraceOf } from '#managed/sim'
+import { generatePlan, isShardProfile, raftTraceOf } from '#managed/sim'
 import { EXIT } from '../../exit-codes'
 import { failed, type Outcome } from '../../outcome'
 import type { SimOptions } from './run'
@@ -8,7 +8,7 @@ import type { SimOptions } from './run'
 export function writeTrace({ protocol, seed, profile }: SimOptions, file: string): Outcome {
   const lines = isShardProfile(profile)
     ? null
-    : raftTraceOf(drawPlan(protocol, seed, profile === null ? {} : { profile }))
+    : raftTraceOf(generatePlan(protocol, seed, profile === null ? {} : { profile }))
   if (lines === null)
     return failed({
       code: 'usage',

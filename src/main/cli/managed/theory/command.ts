@@ -6,7 +6,7 @@ import { timeline } from '#managed/core/checker'
 import {
   canRunOnProcesses,
   CHAPTERS,
-  Inquiry,
+  Evaluation,
   needsProcesses,
   SCENARIOS,
   scenarioOf,
@@ -94,7 +94,7 @@ function formatEvidence(reason: Reason): readonly string[] {
 }
 
 /** Runs a scenario to its verdict. Between runs it shows progress and yields, so that signals are handled. */
-async function runInSimulator(inquiry: Inquiry, environment: TheoryEnvironment, isJson: boolean): Promise<Verdict> {
+async function runInSimulator(inquiry: Evaluation, environment: TheoryEnvironment, isJson: boolean): Promise<Verdict> {
   const [stop, show] = [environment.stop(), createProgressReporter(environment, isJson)]
   for (;;) {
     const verdict = inquiry.step()
@@ -133,7 +133,7 @@ async function run(id: string, flags: Flags, environment: TheoryEnvironment): Pr
   const isReal = needsProcesses(scenario) || flags.real === true
   if (isReal && !canRunOnProcesses(scenario, settingsOf(scenario, half), half))
     return realModeUnsupported(scenario, half)
-  const inquiry = new Inquiry(scenario, { half, seed: seed.value }, isReal ? 'processes' : 'simulator')
+  const inquiry = new Evaluation(scenario, { half, seed: seed.value }, isReal ? 'processes' : 'simulator')
   const result: Result<Verdict> = isReal
     ? await (await import('./real-processes')).runWithEmbeddedConsole(inquiry, environment.write.err)
     : ok(await runInSimulator(inquiry, environment, flags.json === true))

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { fail, type Result } from '#core/base'
-import type { Inquiry, Verdict } from '#managed/theory'
+import type { Evaluation, Verdict } from '#managed/theory'
 import { TestCluster, runOnProcesses } from '#console/managed/theory/run'
 import { openEmbeddedConsole } from '../../console-connection'
 
@@ -42,7 +42,10 @@ function createScratchFolder(): string | null {
 }
 
 /** On every Ctrl-C, even a repeated one, the processes are still stopped and the folder is removed. */
-export async function runWithEmbeddedConsole(inquiry: Inquiry, err: (text: string) => void): Promise<Result<Verdict>> {
+export async function runWithEmbeddedConsole(
+  inquiry: Evaluation,
+  err: (text: string) => void,
+): Promise<Result<Verdict>> {
   const interrupted = new AbortController()
   for (const signal of SIGNALS)
     process.on(signal, () => {

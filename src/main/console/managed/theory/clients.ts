@@ -6,7 +6,7 @@ import { levelsOf } from '#managed/core/protocols'
 import type { Reply } from '#managed/core/statemachine'
 import { atLevel, connectCluster, operateOnce, query, type OperationClient } from '#managed/runtime/client'
 import { readCredentials } from '#trust/credentials'
-import { SHORT_PATIENCE_MS, type Ask, type RealOperation } from '#managed/theory'
+import { SHORT_TIMEOUT_MS, type RequestStep, type RealOperation } from '#managed/theory'
 import { TEST_CLUSTER_LIMITS, RunAbortedError, type TestCluster } from './test-cluster'
 import { sleep } from '../../platform/time/wait'
 
@@ -58,7 +58,7 @@ export class ScenarioClients {
   }
 
   /** Sends the requests of a step. One that must succeed is retried, for example after an election. */
-  async runRequestStep(step: Ask): Promise<void> {
+  async runRequestStep(step: RequestStep): Promise<void> {
     for (const key of step.keys) {
       for (
         const endMs = performance.now() + TEST_CLUSTER_LIMITS.patienceMs;
@@ -81,7 +81,7 @@ export class ScenarioClients {
 
   /** Returns undefined if there was no response. */
   private async request(
-    { client, f, at, level = this.strongestLevel, hasSession = true, mayFail = false }: Ask,
+    { client, f, at, level = this.strongestLevel, hasSession = true, mayFail = false }: RequestStep,
     key: string,
   ): Promise<Value | undefined> {
     const positions = (hasSession && this.sessions.get(client)) || new SessionPositions()
@@ -97,7 +97,7 @@ export class ScenarioClients {
         this.nodes[index] = by.join(', ')
       },
     })
-    const deadlineMs = view.nowMs() + (mayFail ? SHORT_PATIENCE_MS : TEST_CLUSTER_LIMITS.patienceMs)
+    const deadlineMs = view.nowMs() + (mayFail ? SHORT_TIMEOUT_MS : TEST_CLUSTER_LIMITS.patienceMs)
     const outcome =
       input === null
         ? await query(

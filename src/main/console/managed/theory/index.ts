@@ -69,11 +69,11 @@ export class TheoryRuns {
     onProgress: (run: TheoryRun) => void,
   ): Promise<Result<unknown>> {
     // Loaded lazily, because most consoles never need the scenarios and their checkers.
-    const [{ canRunOnProcesses, Inquiry, scenarioOf }, { TestCluster: Bench, runOnProcesses: concludeOnProcesses }] =
+    const [{ canRunOnProcesses, Evaluation, scenarioOf }, { TestCluster: Bench, runOnProcesses: concludeOnProcesses }] =
       await Promise.all([import('#managed/theory'), import('./run')])
     const scenario = scenarioOf(id)
     if (scenario === null) return fail('not-found', 'There is no such scenario.')
-    const inquiry = new Inquiry(scenario, question, 'processes')
+    const inquiry = new Evaluation(scenario, question, 'processes')
     if (!canRunOnProcesses(scenario, inquiry.settings, inquiry.half))
       return fail('invalid-input', 'Real processes cannot run this scenario with these settings.', 'Use the simulator.')
     if (signal.aborted) return fail('cancelled', 'The run was cancelled.')

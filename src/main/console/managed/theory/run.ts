@@ -2,18 +2,18 @@
 import type { TheoryRun } from '#contract/theory'
 import { fail, ok, present, type Result, type Failure } from '#core/base'
 import {
-  judgeRecords,
+  checkRecords,
   procedureOf,
   stagesOf,
-  type Inquiry,
+  type Evaluation,
   type RunRecord,
   type Verdict,
-  type Deed,
-  type Look,
+  type ExecutedStep,
+  type Checkpoint,
   type Lookup,
   type ProcessSide,
   type ProcessStep,
-  type Sight,
+  type ConsoleSnapshot,
 } from '#managed/theory'
 import { RunAbortedError, type TestCluster } from './test-cluster'
 import { isOperationInProgress } from '#contract/managed-change'
@@ -28,7 +28,7 @@ export { TestCluster } from './test-cluster'
  */
 export async function runOnProcesses(
   bench: TestCluster,
-  inquiry: Inquiry,
+  inquiry: Evaluation,
   signal: AbortSignal,
   onProgress: (run: TheoryRun) => void = () => undefined,
 ): Promise<Result<Verdict>> {
@@ -60,7 +60,7 @@ export async function runOnProcesses(
       records.push(await new SideRun(bench, side, await bench.prepare(side.cluster)).run(nextStage))
     }
     nextStage()
-    return ok(inquiry.add(judgeRecords(inquiry.scenario, procedure, records, inquiry.seed)))
+    return ok(inquiry.add(checkRecords(inquiry.scenario, procedure, records, inquiry.seed)))
   } catch (error) {
     if (signal.aborted) return fail('cancelled', 'The run was cancelled.')
     if (!(error instanceof RunAbortedError)) throw error
@@ -91,9 +91,9 @@ const OPTION_STEP_ENTRIES = 1_000
 class SideRun {
   private readonly bench: TestCluster
   private readonly side: ProcessSide
-  private readonly first: Sight
+  private readonly first: ConsoleSnapshot
   private readonly clients: ScenarioClients
-  private readonly checks: Look[] = []
+  private readonly checks: Checkpoint[] = []
   /** PIDs of the processes suspended without the console's knowledge, by member ID. */
   private readonly frozen = new Map<string, number>()
   private readonly lookups: Lookup[] = []
@@ -101,7 +101,7 @@ class SideRun {
   private writing: Promise<void> | null = null
   private isOver = false
 
-  constructor(bench: TestCluster, side: ProcessSide, first: Sight) {
+  constructor(bench: TestCluster, side: ProcessSide, first: ConsoleSnapshot) {
     this.bench = bench
     this.side = side
     this.first = first
@@ -111,7 +111,7 @@ class SideRun {
   /** Runs all steps. `onStep` is called at the start of each. */
   async run(onStep: () => void): Promise<RunRecord> {
     const { bench, clients, first, checks } = this
-    const deeds: Deed[] = []
+    const executedSteps: ExecutedStep[] = []
     const end = (): void => {
       this.isOver = true
       clients.close()
@@ -127,7 +127,7 @@ class SideRun {
           step.do === 'offer'
             ? await this.submitInvalidInput(step)
             : await this.execute(step, nodeId ?? '').then(() => null)
-        deeds.push({ ...started, refusal, nodeId: step.do === 'add' ? this.addedNodeId : nodeId })
+        executedSteps.push({ ...started, refusal, nodeId: step.do === 'add' ? this.addedNodeId : nodeId })
       }
       this.isOver = true
       await this.writing
@@ -138,7 +138,7 @@ class SideRun {
         first,
         last: bench.sight(),
         looks: checks,
-        deeds,
+        executedSteps,
         lookups: this.lookups,
         events,
         lists: [...bench.lists],

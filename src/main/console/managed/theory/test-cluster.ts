@@ -12,7 +12,13 @@ import type { ManagedClusterState } from '#contract/managed'
 import { applyPatch, present } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { localSocketOf } from '#managed/runtime/handshake'
-import { isIn, type Awaited, type ClusterShape, type RunRecord, type Sight } from '#managed/theory'
+import {
+  conditionHolds,
+  type WaitCondition,
+  type ClusterShape,
+  type RunRecord,
+  type ConsoleSnapshot,
+} from '#managed/theory'
 import type { ConsoleClient } from '#wire/client'
 import { waitUntil } from '../../platform/time/wait'
 
@@ -85,7 +91,7 @@ export class TestCluster {
     for (const socket of this.sockets) if (socket !== null) rmSync(socket, { force: true })
   }
 
-  sight(): Sight {
+  sight(): ConsoleSnapshot {
     const { nodes, faults, protocol } = this.state
     const linkFaults = faults.flatMap(({ fault }) => (fault.kind === 'link' ? [fault] : []))
     return {
@@ -140,11 +146,11 @@ export class TestCluster {
    * have processed what was sent to them before.
    */
   async waitForStates(
-    states: readonly Awaited[],
+    states: readonly WaitCondition[],
     roundsMin: number,
-    first: Sight | null,
+    first: ConsoleSnapshot | null,
     frozen: ReadonlySet<string> = new Set(),
-  ): Promise<{ sight: Sight; afterMs: number | null; isReached: boolean }> {
+  ): Promise<{ sight: ConsoleSnapshot; afterMs: number | null; isReached: boolean }> {
     let [rounds, sinceMs] = [0, Date.now()]
     let afterMs: number | null = null
     const isReached = await this.waitUntil(() => {
@@ -158,7 +164,7 @@ export class TestCluster {
         sight.processes.every(({ nodeId, state }) => state !== 'running' || frozen.has(nodeId) || hasResponded(nodeId))
       )
         [rounds, sinceMs] = [rounds + 1, Date.now()]
-      const held = states.map((state) => isIn(state, sight, first ?? sight))
+      const held = states.map((state) => conditionHolds(state, sight, first ?? sight))
       if (held[0] === true) afterMs ??= rounds * TEST_CLUSTER_LIMITS.pollIntervalMs
       return rounds >= roundsMin && held.every(Boolean)
     })
@@ -166,7 +172,7 @@ export class TestCluster {
   }
 
   /** Prepares a healthy cluster of this shape, without faults or load, and returns a snapshot of it. */
-  async prepare(shape: ClusterShape): Promise<Sight> {
+  async prepare(shape: ClusterShape): Promise<ConsoleSnapshot> {
     if (JSON.stringify(shape) === this.shape) await this.restore(shape)
     else await this.create(shape)
     const { sight, isReached } = await this.waitForStates([{ is: 'whole' }], 1, null)

@@ -15,8 +15,8 @@ export function toleranceOf(
   { protocol, options = {} }: Pick<ClusterFile, 'protocol' | 'options'>,
   members: readonly Member[],
 ): number | null {
-  const { copiesMin, configurationGroup, mayLie } = PROTOCOLS[protocol]
-  if (mayLie) return null
+  const { copiesMin, configurationGroup, toleratesByzantine } = PROTOCOLS[protocol]
+  if (toleratesByzantine) return null
   const voters = members.filter(({ kind }) => kind !== 'learner' || configurationGroup)
   const responding = voters.filter(({ isResponding }) => isResponding)
   if (copiesMin !== undefined) return responding.length - copiesMin(options, voters.length)

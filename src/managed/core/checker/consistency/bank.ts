@@ -3,7 +3,7 @@
  * be negative.
  */
 import type { History, Operation } from '../history'
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import { fieldOf, type Value } from '../values'
 import { satisfied, inconclusive, violated, type ConsistencyReport } from './report'
 
@@ -28,7 +28,8 @@ export function checkBank({ operations }: History, total?: bigint): ConsistencyR
   const bySum = new Map<bigint, { readonly first: Operation; readonly count: number }>()
   for (const read of operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
     const balances = balancesOf(read.output) ?? []
-    if (!balances.every(isInteger)) return violated(CHECK, `${described(read)}: an account has no balance.`, [read])
+    if (!balances.every(isInteger))
+      return violated(CHECK, `${describeOperation(read)}: an account has no balance.`, [read])
     const sum = balances.reduce<bigint>((all, each) => all + BigInt(each), 0n)
     const { first = read, count = 0 } = bySum.get(sum) ?? {}
     bySum.set(sum, { first, count: count + 1 })
@@ -40,7 +41,7 @@ export function checkBank({ operations }: History, total?: bigint): ConsistencyR
     if (sum !== expected)
       return violated(
         CHECK,
-        `${described(first)}: the accounts hold ${sum} together, not ${expected}.`,
+        `${describeOperation(first)}: the accounts hold ${sum} together, not ${expected}.`,
         total === undefined ? [commonest[1].first, first] : [first],
       )
   }

@@ -6,7 +6,7 @@
  */
 import { anyCycle } from '../cycles'
 import type { History } from '../history'
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import { causalPastOf, effectiveAccesses, TOO_LARGE, type CausalPast } from './causal-past'
 import {
   accessesOf,
@@ -30,7 +30,7 @@ export function thinAirRead(
   )
   return found === undefined
     ? null
-    : violated(check, `${described(found.operation)}: nobody wrote that.`, [found.operation])
+    : violated(check, `${describeOperation(found.operation)}: nobody wrote that.`, [found.operation])
 }
 
 export function checkCausal(history: History, check: 'causal' | 'causal-convergence'): ConsistencyReport {
@@ -47,7 +47,7 @@ export function checkCausal(history: History, check: 'causal' | 'causal-converge
   const past = causalPastOf(present, writers)
   if (past === null) return inconclusive(check, TOO_LARGE)
   if (past.cycle !== null) {
-    return violated(check, `${described(past.cycle.operation)}: it is in its own causal past.`, [
+    return violated(check, `${describeOperation(past.cycle.operation)}: it is in its own causal past.`, [
       past.cycle.operation,
       ...writers.of(past.cycle).map(({ operation }) => operation),
     ])
@@ -59,7 +59,7 @@ export function checkCausal(history: History, check: 'causal' | 'causal-converge
     const chain = [...(source === undefined ? [] : past.chain(source, overwriter)), ...past.chain(overwriter, access)]
     return violated(
       check,
-      `${described(access.operation)}, although ${described(overwriter.operation)} was in its causal past and had replaced ${
+      `${describeOperation(access.operation)}, although ${describeOperation(overwriter.operation)} was in its causal past and had replaced ${
         source === undefined ? 'the initial value' : 'it'
       }.`,
       chain.map(({ operation }) => operation),
@@ -96,7 +96,7 @@ function divergence(present: readonly Access[], past: CausalPast, writers: Write
     .map(({ from, to, by }) => ({ lost: present[from] as Access, won: present[to] as Access, by }))
   if (conflicts === undefined) return null
   const steps = conflicts.map(
-    ({ lost, by }) => `${described(by.operation)} although it knew of ${described(lost.operation)}`,
+    ({ lost, by }) => `${describeOperation(by.operation)} although it knew of ${describeOperation(lost.operation)}`,
   )
   const evidence = conflicts.flatMap(({ lost, won, by }, i) => [
     ...past.chain(lost, by),

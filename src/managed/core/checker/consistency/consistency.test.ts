@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest'
 import { seededRandom, type Random } from '#core/base'
 import { HistoryRecorder, type History, type Operation } from '../history'
 import { checkLinearizable } from '../linearizability/check'
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import { canonical, type Value } from '../values'
 import { checkConsistency, CONSISTENCY_CHECKS, type WeakerName } from './index'
-import { judgeLevel } from './levels'
+import { checkLevel } from './levels'
 
 type Line = readonly [process: number, f: 'write' | 'read', key: string, value: Value, outcome?: 'ok' | 'info' | 'fail']
 
@@ -489,7 +489,7 @@ test('verdicts on small histories agree with brute force and the definition of c
   const counts = { sequential: 0, causal: 0, cases: 3_000 }
   for (let seed = 0; seed < counts.cases; seed++) {
     const history = randomHistory(seededRandom(seed))
-    const text = `seed ${seed}\n${history.operations.map((each) => `${each.invoked}-${each.completed} ${canonical(each.key)} ${described(each)}`).join('\n')}`
+    const text = `seed ${seed}\n${history.operations.map((each) => `${each.invoked}-${each.completed} ${canonical(each.key)} ${describeOperation(each)}`).join('\n')}`
     const sequential = sequentialByBruteForce(history)
     const causal = causalByDefinition(history)
     expect(verdict(history, 'sequential'), text).toBe(sequential ? 'ok' : 'violated')
@@ -501,7 +501,7 @@ test('verdicts on small histories agree with brute force and the definition of c
       for (const check of CONSISTENCY_CHECKS) expect(verdict(history, check), `${check} ${text}`).not.toBe('violated')
     }
     const { evidence } = checkConsistency(history, 'register', 'sequential')
-    const shown = `${text}\n\n${evidence.map(described).join('\n')}`
+    const shown = `${text}\n\n${evidence.map(describeOperation).join('\n')}`
     if (!sequential) expect(sequentialByBruteForce({ operations: evidence }), shown).toBe(false)
     if (!causal)
       expect(causalByDefinition({ operations: checkConsistency(history, 'register', 'causal').evidence }), shown).toBe(
@@ -597,7 +597,7 @@ describe('siblings', () => {
     ['stay beside what replaced them', 4, [put(0, 'a'), put(0, 'b', 'a'), get(1, 'a', 'b')]],
     ['were never written', 4, [put(0, 'a'), get(1, 'a', 'z')]],
   ])('that %s break the %i strongest levels', (_title, broken, lines) => {
-    expect(LEVELS.map((level) => judgeLevel(serial(...lines), level).verdict)).toEqual(
+    expect(LEVELS.map((level) => checkLevel(serial(...lines), level).verdict)).toEqual(
       LEVELS.map((_, i) => (i < broken ? 'violated' : 'ok')),
     )
   })
@@ -612,5 +612,5 @@ test('no level lets a failed write be read, even for a moment', () => {
     [1, 'read', 'x', 2],
   )
   for (const level of ['strong', 'causal', 'read-your-writes', 'eventual'] as const)
-    expect(judgeLevel(history, level).verdict).toBe('violated')
+    expect(checkLevel(history, level).verdict).toBe('violated')
 })

@@ -3,7 +3,7 @@
  * written.
  */
 import type { History } from '../history'
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import { thinAirRead } from './causal'
 import { accessesOf, satisfied, inconclusive, violated, Writers, type Access, type ConsistencyReport } from './report'
 
@@ -44,11 +44,11 @@ export function checkConvergence(history: History): ConsistencyReport {
     else if (other !== undefined && pending === undefined) {
       return violated(
         CHECK,
-        `After the last write of key ${key}, ${described(first.operation)} and ${described(other.operation)}.`,
+        `After the last write of key ${key}, ${describeOperation(first.operation)} and ${describeOperation(other.operation)}.`,
         [first.operation, other.operation],
       )
     } else if (other !== undefined && pending !== undefined) {
-      inconclusiveReason ??= `Key ${key} was read differently after the last write, but ${described(pending.operation)} may have taken effect in between.`
+      inconclusiveReason ??= `Key ${key} was read differently after the last write, but ${describeOperation(pending.operation)} may have taken effect in between.`
     }
   }
   return inconclusiveReason === null ? satisfied(CHECK) : inconclusive(CHECK, inconclusiveReason)

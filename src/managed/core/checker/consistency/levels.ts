@@ -16,7 +16,7 @@ export const LEVEL_GUARANTEES = {
  * Every level guarantees convergence, so the history must end with reads of every key, made after the members have had
  * time to converge.
  */
-export function judgeLevel(history: History, level: keyof typeof LEVEL_GUARANTEES): ConsistencyReport {
+export function checkLevel(history: History, level: keyof typeof LEVEL_GUARANTEES): ConsistencyReport {
   const check = LEVEL_GUARANTEES[level]
   if (!history.operations.some(({ outcome }) => outcome === 'ok'))
     return inconclusive(check, 'No operation was completed.')

@@ -5,7 +5,7 @@
  * causally consistent history violates no guarantee. A read with an ambiguous writer never counts as a violation.
  */
 import type { History } from '../history'
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import { causalPastOf, effectiveAccesses, TOO_LARGE, type CausalPast } from './causal-past'
 import {
   accessesOf,
@@ -59,7 +59,7 @@ export function checkSession(history: History, check: SessionGuarantee): Consist
     ? unlessAmbiguous(sessions, check)
     : inconclusive(
         check,
-        `${described(past.cycle.operation)}: it is in its own causal past, so what is older cannot be told.`,
+        `${describeOperation(past.cycle.operation)}: it is in its own causal past, so what is older cannot be told.`,
       )
 }
 
@@ -86,7 +86,7 @@ function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName)
       const what = check === 'monotonic-reads' ? `had read` : `had written`
       return violated(
         check,
-        `${described(operation)}, although the same process ${what} something newer: ${described(newer.by.operation)}.`,
+        `${describeOperation(operation)}, although the same process ${what} something newer: ${describeOperation(newer.by.operation)}.`,
         [access, newer.by, ...(version ? past.chain(version, newer.version) : [newer.version])].map(
           (each) => each.operation,
         ),
@@ -127,7 +127,7 @@ function reorderedWrites(sessions: Sessions, check: ConsistencyName): Consistenc
       if (by.operation.completed >= operation.invoked || predecessors.get(write)?.(version) !== true) continue
       return violated(
         check,
-        `${described(operation)} after ${described(by.operation)}, but ${described(version.operation)} comes before ${described(write.operation)}.`,
+        `${describeOperation(operation)} after ${describeOperation(by.operation)}, but ${describeOperation(version.operation)} comes before ${describeOperation(write.operation)}.`,
         [operation, by.operation, write.operation, version.operation],
       )
     }

@@ -4,7 +4,7 @@
  * seen it replaced it. An earlier read must reflect the writes that its consistency level requires.
  */
 import type { History, Operation, ProcessId } from '../history'
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import { canonical, fieldOf, isList, type Value } from '../values'
 import { satisfied, inconclusive, violated, type ConsistencyName, type ConsistencyReport } from './report'
 
@@ -74,7 +74,7 @@ const lostWrite = (
   write: Write,
   more: readonly Operation[] = [],
 ): Finding => [
-  `${described(read)}: the value of ${described(write.operation)} is missing, and no writer of what is shown had seen it.`,
+  `${describeOperation(read)}: the value of ${describeOperation(write.operation)} is missing, and no writer of what is shown had seen it.`,
   [read, write.operation, ...visible.map(({ operation }) => operation), ...more],
 ]
 
@@ -121,12 +121,12 @@ class Siblings {
     const { key, reader, past } = this.#of(read)
     const values = listOf(read.output)
     const visible = values.flatMap((each) => key.writes.get(canonical(each)) ?? [])
-    if (visible.length < values.length) return [`${described(read)}: nobody wrote that.`, [read]]
+    if (visible.length < values.length) return [`${describeOperation(read)}: nobody wrote that.`, [read]]
     const replaced = replacedBy(visible, visible)
     const stale = visible.find((each) => replaced.has(each))
     if (stale)
       return [
-        `${described(read)}: one of these values had replaced that of ${described(stale.operation)}.`,
+        `${describeOperation(read)}: one of these values had replaced that of ${describeOperation(stale.operation)}.`,
         [read, ...visible.map(({ operation }) => operation)],
       ]
     for (const write of visible)
@@ -163,7 +163,8 @@ export function checkSiblings({ operations }: History, check: SiblingCheck): Con
     .filter((each) => (isRead(each) ? each.outcome === 'ok' : each.outcome !== 'fail'))
     .sort((a, b) => momentOf(a) - momentOf(b))) {
     const found = isRead(operation) ? siblings.read(operation) : siblings.write(operation)
-    if (found === false) return inconclusive(check, `${described(operation)}: that value was written more than once.`)
+    if (found === false)
+      return inconclusive(check, `${describeOperation(operation)}: that value was written more than once.`)
     if (found !== null && found !== true) return violated(check, ...found)
   }
   let inconclusiveReason: string | null = null

@@ -5,7 +5,7 @@
  */
 import { fail, ok, type Result } from '#core/base'
 import { pairEvents, type EventType, type History, type HistoryEvent } from '../history'
-import { isList, shown, VALUE_DEPTH_MAX, type Value } from '../values'
+import { isList, formatValue, VALUE_DEPTH_MAX, type Value } from '../values'
 import { EdnMap, EdnTagged, readEdn, type Edn } from './edn'
 import { asValue, isTooDeep } from './edn-values'
 import { parseJson, splitJson } from './json-lines'
@@ -22,7 +22,7 @@ interface RawEvent {
 }
 
 const errorMessage = (line: number, expected: string, found?: Value): string =>
-  `Line ${String(line)}: expected ${expected}${found === undefined ? '' : `, found ${shown(found)}`}.`
+  `Line ${String(line)}: expected ${expected}${found === undefined ? '' : `, found ${formatValue(found)}`}.`
 const parseError = (line: number, expected: string, found?: Value): Read<never> =>
   fail('bad-history', errorMessage(line, expected, found))
 
@@ -70,7 +70,10 @@ function ednEvents(text: string): Read<RawEvent[]> {
       return ok()
     }
     if (!Array.isArray(form) || depth > 0)
-      return fail('bad-history', `Event ${String(raws.length + 1)}: expected a map, found ${shown(asValue(form))}.`)
+      return fail(
+        'bad-history',
+        `Event ${String(raws.length + 1)}: expected a map, found ${formatValue(asValue(form))}.`,
+      )
     for (const each of form as readonly Edn[]) {
       const added = add(each, depth + 1)
       if (!added.ok) return added

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
 import type { Operation } from '../history'
 import { MODELS, type ModelName } from '../models'
-import { described } from './describe'
+import { describeOperation } from './describe'
 import { isLinearizableByBruteForce, REFERENCE, randomHistory, type HistoryOptions } from './atomic-object.fixture'
 import { checkLinearizable } from './check'
 import { searchFrontier } from './frontier'
@@ -21,7 +21,9 @@ function run<T>(generator: Generator<unknown, T>): T {
 
 const shown = (operations: readonly Operation[]): string =>
   operations
-    .map((operation) => `${operation.invoked}-${operation.completed} ${described(operation)} ${operation.outcome}`)
+    .map(
+      (operation) => `${operation.invoked}-${operation.completed} ${describeOperation(operation)} ${operation.outcome}`,
+    )
     .join('\n')
 
 function optionsOf(seed: number): HistoryOptions {

@@ -1,7 +1,7 @@
 /** Formats operations and linearizability failures for messages. */
 import type { Operation } from '../history'
 import type { ModelName } from '../models'
-import { isList, shown, type Value } from '../values'
+import { isList, formatValue, type Value } from '../values'
 
 const isEmpty = (value: Value): boolean => value === null || value === 'empty'
 
@@ -14,27 +14,27 @@ export function describeCall({ f, input, output, outcome }: Operation): string {
   switch (f) {
     case 'read':
     case 'get':
-      return known ? `${f} ${shown(output)}` : f
+      return known ? `${f} ${formatValue(output)}` : f
     case 'cas':
-      return `cas ${isList(input) ? `${shown(input[0] ?? null)} to ${shown(input[1] ?? null)}` : shown(input)}`
+      return `cas ${isList(input) ? `${formatValue(input[0] ?? null)} to ${formatValue(input[1] ?? null)}` : formatValue(input)}`
     case 'dequeue':
-      return known ? `dequeue ${isEmpty(output) ? 'empty' : shown(output)}` : f
+      return known ? `dequeue ${isEmpty(output) ? 'empty' : formatValue(output)}` : f
     case 'txn':
-      return `txn ${shown(known ? output : input, TRANSACTION_CHARACTERS_MAX)}`
+      return `txn ${formatValue(known ? output : input, TRANSACTION_CHARACTERS_MAX)}`
     case 'acquire':
-      return known && output !== null && input === null ? `acquire, token ${shown(output)}` : f
+      return known && output !== null && input === null ? `acquire, token ${formatValue(output)}` : f
     case 'release':
     case 'increment':
     case 'decrement':
     case 'delete':
-      return input === null ? f : `${f} ${shown(input)}`
+      return input === null ? f : `${f} ${formatValue(input)}`
     default:
-      return `${f} ${shown(input === null ? output : input)}`
+      return `${f} ${formatValue(input === null ? output : input)}`
   }
 }
 
 /** Formats an operation on one line, with its process and its line in the file. */
-export function described(operation: Operation): string {
+export function describeOperation(operation: Operation): string {
   const { process, line, outcome } = operation
   const location = line === null ? '' : ` (line ${String(line)})`
   return `process ${String(process)} ${describeCall(operation)}${outcome === 'unknown' ? ', outcome unknown' : ''}${location}`
@@ -48,10 +48,10 @@ export function describeFailure(
   culprit: Operation | null,
   possible: readonly string[],
 ): string {
-  const where = key === null ? '' : `Key ${shown(key)}: `
+  const where = key === null ? '' : `Key ${formatValue(key)}: `
   if (culprit === null)
     return `${where}no order of the operations, each between its beginning and its end, is one that a ${model} could have carried out.`
-  const what = `${where}there is no moment for "${described(culprit)}" between its beginning and its end`
+  const what = `${where}there is no moment for "${describeOperation(culprit)}" between its beginning and its end`
   if (possible.length === 0) return `${what}.`
   return isRead(culprit.f)
     ? `${what}: it could have been ${possible.join(' or ')}.`

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
 import { HistoryRecorder, pairEvents, type History, type Operation } from '../history'
 import { MODELS, type ModelName } from '../models'
-import { shown, type Value } from '../values'
+import { formatValue, type Value } from '../values'
 import { randomHistory } from './atomic-object.fixture'
 import { checkLinearizable, linearizabilityCheck, type LinearizabilityReport } from './check'
 
@@ -89,7 +89,9 @@ describe('register', () => {
   ])('%s', (_title, text, smallest) => {
     const { verdict: actual, failure } = checkLinearizable(history(text), 'register')
     expect(actual).toBe('not-linearizable')
-    expect(failure?.smallest.map(({ f, input }) => (f === 'write' ? `write ${shown(input)}` : f))).toEqual(smallest)
+    expect(failure?.smallest.map(({ f, input }) => (f === 'write' ? `write ${formatValue(input)}` : f))).toEqual(
+      smallest,
+    )
     expect(failure?.isMinimal).toBe(true)
   })
 })

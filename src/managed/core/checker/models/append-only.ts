@@ -3,7 +3,7 @@
  * state is just a prefix length, and an append that does not continue the prefix is rejected immediately. Otherwise a
  * search would try every order of the concurrent appends up to the next read.
  */
-import { canonical, shown, type Value } from '../values'
+import { canonical, formatValue, type Value } from '../values'
 import type { Access } from './access'
 import { classify, ILLEGAL, type Machine } from './model'
 
@@ -57,7 +57,9 @@ class AppendOnlyMachine implements Machine {
 
   possible(state: number, operation: number): string {
     if (this.pure[operation] !== 1) return 'a value that continues what was read'
-    return state > this.#longest.length ? 'something longer than what was read' : shown(this.#longest.slice(0, state))
+    return state > this.#longest.length
+      ? 'something longer than what was read'
+      : formatValue(this.#longest.slice(0, state))
   }
 }
 

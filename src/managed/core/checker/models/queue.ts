@@ -1,6 +1,6 @@
 /** The sequential model of a FIFO queue: enqueue and dequeue. A dequeue from an empty queue returns null or "empty". */
 import type { Operation } from '../history'
-import { canonical, shown, ValueTable } from '../values'
+import { canonical, formatValue, ValueTable } from '../values'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
 import { checkUniqueQueue, type QueueAccess } from './queue-patterns'
 
@@ -91,7 +91,7 @@ class QueueMachine implements Machine {
   possible(state: number, operation: number): string {
     const first = (this.#contents[state] as Int32Array)[0]
     if (this.#isEnqueue[operation] === 1) return 'nothing stands against it'
-    return first === undefined ? 'empty' : shown(this.#table.value(first))
+    return first === undefined ? 'empty' : formatValue(this.#table.value(first))
   }
 }
 

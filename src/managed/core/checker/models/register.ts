@@ -3,7 +3,7 @@
  * get, put, string append and delete.
  */
 import type { Operation } from '../history'
-import { isList, shown, ValueTable } from '../values'
+import { isList, formatValue, ValueTable } from '../values'
 import type { Access, Effect } from './access'
 import { appendOnlyMachine, asText } from './append-only'
 import { classify, ILLEGAL, type Machine, type Model } from './model'
@@ -117,9 +117,9 @@ class RegisterMachine implements Machine {
   }
 
   possible(state: number, operation: number): string {
-    const value = shown(this.#table.value(state))
+    const value = formatValue(this.#table.value(state))
     const access = this.#accesses[operation]
-    if (access?.effect === 'cas') return `the value is ${value}, not ${shown(access.seen)}`
+    if (access?.effect === 'cas') return `the value is ${value}, not ${formatValue(access.seen)}`
     return access?.effect === 'read' ? value : `${value} is replaced`
   }
 }

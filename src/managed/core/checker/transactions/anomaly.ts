@@ -1,5 +1,5 @@
 /** Transaction anomalies, named as by Adya (1999) and Elle. */
-import { described } from '../linearizability/describe'
+import { describeOperation } from '../linearizability/describe'
 import type { Operation } from '../history'
 import type { Transaction } from './transaction'
 
@@ -27,7 +27,7 @@ export interface Anomaly {
   readonly count: number
 }
 
-export const describeTransaction = ({ operation }: Transaction): string => described(operation)
+export const describeTransaction = ({ operation }: Transaction): string => describeOperation(operation)
 
 /** Collects anomalies: the first example of each name, and how many there were. */
 export class AnomalyList {

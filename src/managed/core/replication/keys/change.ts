@@ -26,7 +26,7 @@ import { byDot, isIn, nameOf, sumOf, clampToSafe, type KeyRules, type KeyState }
 export const SIBLINGS_MAX = 32
 export const SIBLINGS_BYTES_MAX = 512 * 1024
 
-export type StoreOperation = Extract<
+export type LeaderlessOperation = Extract<
   Operation,
   { kind: 'put' | 'delete' | 'replace' | 'add' | 'set-add' | 'set-remove' }
 >
@@ -39,13 +39,13 @@ export type Change =
 
 type Refusal = 'bad-context' | 'limit-reached'
 
-export const nameChanged = ({ kind, key }: StoreOperation): string =>
+export const nameOfOperation = ({ kind, key }: LeaderlessOperation): string =>
   nameOf(kind === 'add' ? 'counter' : kind === 'set-add' || kind === 'set-remove' ? 'set' : 'register', key)
 
 /** Validates an operation against the key's state at `writer`, and returns the change or why it is rejected. */
 export function changeOf(
   state: KeyState,
-  operation: StoreOperation,
+  operation: LeaderlessOperation,
   writer: string,
   rules: KeyRules,
 ): Change | Refusal {

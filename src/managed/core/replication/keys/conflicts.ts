@@ -19,7 +19,7 @@ import {
   type Reply,
   type Version,
 } from '../../statemachine'
-import { lastWrite, shown, type ConflictPolicy, type KeyState } from './key-state'
+import { lastWrite, visibleVersions, type ConflictPolicy, type KeyState } from './key-state'
 
 /** How many settled conflicts are retained, at most one per key. */
 export const SETTLED_MAX = 200
@@ -46,7 +46,7 @@ export class Conflicts {
     const { versions } = after
     const open = this.open.get(key)
     if (!open && versions.length < 2) return
-    if (shown(after, this.#policy).length > 1) {
+    if (visibleVersions(after, this.#policy).length > 1) {
       this.open.set(key, { sinceMs: open?.sinceMs ?? nowMs, versions })
       this.settled.delete(key)
       return

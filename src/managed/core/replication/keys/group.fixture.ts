@@ -9,10 +9,10 @@ import type {
   Level,
   LogRecord,
   MachineEvent,
-  StoreConfig,
-  StoreMachine,
-  StoreOutcome,
-  StoreOutput,
+  LeaderlessConfig,
+  LeaderlessMachine,
+  LeaderlessOutcome,
+  LeaderlessOutput,
 } from '../../machine'
 import {
   decodeReply,
@@ -25,7 +25,7 @@ import {
 
 export const IDS = ['n1', 'n2', 'n3']
 type SentFrame = Frame & { readonly from: string }
-type Open<Machine> = (config: StoreConfig, out: StoreOutput) => Machine
+type Open<Machine> = (config: LeaderlessConfig, out: LeaderlessOutput) => Machine
 
 const LIMITS = {
   appendBytesMax: 2_000,
@@ -35,9 +35,9 @@ const LIMITS = {
   snapshotBytesMax: 1e6,
   readsWaitingMax: 8,
   uncommittedBytesMax: 1e6,
-} as StoreConfig['limits']
+} as LeaderlessConfig['limits']
 
-export class StoreGroup<Machine extends StoreMachine> {
+export class LeaderlessGroup<Machine extends LeaderlessMachine> {
   readonly events: MachineEvent[] = []
   readonly alarms = new Set<string>()
   readonly disks = new Map<string, LogRecord[]>()
@@ -49,7 +49,7 @@ export class StoreGroup<Machine extends StoreMachine> {
   readonly #machines = new Map<string, Machine>()
   readonly #random = seededRandom(1)
   readonly #frames: SentFrame[] = []
-  #outcome: StoreOutcome[] = []
+  #outcome: LeaderlessOutcome[] = []
   #nowMs = 0
 
   constructor(open: Open<Machine>) {
@@ -63,7 +63,7 @@ export class StoreGroup<Machine extends StoreMachine> {
   }
 
   start(nodeId: string, disk = this.disks.get(nodeId) ?? [], snapshot?: Uint8Array): void {
-    const config: StoreConfig = {
+    const config: LeaderlessConfig = {
       groupId: 'test',
       nodeId,
       members: [...new Set([...IDS, nodeId])].map((id) => ({ id, name: id, address: id, voter: IDS.includes(id) })),
@@ -75,8 +75,8 @@ export class StoreGroup<Machine extends StoreMachine> {
     const machine = this.#open(config, {
       write: (record) => disk.push(record),
       send: (frame) => this.#frames.push({ ...frame, from: nodeId }),
-      answer: (_, outcome) => this.#outcome.push(outcome),
-      tell: (event) => this.events.push(event),
+      respond: (_, outcome) => this.#outcome.push(outcome),
+      emit: (event) => this.events.push(event),
       alarm: (code) => this.alarms.add(code),
     })
     if (snapshot) machine.restore(snapshot)
@@ -86,7 +86,7 @@ export class StoreGroup<Machine extends StoreMachine> {
     this.#machines.set(nodeId, machine)
   }
 
-  cutOff(id: string): void {
+  isolate(id: string): void {
     this.passes = ({ from, to }) => from !== id && to !== id
   }
 
@@ -120,7 +120,7 @@ export class StoreGroup<Machine extends StoreMachine> {
     bytes: Uint8Array,
     level: Level,
     after = EMPTY_VECTOR,
-  ): Reply | StoreOutcome {
+  ): Reply | LeaderlessOutcome {
     this.#outcome = []
     this.at(id).request({ token: 1, kind, bytes, level, after })
     this.deliver()
@@ -139,7 +139,7 @@ export class StoreGroup<Machine extends StoreMachine> {
     ).kind
   }
 
-  query(id: string, query: Query, level: Level = 'eventual', after = EMPTY_VECTOR): Reply | StoreOutcome {
+  query(id: string, query: Query, level: Level = 'eventual', after = EMPTY_VECTOR): Reply | LeaderlessOutcome {
     return this.#request(id, 'query', encodeQuery(query), level, after)
   }
 

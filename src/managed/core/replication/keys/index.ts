@@ -1,5 +1,13 @@
 export { replyToQuery, nameOfQuery, replyToChange, type KeyQuery } from './replies'
-export { applyChange, changeOf, nameChanged, readChange, writeChange, type Change, type StoreOperation } from './change'
+export {
+  applyChange,
+  changeOf,
+  nameOfOperation,
+  readChange,
+  writeChange,
+  type Change,
+  type LeaderlessOperation,
+} from './change'
 export { decodeContext } from './context'
 export {
   highestStamp,
@@ -12,7 +20,7 @@ export {
   digestOf,
   readKeyState,
   readName,
-  shown,
+  visibleVersions,
   writeKeyState,
   writeName,
   type ConflictPolicy,

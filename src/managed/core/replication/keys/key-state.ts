@@ -81,13 +81,14 @@ export const highestStamp = ({ versions }: KeyState): number => lastWrite(versio
  * Returns the versions of a register that a reader sees, or none if it is deleted. Under `last-write` the losing
  * versions stay in the state until the next write, so that both policies use the same merge.
  */
-export function shown({ versions }: KeyState, policy: ConflictPolicy): readonly Version[] {
+export function visibleVersions({ versions }: KeyState, policy: ConflictPolicy): readonly Version[] {
   const visible = policy === 'last-write' && versions.length > 1 ? [lastWrite(versions) as Version] : versions
   return visible.some(({ value }) => value !== null) ? visible : []
 }
 
 /** True for a deleted register or an empty set, whose state only prevents older writes from reappearing. */
-export const isTombstone = (state: KeyState, policy: ConflictPolicy): boolean => shown(state, policy).length === 0
+export const isTombstone = (state: KeyState, policy: ConflictPolicy): boolean =>
+  visibleVersions(state, policy).length === 0
 
 /** Returns a counter's value. Concurrent adds may together exceed the safe integers, so the sum is clamped. */
 export function sumOf(versions: readonly Version[]): number {

@@ -16,15 +16,15 @@ import {
   writeKeyState,
   type KeyRules,
   type KeyState,
-  type StoreOperation,
+  type LeaderlessOperation,
 } from './index'
 
 const RULES: KeyRules = { conflicts: 'siblings', lineage: 'here' }
 const key = 'k'
 const value = utf8Encode('x')
-const PUT: StoreOperation = { kind: 'put', key, value }
+const PUT: LeaderlessOperation = { kind: 'put', key, value }
 
-function after(state: KeyState, writer: string, operation: StoreOperation, stamp = 1): KeyState {
+function after(state: KeyState, writer: string, operation: LeaderlessOperation, stamp = 1): KeyState {
   const change = changeOf(state, operation, writer, RULES)
   return typeof change === 'string'
     ? state
@@ -41,7 +41,7 @@ function contextOf(state: KeyState): string {
   return reply?.kind === 'versions' ? reply.context : ''
 }
 
-it.each<[string, (seen: KeyState) => StoreOperation[]]>([
+it.each<[string, (seen: KeyState) => LeaderlessOperation[]]>([
   ['registers', (seen) => [PUT, { kind: 'delete', key }, { kind: 'replace', key, value, context: contextOf(seen) }]],
   [
     'counters',

@@ -25,7 +25,7 @@ import {
   digestOf,
   readKeyState,
   readName,
-  shown,
+  visibleVersions,
   writeKeyState,
   writeName,
   type KeyRules,
@@ -116,7 +116,7 @@ export class Keys {
       const key = keyOf(name)
       if (!isIn('register', name) || !key.startsWith(prefix) || (to !== null && key >= to)) break
       const value = lastWrite(
-        shown(this.get(name), this.rules.conflicts).filter((version) => version.value !== null),
+        visibleVersions(this.get(name), this.rules.conflicts).filter((version) => version.value !== null),
       )?.value
       if (!value) continue
       bytes += key.length + value.length

@@ -4,7 +4,7 @@ import { vectorOf } from '../../clock'
 import type { Query, Reply } from '../../statemachine'
 import { hasElement, SIBLINGS_BYTES_MAX, type Change } from './change'
 import { encodeContext } from './context'
-import { isTombstone, nameOf, shown, sumOf, clampToSafe, type KeyRules, type KeyState } from './key-state'
+import { isTombstone, nameOf, visibleVersions, sumOf, clampToSafe, type KeyRules, type KeyState } from './key-state'
 
 export type KeyQuery = Extract<Query, { kind: 'get' | 'versions' | 'count' | 'elements' }>
 
@@ -18,7 +18,7 @@ export function replyToQuery(state: KeyState, { kind, key }: KeyQuery, rules: Ke
       kind,
       elements: [...new Set(state.versions.flatMap(({ value }) => (value ? [toHex(value)] : [])))].sort().map(fromHex),
     }
-  const all = shown(state, rules.conflicts)
+  const all = visibleVersions(state, rules.conflicts)
   if (kind === 'get' && all.length < 2)
     return all[0]?.value ? { kind: 'value', value: all[0].value } : { kind: 'not-found' }
   let bytes = 0

@@ -2,14 +2,21 @@
  * Decodes client requests for a leaderless group, and rejects operations that need consensus. Such a group has no
  * session table to deduplicate writes, so clients never resend a write.
  */
-import { BARE, decodeCommand, decodeQuery, unpackClientId, type Operation, type Query } from '../../statemachine'
-import type { StoreOperation } from './change'
+import {
+  BARE_REPLIES,
+  decodeCommand,
+  decodeQuery,
+  unpackClientId,
+  type Operation,
+  type Query,
+} from '../../statemachine'
+import type { LeaderlessOperation } from './change'
 
 export interface Write {
   readonly kind: 'write'
   /** The id of the client. */
   readonly by: string
-  readonly operation: StoreOperation
+  readonly operation: LeaderlessOperation
 }
 
 type Request =
@@ -24,10 +31,10 @@ const LEADERLESS_OPERATIONS = new Set<string>([
   'add',
   'set-add',
   'set-remove',
-] satisfies StoreOperation['kind'][])
-const isLeaderlessOperation = (operation: Operation): operation is StoreOperation =>
+] satisfies LeaderlessOperation['kind'][])
+const isLeaderlessOperation = (operation: Operation): operation is LeaderlessOperation =>
   LEADERLESS_OPERATIONS.has(operation.kind)
-const immediateReply = (kind: keyof typeof BARE): Request => ({ kind: 'reply', reply: BARE[kind] })
+const immediateReply = (kind: keyof typeof BARE_REPLIES): Request => ({ kind: 'reply', reply: BARE_REPLIES[kind] })
 
 export function readRequest(kind: 'command' | 'query', bytes: Uint8Array): Request {
   if (kind === 'query') {

@@ -4,9 +4,9 @@
  */
 import { fail, ok, type ByteReader, type Result } from '#core/base'
 import { CLOCK_AHEAD_MS_MAX, type HybridClock } from '../../clock'
-import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
+import type { LogRecord, LeaderlessConfig, LeaderlessOutput } from '../../machine'
 import { ALARM_CODES } from '#core/observation'
-import { BARE, decodeQuery, encodeReply, openSnapshot, SnapshotWriter } from '../../statemachine'
+import { BARE_REPLIES, decodeQuery, encodeReply, openSnapshot, SnapshotWriter } from '../../statemachine'
 import type { Keys } from './keys'
 
 interface DurableReplica {
@@ -21,7 +21,7 @@ export abstract class KeyStore {
 
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
-    return query === null ? BARE.malformed : encodeReply(this.member.replica.keys.answer(query))
+    return query === null ? BARE_REPLIES.malformed : encodeReply(this.member.replica.keys.answer(query))
   }
 
   replay(record: LogRecord): boolean {
@@ -48,7 +48,7 @@ export abstract class KeyStore {
 }
 
 interface ClockedMember {
-  readonly config: StoreConfig
+  readonly config: LeaderlessConfig
   readonly replica: { readonly clock: HybridClock }
   readonly peers: ReadonlyMap<string, { readonly lastHeartbeat: { readonly wallMs: number } | null }>
 }
@@ -70,7 +70,7 @@ export function observeSessionStamp({ config, replica: { clock }, peers }: Clock
 
 /** Raises an alarm if the wall time that a peer has just reported is too far ahead. */
 export function checkClockSkew(
-  { config, out }: { readonly config: StoreConfig; readonly out: StoreOutput },
+  { config, out }: { readonly config: LeaderlessConfig; readonly out: LeaderlessOutput },
   peerId: string,
   wallMs: number,
 ): void {
@@ -82,6 +82,6 @@ export function checkClockSkew(
     )
 }
 
-export function warnUnknownMember(out: StoreOutput, peerId: string): void {
+export function warnUnknownMember(out: LeaderlessOutput, peerId: string): void {
   out.alarm(ALARM_CODES.unknownMember, `${peerId} spoke of a member that this cluster does not have.`)
 }

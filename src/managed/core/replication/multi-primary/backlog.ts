@@ -11,14 +11,14 @@ type BacklogEntry = EncodedUpdate & { readonly offset: number }
 /** One writer's consecutive updates after sequence number `purged`. */
 class WriterLog {
   readonly updates = new Map<number, BacklogEntry>()
-  forgotten = 0
+  purged = 0
   end = 0
 }
 
 export class Backlog {
   count = 0
   bytes = 0
-  forgotten = EMPTY_VECTOR
+  purged = EMPTY_VECTOR
   readonly #byWriter = new Map<string, WriterLog>()
 
   #logOf(writer: string): WriterLog {
@@ -41,7 +41,7 @@ export class Backlog {
 
   /** The oldest update of each writer. */
   get oldestUpdates(): Update[] {
-    return [...this.#byWriter.values()].flatMap((log) => log.updates.get(log.forgotten + 1)?.update ?? [])
+    return [...this.#byWriter.values()].flatMap((log) => log.updates.get(log.purged + 1)?.update ?? [])
   }
 
   /** Returns the total size of this update and its writer's later ones. */
@@ -51,13 +51,13 @@ export class Backlog {
 
   purge(writer: string, upTo: number): void {
     const log = this.#logOf(writer)
-    for (let entry; log.forgotten < upTo && (entry = log.updates.get(log.forgotten + 1));) {
-      log.updates.delete(++log.forgotten)
+    for (let entry; log.purged < upTo && (entry = log.updates.get(log.purged + 1));) {
+      log.updates.delete(++log.purged)
       this.count--
       this.bytes -= entry.bytes.length
     }
-    log.forgotten = Math.max(log.forgotten, upTo)
-    this.forgotten = withDot(this.forgotten, { writer, number: upTo })
+    log.purged = Math.max(log.purged, upTo)
+    this.purged = withDot(this.purged, { writer, number: upTo })
   }
 
   /** Drops the oldest updates beyond the size limit. A peer that lacks them needs a state transfer. */

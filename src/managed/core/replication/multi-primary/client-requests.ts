@@ -3,9 +3,9 @@
  * applied the session's position (a version vector), for at most one election timeout.
  */
 import { coversAll, EMPTY_VECTOR, memberOf, numberOf, vectorOf, type Vector } from '../../clock'
-import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
-import { BARE, encodeReply } from '../../statemachine'
-import { changeOf, observeSessionStamp, nameChanged, readRequest, replyToChange, type Write } from '../keys'
+import { POSITION_STAMP, type LeaderlessOutcome, type LeaderlessRequest } from '../../machine'
+import { BARE_REPLIES, encodeReply } from '../../statemachine'
+import { changeOf, observeSessionStamp, nameOfOperation, readRequest, replyToChange, type Write } from '../keys'
 import type { Member } from './member'
 import type { Heartbeat } from './messages'
 import { stageOf } from './roster'
@@ -18,7 +18,7 @@ interface WaitingRequest {
   readonly untilTick: number
   readonly bytes: number
   /** Returns null if the request must keep waiting. */
-  readonly attempt: () => StoreOutcome | null
+  readonly attempt: () => LeaderlessOutcome | null
 }
 
 export class ClientRequests {
@@ -30,7 +30,7 @@ export class ClientRequests {
     this.#member = member
   }
 
-  request({ token, kind, bytes, level, after: position }: StoreRequest): void {
+  request({ token, kind, bytes, level, after: position }: LeaderlessRequest): void {
     const member = this.#member
     const {
       out,
@@ -38,11 +38,11 @@ export class ClientRequests {
       config: { limits, timing },
     } = member
     const request = readRequest(kind, bytes)
-    if (request.kind === 'reply') return out.answer(token, this.#response(request.reply))
-    if (level === 'strong') return out.answer(token, { kind: 'level-refused' })
+    if (request.kind === 'reply') return out.respond(token, this.#response(request.reply))
+    if (level === 'strong') return out.respond(token, { kind: 'level-refused' })
     const after = new Map(position)
     after.delete(POSITION_STAMP)
-    const attempt = (): StoreOutcome | null => {
+    const attempt = (): LeaderlessOutcome | null => {
       if (!member.isServing) return null
       if (!coversAll(replica.applied, after)) return this.#isLost(after) ? { kind: 'other-lineage' } : null
       return request.kind === 'write'
@@ -50,9 +50,9 @@ export class ClientRequests {
         : this.#response(encodeReply(replica.keys.answer(request.query)), replica.applied, this.#stalenessMs())
     }
     const outcome = attempt()
-    if (outcome) return out.answer(token, outcome)
+    if (outcome) return out.respond(token, outcome)
     if (this.#waiting.length >= limits.readsWaitingMax || this.#bytes >= limits.uncommittedBytesMax)
-      return out.answer(token, { kind: 'busy' })
+      return out.respond(token, { kind: 'busy' })
     const waiting = {
       token,
       attempt,
@@ -69,7 +69,7 @@ export class ClientRequests {
     this.#waiting = this.#waiting.filter(({ token, attempt, untilTick, bytes }) => {
       const outcome = attempt()
       if (outcome === null && this.#member.ticks < untilTick) return true
-      this.#member.out.answer(token, outcome ?? { kind: 'not-yet' })
+      this.#member.out.respond(token, outcome ?? { kind: 'not-yet' })
       this.#bytes -= bytes
       return false
     })
@@ -90,14 +90,14 @@ export class ClientRequests {
     })
   }
 
-  #write({ operation, by }: Write, seenStamp: number): StoreOutcome | null {
+  #write({ operation, by }: Write, seenStamp: number): LeaderlessOutcome | null {
     const member = this.#member
     if (!member.prepareToWrite()) return null
     const { keys, applied, writer } = member.replica
-    const name = nameChanged(operation)
+    const name = nameOfOperation(operation)
     const before = keys.get(name)
     const change = changeOf(before, operation, writer, keys.rules)
-    if (typeof change === 'string') return this.#response(BARE[change])
+    if (typeof change === 'string') return this.#response(BARE_REPLIES[change])
     // The versions that a write replaces are causal dependencies, so they must be applied first.
     if (change.kind === 'write' && change.seen && !coversAll(applied, change.seen)) return null
     if (!observeSessionStamp(member, seenStamp)) return null
@@ -107,7 +107,7 @@ export class ClientRequests {
     )
   }
 
-  #response(reply: Uint8Array, vector: Vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome {
+  #response(reply: Uint8Array, vector: Vector = EMPTY_VECTOR, ageMs: number | null = null): LeaderlessOutcome {
     return {
       kind: 'answered',
       reply,

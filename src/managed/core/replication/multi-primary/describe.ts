@@ -64,7 +64,7 @@ function peerOf(member: Member, { id, lastHeartbeat, vector, lastHeartbeatTick }
     id,
     stage: 'flushed',
     position: NO_LOG,
-    flow: coversAll(vector, member.replica.backlog.forgotten) ? 'streaming' : 'catchup',
+    flow: coversAll(vector, member.replica.backlog.purged) ? 'streaming' : 'catchup',
     lag: {
       entries: isKnown ? BigInt(updates) : UNMEASURED,
       seconds: isKnown && retained ? retained.forMs / 1000 : UNMEASURED,

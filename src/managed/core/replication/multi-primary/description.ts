@@ -5,7 +5,7 @@ import { CONFLICTS_OPTION } from '../keys/option'
 export const MULTI_PRIMARY = {
   title: 'Multi-primary',
   sizes: [1, 3, 5, 7],
-  mayLie: false,
+  toleratesByzantine: false,
   leaderless: true,
   easyRatePerSecond: 200,
   members: ['voter'],

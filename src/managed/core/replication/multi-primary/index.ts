@@ -1,4 +1,4 @@
 export { multiPrimaryOptionsOf } from './description'
 export { MultiPrimaryMachine, multiPrimaryProtocol } from './machine'
-export { decodeMessage, encoded, encodeMessage, readUpdate, type Message, type Update } from './messages'
+export { decodeMessage, encodeUpdate, encodeMessage, readUpdate, type Message, type Update } from './messages'
 export { RECORDS } from './replica'

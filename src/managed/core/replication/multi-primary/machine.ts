@@ -6,13 +6,13 @@
 import { covers } from '../../clock'
 import {
   frameRefused,
-  hostStore,
+  hostLeaderless,
   type Control,
   type ControlOutcome,
-  type StoreConfig,
-  type StoreMachine,
-  type StoreOutput,
-  type StoreRequest,
+  type LeaderlessConfig,
+  type LeaderlessMachine,
+  type LeaderlessOutput,
+  type LeaderlessRequest,
 } from '../../machine'
 import type { GroupObservation, ReportedMember } from '#core/observation'
 import { KeyStore, checkClockSkew, warnUnknownMember } from '../keys'
@@ -31,16 +31,16 @@ import { Transfers } from './transfer'
 const ACK_AFTER_BYTES = 4096
 
 export const multiPrimaryProtocol = (options: MultiPrimaryOptions) =>
-  hostStore('multi-primary', (config, out) => new MultiPrimaryMachine(config, out, options))
+  hostLeaderless('multi-primary', (config, out) => new MultiPrimaryMachine(config, out, options))
 
-export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
+export class MultiPrimaryMachine extends KeyStore implements LeaderlessMachine {
   readonly member: Member
   readonly #inbox: Inbox
   readonly #requests: ClientRequests
   readonly #transfers: Transfers
   #heartbeats = 0
 
-  constructor(config: StoreConfig, out: StoreOutput, options: MultiPrimaryOptions) {
+  constructor(config: LeaderlessConfig, out: LeaderlessOutput, options: MultiPrimaryOptions) {
     super()
     this.member = new Member(config, out, options)
     this.#inbox = new Inbox(this.member.replica)
@@ -71,7 +71,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     purgeTombstones(member)
   }
 
-  request(request: StoreRequest): void {
+  request(request: LeaderlessRequest): void {
     this.#requests.request(request)
   }
 
@@ -99,7 +99,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
       if (message.kind !== 'have') return 'stranger'
       warnUnknownMember(member.out, from)
     }
-    if (refusal !== null) member.out.tell(frameRefused(from, refusal))
+    if (refusal !== null) member.out.emit(frameRefused(from, refusal))
     else if (
       message.kind === 'have' &&
       message.run === peer.lastHeartbeat?.run &&
@@ -169,7 +169,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
       yourRun: lastHeartbeat?.run ?? 0,
       yourWallMs: lastHeartbeat?.wallMs ?? 0,
       vector: applied,
-      forgotten: backlog.forgotten,
+      purged: backlog.purged,
       waiting: this.#inbox.highest,
       roster,
     }

@@ -3,10 +3,10 @@
  * name, so that no dot is reused after a restart on an empty or stale disk.
  */
 import { covers, memberOf, numberOf, writerOf, type Dot } from '../../clock'
-import type { StoreConfig, StoreOutput } from '../../machine'
+import type { LeaderlessConfig, LeaderlessOutput } from '../../machine'
 import type { ReportedMember } from '#core/observation'
 import type { Change, ConflictPolicy } from '../keys'
-import { encoded, encodeMessage, type Message } from './messages'
+import { encodeUpdate, encodeMessage, type Message } from './messages'
 import { Peer } from './peer'
 import { Replica } from './replica'
 import { stageOf, type Roster } from './roster'
@@ -24,8 +24,8 @@ const SILENCE_TIMEOUTS = 4
 
 export class Member {
   readonly id: string
-  readonly config: StoreConfig
-  readonly out: StoreOutput
+  readonly config: LeaderlessConfig
+  readonly out: LeaderlessOutput
   readonly replica: Replica
   readonly peers = new Map<string, Peer>()
   readonly run: number
@@ -35,7 +35,7 @@ export class Member {
   /** True once it is certain that no peer has an update of `replica.writer` that this member lacks. */
   #isNextDotUnused = false
 
-  constructor(config: StoreConfig, out: StoreOutput, options: MultiPrimaryOptions) {
+  constructor(config: LeaderlessConfig, out: LeaderlessOutput, options: MultiPrimaryOptions) {
     this.id = config.nodeId
     this.config = config
     this.out = out
@@ -68,7 +68,7 @@ export class Member {
   mergeRoster(roster: Roster): void {
     if (!this.replica.mergeRoster(roster)) return
     this.syncPeers()
-    this.out.tell({ kind: 'members-changed', members: this.members, index: 0 })
+    this.out.emit({ kind: 'members-changed', members: this.members, index: 0 })
   }
 
   /** Updates `members` and `peers` from the roster. */
@@ -138,7 +138,9 @@ export class Member {
   write(name: string, change: Change | null, by: string): Dot {
     const { replica, next: dot } = this
     const atMs = this.config.wallMs()
-    replica.apply(encoded({ dot, stamp: replica.clock.next(atMs), atMs, by, after: replica.applied, name, change }))
+    replica.apply(
+      encodeUpdate({ dot, stamp: replica.clock.next(atMs), atMs, by, after: replica.applied, name, change }),
+    )
     return dot
   }
 }

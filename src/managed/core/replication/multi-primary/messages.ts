@@ -49,7 +49,7 @@ export interface Heartbeat {
   /** Applied and durable at the sender. */
   readonly vector: Vector
   /** The updates purged from the sender's backlog, which it can supply only by state transfer. */
-  readonly forgotten: Vector
+  readonly purged: Vector
   /** The highest updates that the sender has buffered until their dependencies arrive. */
   readonly waiting: Vector
   readonly roster: Roster
@@ -81,7 +81,7 @@ export type Message =
 /** Encoded by index: do not reorder. */
 const KINDS = ['updates', 'have', 'want', 'state'] as const
 
-export function encoded(update: Update): EncodedUpdate {
+export function encodeUpdate(update: Update): EncodedUpdate {
   const out = writeName(writeVector(writeOrigin(new ByteWriter(), update), update.after), update.name)
   return { update, bytes: (update.change ? writeChange(out.byte(1), update.change) : out.byte(0)).bytes }
 }
@@ -105,7 +105,7 @@ export function encodeMessage(message: Message): Uint8Array {
     case 'have':
       for (const number of [message.run, message.beat, message.wallMs, message.yourRun, message.yourWallMs])
         out.varint(number)
-      for (const vector of [message.vector, message.forgotten, message.waiting]) writeVector(out, vector)
+      for (const vector of [message.vector, message.purged, message.waiting]) writeVector(out, vector)
       return out.raw(rosterBytes(message.roster)).bytes
     case 'want':
       return out.varint(message.transfer).varint(message.from).bytes
@@ -136,7 +136,7 @@ export const decodeMessage = (bytes: Uint8Array): Message | null =>
           yourRun: reader.varint(),
           yourWallMs: reader.varint(),
           vector: readVector(reader),
-          forgotten: readVector(reader),
+          purged: readVector(reader),
           waiting: readVector(reader),
           roster: readRoster(reader),
         }

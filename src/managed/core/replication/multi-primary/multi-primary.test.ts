@@ -3,21 +3,21 @@ import { utf8Encode } from '#core/base'
 import { EMPTY_VECTOR } from '../../clock'
 import type { MemberChange } from '../../machine'
 import type { ConflictPolicy } from '../keys'
-import { IDS, StoreGroup } from '../keys/group.fixture'
-import { encoded, encodeMessage, MultiPrimaryMachine, type Update } from './index'
+import { IDS, LeaderlessGroup } from '../keys/group.fixture'
+import { encodeUpdate, encodeMessage, MultiPrimaryMachine, type Update } from './index'
 import type { Heartbeat } from './messages'
 
 const groupOf = (conflicts: ConflictPolicy = 'siblings') =>
-  new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts }))
+  new LeaderlessGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts }))
 type Group = ReturnType<typeof groupOf>
 const change = (group: Group, id: string, ...changes: MemberChange[]) =>
   group.at(id).control({ kind: 'change-members', mode: 'auto', changes })
 
 it('relays the updates of a member that died after reaching only one peer', () => {
   const group = groupOf()
-  group.cutOff('n3')
+  group.isolate('n3')
   group.put('n1', 'k', 'tea')
-  group.cutOff('n1')
+  group.isolate('n1')
   group.wait()
   expect(group.get('n3', 'k')).toBe('tea')
 })
@@ -26,7 +26,7 @@ it('bounds the backlog for an unreachable member, which later merges a state tra
   const group = groupOf()
   group.put('n1', 'old', 'x')
   group.wait(2)
-  group.cutOff('n3')
+  group.isolate('n3')
   group.put('n3', 'k0', 'alone')
   group.operate('n1', { kind: 'delete', key: 'old' })
   for (let i = 0; i < 300; i++) group.put('n1', `k${i}`, 'many')
@@ -54,7 +54,7 @@ it.each(['older', 'empty'])('reuses no dot after restarting in isolation with an
   const older = [...(group.disks.get('n1') ?? [])]
   add(10)
   group.wait()
-  group.cutOff('n1')
+  group.isolate('n1')
   group.start('n1', disk === 'older' ? older : [])
   add(100)
   group.heal()
@@ -85,7 +85,7 @@ it('rejects what needs consensus, and never serves a session from an older state
     'level-refused',
     'needs-agreement',
   ])
-  group.cutOff('n3')
+  group.isolate('n3')
   group.put('n1', 'k', 'tea')
   expect(['n2', 'n3'].map((id) => group.get(id, 'k', 'causal', new Map([['n1', 1]])))).toEqual(['tea', 'not-yet'])
 })
@@ -111,7 +111,7 @@ it('removes a reachable member only after its last write has arrived, and an unr
   expect(group.put('n3', 'k', 'too late')).toBe('not-yet')
   group.heal()
   expect([change(group, 'n1', { kind: 'remove', id: 'n3' }).kind, group.get('n1', 'k')]).toEqual(['done', 'last'])
-  group.cutOff('n2')
+  group.isolate('n2')
   group.put('n1', 'other', 'kept')
   group.wait()
   expect(change(group, 'n1', { kind: 'remove', id: 'n2', isRunning: true }).kind).toBe('refused')
@@ -124,7 +124,7 @@ it('removes a reachable member only after its last write has arrived, and an unr
 
 it('finds the cluster again after all members that it knew were replaced', () => {
   const group = groupOf()
-  group.cutOff('n3')
+  group.isolate('n3')
   group.start('n4')
   change(group, 'n1', { kind: 'set', id: 'n4', address: 'n4', member: 'voter', promote: false })
   group.wait()
@@ -154,7 +154,7 @@ it('drops and reports invalid frames', () => {
     { dot: { writer: 'n9', number: 1 } },
   ]
   for (const corruption of corruptions)
-    n1.receive('n2', encodeMessage({ kind: 'updates', updates: [encoded({ ...update, ...corruption })] }))
+    n1.receive('n2', encodeMessage({ kind: 'updates', updates: [encodeUpdate({ ...update, ...corruption })] }))
   n1.receive(
     'n2',
     encodeMessage({ ...(n1.member.peers.get('n2')?.lastHeartbeat as Heartbeat), vector: new Map([['n9', 1]]) }),

@@ -3,7 +3,7 @@
  */
 import { ByteWriter, readWhole, utf8Decode, utf8Encode, type ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, HybridClock, join, numberOf, readVector, withDot, writeVector } from '../../clock'
-import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
+import type { LogRecord, LeaderlessConfig, LeaderlessOutput } from '../../machine'
 import { applyChange, Keys, merge, NO_STATE, type ConflictPolicy, type KeyState } from '../keys'
 import { Backlog } from './backlog'
 import { decodeMessage, encodeMessage, readUpdate, type EncodedUpdate, type StateChunk } from './messages'
@@ -21,12 +21,12 @@ export class Replica {
   roster: Roster
   /** The writer name in this member's dots. Empty until the member is initialized. */
   writer = ''
-  readonly #config: StoreConfig
-  readonly #out: StoreOutput
+  readonly #config: LeaderlessConfig
+  readonly #out: LeaderlessOutput
   /** State chunks read during replay. They are merged only if the last chunk is in the log too. */
   #replayed: StateChunk[] = []
 
-  constructor(config: StoreConfig, out: StoreOutput, conflicts: ConflictPolicy) {
+  constructor(config: LeaderlessConfig, out: LeaderlessOutput, conflicts: ConflictPolicy) {
     this.#config = config
     this.#out = out
     this.keys = new Keys({ conflicts, lineage: config.groupId })

@@ -54,13 +54,12 @@ export class Transfers {
   #sources(): Peer[] {
     const { livePeers, replica } = this.#member
     return livePeers.filter(({ lastHeartbeat }) =>
-      [...(lastHeartbeat?.forgotten ?? [])].some(([writer, forgotten]) => {
+      [...(lastHeartbeat?.purged ?? [])].some(([writer, purged]) => {
         const next = { writer, number: numberOf(replica.applied, writer) + 1 }
         return (
-          forgotten >= next.number &&
+          purged >= next.number &&
           !livePeers.some(
-            (other) =>
-              other.lastHeartbeat && covers(other.vector, next) && !covers(other.lastHeartbeat.forgotten, next),
+            (other) => other.lastHeartbeat && covers(other.vector, next) && !covers(other.lastHeartbeat.purged, next),
           )
         )
       }),

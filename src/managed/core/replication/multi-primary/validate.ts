@@ -11,7 +11,7 @@ import {
   WRITERS_MAX,
   type Vector,
 } from '../../clock'
-import { INDEXES_RISE, type FrameRefusal } from '../../machine'
+import { INDEX_HEADROOM, type FrameRefusal } from '../../machine'
 import type { Message, StateChunk, Update } from './messages'
 import type { Replica } from './replica'
 import { stageOf } from './roster'
@@ -57,7 +57,7 @@ export function validateMessage(
 ): FrameRefusal | null {
   let writers = applied.size
   for (const [writer, number] of referenced) {
-    if (number > INDEXES_RISE.atOnce) return 'index-out-of-reach'
+    if (number > INDEX_HEADROOM.atOnce) return 'index-out-of-reach'
     if (applied.has(writer)) continue
     if (
       stageOf(message.kind === 'have' ? message.roster : roster, memberOf(writer)) === undefined ||
@@ -69,7 +69,7 @@ export function validateMessage(
     case 'updates':
       return message.updates.every(({ update }) => isValidUpdate(update)) ? null : 'contradiction'
     case 'have':
-      return coversAll(message.vector, message.forgotten) ? null : 'contradiction'
+      return coversAll(message.vector, message.purged) ? null : 'contradiction'
     case 'state':
       return isValidChunk(message) ? null : 'contradiction'
     case 'want':

@@ -5,7 +5,7 @@ const { snapshotAfterEntries, inflightBytesMax } = LEADER_OPTIONS
 
 const ORDERED = {
   sizes: [1, 3, 5, 7],
-  mayLie: false,
+  toleratesByzantine: false,
   configurationGroup: true,
   refusesOldCopies: true,
   easyRatePerSecond: 200,

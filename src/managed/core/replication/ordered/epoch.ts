@@ -64,7 +64,7 @@ export class Epoch {
    * The configuration lists this very incarnation. A restarted member is inactive, because it no longer knows which
    * entries and reconfiguration requests it sent.
    */
-  readonly isSeated: boolean
+  readonly isActive: boolean
   readonly isLeader: boolean
   readonly isReader: boolean
   /** Joiners come last. */
@@ -100,10 +100,10 @@ export class Epoch {
     this.others = ids.filter((id) => id !== nodeId)
     this.isMember = position >= 0
     this.isOnRoster = configuration.roster.some(({ id }) => id === nodeId)
-    this.isSeated = configuration.members[position]?.incarnation === self.incarnation
-    this.isLeader = this.isSeated && position === 0
-    this.isReader = this.isSeated && this.reader === nodeId
-    const sendsTo = this.isSeated && isChain ? ids.slice(position + 1, position + 2) : this.isLeader ? this.others : []
+    this.isActive = configuration.members[position]?.incarnation === self.incarnation
+    this.isLeader = this.isActive && position === 0
+    this.isReader = this.isActive && this.reader === nodeId
+    const sendsTo = this.isActive && isChain ? ids.slice(position + 1, position + 2) : this.isLeader ? this.others : []
     this.partners = this.others.filter(
       (id) => this.isReader || id === this.reader || id === this.sender || sendsTo.includes(id),
     )
@@ -113,6 +113,6 @@ export class Epoch {
 
   /** True if the member participates in this epoch, as an active member or as a joiner. */
   get isParticipating(): boolean {
-    return this.isMember ? this.isSeated : this.isOnRoster
+    return this.isMember ? this.isActive : this.isOnRoster
   }
 }

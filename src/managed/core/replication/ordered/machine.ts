@@ -14,7 +14,7 @@ import type {
   MachineStatus,
   Protocol,
   ProtocolMachine,
-  ReadAnswer,
+  ReadAdmission,
   RecordLocation,
   SnapshotHead,
 } from '../../machine'
@@ -55,7 +55,7 @@ export const orderedProtocol = (name: OrderedName): Protocol<OrderedMachine> => 
 })
 
 export class OrderedMachine implements ProtocolMachine {
-  readonly mayRest = true
+  readonly mayQuiesce = true
   readonly #state: OrderedState
   readonly #locations: EntryLocations
   #hasInput = false
@@ -112,7 +112,7 @@ export class OrderedMachine implements ProtocolMachine {
     for (const [i, command] of commands.entries()) propose(state, command, tokens[i] as number)
   }
 
-  read(token: number, here = false): ReadAnswer {
+  read(token: number, here = false): ReadAdmission {
     return read(this.#input(), token, here)
   }
 
@@ -120,7 +120,7 @@ export class OrderedMachine implements ProtocolMachine {
     beginControl(this.#input(), token, control)
   }
 
-  told(configuration: Uint8Array): void {
+  receiveConfiguration(configuration: Uint8Array): void {
     receiveConfiguration(this.#input(), configuration)
     // The process that exited may also have led the configuration group. That group delivers the configuration again
     // when it has a new leader, so retry now.
@@ -128,7 +128,7 @@ export class OrderedMachine implements ProtocolMachine {
   }
 
   located(completion: unknown, locations: readonly RecordLocation[]): void {
-    this.#locations.noteAll((completion as Write).marks, locations)
+    this.#locations.addAll((completion as Write).marks, locations)
   }
 
   persisted(): void {

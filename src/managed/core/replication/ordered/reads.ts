@@ -3,7 +3,7 @@
  * other member confirm the epoch. That suffices because a later epoch can commit only after one of them has left this
  * one. Other members request the read index from the reader.
  */
-import type { ReadAnswer } from '../../machine'
+import type { ReadAdmission } from '../../machine'
 import type { Epoch } from './epoch'
 import type { Message } from './messages'
 import type { OrderedState } from './state'
@@ -14,9 +14,9 @@ const isFull = (state: OrderedState): boolean =>
 /** A required joiner must confirm too: in a later epoch it may already be a member, even the only one. */
 const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner !== null ? [...others, joiner.id] : others)
 
-export function read(state: OrderedState, token: number, here: boolean): ReadAnswer {
+export function read(state: OrderedState, token: number, here: boolean): ReadAdmission {
   const { epoch } = state
-  if (!epoch.isSeated || state.isStranded || !(here || epoch.isLeader || epoch.isReader))
+  if (!epoch.isActive || state.isStranded || !(here || epoch.isLeader || epoch.isReader))
     return { kind: 'not-leader', leaderId: state.leaderId }
   if (isFull(state)) return { kind: 'busy' }
   if (epoch.isReader) epoch.rounds.add(token, 0)
@@ -29,18 +29,18 @@ export function serveReads(state: OrderedState): void {
   const { epoch, remoteReads } = state
   const { rounds } = epoch
   if (remoteReads.hasCollected && epoch.reader !== null)
-    state.send(epoch.reader, { kind: 'read-request', epoch: epoch.number, id: remoteReads.ask(state.ticks, 0) })
+    state.send(epoch.reader, { kind: 'read-request', epoch: epoch.number, id: remoteReads.startBatch(state.ticks, 0) })
   if (rounds.waiting === 0) return
   if (rounds.hasCollected && state.knowsCommitted) {
     rounds.begin(state.log.committed, state.ticks)
     requestConfirmations(state)
   }
-  for (const { index, tokens, askers } of rounds.takeUpTo(
+  for (const { index, tokens, requesters } of rounds.takeUpTo(
     Math.min(...confirmers(epoch).map((id) => epoch.confirmed.get(id) ?? 0)),
   )) {
     epoch.readsWaitedTicks = 0
     if (tokens.length > 0) state.out.safeReads.push({ index, tokens })
-    for (const { to, id } of askers) state.send(to, { kind: 'read-response', epoch: epoch.number, id, index })
+    for (const { to, id } of requesters) state.send(to, { kind: 'read-response', epoch: epoch.number, id, index })
   }
 }
 
@@ -61,11 +61,11 @@ export function receiveReadMessage(
   else if (message.kind === 'confirmed')
     epoch.confirmed.set(from, Math.max(epoch.confirmed.get(from) ?? 0, message.round))
   else if (message.kind === 'read-response') {
-    const request = state.remoteReads.answered(message.id)
+    const request = state.remoteReads.takeBatch(message.id)
     if (request === null) return
     state.log.commitTo(Math.min(message.index, state.durableMatch))
     state.out.safeReads.push({ index: message.index, tokens: request.tokens })
-  } else if (!isFull(state)) epoch.rounds.ask({ to: from, id: message.id })
+  } else if (!isFull(state)) epoch.rounds.addRemote({ to: from, id: message.id })
 }
 
 export function tickReads(state: OrderedState, isHeartbeat: boolean): void {

@@ -2,7 +2,7 @@
  * Validates and dispatches incoming messages. One that no correct member could send is rejected and reported. One from
  * another epoch only shows that its sender is alive.
  */
-import { EPOCHS_RISE, frameRefused, type FrameRefusal } from '../../machine'
+import { EPOCH_HEADROOM, frameRefused, type FrameRefusal } from '../../machine'
 import { epochOf, type Message } from './messages'
 import { isDiskStuck } from './failure-detector'
 import { receiveReadMessage } from './reads'
@@ -52,9 +52,9 @@ const rejectUnless = (isPossible: boolean, refusal: FrameRefusal = 'contradictio
 /** The checks that apply to messages of any epoch. Returns the reason for rejection, or null. */
 function validateMessage(state: OrderedState, message: Message): FrameRefusal | null {
   const { epoch } = message
-  if (epoch > state.epoch.number + EPOCHS_RISE.atOnce) return 'epoch-out-of-reach'
+  if (epoch > state.epoch.number + EPOCH_HEADROOM.atOnce) return 'epoch-out-of-reach'
   const checkIndex = (index: number): FrameRefusal | null =>
-    rejectUnless(state.indexes.has(index, state.ticks, false), 'index-out-of-reach')
+    rejectUnless(state.indexes.admits(index, state.ticks, false), 'index-out-of-reach')
   switch (message.kind) {
     case 'alive':
       return (

@@ -14,13 +14,13 @@ const NO_DATA = new Uint8Array(0)
 
 /** True if this epoch cannot commit: a member has restarted, or a required peer is unresponsive. */
 function isBroken(state: OrderedState): boolean {
-  const { isSeated, partners, joiner, configuration, number } = state.epoch
+  const { isActive, partners, joiner, configuration, number } = state.epoch
   const hasRestarted = ({ id, incarnation }: MemberIncarnation): boolean => {
     const alive = state.peers.get(id)?.alive
     return alive?.epoch === number && alive.incarnation !== incarnation
   }
   return (
-    !isSeated ||
+    !isActive ||
     partners.some((id) => !isResponsive(state, id)) ||
     configuration.members.some(hasRestarted) ||
     (joiner !== null && isJoinerLost(state, joiner))
@@ -134,7 +134,7 @@ export function adoptConfiguration(state: OrderedState): void {
   if (epoch.isMember) state.incoming = null
   // An excluded member drops its uncommitted entries. After a restart the commit index is only a hint, so the log stays
   // until the reader's entries overwrite it.
-  else if (before.isSeated && knowsCommitted) log.truncate(log.committed + 1)
+  else if (before.isActive && knowsCommitted) log.truncate(log.committed + 1)
   if (epoch.isLeader) log.append({ index: log.lastIndex + 1, term, kind: 'no-op', data: NO_DATA })
   else state.failProposals()
   syncPeers(state)

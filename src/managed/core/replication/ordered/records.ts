@@ -6,8 +6,8 @@ import {
   writeEntries,
   type Entry,
   type EntryLocations,
-  type FoundLog,
-  type Place,
+  type StoredLog,
+  type EntryId,
 } from '../../log'
 import type { LogRecord, RecoveredRecord, SnapshotHead } from '../../machine'
 import { decodeConfiguration, encodeConfiguration, type Configuration } from './configuration'
@@ -45,7 +45,7 @@ export function decodeRecord({ type, payload }: LogRecord): DiskRecord | null {
   return index === null ? null : { kind: type === TYPES.cut ? 'cut' : 'committed', index }
 }
 
-export interface RecoveredState extends FoundLog {
+export interface RecoveredState extends StoredLog {
   /** Null if the member has never adopted one. */
   readonly configuration: Configuration | null
 }
@@ -56,8 +56,8 @@ const corrupt = (message: string): Result<never, 'corrupt'> =>
 export class Recovery {
   readonly #locations: EntryLocations
   #configuration: Configuration | null = null
-  #snapshot: Place = { index: 0, term: 0 }
-  #terms: Place[] = []
+  #snapshot: EntryId = { index: 0, term: 0 }
+  #terms: EntryId[] = []
   #first = 1
   #last = 0
   #committed = 0
@@ -72,7 +72,7 @@ export class Recovery {
     if (written.kind === 'configuration') this.#configuration = written.configuration
     else if (written.kind === 'entries') {
       this.#endAt(written.index - 1)
-      this.#locations.note(written.index, record.location)
+      this.#locations.add(written.index, record.location)
       for (const { index, term } of written.entries)
         if (term !== this.#terms.at(-1)?.term) this.#terms.push({ index, term })
       this.#last += written.entries.length

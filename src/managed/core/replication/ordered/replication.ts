@@ -133,7 +133,7 @@ export function receiveBehind(receiver: Receiver, { attempt, index }: Message<'b
  */
 export function commitAndAcknowledge(state: OrderedState): void {
   const { log, epoch, durableMatch } = state
-  const mayCommit = state.route === 'star' ? epoch.isLeader : epoch.isSeated
+  const mayCommit = state.route === 'star' ? epoch.isLeader : epoch.isActive
   let stored = durableMatch
   for (const receiver of epoch.receivers) if (receiver.isRequired) stored = Math.min(stored, receiver.stored)
   if (mayCommit) log.commitTo(stored)

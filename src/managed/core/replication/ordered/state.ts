@@ -4,8 +4,8 @@
  */
 import { LogAges, RemoteReads, type LogReader } from '../../log'
 import {
-  INDEXES_RISE,
-  Reach,
+  INDEX_HEADROOM,
+  Ceiling,
   type Control,
   type ControlOutcome,
   type Frame,
@@ -56,7 +56,7 @@ export class OrderedState {
   readonly longTimeoutTicks: number
   readonly log: Journal
   readonly ages = new LogAges()
-  readonly indexes: Reach
+  readonly indexes: Ceiling
   readonly remoteReads: RemoteReads
   /** The other members on the roster. */
   peers = new Map<string, Peer>()
@@ -89,7 +89,7 @@ export class OrderedState {
     this.incarnation = config.random.integer(1, INCARNATIONS)
     this.longTimeoutTicks = LONG_TIMEOUT_FACTOR * config.timing.electionTicks
     this.log = new Journal(recovered, reader, config.limits.logWindowBytesMax)
-    this.indexes = new Reach(recovered.lastIndex, INDEXES_RISE)
+    this.indexes = new Ceiling(recovered.lastIndex, INDEX_HEADROOM)
     this.remoteReads = new RemoteReads(config.random)
     this.received = this.durable = recovered.configuration ?? initialConfiguration(config.members)
     this.epoch = new Epoch(this.durable, this, this.log.committed)

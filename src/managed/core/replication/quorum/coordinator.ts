@@ -4,15 +4,15 @@
  * of its messages is sent before its own records are durable.
  */
 import { coversAll, EMPTY_VECTOR, join, numberOf, type Vector } from '../../clock'
-import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
-import { BARE, encodeReply, type Query, type Reply } from '../../statemachine'
+import { POSITION_STAMP, type LeaderlessOutcome, type LeaderlessRequest } from '../../machine'
+import { BARE_REPLIES, encodeReply, type Query, type Reply } from '../../statemachine'
 import {
   applyChange,
   changeOf,
   observeSessionStamp,
   keyOf,
   nameOfQuery,
-  nameChanged,
+  nameOfOperation,
   nameOf,
   decodeContext,
   readRequest,
@@ -37,18 +37,18 @@ type Scan = Extract<Query, { kind: 'scan' }>
 type Responses = ReadonlyMap<string, Message<'has'>>
 
 interface Round {
-  readonly request: StoreRequest
+  readonly request: LeaderlessRequest
   readonly message: Message<'read' | 'store'>
   /** The peers that count towards the quorum. */
   readonly responders: Set<string>
   readonly responses: Map<string, Message<'has'>>
   readonly hasQuorum: (members: number) => boolean
   readonly done: () => void
-  readonly expired: StoreOutcome
+  readonly expired: LeaderlessOutcome
 }
 
 const singleKey = (name: string): Range => ({ prefix: '', from: name, limit: 0 })
-const answered = (reply: Uint8Array, vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome => ({
+const answered = (reply: Uint8Array, vector = EMPTY_VECTOR, ageMs: number | null = null): LeaderlessOutcome => ({
   kind: 'answered',
   reply,
   vector,
@@ -68,7 +68,7 @@ export class Coordinator {
     this.#quorumsOverlap = quorumsOverlap(member.quorums, member.config.members.length)
   }
 
-  request(stamped: StoreRequest): void {
+  request(stamped: LeaderlessRequest): void {
     const member = this.#member
     const stamp = numberOf(stamped.after, POSITION_STAMP)
     const request = { ...stamped, after: new Map(stamped.after) }
@@ -111,7 +111,7 @@ export class Coordinator {
     }
   }
 
-  #query(request: StoreRequest, query: Query): void {
+  #query(request: LeaderlessRequest, query: Query): void {
     const { keys } = this.#member.replica
     switch (query.kind) {
       case 'get':
@@ -136,7 +136,7 @@ export class Coordinator {
    * Returns keys only as far as every responder's page reaches. Each key is read as by `get`, but the result is not a
    * snapshot.
    */
-  #scan(request: StoreRequest, scan: Scan, limit = Math.min(scan.limit, 2 ** 20) + 1): void {
+  #scan(request: LeaderlessRequest, scan: Scan, limit = Math.min(scan.limit, 2 ** 20) + 1): void {
     const range = {
       prefix: nameOf('register', scan.prefix),
       from: nameOf('register', scan.from < scan.prefix ? scan.prefix : scan.from),
@@ -165,7 +165,7 @@ export class Coordinator {
     return this.#member.replica.read(range, this.#member.config.limits.appendBytesMax)
   }
 
-  #finishRead(request: StoreRequest, entries: readonly Entry[], responses: Responses, reply: Reply): void {
+  #finishRead(request: LeaderlessRequest, entries: readonly Entry[], responses: Responses, reply: Reply): void {
     const position = entries.reduce((vector, { state }) => join(vector, state.context), EMPTY_VECTOR)
     this.#repair(request, entries, responses, () => {
       this.#respond(request, answered(encodeReply(reply), position, needsOverlap(request.level) ? 0 : null))
@@ -176,7 +176,7 @@ export class Coordinator {
    * Read repair. At `causal` and `strong` it writes the result back to W members before `done`. At weaker levels it
    * updates the stale responders without waiting.
    */
-  #repair(request: StoreRequest, entries: readonly Entry[], responses: Responses, done: () => void): void {
+  #repair(request: LeaderlessRequest, entries: readonly Entry[], responses: Responses, done: () => void): void {
     if (entries.length === 0) return done()
     const digests = (of: readonly Entry[]): string => of.map(({ name, state }) => digestOf(name, state)).join()
     const own = digests(entries)
@@ -197,16 +197,16 @@ export class Coordinator {
    * Runs a read round before the write where needed: to order the write after those that its consistency level
    * requires, and because the client's context is trusted only once members know the writes in it.
    */
-  #prepare(request: StoreRequest, write: Write): void {
+  #prepare(request: LeaderlessRequest, write: Write): void {
     const { operation } = write
     const member = this.#member
-    const name = nameChanged(operation)
+    const name = nameOfOperation(operation)
     const seen =
       operation.kind === 'replace' && operation.context !== null
         ? decodeContext(operation.context, operation.key, member.config.groupId)
         : EMPTY_VECTOR
     if (seen === null || ![...seen.keys()].every((id) => member.isMember(id)))
-      return this.#respond(request, answered(BARE['bad-context']))
+      return this.#respond(request, answered(BARE_REPLIES['bad-context']))
     const skipsReadRound =
       request.level === 'eventual' && coversAll(this.#knownWrites(singleKey(name), new Map()), seen)
     if (skipsReadRound) this.#write(request, name, write)
@@ -216,11 +216,11 @@ export class Coordinator {
       })
   }
 
-  #write(request: StoreRequest, name: string, { operation, by }: Write): void {
+  #write(request: LeaderlessRequest, name: string, { operation, by }: Write): void {
     const { id, replica, config, number: after } = this.#member
     const before = replica.base(name)
     const change = changeOf(before, operation, id, replica.keys.rules)
-    if (typeof change === 'string') return this.#respond(request, answered(BARE[change]))
+    if (typeof change === 'string') return this.#respond(request, answered(BARE_REPLIES[change]))
     const [number, atMs] = [after + 1, config.wallMs()]
     const position = new Map([[id, number]])
     const entry = {
@@ -256,7 +256,7 @@ export class Coordinator {
    * Reads from R members, and from more until the range reflects `seen` and the session's position. If R + W > N, any R
    * members already have all of the session's writes.
    */
-  #readQuorum(request: StoreRequest, range: Range, seen: Vector, done: (responses: Responses) => void): void {
+  #readQuorum(request: LeaderlessRequest, range: Range, seen: Vector, done: (responses: Responses) => void): void {
     const needed = this.#quorumsOverlap ? seen : join(seen, request.after)
     const responses = new Map<string, Message<'has'>>()
     this.#open({
@@ -275,7 +275,7 @@ export class Coordinator {
   }
 
   #writeQuorum(
-    request: StoreRequest,
+    request: LeaderlessRequest,
     store: Message<'store'>,
     responders: Set<string>,
     expired: 'not-yet' | 'unknown',
@@ -325,9 +325,9 @@ export class Coordinator {
     this.#rounds.delete(message.request)
   }
 
-  #respond({ token }: StoreRequest, outcome: StoreOutcome): void {
+  #respond({ token }: LeaderlessRequest, outcome: LeaderlessOutcome): void {
     const { out, replica } = this.#member
-    out.answer(
+    out.respond(
       token,
       outcome.kind === 'answered'
         ? { ...outcome, vector: new Map(outcome.vector).set(POSITION_STAMP, replica.clock.last) }

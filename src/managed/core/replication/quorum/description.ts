@@ -32,7 +32,7 @@ export const needsOverlap = (level: Level): boolean => level === 'strong' || lev
 export const QUORUM = {
   title: 'Quorum',
   sizes: [1, 3, 5, 7],
-  mayLie: false,
+  toleratesByzantine: false,
   leaderless: true,
   easyRatePerSecond: 200,
   members: ['voter'],

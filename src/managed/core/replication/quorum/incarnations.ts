@@ -29,7 +29,7 @@ export function startIncarnation(member: Member, generation: number): void {
   for (const id of member.peers.keys()) member.resetPeer(id)
 }
 
-export function startRebuild(member: Member, after = member.life): void {
+export function startRebuild(member: Member, after = member.incarnation): void {
   startIncarnation(member, generationOf(after) + 1)
 }
 
@@ -46,7 +46,9 @@ export function acceptIncarnation(member: Member, id: string, incarnation: numbe
 
 /** True if a peer that remembers this incarnation of the member will never accept its current one. */
 export const isSupersededBy = (member: Member, incarnation: number): boolean =>
-  incarnation !== 0 && incarnation !== member.life && generationOf(incarnation) >= generationOf(member.life)
+  incarnation !== 0 &&
+  incarnation !== member.incarnation &&
+  generationOf(incarnation) >= generationOf(member.incarnation)
 
 export const isKnownToAll = ({ peers }: Member): boolean =>
   [...peers.values()].every(({ lastHeartbeat }) => lastHeartbeat !== null)
@@ -63,5 +65,5 @@ export function serveIfReady(member: Member): void {
     replica.markHeld(new Map([[id, numberOf(replica.highest, id)]]))
     replica.raiseFloor(heartbeats.reduce((floor, lastHeartbeat) => join(floor, lastHeartbeat.floor), EMPTY_VECTOR))
   }
-  replica.setIncarnation(id, member.life, 'serving')
+  replica.setIncarnation(id, member.incarnation, 'serving')
 }

@@ -5,11 +5,11 @@
 import { coversAll, numberOf, type Vector } from '../../clock'
 import {
   frameRefused,
-  hostStore,
-  type StoreConfig,
-  type StoreMachine,
-  type StoreOutput,
-  type StoreRequest,
+  hostLeaderless,
+  type LeaderlessConfig,
+  type LeaderlessMachine,
+  type LeaderlessOutput,
+  type LeaderlessRequest,
 } from '../../machine'
 import type { GroupObservation } from '#core/observation'
 import { KeyStore, checkClockSkew, warnUnknownMember } from '../keys'
@@ -31,16 +31,16 @@ import { decodeMessage, type Message } from './messages'
 import { validateMessage, vectorsOf } from './validate'
 
 export const quorumProtocol = (options: QuorumOptions) =>
-  hostStore('quorum', (config, out) => new QuorumMachine(config, out, options))
+  hostLeaderless('quorum', (config, out) => new QuorumMachine(config, out, options))
 
-export class QuorumMachine extends KeyStore implements StoreMachine {
+export class QuorumMachine extends KeyStore implements LeaderlessMachine {
   readonly member: Member
   readonly #isRebuild: boolean
   readonly #hints: Hints
   readonly #coordinator: Coordinator
   readonly #antiEntropy: AntiEntropy
 
-  constructor(config: StoreConfig, out: StoreOutput, options: QuorumOptions) {
+  constructor(config: LeaderlessConfig, out: LeaderlessOutput, options: QuorumOptions) {
     super()
     this.member = new Member(config, out, options)
     this.#isRebuild = options.isRefill === true
@@ -50,7 +50,7 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
   }
 
   start(): void {
-    if (this.member.life === 0) startIncarnation(this.member, this.#isRebuild ? 1 : 0)
+    if (this.member.incarnation === 0) startIncarnation(this.member, this.#isRebuild ? 1 : 0)
     this.#sendHeartbeats()
   }
 
@@ -66,7 +66,7 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     this.#sendHeartbeats()
   }
 
-  request(request: StoreRequest): void {
+  request(request: LeaderlessRequest): void {
     this.#coordinator.request(request)
   }
 
@@ -80,7 +80,7 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
       ? validateMessage(member, message, vectors)
       : 'epoch-out-of-reach'
     if (refusal !== null) {
-      member.out.tell(frameRefused(from, refusal))
+      member.out.emit(frameRefused(from, refusal))
       if (refusal === 'unknown-member') warnUnknownMember(member.out, from)
       return message.kind
     }
@@ -143,7 +143,7 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
   }
 
   #handleHeartbeat(peer: Peer, heartbeat: Message<'have'>): void {
-    const { id, life: incarnation, replica } = this.member
+    const { id, incarnation, replica } = this.member
     checkClockSkew(this.member, peer.id, heartbeat.wallMs)
     if (heartbeat.yourIncarnation !== incarnation) return
     if (this.member.isServing && !coversAll(replica.holds, heartbeat.floor)) return startRebuild(this.member)

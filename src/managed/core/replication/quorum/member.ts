@@ -1,6 +1,6 @@
 /** The state shared by the components of a quorum member: replica, peers, ticks and output. */
 import { EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
-import type { StoreConfig, StoreOutput } from '../../machine'
+import type { LeaderlessConfig, LeaderlessOutput } from '../../machine'
 import type { ConflictPolicy } from '../keys'
 import { quorumsOf, type Quorums } from './description'
 import { encodeMessage, type Message } from './messages'
@@ -36,8 +36,8 @@ export class Peer {
 
 export class Member {
   readonly id: string
-  readonly config: StoreConfig
-  readonly out: StoreOutput
+  readonly config: LeaderlessConfig
+  readonly out: LeaderlessOutput
   readonly quorums: Quorums
   readonly replica: Replica
   readonly peers = new Map<string, Peer>()
@@ -46,7 +46,7 @@ export class Member {
   ticks = 0
   #request: number
 
-  constructor(config: StoreConfig, out: StoreOutput, options: QuorumOptions) {
+  constructor(config: LeaderlessConfig, out: LeaderlessOutput, options: QuorumOptions) {
     this.id = config.nodeId
     this.config = config
     this.out = out
@@ -74,7 +74,7 @@ export class Member {
     return numberOf(this.replica.holds, this.id)
   }
 
-  get life(): number {
+  get incarnation(): number {
     return numberOf(this.replica.incarnations, this.id)
   }
 
@@ -101,7 +101,7 @@ export class Member {
 
   send(ids: readonly string[], message: Message, kind: string = message.kind): void {
     if (ids.length === 0) return
-    const bytes = encodeMessage(this.life, message)
+    const bytes = encodeMessage(this.incarnation, message)
     for (const to of ids) this.out.send({ to, kind, bytes })
   }
 }

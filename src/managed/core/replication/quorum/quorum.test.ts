@@ -9,20 +9,20 @@ const retainedAt = (group: Group, id: string) => group.at(id).describe().store?.
 describe('requests', () => {
   test('a write that misses its quorum is unknown; once a strong read returns it, every later one does', () => {
     const group = new Group()
-    group.cutOff('n1')
+    group.isolate('n1')
     expect(group.put('n1', 'k', 'never', 'strong')).toBe('not-yet')
     expect(group.put('n1', 'k', 'new')).toBe('unknown')
-    group.cutOff('n3')
+    group.isolate('n3')
     expect(group.get('n1', 'k', 'strong')).toBe('new')
-    group.cutOff('n1')
+    group.isolate('n1')
     expect(group.get('n3', 'k', 'strong')).toBe('new')
   })
 
   test('a weak read repairs a stale responder', () => {
     const group = new Group()
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'v')
-    group.cutOff('n2')
+    group.isolate('n2')
     group.get('n1', 'k')
     expect(group.isConverged).toBe(true)
   })
@@ -33,18 +33,18 @@ describe('requests', () => {
       'level-refused',
       'level-refused',
     ])
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'mine')
     const session = new Map([['n1', 1]])
     expect([group.get('n3', 'k'), group.get('n3', 'k', 'read-your-writes', session)]).toEqual(['not-found', 'not-yet'])
-    group.cutOff('n1')
+    group.isolate('n1')
     expect(group.get('n3', 'k', 'read-your-writes', session)).toBe('mine')
     expect(group.get('n3', 'k', 'read-your-writes', new Map([['n9', 1]]))).toBe('other-lineage')
   })
 
   test('a partition heals with a conflict, and a context replaces exactly what was shown', () => {
     const group = new Group({ ...ALONE, conflicts: 'siblings' })
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'left')
     group.put('n3', 'k', 'right')
     group.wait(10)
@@ -73,10 +73,10 @@ describe('requests', () => {
   test('a scan at a member that missed everything pages past deleted keys and skips none', () => {
     const group = new Group()
     const keys = Array.from({ length: 60 }, (_, i) => `k${10 + i}`)
-    group.cutOff('n3')
+    group.isolate('n3')
     for (const key of keys) group.put('n1', key, 'v')
     for (const key of keys.slice(0, 30)) group.operate('n1', { kind: 'delete', key })
-    group.cutOff('n1')
+    group.isolate('n1')
     const found: string[] = []
     for (let more = true; more;) {
       const page = group.query('n3', { kind: 'list', from: `${found.at(-1) ?? ''}\0`, limit: 100 }, 'strong')
@@ -93,7 +93,7 @@ describe('a member that was offline', () => {
     ['anti-entropy', 'hint'],
   ])('catches up by %s alone', (_, lost) => {
     const group = new Group()
-    group.cutOff('n3')
+    group.isolate('n3')
     for (let i = 0; i < 600; i++) group.put('n1', `k${i}`, 'v'.repeat(1_000))
     group.passes = ({ kind }) => kind !== lost
     group.wait(700)
@@ -108,7 +108,7 @@ describe('a member that was offline', () => {
 
   test('delays the purge of a tombstone; afterwards no late frame resurrects the value, even after a snapshot', () => {
     const group = new Group()
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'old')
     const late = [...group.held]
     group.operate('n1', { kind: 'delete', key: 'k' })
@@ -138,9 +138,9 @@ describe('a member that was offline', () => {
 describe('a member that lost its disk', () => {
   test('detects the loss, joins no quorum until it has pulled from all peers, and resumes after its last sequence number', () => {
     const group = new Group()
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'acknowledged')
-    group.cutOff('n2')
+    group.isolate('n2')
     group.start('n1', [])
     group.wait()
     expect(group.at('n1').describe().refill).toBe('others')
@@ -153,7 +153,7 @@ describe('a member that lost its disk', () => {
   test('waits for the only intact replica, although another rebuilding member has responded', () => {
     const group = new Group({ read: 1, write: 3 })
     group.put('n1', 'k', 'acknowledged')
-    group.cutOff('n3')
+    group.isolate('n3')
     for (const id of ['n1', 'n2']) group.start(id, [])
     group.wait()
     group.passes = ({ from, kind }) => from !== 'n3' || kind === 'have'
@@ -166,9 +166,9 @@ describe('a member that lost its disk', () => {
   test('and runs on an old copy may use a number twice: all keep the later write and raise an alarm', () => {
     const group = new Group()
     const copy = group.at('n1').snapshot()
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'first')
-    group.cutOff('n2')
+    group.isolate('n2')
     group.start('n1', [], copy)
     group.wait(1)
     group.put('n1', 'k', 'second')
@@ -178,7 +178,7 @@ describe('a member that lost its disk', () => {
 
   test('has late frames of its old incarnation ignored', () => {
     const group = new Group()
-    group.cutOff('n1')
+    group.isolate('n1')
     group.put('n1', 'k', 'ghost')
     group.start('n1', [])
     group.heal()
@@ -189,7 +189,7 @@ describe('a member that lost its disk', () => {
   test('adopts the floor and the clock of purged tombstones', () => {
     const group = new Group()
     group.aheadMs.set('n1', 3_600_000)
-    group.cutOff('n3')
+    group.isolate('n3')
     group.put('n1', 'k', 'old')
     const late = [...group.held]
     group.operate('n1', { kind: 'delete', key: 'k' })
@@ -204,7 +204,7 @@ describe('a member that lost its disk', () => {
 })
 
 describe('an invalid frame', () => {
-  const store = (writer: string, number: number, stamp = 1, bytes = 1): Message => ({
+  const store = (writer: string, number, stamp = 1, bytes = 1): Message => ({
     kind: 'store',
     request: 0,
     after: 0,
@@ -228,7 +228,7 @@ describe('an invalid frame', () => {
   ])('is rejected as %s and changes no state', (refusal, message) => {
     const group = new Group()
     const before = group.at('n1').snapshot()
-    group.at('n1').receive('n2', encodeMessage(group.at('n2').member.life, message))
+    group.at('n1').receive('n2', encodeMessage(group.at('n2').member.incarnation, message))
     expect(group.events).toMatchObject([{ nodeId: 'n2', refusal }])
     expect(group.at('n1').snapshot()).toEqual(before)
     expect(group.alarms.has('unknown-member')).toBe(refusal === 'unknown-member')
@@ -237,7 +237,7 @@ describe('an invalid frame', () => {
   test('is not sent by a member whose wall clock is beyond the cap', () => {
     const group = new Group()
     group.aheadMs.set('n1', 8e12)
-    group.cutOff('n1')
+    group.isolate('n1')
     group.put('n1', 'k', 'first')
     group.put('n1', 'k', 'second')
     group.heal()
@@ -246,7 +246,7 @@ describe('an invalid frame', () => {
 
   test('that invents writes of a third member does not mask its later ones', () => {
     const group = new Group()
-    group.at('n1').receive('n2', encodeMessage(group.at('n2').member.life, store('n3', 1_000)))
+    group.at('n1').receive('n2', encodeMessage(group.at('n2').member.incarnation, store('n3', 1_000)))
     group.wait(100)
     expect(group.put('n3', 'k', 'true')).toBe('done')
     expect(group.get('n1', 'k')).toBe('true')

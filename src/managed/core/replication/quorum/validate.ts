@@ -1,6 +1,6 @@
 /** Validates incoming quorum messages, and rejects those that no correct member could have sent. */
 import { coversAll, HybridClock, numberOf, type Vector } from '../../clock'
-import { INDEXES_RISE, type FrameRefusal } from '../../machine'
+import { INDEX_HEADROOM, type FrameRefusal } from '../../machine'
 import { highestStamp, merge } from '../keys'
 import { isPlausibleIncarnation } from './incarnations'
 import type { Member } from './member'
@@ -25,13 +25,13 @@ export function validateMessage(member: Member, message: Message, vectors: reado
   for (const vector of vectors) {
     for (const [id, number] of vector) {
       if (!member.isMember(id)) return 'unknown-member'
-      if (number > numberOf(replica.holds, id) + INDEXES_RISE.atOnce) return 'index-out-of-reach'
+      if (number > numberOf(replica.holds, id) + INDEX_HEADROOM.atOnce) return 'index-out-of-reach'
     }
   }
   const isPossible = (stamp: number): boolean =>
     HybridClock.isPossible(stamp, STAMPS_AHEAD_MAX) || stamp <= replica.clock.last + STAMPS_AHEAD_MAX
   if (message.kind === 'have') {
-    if (!isPlausibleIncarnation(message.yourIncarnation, member.life) || !isPossible(message.stamp))
+    if (!isPlausibleIncarnation(message.yourIncarnation, member.incarnation) || !isPossible(message.stamp))
       return 'epoch-out-of-reach'
     return coversAll(message.holds, message.floor) ? null : 'contradiction'
   }

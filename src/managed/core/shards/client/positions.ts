@@ -7,7 +7,7 @@
  * back. So a slot that the session wrote elsewhere is read at the level `strong`. This does not use the shard table, so
  * a stale table cannot break it.
  */
-import type { Demand, Position, Standing } from '../../machine'
+import type { ConsistencyRequirement, Position, Freshness } from '../../machine'
 import { CONFIGURATION_GROUP } from '../procedure'
 
 const LINEAGE = 'shards'
@@ -32,7 +32,7 @@ export function groupPositions(position: Position | null): ReadonlyMap<number, P
 }
 
 /** Returns the slots that the session wrote in other groups, which `group` must not serve at read-your-writes. */
-export function writtenElsewhere(demand: Demand | undefined, group: number): ReadonlySet<number> {
+export function writtenElsewhere(demand: ConsistencyRequirement | undefined, group: number): ReadonlySet<number> {
   const slots = new Set<number>()
   if (demand?.level !== 'read-your-writes') return slots
   for (const name of namesOf(demand.after).keys()) {
@@ -46,15 +46,19 @@ export function writtenElsewhere(demand: Demand | undefined, group: number): Rea
  * Returns the consistency requirement for one group. `causal` becomes `strong`, because a position in one group implies
  * nothing about the others.
  */
-export function demandAt({ level, after }: Demand, group: number, isStrong: boolean): Demand {
+export function demandAt(
+  { level, after }: ConsistencyRequirement,
+  group: number,
+  isStrong: boolean,
+): ConsistencyRequirement {
   return { level: isStrong || level === 'causal' ? 'strong' : level, after: groupPositions(after).get(group) ?? null }
 }
 
 /** Combines the positions and staleness that groups reported. `written` is the slot that the request wrote. */
 export function standingOf(
-  parts: readonly { readonly group: number; readonly standing?: Standing | undefined }[],
+  parts: readonly { readonly group: number; readonly standing?: Freshness | undefined }[],
   written: number | null = null,
-): Standing | undefined {
+): Freshness | undefined {
   const vector = new Map<string, number>()
   let ageMs = 0
   for (const { group, standing } of parts) {

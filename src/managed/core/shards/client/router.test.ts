@@ -3,14 +3,14 @@ import { present, utf8Decode, utf8Encode } from '#core/base'
 import { SessionPositions, type Level } from '../../machine'
 import { decodeCommand, encodeCommand, openSessions } from '../../statemachine'
 import { MemoryCluster } from '../cluster.fixture'
-import type { Answer, Ask, Procedure, Reach } from '../procedure'
+import type { GroupResponse, GroupRequest, Procedure, Environment } from '../procedure'
 import { ShardMachine } from '../shard'
 import { slotOf } from '#core/observation/slots'
 import { decodeLedgerRequest, encodeLedgerRequest, type LedgerRequest } from '../transactions'
 import { put, transaction } from '../transactions/harness.fixture'
 import { encodeTable } from '../table-codec'
 import { Router } from './router'
-import type { Routed, Wish } from './types'
+import type { RoutedResult, RequestOptions } from './types'
 
 const KEYS = Array.from({ length: 40 }, (_, at) => `k${String(at).padStart(2, '0')}`)
 
@@ -19,21 +19,21 @@ class RouterHarness {
   readonly cluster: MemoryCluster
   /** Intercepts each request. By default it is sent unchanged. */
   intercept: (
-    request: Ask,
-    send: (done: (response: Answer) => void) => void,
-    done: (response: Answer) => void,
+    request: GroupRequest,
+    send: (done: (response: GroupResponse) => void) => void,
+    done: (response: GroupResponse) => void,
   ) => void = (_, send, done) => {
     send(done)
   }
   readonly #followers = new Map<number, { readonly machine: ShardMachine; readonly index: number }>()
-  readonly env: Reach
+  readonly env: Environment
   router: Router
 
   constructor(groups = 3) {
     this.cluster = new MemoryCluster(groups)
     this.env = {
       ...this.cluster.env,
-      ask: (request, withinMs, done) => {
+      sendRequest: (request, withinMs, done) => {
         this.intercept(
           request,
           (then) => {
@@ -50,7 +50,7 @@ class RouterHarness {
     return this.cluster.requests.filter((request) => request.group === group && request.kind === 'propose').length
   }
 
-  #send(request: Ask, withinMs: number, done: (response: Answer) => void): void {
+  #send(request: GroupRequest, withinMs: number, done: (response: GroupResponse) => void): void {
     const { cluster } = this
     const standing = (index: number) =>
       request.demand && { standing: { position: { lineage: `g${request.group}`, index }, ageMs: 0 } }
@@ -78,7 +78,7 @@ class RouterHarness {
         done({ kind: 'failed', code: 'no-leader', message: 'Nobody leads.' })
       })
     else
-      cluster.env.ask(request, withinMs, (response) => {
+      cluster.env.sendRequest(request, withinMs, (response) => {
         done(response.kind === 'answered' ? { ...response, ...standing(this.#indexOf(request.group)) } : response)
       })
   }
@@ -103,7 +103,7 @@ class RouterHarness {
     this.cluster.advance(60_000, () => ended.length > 0)
   }
 
-  options(more: Partial<Wish> = {}): Wish {
+  options(more: Partial<RequestOptions> = {}): RequestOptions {
     return { untilMs: this.cluster.nowMs + 10_000, ...more }
   }
 
@@ -111,7 +111,7 @@ class RouterHarness {
     return this.cluster.finish(procedure, this.env)
   }
 
-  put(key: string, text: string, session?: SessionPositions): Routed {
+  put(key: string, text: string, session?: SessionPositions): RoutedResult {
     const routed = this.finish(
       this.router.operate(
         { kind: 'put', key, value: utf8Encode(text) },
@@ -131,7 +131,7 @@ class RouterHarness {
     return routed.reply.kind === 'value' ? utf8Decode(routed.reply.value) : routed.reply.kind
   }
 
-  scan(limit = 100, more: Partial<Wish> = {}): Routed {
+  scan(limit = 100, more: Partial<RequestOptions> = {}): RoutedResult {
     return this.finish(this.router.query({ kind: 'scan', prefix: 'k', from: '', to: null, limit }, this.options(more)))
   }
 
@@ -143,9 +143,9 @@ class RouterHarness {
   }
 }
 
-const keysIn = (routed: Routed): readonly string[] =>
+const keysIn = (routed: RoutedResult): readonly string[] =>
   routed.kind === 'answered' && routed.reply.kind === 'pairs' ? routed.reply.pairs.map(({ key }) => key) : [routed.kind]
-const isWrite = ({ payload }: Ask): boolean => ['operate', 'once'].includes(decodeCommand(payload)?.kind ?? '')
+const isWrite = ({ payload }: GroupRequest): boolean => ['operate', 'once'].includes(decodeCommand(payload)?.kind ?? '')
 
 describe('a write', () => {
   it.each(['operate', 'once'] as const)(

@@ -5,7 +5,7 @@
 import type { ShardTable } from '#core/observation'
 import { encodeQuery, keysOf, type Query, type SingleOperation, type Transaction } from '../../statemachine'
 import { backoff } from '#core/base'
-import { ask, CONFIGURATION_GROUP, pause, type Procedure, type Reach } from '../procedure'
+import { sendRequest, CONFIGURATION_GROUP, pause, type Procedure, type Environment } from '../procedure'
 import { runSaga, type Saga, type SagaOutcome } from '../sagas'
 import { slotOf, slotsIn } from '#core/observation/slots'
 import { groupOf } from '../table'
@@ -21,26 +21,35 @@ import {
 import { RoutingCache } from './routing-cache'
 import { standingOf, writtenElsewhere } from './positions'
 import { scanAll } from './scan'
-import { failed, isFinal, locked, pauseMs, ROUTER_LIMITS, type Failed, type Routed, type Wish } from './types'
+import {
+  failed,
+  isFinal,
+  locked,
+  pauseMs,
+  ROUTER_LIMITS,
+  type Failed,
+  type RoutedResult,
+  type RequestOptions,
+} from './types'
 import { requestOf, attemptOf, readOutcome, checkHasReplica, Writes, type Attempt } from './writes'
 
 /** An operation on one key. */
 export type KeyOperation = Exclude<SingleOperation, { kind: 'transact' }>
 
 export class Router {
-  readonly #env: Reach
+  readonly #env: Environment
   readonly #cache: RoutingCache
   readonly #writes: Writes
   readonly #times: CommitTimes
   readonly #resolves: ResolutionQueue
   readonly #silent = new Set<number>()
 
-  constructor(reach: Reach, times: Partial<CommitTimes> = {}) {
+  constructor(env: Environment, times: Partial<CommitTimes> = {}) {
     this.#times = { ...COMMIT_TIMES, ...times }
-    this.#resolves = new ResolutionQueue(reach, this.#times)
-    this.#env = reach
-    this.#cache = new RoutingCache(reach)
-    this.#writes = new Writes(reach)
+    this.#resolves = new ResolutionQueue(env, this.#times)
+    this.#env = env
+    this.#cache = new RoutingCache(env)
+    this.#writes = new Writes(env)
   }
 
   /** The newest table that the router has seen; null before the first. */
@@ -58,16 +67,16 @@ export class Router {
   }
 
   /** Applies the operation exactly once, in a session of the key's group. */
-  operate(operation: KeyOperation, options: Wish): Procedure<Routed> {
+  operate(operation: KeyOperation, options: RequestOptions): Procedure<RoutedResult> {
     return this.#route(slotOf(operation.key), true, options, (attempt) => this.#writes.inSession(operation, attempt))
   }
 
   /** Applies the operation exactly once without a session, as one log entry. It suits clients that rarely write. */
-  once(operation: KeyOperation, options: Wish): Procedure<Routed> {
+  once(operation: KeyOperation, options: RequestOptions): Procedure<RoutedResult> {
     return this.#route(slotOf(operation.key), true, options, (attempt) => this.#writes.once(operation, attempt))
   }
 
-  query(query: Query, options: Wish): Procedure<Routed> {
+  query(query: Query, options: RequestOptions): Procedure<RoutedResult> {
     if (query.kind === 'scan' || query.kind === 'list')
       return scanAll({ prefix: '', to: null, ...query, kind: 'scan' }, options, this.#cache, this.#env)
     const payload = encodeQuery(query)
@@ -76,7 +85,7 @@ export class Router {
       false,
       options,
       function* (attempt) {
-        return readOutcome(yield* ask(requestOf(attempt, 'read', payload), attempt.withinMs), attempt.group)
+        return readOutcome(yield* sendRequest(requestOf(attempt, 'read', payload), attempt.withinMs), attempt.group)
       },
     )
   }
@@ -112,20 +121,20 @@ export class Router {
   }
 
   /** Retries at one group until it responds, or no longer owns the first key. */
-  *#onceAt(group: number, operation: SingleOperation, untilMs: number): Procedure<Routed> {
-    const [cache, reach] = [this.#cache, this.#env]
+  *#onceAt(group: number, operation: SingleOperation, untilMs: number): Procedure<RoutedResult> {
+    const [cache, env] = [this.#cache, this.#env]
     const slot = slotOf(operation.kind === 'transact' ? (keysOf(operation.transaction)[0] ?? '') : operation.key)
     this.#resolves.send(group)
     for (let timeouts = 0; ; timeouts++) {
       const outcome = yield* this.#writes.once(operation, {
         group,
         untilMs,
-        withinMs: backoff(ROUTER_LIMITS.tryMs, timeouts, untilMs - reach.nowMs()),
+        withinMs: backoff(ROUTER_LIMITS.tryMs, timeouts, untilMs - env.nowMs()),
       })
       if (outcome.kind !== 'failed' || isFinal(outcome, { untilMs })) return outcome
       yield* cache.follow(slot, null)
       yield* pause(pauseMs(timeouts, ROUTER_LIMITS.pauseMsMax))
-      if (reach.nowMs() >= untilMs || cache.ownerOf(slot) !== group) return noResponse(cache.table, group, outcome)
+      if (env.nowMs() >= untilMs || cache.ownerOf(slot) !== group) return noResponse(cache.table, group, outcome)
     }
   }
 
@@ -136,17 +145,17 @@ export class Router {
   *#route(
     slot: number | null,
     isWrite: boolean,
-    options: Wish,
-    send: (attempt: Attempt) => Procedure<Routed>,
-  ): Procedure<Routed> {
-    const [cache, reach] = [this.#cache, this.#env]
+    options: RequestOptions,
+    send: (attempt: Attempt) => Procedure<RoutedResult>,
+  ): Procedure<RoutedResult> {
+    const [cache, env] = [this.#cache, this.#env]
     // Extended after `moved` or `locked`: a retry that the deadline cut short would have an unknown outcome.
     let { untilMs } = options
     for (let tries = 0, timeouts = 0; ; tries++) {
       const table = yield* cache.current(untilMs)
       if ('kind' in table) return table
       const group = slot === null ? CONFIGURATION_GROUP : cache.ownerOf(slot)
-      const withinMs = backoff(ROUTER_LIMITS.tryMs, timeouts, untilMs - reach.nowMs())
+      const withinMs = backoff(ROUTER_LIMITS.tryMs, timeouts, untilMs - env.nowMs())
       this.#resolves.send(group)
       const isStrong =
         slot !== null && options.demand !== undefined && writtenElsewhere(options.demand, group).has(slot)
@@ -158,14 +167,14 @@ export class Router {
         if (isFinal(outcome, options)) return outcome
         if (slot !== null && outcome.code !== 'session-expired') yield* cache.follow(slot, null)
         yield* pause(pauseMs(timeouts++, ROUTER_LIMITS.pauseMsMax))
-        if (reach.nowMs() >= untilMs) return noResponse(table, group, outcome)
+        if (env.nowMs() >= untilMs) return noResponse(table, group, outcome)
         continue
       }
       const { reply, standing } = outcome
-      const isPastDeadline = reach.nowMs() >= options.untilMs
+      const isPastDeadline = env.nowMs() >= options.untilMs
       if (reply.kind === 'locked') {
         if (isPastDeadline) return locked(reply.transaction)
-        yield* pause(pauseMs(tries, ROUTER_LIMITS.pauseMsMax) * (0.5 + reach.random.next()))
+        yield* pause(pauseMs(tries, ROUTER_LIMITS.pauseMsMax) * (0.5 + env.random.next()))
       } else if (reply.kind === 'moved' && slot !== null) {
         if (isPastDeadline) return failed('no-leader', `No group took slot ${slot} in time: it is being handed over.`)
         yield* cache.follow(slot, reply.group)
@@ -180,7 +189,7 @@ export class Router {
         return standing === undefined
           ? outcome
           : { ...outcome, standing: standingOf([{ group, standing }], isWrite ? slot : null) }
-      untilMs = Math.max(options.untilMs, reach.nowMs() + ROUTER_LIMITS.tryMs)
+      untilMs = Math.max(options.untilMs, env.nowMs() + ROUTER_LIMITS.tryMs)
     }
   }
 }

@@ -3,7 +3,7 @@
  * are safe, because only a slot's owner serves it.
  */
 import type { ShardTable } from '#core/observation'
-import { ask, CONFIGURATION_GROUP, pause, type Procedure, type Reach } from '../procedure'
+import { sendRequest, CONFIGURATION_GROUP, pause, type Procedure, type Environment } from '../procedure'
 import { groupOf, ownerOf } from '../table'
 import { decodeTable, TABLE_QUERY } from '../table-codec'
 import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed } from './types'
@@ -11,11 +11,11 @@ import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed } from './types'
 export class RoutingCache {
   /** Null until the first successful fetch. */
   table: ShardTable | null = null
-  readonly #env: Reach
+  readonly #env: Environment
   readonly #hints = new Map<number, number>()
   #fetchedMs = -Infinity
 
-  constructor(env: Reach) {
+  constructor(env: Environment) {
     this.#env = env
   }
 
@@ -56,7 +56,7 @@ export class RoutingCache {
 
   *#fetch(withinMs: number): Procedure<Failed | null> {
     this.#fetchedMs = this.#env.nowMs()
-    const response = yield* ask({ group: CONFIGURATION_GROUP, kind: 'look', payload: TABLE_QUERY }, withinMs)
+    const response = yield* sendRequest({ group: CONFIGURATION_GROUP, kind: 'look', payload: TABLE_QUERY }, withinMs)
     if (response.kind !== 'answered')
       return failed(response.kind === 'failed' && response.code === 'closed' ? 'closed' : 'no-leader', response.message)
     const table = decodeTable(response.reply)

@@ -6,7 +6,7 @@ import type { ShardTable } from '#core/observation'
 import type { Pair, Query } from '../../statemachine'
 import { backoff } from '#core/base'
 import { decodeOwnedPage, encodeOwnedScan } from '../shard-queries'
-import { all, ask, pause, type Procedure, type Reach } from '../procedure'
+import { all, sendRequest, pause, type Procedure, type Environment } from '../procedure'
 import { isUnfinished, slotOf, SLOTS, slotsIn } from '#core/observation/slots'
 import { ownerOf } from '../table'
 import type { RoutingCache } from './routing-cache'
@@ -20,8 +20,8 @@ import {
   ROUTER_LIMITS,
   type Answered,
   type Failed,
-  type Routed,
-  type Wish,
+  type RoutedResult,
+  type RequestOptions,
 } from './types'
 import { requestOf, attemptOf, checkHasReplica, type Attempt } from './writes'
 
@@ -51,7 +51,10 @@ function* scanGroup(
 ): Procedure<GroupPage | Failed> {
   const { group, withinMs, demand } = attempt
   const awaitedKey = `${group} ${demand?.level}`
-  const response = yield* ask(requestOf(attempt, 'read', encodeOwnedScan(query, awaited.get(awaitedKey))), withinMs)
+  const response = yield* sendRequest(
+    requestOf(attempt, 'read', encodeOwnedScan(query, awaited.get(awaitedKey))),
+    withinMs,
+  )
   if (response.kind !== 'answered') return response.kind === 'failed' ? response : failed('no-leader', response.message)
   const page = decodeOwnedPage(response.reply)
   if (page?.reply.kind === 'locked') {
@@ -93,9 +96,9 @@ function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: bool
 /** Queries groups until every slot is covered, or the deadline passes. */
 function* gather(
   query: ScanQuery,
-  options: Wish,
+  options: RequestOptions,
   cache: RoutingCache,
-  env: Reach,
+  env: Environment,
 ): Procedure<{
   readonly parts: readonly GroupPage[]
   readonly failure: Failed | null
@@ -155,7 +158,12 @@ function* gather(
   }
 }
 
-export function* scanAll(query: ScanQuery, options: Wish, cache: RoutingCache, env: Reach): Procedure<Routed> {
+export function* scanAll(
+  query: ScanQuery,
+  options: RequestOptions,
+  cache: RoutingCache,
+  env: Environment,
+): Procedure<RoutedResult> {
   for (let { from } = query; ;) {
     const { parts, failure, silent } = yield* gather({ ...query, from }, options, cache, env)
     const { pairs, until } = merged(parts)

@@ -1,5 +1,5 @@
 /** The shard router's limits, request options and results. */
-import type { Demand, Standing } from '../../machine'
+import type { ConsistencyRequirement, Freshness } from '../../machine'
 import type { Reply } from '../../statemachine'
 import { backoff } from '#core/base'
 
@@ -28,14 +28,14 @@ export const ROUTER_LIMITS = {
 } as const
 
 /** The options of one routed request. */
-export interface Wish {
+export interface RequestOptions {
   /** The deadline, on the environment's clock. A retry after `moved` or `locked` may end up to `tryMs` later. */
   readonly untilMs: number
   /**
    * The consistency level, and a session position that the router returned. If omitted, the level is strong and the
    * response has no position.
    */
-  readonly demand?: Demand | undefined
+  readonly demand?: ConsistencyRequirement | undefined
   /** Sends the request to this member only. */
   readonly member?: string | undefined
 }
@@ -46,7 +46,7 @@ export interface Answered {
   /** The group that answered. Null for a scan. */
   readonly group: number | null
   readonly by: readonly string[]
-  readonly standing?: Standing | undefined
+  readonly standing?: Freshness | undefined
 }
 
 /** The request certainly had no effect. */
@@ -60,7 +60,7 @@ export interface Failed {
   readonly partial?: { readonly page: Extract<Reply, { kind: 'pairs' }>; readonly silent: readonly number[] }
 }
 
-export type Routed = Answered | Failed | { readonly kind: 'unknown'; readonly message: string }
+export type RoutedResult = Answered | Failed | { readonly kind: 'unknown'; readonly message: string }
 
 export const failed = (code: string, message: string): Failed => ({ kind: 'failed', code, message })
 export const UNEXPECTED_REPLY = failed('refused', 'The node gave an answer that makes no sense here.')
@@ -71,7 +71,7 @@ export const locked = (transaction: string): Failed => ({
 
 /** Errors that a retry would not fix. */
 const FINAL = new Set(['too-large', 'closed', 'refused', 'malformed', 'other-lineage', 'level-refused'])
-export const isFinal = ({ code }: Failed, { member }: Wish): boolean =>
+export const isFinal = ({ code }: Failed, { member }: RequestOptions): boolean =>
   FINAL.has(code) || (member !== undefined && (code === 'not-leader' || code === 'no-data'))
 
 export const pauseMs = (tries: number, max: number): number => backoff(ROUTER_LIMITS.pauseMsMin, tries, max)

@@ -5,13 +5,13 @@
  */
 import type { ShardTable } from '#core/observation'
 import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
-import { all, ask, type Answer, type Ask, type Procedure, type Reach } from '../procedure'
+import { all, sendRequest, type GroupResponse, type GroupRequest, type Procedure, type Environment } from '../procedure'
 import { groupOf, membersOf } from '../table'
 import { demandAt } from './positions'
-import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed, type Routed, type Wish } from './types'
+import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed, type RoutedResult, type RequestOptions } from './types'
 
 /** Where one attempt goes, and how long it may take. */
-export interface Attempt extends Pick<Ask, 'group' | 'demand' | 'member'> {
+export interface Attempt extends Pick<GroupRequest, 'group' | 'demand' | 'member'> {
   /** The timeout while the group has certainly not received the request. */
   readonly withinMs: number
   readonly untilMs: number
@@ -27,7 +27,7 @@ interface Session {
 const SESSION_CLOCK_QUERY = encodeQuery({ kind: 'place' })
 
 /** Adds the request's options to an attempt. `isStrong` overrides the level with `strong`. */
-export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: boolean): Attempt {
+export function attemptOf({ demand, member }: RequestOptions, attempt: Attempt, isStrong: boolean): Attempt {
   if (demand === undefined && member === undefined) return attempt
   return {
     ...attempt,
@@ -36,21 +36,25 @@ export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: 
   }
 }
 
-export function requestOf({ group, demand, member }: Attempt, kind: Ask['kind'], payload: Uint8Array): Ask {
+export function requestOf(
+  { group, demand, member }: Attempt,
+  kind: GroupRequest['kind'],
+  payload: Uint8Array,
+): GroupRequest {
   return demand === undefined && member === undefined
     ? { group, kind, payload }
     : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
 }
 
 /** Fails a request that is pinned to a member without a replica of the group. */
-export function checkHasReplica(table: ShardTable, group: number, { member }: Wish): Failed | null {
+export function checkHasReplica(table: ShardTable, group: number, { member }: RequestOptions): Failed | null {
   const entry = member === undefined ? undefined : groupOf(table, group)
   if (member === undefined || entry === undefined || membersOf(entry).includes(member)) return null
   return failed('no-data', `${member} is no member of group ${group}. Its members are ${entry.members.join(', ')}.`)
 }
 
 /** Decodes the response to a request that changes no data, for which an unknown outcome is a plain failure. */
-export function readOutcome(response: Answer, group: number): Exclude<Routed, { kind: 'unknown' }> {
+export function readOutcome(response: GroupResponse, group: number): Exclude<RoutedResult, { kind: 'unknown' }> {
   if (response.kind !== 'answered') return response.kind === 'failed' ? response : failed('no-leader', response.message)
   const reply = decodeReply(response.reply)
   return reply === null || reply.kind === 'malformed'
@@ -62,7 +66,7 @@ export function readOutcome(response: Answer, group: number): Exclude<Routed, { 
 export function* openSessionAt(group: number, clientId: string, withinMs: number): Procedure<Failed | null> {
   for (let opens = 0, after = 0; opens < ROUTER_LIMITS.opensMax; opens++) {
     const opened = readOutcome(
-      yield* ask(
+      yield* sendRequest(
         { group, kind: 'propose', payload: encodeCommand({ kind: 'open-session', clientId, after }) },
         withinMs,
       ),
@@ -77,17 +81,17 @@ export function* openSessionAt(group: number, clientId: string, withinMs: number
 }
 
 export class Writes {
-  readonly #env: Reach
+  readonly #env: Environment
   /** The idle sessions of each group, most recently used last. */
   readonly #idle = new Map<number, Session[]>()
   #sweptMs = 0
 
-  constructor(env: Reach) {
+  constructor(env: Environment) {
     this.#env = env
   }
 
   /** Writes in an idle session of the group, or in a new one. */
-  *inSession(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
+  *inSession(operation: SingleOperation, attempt: Attempt): Procedure<RoutedResult> {
     const session = this.#takeIdle(attempt.group) ?? (yield* this.#open(attempt))
     if ('kind' in session) return session
     const sequence = ++session.sequence
@@ -102,9 +106,12 @@ export class Writes {
   }
 
   /** Writes with one log entry, and leaves no session behind. */
-  *once(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
+  *once(operation: SingleOperation, attempt: Attempt): Procedure<RoutedResult> {
     const { group, withinMs } = attempt
-    const clock = readOutcome(yield* ask({ group, kind: 'read', payload: SESSION_CLOCK_QUERY }, withinMs), group)
+    const clock = readOutcome(
+      yield* sendRequest({ group, kind: 'read', payload: SESSION_CLOCK_QUERY }, withinMs),
+      group,
+    )
     if (clock.kind !== 'answered') return clock
     return clock.reply.kind === 'number'
       ? yield* this.#propose(
@@ -118,18 +125,18 @@ export class Writes {
   *close(withinMs: number): Procedure<void> {
     const closing = [...this.#idle].flatMap(([group, sessions]) =>
       sessions.map(({ clientId }) =>
-        ask({ group, kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId }) }, withinMs),
+        sendRequest({ group, kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId }) }, withinMs),
       ),
     )
     this.#idle.clear()
     yield* all(closing)
   }
 
-  *#propose(payload: Uint8Array, attempt: Attempt): Procedure<Routed> {
+  *#propose(payload: Uint8Array, attempt: Attempt): Procedure<RoutedResult> {
     const request = requestOf(attempt, 'propose', payload)
-    const first = yield* ask(request, attempt.withinMs)
+    const first = yield* sendRequest(request, attempt.withinMs)
     const leftMs = attempt.untilMs - this.#env.nowMs()
-    const response = first.kind === 'unknown' && leftMs > 0 ? yield* ask(request, leftMs) : first
+    const response = first.kind === 'unknown' && leftMs > 0 ? yield* sendRequest(request, leftMs) : first
     if (response.kind !== 'answered') return first.kind === 'unknown' ? first : response
     const outcome = readOutcome(response, attempt.group)
     const kind = outcome.kind === 'answered' ? outcome.reply.kind : null

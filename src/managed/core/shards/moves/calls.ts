@@ -1,6 +1,6 @@
 /** The remote calls of a slot move. Each makes one attempt, and returns null if the group does not respond. */
 import type { Move, ShardTable } from '#core/observation'
-import { ask, CONFIGURATION_GROUP, type Ask, type Procedure } from '../procedure'
+import { sendRequest, CONFIGURATION_GROUP, type GroupRequest, type Procedure } from '../procedure'
 import { covers } from '#core/observation/slots'
 import { groupOf } from '../table'
 import type { TableChange } from '../table-changes'
@@ -29,8 +29,8 @@ export class MoveCalls {
     this.#onResponse = onResponse
   }
 
-  *#call(group: number, kind: Ask['kind'], payload: Uint8Array): Procedure<Uint8Array | null> {
-    const response = yield* ask({ group, kind, payload }, CALL_TIMEOUT_MS)
+  *#call(group: number, kind: GroupRequest['kind'], payload: Uint8Array): Procedure<Uint8Array | null> {
+    const response = yield* sendRequest({ group, kind, payload }, CALL_TIMEOUT_MS)
     this.#onResponse(group, response.kind !== 'answered')
     return response.kind === 'answered' ? response.reply : null
   }

@@ -1,4 +1,4 @@
 export { MOVE_LIMITS, type MoveHost, type MoveLimits } from './mover'
-export { carryOutPlan } from './plan'
+export { executePlan } from './plan'
 export { decodeStatus, decodeStep, encodeStep, STATUS_QUERY, type ShardStatus, type Step } from './steps'
-export { needsTending, tendShard } from './reconcile'
+export { needsReconciling, reconcileShard } from './reconcile'

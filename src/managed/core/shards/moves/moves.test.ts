@@ -6,11 +6,11 @@ import { decodeOwnedPage, decodeSizes, encodeOwnedScan, SIZES_QUERY } from '../s
 import { decodeLedgerReply, encodeLedgerRequest, type LedgerRequest } from '../transactions/requests'
 import { decodeStep, encodeStep } from './steps'
 import { SMALL, stepOf, MoveScenario } from './scenario.fixture'
-import { needsTending, tendShard } from './reconcile'
+import { needsReconciling, reconcileShard } from './reconcile'
 
 const value = utf8Encode('v')
 const reconcile = (scenario: MoveScenario, group: number): readonly unknown[] =>
-  scenario.start(tendShard(scenario.shard(group), () => scenario.table))
+  scenario.start(reconcileShard(scenario.shard(group), () => scenario.table))
 
 const applyAtSource = (scenario: MoveScenario, request: LedgerRequest): unknown =>
   decodeLedgerReply(scenario.shard(1).apply(encodeLedgerRequest(request)))
@@ -315,7 +315,7 @@ describe('the leader of a group', () => {
     scenario.finish(scenario.plan())
     scenario.advance(5_000)
     scenario.expectConsistent()
-    expect([ended.length, needsTending(scenario.shard(1), scenario.table)]).toEqual([1, false])
+    expect([ended.length, needsReconciling(scenario.shard(1), scenario.table)]).toEqual([1, false])
   })
 
   it.each(['freeze', 'forget'])(
@@ -345,7 +345,7 @@ describe('the leader of a group', () => {
     scenario.runUntil('freeze')
     scenario.down.add(3)
     const { table } = scenario
-    scenario.start(tendShard(scenario.shard(1), () => old))
+    scenario.start(reconcileShard(scenario.shard(1), () => old))
     scenario.advance(10_000)
     expect([scenario.table, scenario.shard(1).status().move?.phase]).toEqual([table, 'frozen'])
   })

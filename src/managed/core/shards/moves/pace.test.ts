@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { seededRandom, utf8Encode } from '#core/base'
-import type { Ask, Reach } from '../procedure'
+import type { GroupRequest, Environment } from '../procedure'
 import { encodeStep } from './steps'
 import { stepOf, MoveScenario } from './scenario.fixture'
 
@@ -27,14 +27,14 @@ function filled(count: number): { scenario: MoveScenario; change: (changes: numb
   }
 }
 
-const loadsIn = (scenario: MoveScenario): readonly Ask[] =>
+const loadsIn = (scenario: MoveScenario): readonly GroupRequest[] =>
   scenario.requests.filter((request) => stepOf(request) === 'load')
 
 /** Delays each response by `msFor` the bytes of request and response, or times out if that is too long. */
-const slowed = ({ env }: MoveScenario, msFor: (bytes: number) => number): Reach => ({
+const slowed = ({ env }: MoveScenario, msFor: (bytes: number) => number): Environment => ({
   ...env,
-  ask: (request, withinMs, done) => {
-    env.ask(request, withinMs, (response) => {
+  sendRequest: (request, withinMs, done) => {
+    env.sendRequest(request, withinMs, (response) => {
       const ms = msFor(request.payload.length + (response.kind === 'answered' ? response.reply.length : 0))
       env.after(Math.min(ms, withinMs), () => {
         done(ms < withinMs ? response : { kind: 'unknown', message: 'Too late.' })

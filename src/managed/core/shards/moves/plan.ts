@@ -14,7 +14,7 @@ const RETRY_MS = 100
 const LINGER_MS = 1_000
 
 /** The leader of the configuration group runs it. It returns once the plan is over. */
-export function* carryOutPlan(host: MoveHost): Procedure<void> {
+export function* executePlan(host: MoveHost): Procedure<void> {
   let mover: Mover | null = null
   for (let table = host.table(); isPlanRunning(table); table = host.table()) {
     const move = table.moves.find(isUnfinished)

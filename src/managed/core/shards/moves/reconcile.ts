@@ -30,7 +30,7 @@ function unknownPeer(shard: LocalShard, status: ShardStatus, table: ShardTable):
   return peers.some((peer) => groupOf(table, peer)) ? undefined : peers[0]
 }
 
-export function needsTending(shard: LocalShard, table: ShardTable): boolean {
+export function needsReconciling(shard: LocalShard, table: ShardTable): boolean {
   const entry = groupOf(table, shard.group)
   const status = shard.status()
   const { version, move, hasLeftovers } = status
@@ -45,11 +45,11 @@ export function needsTending(shard: LocalShard, table: ShardTable): boolean {
 }
 
 /** Runs until `needsReconciling` is false. */
-export function* tendShard(shard: LocalShard, table: () => ShardTable): Procedure<void> {
+export function* reconcileShard(shard: LocalShard, table: () => ShardTable): Procedure<void> {
   const { group } = shard
   const calls = new MoveCalls()
   const isBehind = (): boolean => shard.status().version < (groupOf(table(), group)?.version ?? 0)
-  while (needsTending(shard, table())) {
+  while (needsReconciling(shard, table())) {
     if (isBehind()) {
       yield* calls.settle(group, table())
       yield* pause(RETRY_MS)

@@ -12,13 +12,13 @@ import {
   type SingleOperation,
 } from '../../statemachine'
 import { MemoryCluster } from '../cluster.fixture'
-import type { Ask } from '../procedure'
+import type { GroupRequest } from '../procedure'
 import { ShardMachine } from '../shard'
 import { rangesOf, slotOf } from '#core/observation/slots'
 import { decodeStep } from './steps'
 
 export const SMALL = { pageBytesMin: 100, pageBytesMax: 200, fewBytes: 150 }
-export const stepOf = ({ kind, payload }: Ask): string | undefined =>
+export const stepOf = ({ kind, payload }: GroupRequest): string | undefined =>
   kind === 'propose' ? decodeStep(payload)?.kind : undefined
 
 function assertEqual(found: unknown, expected: unknown, what: string): void {
@@ -91,8 +91,8 @@ export class MoveScenario extends MemoryCluster {
     let isDead = false
     const ended = this.start(this.plan(SMALL), {
       ...this.env,
-      ask: (request, withinMs, done) => {
-        if (!isDead) this.env.ask(request, withinMs, done)
+      sendRequest: (request, withinMs, done) => {
+        if (!isDead) this.env.sendRequest(request, withinMs, done)
       },
     })
     this.advance(60_000, () => ended.length > 0 || !isAlive())

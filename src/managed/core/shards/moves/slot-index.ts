@@ -79,9 +79,9 @@ export class SlotIndex {
       case 'add':
         return { kind: 'counter', key }
       case 'enqueue':
-        return { kind: 'item', key, number: queues.taken(key) + queues.length(key) + 1 }
+        return { kind: 'item', key, number: queues.dequeued(key) + queues.length(key) + 1 }
       case 'dequeue':
-        return { kind: 'item', key, number: queues.taken(key) + 1 }
+        return { kind: 'item', key, number: queues.dequeued(key) + 1 }
       case 'set-add':
       case 'set-remove':
         return { kind: 'element', key, element: write.value }
@@ -136,12 +136,12 @@ export class SlotIndex {
    * Queue items arrive in order. So a removed item, or a gap before this one, means that all earlier ones were
    * dequeued.
    */
-  #putItem(key: string, number: number, value: Uint8Array | null): void {
+  #putItem(key: string, number, value: Uint8Array | null): void {
     const { queues } = this.#objects
-    const next = (): number => queues.taken(key) + queues.length(key) + 1
+    const next = (): number => queues.dequeued(key) + queues.length(key) + 1
     if (value === null || number > next()) {
       const dequeue = { kind: 'dequeue', key } as const
-      while (queues.length(key) > 0 && queues.taken(key) < number) this.track(dequeue, () => queues.operate(dequeue))
+      while (queues.length(key) > 0 && queues.dequeued(key) < number) this.track(dequeue, () => queues.operate(dequeue))
     }
     queues.numberedAfter = number - 1
     if (value !== null && number === next())
@@ -202,8 +202,8 @@ export class SlotIndex {
     for (const key of counters.keys()) add({ kind: 'counter', key })
     for (const key of sets.keys()) for (const element of sets.elements(key)) add({ kind: 'element', key, element })
     for (const key of queues.keys()) {
-      if (queues.taken(key) + queues.length(key) > this.#lastItem) reader.fail()
-      for (let at = 1; at <= queues.length(key); at++) add({ kind: 'item', key, number: queues.taken(key) + at })
+      if (queues.dequeued(key) + queues.length(key) > this.#lastItem) reader.fail()
+      for (let at = 1; at <= queues.length(key); at++) add({ kind: 'item', key, number: queues.dequeued(key) + at })
     }
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { seededRandom, utf8Decode, utf8Encode } from '#core/base'
 import { isForMembersOnly } from '../codes'
-import { all, reachWhile, type Procedure, type Reach } from '../procedure'
+import { all, environmentWhile, type Procedure, type Environment } from '../procedure'
 import { isPlanRunning } from '../table'
 import { LEDGER_LIMITS } from './limits'
 import { BATCH_MAX, decodeLedgerReply, encodeLedgerRequest, type LedgerRequest } from './requests'
@@ -80,11 +80,11 @@ describe('two-phase commit', () => {
         const harness = new TransactionHarness(commit)
         // The client dies here, so its later requests are never sent.
         let sent = 0
-        const env = reachWhile(
+        const env = environmentWhile(
           {
             ...harness.env,
-            ask: (...args) => {
-              if (++sent <= last) harness.env.ask(...args)
+            sendRequest: (...args) => {
+              if (++sent <= last) harness.env.sendRequest(...args)
             },
           },
           () => sent <= last,
@@ -143,13 +143,13 @@ describe('two-phase commit', () => {
   it('a commit that comes after the deadline finds the abort, and the client begins again', () => {
     const harness = new TransactionHarness()
     let isFirst = true
-    const slow: Reach = {
+    const slow: Environment = {
       ...harness.env,
-      ask: (...args) => {
+      sendRequest: (...args) => {
         const isLate = isFirst && stepOf(args[0]) === 'decide'
         isFirst &&= !isLate
         harness.env.after(isLate ? 4_020 : 0, () => {
-          harness.env.ask(...args)
+          harness.env.sendRequest(...args)
         })
       },
     }

@@ -4,7 +4,7 @@
  * at the coordinator. See docs/internals/protocols/transactions.md.
  */
 import { keysOf, type Reply, type Transaction } from '../../statemachine'
-import { all, currentEnvironment, type Procedure, type Reach } from '../procedure'
+import { all, currentEnvironment, type Procedure, type Environment } from '../procedure'
 import type { CommitTimes } from './limits'
 import { randomNonce, send, stageIn, type LedgerResponse, type Outcome } from './requests'
 import { retry, busy, handleFailure, withRetries, type Retry, type Failed, type Routes } from './routes'
@@ -62,7 +62,7 @@ class Commit {
   readonly #transaction: Transaction
   readonly #routes: Routes
   readonly #untilMs: number
-  readonly #env: Reach
+  readonly #env: Environment
   readonly #times: CommitTimes
   /**
    * By coordinator: the lowest serial that all participants accept. A forced recovery can reset a coordinator's counter
@@ -70,7 +70,7 @@ class Commit {
    */
   readonly #floors = new Map<number, number>()
 
-  constructor(transaction: Transaction, routes: Routes, untilMs: number, env: Reach) {
+  constructor(transaction: Transaction, routes: Routes, untilMs: number, env: Environment) {
     this.#transaction = transaction
     this.#routes = routes
     this.#untilMs = untilMs

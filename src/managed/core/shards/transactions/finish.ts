@@ -3,7 +3,7 @@
  * resolves in-doubt transactions, and drives sagas. It starts no transactions, and a new leader resumes from the
  * replicated state.
  */
-import { all, currentEnvironment, pause, run, type Procedure, type Reach } from '../procedure'
+import { all, currentEnvironment, pause, run, type Procedure, type Environment } from '../procedure'
 import { driveSaga } from '../sagas/drive'
 import { isGroupRemoved, type LedgerLeader } from './leader'
 import type { CommitTimes } from './limits'
@@ -38,7 +38,7 @@ function push<Item>(lists: Map<number, Item[]>, group: number, item: Item): void
 
 class Finisher {
   readonly #leader: LedgerLeader
-  readonly #env: Reach
+  readonly #env: Environment
   readonly #group: number
   readonly #times: CommitTimes
   readonly #coordinated = new Ages()
@@ -48,7 +48,7 @@ class Finisher {
   /** The names of the tasks in flight. Tasks are per group, so an unreachable group delays no other. */
   readonly #tasks = new Set<string>()
 
-  constructor(leader: LedgerLeader, env: Reach) {
+  constructor(leader: LedgerLeader, env: Environment) {
     this.#leader = leader
     this.#env = env
     this.#group = leader.watch.group

@@ -3,7 +3,7 @@ import { utf8Decode, utf8Encode } from '#core/base'
 import type { ShardTable } from '#core/observation'
 import type { Transaction, TransactionWrite } from '../../statemachine'
 import { MemoryCluster } from '../cluster.fixture'
-import { reachWhile, run, waitFor, type Ask, type Procedure } from '../procedure'
+import { environmentWhile, run, waitFor, type GroupRequest, type Procedure } from '../procedure'
 import { slotOf } from '#core/observation/slots'
 import { ownerOf } from '../table'
 import { transactAcross, type TransactionOutcome } from './commit'
@@ -22,11 +22,11 @@ export const append = (key: string, value: string): TransactionWrite => ({
 })
 export const holds = (key: string, value: string): Transaction['expect'][number] => ({ key, value: utf8Encode(value) })
 export const transaction = (parts: Partial<Transaction>): Transaction => ({ expect: [], read: [], write: [], ...parts })
-export const stepOf = ({ payload }: Ask): string => decodeLedgerRequest(payload)?.kind ?? 'other'
+export const stepOf = ({ payload }: GroupRequest): string => decodeLedgerRequest(payload)?.kind ?? 'other'
 
 export class TransactionHarness extends MemoryCluster {
   /** Runs after a group has handled a request, before its leader looks for work. */
-  afterStep: (request: Ask) => void = () => undefined
+  afterStep: (request: GroupRequest) => void = () => undefined
   readonly #watches = new Map<number, TransactionWatch>()
   /** By group: the leader that runs `finishWork`. */
   readonly #leaders = new Map<number, object>()
@@ -99,7 +99,7 @@ export class TransactionHarness extends MemoryCluster {
     this.#leaders.set(group, leader)
     run(
       finishWork(leader),
-      reachWhile(this.env, () => this.#leaders.get(group) === leader),
+      environmentWhile(this.env, () => this.#leaders.get(group) === leader),
       () => this.#leaders.delete(group),
     )
   }
@@ -127,7 +127,7 @@ export class TransactionHarness extends MemoryCluster {
   }
 
   /** Delivers duplicates of these requests, and discards the responses. */
-  replay(requests: readonly Ask[]): void {
+  replay(requests: readonly GroupRequest[]): void {
     for (const request of requests) {
       this.execute(request)
       this.#lead(request.group)

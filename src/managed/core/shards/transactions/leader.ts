@@ -1,6 +1,6 @@
 /** The context of the background procedures with which a data group's leader finishes transactions and sagas. */
 import type { ShardTable } from '#core/observation'
-import { ask, CONFIGURATION_GROUP, type Procedure } from '../procedure'
+import { sendRequest, CONFIGURATION_GROUP, type Procedure } from '../procedure'
 import { groupOf } from '../table'
 import { decodeTable, TABLE_QUERY } from '../table-codec'
 import type { Ledger } from './ledger'
@@ -18,7 +18,7 @@ export interface LedgerLeader {
 export function* isGroupRemoved(group: number, leader: LedgerLeader): Procedure<boolean> {
   const known = leader.table()
   if (group < known.nextGroupId) return groupOf(known, group) === undefined
-  const response = yield* ask(
+  const response = yield* sendRequest(
     { group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY },
     leader.watch.times.askMs,
   )

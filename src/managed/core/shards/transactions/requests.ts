@@ -5,7 +5,7 @@
 import { ByteWriter, type Random } from '#core/base'
 import { decodeReply, encodeReply, TRANSACTION_LIMITS, type Reply, type Transaction } from '../../statemachine'
 import { CODES } from '../codes'
-import { ask, type Ask, type Procedure } from '../procedure'
+import { sendRequest, type GroupRequest, type Procedure } from '../procedure'
 import { readSaga, SAGA_STEPS_MAX, writeSaga, type Saga } from '../sagas/saga'
 import { GROUPS_MAX } from '../table'
 import {
@@ -252,9 +252,9 @@ export function* send(
   group: number,
   request: LedgerRequest,
   withinMs: number,
-  how: Ask['kind'] = QUERIES.has(request.kind) ? 'read' : 'propose',
+  how: GroupRequest['kind'] = QUERIES.has(request.kind) ? 'read' : 'propose',
 ): Procedure<LedgerResponse> {
-  const response = yield* ask({ group, kind: how, payload: encodeLedgerRequest(request) }, withinMs)
+  const response = yield* sendRequest({ group, kind: how, payload: encodeLedgerRequest(request) }, withinMs)
   if (response.kind === 'failed')
     return { kind: 'silent', code: response.code, message: response.message, mayHaveActed: false }
   if (response.kind === 'unknown')

@@ -3,18 +3,18 @@
  * coordinator's leader sends them too. If the client's next request to a group follows immediately, the decision is
  * sent with it, so that both share one log flush.
  */
-import { run, type Procedure, type Reach } from '../procedure'
+import { run, type Procedure, type Environment } from '../procedure'
 import type { CommitTimes } from './limits'
 import { BATCH_MAX, send, type Resolution } from './requests'
 
 export class ResolutionQueue {
-  readonly #env: Reach
+  readonly #env: Environment
   readonly #times: CommitTimes
   readonly #unsent = new Map<number, Resolution[]>()
   /** The groups of each transaction that waits for its `begin`. */
   readonly #beginning = new Set<readonly number[]>()
 
-  constructor(env: Reach, times: CommitTimes) {
+  constructor(env: Environment, times: CommitTimes) {
     this.#env = env
     this.#times = times
   }

@@ -9,7 +9,7 @@ import {
   type ConsistencyTestPlan,
   type ConsistencyTestRequest,
 } from '#contract/consistency-test'
-import { judgeLevel, timeline, type History, type Operation, type Value } from '#managed/core/checker'
+import { checkLevel, timeline, type History, type Operation, type Value } from '#managed/core/checker'
 import { NS_PER_MS, type Recording } from './record'
 
 const VERDICTS = { ok: 'kept', violated: 'broken', inconclusive: 'undecided' } as const
@@ -59,7 +59,7 @@ export function findingOf(
 ): { finding: ConsistencyTestFinding; smallest: readonly Operation[] } {
   const shortKey = ({ key }: Operation): string => valuesIn(key).join().replace(prefix, '')
   const history = { operations: recording.history().operations.map((each) => ({ ...each, key: shortKey(each) })) }
-  const { verdict, check, sentence, evidence } = judgeLevel(history, consistency)
+  const { verdict, check, sentence, evidence } = checkLevel(history, consistency)
   const smallest = withWrites(evidence, history)
   const shown = smallest.slice(-CONSISTENCY_TEST_LIMITS.shownMax)
   const wrong =
@@ -102,7 +102,7 @@ export function findingOf(
     return { finding: { ...finding, verdict: 'undecided', sentence: undecidedReason }, smallest }
   const weaker = levelsBelow(consistency).map((level) => ({
     level,
-    verdict: VERDICTS[judgeLevel(history, level).verdict],
+    verdict: VERDICTS[checkLevel(history, level).verdict],
   }))
   return { finding: { ...finding, weaker, sample: verdict === 'ok' ? sample.map(requestOf) : [] }, smallest }
 }

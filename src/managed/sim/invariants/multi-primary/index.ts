@@ -14,7 +14,7 @@ import {
   vectorText,
   type Vector,
 } from '#managed/core/clock'
-import { isIn, keyOf, shown } from '#managed/core/replication/keys'
+import { isIn, keyOf, visibleVersions } from '#managed/core/replication/keys'
 import type { Update } from '#managed/core/replication/multi-primary'
 import { LastSeen, type Invariant, type InvariantCheck } from '../../invariant'
 import { Journal, replicaOf, type Node } from './journal'
@@ -144,7 +144,7 @@ const convergence = invariant('Convergence', (journal) => {
   const hashes = new Map<string, string>()
   const registers = eachKey(journal, 'register', (node, name, updates) => {
     const { keys } = replicaOf(node)
-    const values = shown(keys.get(name), keys.rules.conflicts).filter(({ value }) => value !== null)
+    const values = visibleVersions(keys.get(name), keys.rules.conflicts).filter(({ value }) => value !== null)
     return [
       values
         .map(({ dot }) => dotText(dot))
@@ -176,7 +176,7 @@ const retainedForAll = invariant('Kept for All', (journal, nodes) => {
     if (held !== durable) everDurable.set(node.id, join(durable, held))
     const {
       applied,
-      backlog: { count, forgotten },
+      backlog: { count, purged: forgotten },
     } = replicaOf(node)
     const before = last.replace(node, { applied, count, forgotten })
     const lacking = (dot: Update['dot']): string | null =>

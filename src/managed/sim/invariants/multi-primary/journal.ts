@@ -1,7 +1,7 @@
 /** All multi-primary updates of one run, read from the members' durable records. Shared by the invariants. */
 import { ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '#managed/core/clock'
-import type { StoreHost } from '#managed/core/machine'
+import type { LeaderlessHost } from '#managed/core/machine'
 import {
   decodeMessage,
   readUpdate,
@@ -11,7 +11,7 @@ import {
 } from '#managed/core/replication/multi-primary'
 import type { NodeView } from '../../invariant'
 
-export type Node = NodeView<StoreHost<MultiPrimaryMachine>>
+export type Node = NodeView<LeaderlessHost<MultiPrimaryMachine>>
 
 export const replicaOf = (node: Node) => node.machine.store.member.replica
 

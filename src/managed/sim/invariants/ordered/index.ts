@@ -123,7 +123,7 @@ const excludedMemberTruncates = eachStep<OrderedMachine>('Left Out, Cut Back', P
   const seen = new LastSeen<boolean>()
   return (node) => {
     const { log, epoch } = node.machine.inspect
-    const wasActive = seen.replace(node, epoch.isSeated && log.term(log.committed) === epoch.number)
+    const wasActive = seen.replace(node, epoch.isActive && log.term(log.committed) === epoch.number)
     return wasActive && !epoch.isMember && log.lastIndex > log.committed
       ? `${node.id} is left out and keeps entry ${log.lastIndex}, which may never be committed.`
       : null

@@ -25,7 +25,7 @@ export const promiseRule: Invariant<PaxosMachine> = {
     }
     return {
       afterStep(node) {
-        const { promised: now, grants } = node.machine.inspect
+        const { promised: now, leaseBallot: grants } = node.machine.inspect
         const history = historyOf(node.id)
         for (const fact of cursor.unread(node)) {
           if (fact.kind === 'promised') history.promised = Math.max(history.promised, fact.ballot)

@@ -47,7 +47,7 @@ export const preparedForSlot = eachFact(
       decided.begin(machine)
       if (fact.kind === 'chosen') decided.record(fact.entry)
       // Skip proposals of a ballot whose leadership ended in this turn: its promises have been discarded.
-      if (fact.kind !== 'proposed' || fact.ballot !== machine.inspect.reigns) return null
+      if (fact.kind !== 'proposed' || fact.ballot !== machine.inspect.ownBallot) return null
       const configuration = decided.at(fact.entry.slot)
       if (!configuration || machine.inspect.isPreparedFor(configuration)) return null
       return `${id} proposes ${describeValue(fact.entry)}, without the promises of ${configuration.quorum.voters.join(', ')}.`

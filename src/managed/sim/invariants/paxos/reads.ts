@@ -33,14 +33,14 @@ export const leaderLease = eachStep<PaxosMachine>(
   (world) => {
     const checkPair = (holder: NodeView<PaxosMachine>, other: NodeView<PaxosMachine>): string | null => {
       const [held, later] = [holder.machine.inspect, other.machine.inspect]
-      if (!held.holdsLease || later.reigns <= held.reigns) return null
+      if (!held.holdsLease || later.ownBallot <= held.ownBallot) return null
       const next = held.history.at(holder.machine.status().committedIndex + 1)
       return later.isPreparedFor(next)
-        ? `${other.id} is prepared in ballot ${later.reigns} while ${holder.id} holds the lease of ballot ${held.reigns}.`
+        ? `${other.id} is prepared in ballot ${later.ownBallot} while ${holder.id} holds the lease of ballot ${held.ownBallot}.`
         : null
     }
     return (node) => {
-      const { options, reigns } = node.machine.inspect
+      const { options, ownBallot: reigns } = node.machine.inspect
       if (options.reads !== 'lease' || reigns === 0) return null
       for (const other of world.nodes) {
         if (other.id === node.id || !other.isUp) continue

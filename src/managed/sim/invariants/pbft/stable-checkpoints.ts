@@ -44,7 +44,7 @@ export const stableCheckpoints: Invariant<PbftMachine> = {
       },
       afterRestart(node) {
         // It lost the state with its disk; the rest of the quorum has it.
-        if (node.machine.isRefilling && node.machine.status().appliedIndex === 0) announced.delete(node.id)
+        if (node.machine.isRebuilding && node.machine.status().appliedIndex === 0) announced.delete(node.id)
         const sequence = announced.get(node.id) ?? 0
         if (node.isByzantine || node.machine.status().appliedIndex >= sequence) return null
         return `${node.id} has forgotten the state of checkpoint ${sequence}, which it vouched for.`

@@ -4,13 +4,13 @@
  */
 import { ByteReader } from '#core/base'
 import { EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'
-import type { StoreHost } from '#managed/core/machine'
+import type { LeaderlessHost } from '#managed/core/machine'
 import { highestStamp, type KeyState } from '#managed/core/replication/keys'
 import { readEntry, RECORDS, type QuorumMachine } from '#managed/core/replication/quorum'
 import type { Version } from '#managed/core/statemachine'
 import type { NodeView, World } from '../../invariant'
 
-export type Node = NodeView<StoreHost<QuorumMachine>>
+export type Node = NodeView<LeaderlessHost<QuorumMachine>>
 
 /** The history of a key on one disk. Tombstone collection does not change it. */
 export interface KeyHistory {

@@ -13,7 +13,7 @@ import {
   type Dot,
   type Vector,
 } from '#managed/core/clock'
-import { isIn, keyOf, nameChanged, NO_STATE } from '#managed/core/replication/keys'
+import { isIn, keyOf, nameOfOperation, NO_STATE } from '#managed/core/replication/keys'
 import { LastSeen, type Invariant, type InvariantCheck } from '../../invariant'
 import { Disks, type Node } from './disks'
 
@@ -69,7 +69,7 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
   const served = new LastSeen<boolean>()
   return {
     afterAcknowledged: (node, operation, vector) => {
-      const [name, dot] = [nameChanged(operation), { writer: node.id, number: numberOf(vector, node.id) }]
+      const [name, dot] = [nameOfOperation(operation), { writer: node.id, number: numberOf(vector, node.id) }]
       if (dot.number === 0) return null
       const holders = nodes.filter(
         (each) =>
@@ -171,7 +171,7 @@ const tombstonesRetained = invariant('Forgotten Only When Held by All', (disks, 
 const oneIncarnationPerDisk = invariant('One Life for Each Disk', () => {
   const incarnations = new Map<string, number>()
   return afterStepAndRestart((node) => {
-    const { isServing, life } = node.machine.store.member
+    const { isServing, incarnation: life } = node.machine.store.member
     const disk = `${node.id} ${node.rebuilds ?? 0}`
     if (isServing && !incarnations.has(disk)) incarnations.set(disk, life)
     return (incarnations.get(disk) ?? life) === life

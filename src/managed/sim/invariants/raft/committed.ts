@@ -205,7 +205,7 @@ export const readIndex = eachStep<RaftMachine>('Read Index', 'Ongaro 2014 (thesi
     id,
     incarnation,
     machine: {
-      inspect: { readsAsked, servedReads, committed },
+      inspect: { readCount: readsAsked, servedReads, committed },
     },
   }) => {
     let reads = seen.get(id)
@@ -216,7 +216,7 @@ export const readIndex = eachStep<RaftMachine>('Read Index', 'Ongaro 2014 (thesi
       reads.requested = readsAsked
     }
     newest = Math.max(newest, committed)
-    for (const { index, asked: requested } of servedReads) {
+    for (const { index, readCount: requested } of servedReads) {
       const bound = reads.bounds.findLast((each) => each.requested <= requested)?.committed ?? 0
       if (index < bound) return `${id} answers a read at ${index}; entry ${bound} was committed before it was asked for`
     }

@@ -50,7 +50,7 @@ export const leaderHoldsData = whenElected(
       const memberships = [...members, ...(outgoing ?? [])].filter((member) => member.id === id)
       if (memberships.some((member) => member.kind === 'voter')) return null
       // A member may still be needed as leader until its removal or demotion is committed.
-      if (inspect.placed.index > inspect.committed && memberships.every((member) => member.kind === 'learner'))
+      if (inspect.membership.index > inspect.committed && memberships.every((member) => member.kind === 'learner'))
         return null
       return `${id} leads term ${inspect.term} and is ${memberships[0]?.kind ?? 'no member'}`
     },
@@ -150,7 +150,7 @@ export const removedLeaderStepsDown = eachStep<RaftMachine>(
         role,
         term,
         committed,
-        placed: {
+        membership: {
           index,
           configuration: { members, outgoing },
         },

@@ -41,7 +41,7 @@ export class FakeNode {
   persisted = 0
   committed = 0
   applied = 0
-  placed = { index: 0, configuration: CONFIGURATION }
+  membership = { index: 0, configuration: CONFIGURATION }
   isConfigurationOldest = true
   logVersion = 0
   replacedFrom = 0
@@ -49,8 +49,8 @@ export class FakeNode {
   installing: RaftInspector['installing'] = null
   peers: PeerView[] = []
   holdsLease = false
-  readsAsked = 0
-  servedReads: { index: number; asked: number }[] = []
+  readCount = 0
+  servedReads: { index: number; readCount: number }[] = []
   log: Entry[] = []
   /** The entries on its disk, if they differ from what `persisted` reports. */
   onDisk: readonly Entry[] | null = null
@@ -60,7 +60,7 @@ export class FakeNode {
   }
 
   get configuration(): Configuration {
-    return this.placed.configuration
+    return this.membership.configuration
   }
   get lastIndex(): number {
     return this.log.length

@@ -14,7 +14,7 @@ export const oneChangeAtATime = eachStep<RaftMachine>(
         role,
         term,
         committed,
-        placed: { index, configuration },
+        membership: { index, configuration },
       } = inspect
       const before = seen.get(id)
       const isJoint = configuration.outgoing !== null
@@ -66,7 +66,7 @@ export const configurationsMatchLog = eachStep<RaftMachine>(
         machine: { inspect },
       } = node
       committed.observe(node)
-      const { placed, logVersion, lastIndex } = inspect
+      const { membership: placed, logVersion, lastIndex } = inspect
       const { index, configuration } = placed
       const before = seen.get(id)
       seen.set(id, { placed, logVersion, lastIndex })

@@ -156,15 +156,15 @@ describe('each invariant', () => {
   })
 
   it('detects a read that misses an entry committed before its request', () => {
-    const scenario = (asked: number): string | null =>
+    const scenario = (readCount: number): string | null =>
       checkScenario('Read Index', ({ a, b }, step) => {
-        a.readsAsked = 1
+        a.readCount = 1
         step(a)
         b.committed = 5
         step(b)
-        a.readsAsked = 2
+        a.readCount = 2
         step(a)
-        a.servedReads = [{ index: 4, asked }]
+        a.servedReads = [{ index: 4, readCount }]
         step(a)
       })
     expect(scenario(1)).toBeNull()
@@ -283,10 +283,10 @@ describe('each invariant', () => {
         a.write(entry(1, 1), entry(2, 2), entry(3, 2), entry(4, 2))
         a.committed = 2
         step(a)
-        a.placed = { index: 3, configuration: CONFIGURATION }
+        a.membership = { index: 3, configuration: CONFIGURATION }
         step(a)
         a.committed = committed
-        a.placed = { index: 4, configuration: CONFIGURATION }
+        a.membership = { index: 4, configuration: CONFIGURATION }
         step(a)
       })
     expect(scenario(3)).toBeNull()
@@ -298,7 +298,7 @@ describe('each invariant', () => {
         a.write(entry(1, 1), entry(2, 2))
         a.committed = 1
         step(a)
-        a.placed = { index: 2, configuration: CONFIGURATION }
+        a.membership = { index: 2, configuration: CONFIGURATION }
         step(a)
       }),
     ).toContain('before it has committed')
@@ -310,13 +310,13 @@ describe('each invariant', () => {
       checkScenario('One Configuration Change at a Time', ({ a }, step) => {
         Object.assign(a, { role: 'leader', term: 2, committed: 2 })
         step(a.write(entry(1, 1), entry(2, 2)))
-        a.placed = { index: 4, configuration: CONFIGURATION }
+        a.membership = { index: 4, configuration: CONFIGURATION }
         step(a.write(...changes))
       }),
     ).toContain('the change at 3 is not committed')
     expect(
       checkScenario('Configurations Match the Log', ({ a }, step) => {
-        a.placed = { index: 3, configuration: CONFIGURATION }
+        a.membership = { index: 3, configuration: CONFIGURATION }
         a.isConfigurationOldest = false
         step(a.write(entry(1, 1), entry(2, 2), ...changes))
       }),
@@ -327,7 +327,7 @@ describe('each invariant', () => {
     expect(
       checkScenario('Configurations Match the Log', ({ a }, step) => {
         a.write(entry(1, 1), { ...entry(2, 1), kind: 'configuration' })
-        a.placed = { index: 2, configuration: CONFIGURATION }
+        a.membership = { index: 2, configuration: CONFIGURATION }
         a.isConfigurationOldest = false
         step(a)
         a.write(entry(2, 2))
@@ -337,11 +337,11 @@ describe('each invariant', () => {
     expect(
       checkScenario('Configurations Match the Log', ({ a, b }, step) => {
         a.write({ ...entry(1, 1), kind: 'configuration' })
-        a.placed = { index: 1, configuration: CONFIGURATION }
+        a.membership = { index: 1, configuration: CONFIGURATION }
         a.isConfigurationOldest = false
         a.committed = 1
         step(a)
-        b.placed = { index: 5, configuration: { ...CONFIGURATION, members: CONFIGURATION.members.slice(1) } }
+        b.membership = { index: 5, configuration: { ...CONFIGURATION, members: CONFIGURATION.members.slice(1) } }
         step(b)
       }),
     ).toContain('without the configuration of entry 1')
@@ -360,7 +360,7 @@ describe('each invariant', () => {
   it('detects a leader that keeps no data', () => {
     expect(
       checkScenario('Leader Holds Data', ({ a }, step) => {
-        a.placed = {
+        a.membership = {
           index: 0,
           configuration: {
             ...CONFIGURATION,
@@ -375,7 +375,7 @@ describe('each invariant', () => {
       checkScenario('Leader Holds Data', ({ a }, step) => {
         a.write(entry(1, 1))
         a.committed = isCommitted ? 1 : 0
-        a.placed = {
+        a.membership = {
           index: 1,
           configuration: {
             ...CONFIGURATION,
@@ -395,7 +395,7 @@ describe('each invariant', () => {
     const scenario = (committed: number): string | null =>
       checkScenario('Removed Leader Steps Down', ({ a }, step) => {
         a.write(entry(1, 1))
-        a.placed = {
+        a.membership = {
           index: 1,
           configuration: { ...CONFIGURATION, members: CONFIGURATION.members.filter((member) => member.id !== 'a') },
         }

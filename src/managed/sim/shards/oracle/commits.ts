@@ -3,7 +3,7 @@ import { decodeLedgerReply, type LedgerReply, type LedgerRequest, type ShardMach
 import { decodeReply, encodeQuery, type Transaction, type TransactionWrite } from '#managed/core/statemachine'
 import type { ShardCluster } from '../cluster'
 import type { Step } from '../plan'
-import type { ShardEvent, ShardFigures } from '../types'
+import type { ShardEvent, ShardRunMetrics } from '../types'
 import { keyIn, nameOf, SOURCE, textOf, writtenBy, type Change, type Name } from './contents'
 
 type Outcome = 'commit' | 'abort'
@@ -54,7 +54,7 @@ export class Commits {
     return hold ? `transaction ${hold.transaction.id} still holds keys of group ${hold.group}` : null
   }
 
-  get metrics(): Pick<ShardFigures, 'transactions' | 'blockedMsMax'> {
+  get metrics(): Pick<ShardRunMetrics, 'transactions' | 'blockedMsMax'> {
     const outcomes = [...this.#transactions.values()].map((each) => each.outcomes)
     const count = (commits: boolean, aborts: boolean): number =>
       outcomes.filter((each) => 'commit' in each === commits && 'abort' in each === aborts).length

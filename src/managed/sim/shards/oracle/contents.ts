@@ -34,7 +34,7 @@ export function read({ objects: { pairs, counters, queues } }: ShardMachine, nam
   if (name.startsWith('key')) return textOf(pairs.get(key))
   if (name.startsWith('counter')) return counters.get(key) === 0 ? null : String(counters.get(key))
   return (
-    Array.from({ length: queues.length(key) }, (_, at) => textOf(queues.item(key, queues.taken(key) + at + 1))).join(
+    Array.from({ length: queues.length(key) }, (_, at) => textOf(queues.item(key, queues.dequeued(key) + at + 1))).join(
       '',
     ) || null
   )

@@ -146,14 +146,14 @@ function groupOf(
   })
   const lastOf = (id: string): number => (id === cluster.slow && id !== leader ? entries - SLOW_ENTRIES : entries)
   const leads = nodeId === leader
-  const { epoch: kind, mayLie, roles } = PROTOCOLS[cluster.protocol]
+  const { epoch: kind, toleratesByzantine, roles } = PROTOCOLS[cluster.protocol]
   const role = leader === null ? 'candidate' : leads ? 'leader' : 'follower'
   const last = position(lastOf(nodeId))
   return {
     groupId: 'main',
     leaderId: leader,
     role: roles[role] ?? role,
-    ...(mayLie ? { rule: 'byzantine' } : {}),
+    ...(toleratesByzantine ? { rule: 'byzantine' } : {}),
     fence: { kind, value: BigInt(term), ...(kind === 'ballot' ? { label: `${term}.${leader ?? nodeId}` } : {}) },
     members: cachedMembers(cluster, '', () =>
       idsOf(cluster).map((id, at) => ({ id, name: id, address: `127.0.0.1:${4700 + at}`, voter: true })),

@@ -66,7 +66,7 @@ export function useManagedCluster(clusterId: string) {
         new Map(time.isLive ? state.value?.nodes.map((node) => [node.nodeId, node.state]) : []),
     ),
     protocol: computed(() => state.value?.protocol ?? null),
-    mayLie: computed(() => state.value !== null && PROTOCOLS[state.value.protocol].mayLie),
+    toleratesByzantine: computed(() => state.value !== null && PROTOCOLS[state.value.protocol].toleratesByzantine),
     node: (nodeId: string, action: NodeAction) =>
       runAction(nodeId, t(`sandbox.failed.${action}`, { name: nodeId }), () =>
         client.call('sandbox.node', { clusterId, nodeId, action }),

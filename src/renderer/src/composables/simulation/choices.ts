@@ -2,7 +2,7 @@
 import { failuresTolerated } from '#core/observe'
 import { PROTOCOLS } from '#managed/core/protocols'
 import {
-  drawPlan,
+  generatePlan,
   possibleProfiles,
   type FaultEvent,
   type Profile,
@@ -99,7 +99,7 @@ const synchronyOf = (kind: Synchrony['kind'], durationMs: number): Synchrony =>
 
 export function planOf(choices: Choices): SimulationPlan {
   const { protocol, nodes, seed, profile, synchrony, groups, beyond } = choices
-  const generated = drawPlan(protocol, seed, { nodes, profile })
+  const generated = generatePlan(protocol, seed, { nodes, profile })
   const has = (group: FaultGroup): boolean => groups.includes(group)
   const network = has('network')
     ? generated.network
@@ -117,11 +117,11 @@ export function planOf(choices: Choices): SimulationPlan {
 
 /** Only Byzantine protocols and leases have an assumption that can be broken here. */
 export const hasBreakableAssumption = (protocol: Protocol): boolean =>
-  PROTOCOLS[protocol].mayLie || 'reads' in PROTOCOLS[protocol].options
+  PROTOCOLS[protocol].toleratesByzantine || 'reads' in PROTOCOLS[protocol].options
 
 /** Returns the plan with one assumption of its protocol broken, and a workload that exposes the effect. */
 export const withBrokenAssumption = (plan: SimulationPlan): SimulationPlan =>
-  PROTOCOLS[plan.protocol].mayLie ? withTooManyByzantine(plan) : withSlowClock(plan)
+  PROTOCOLS[plan.protocol].toleratesByzantine ? withTooManyByzantine(plan) : withSlowClock(plan)
 
 function withTooManyByzantine(plan: SimulationPlan): SimulationPlan {
   const byzantineNodes = Array.from({ length: failuresTolerated('byzantine', plan.nodes) + 1 }, (_, i) => `n${i + 1}`)

@@ -4,7 +4,7 @@ import type { EpochTimeline } from '#core/observe/types'
 import type {
   Explanation,
   FaultEvent,
-  Figures,
+  ComparisonMetrics,
   LinearizabilityVerdict,
   LogRow,
   NodeSummary,
@@ -43,7 +43,7 @@ export type ToSimulator =
 export interface MeasuredRun {
   readonly plan: SimulationPlan
   /** Metrics of the run; null if an invariant was violated first. */
-  readonly figures: Figures | null
+  readonly figures: ComparisonMetrics | null
 }
 
 export interface InFlightMessage {

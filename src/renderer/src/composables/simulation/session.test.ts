@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawPlan } from '#managed/sim'
+import { generatePlan } from '#managed/sim'
 import { PROTOCOL_NAMES } from '#managed/core/protocols'
 import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from './choices'
 import { cutLinks, faultOf, partitionFault } from './faults'
@@ -142,7 +142,7 @@ describe('choices', () => {
     const nodes = nodeCounts(protocol).at(-2) ?? 0
     for (let seed = 1; seed <= 20; seed++)
       expect(planOf(choices({ protocol, nodes, seed, groups: FAULT_GROUPS }))).toEqual(
-        drawPlan(protocol, seed, { nodes, profile: 'mixed' }),
+        generatePlan(protocol, seed, { nodes, profile: 'mixed' }),
       )
   })
 })

@@ -48,7 +48,7 @@ export class SimulatorServer {
   #measure(plan: SimulationPlan): void {
     const simulation = new Simulation(plan)
     simulation.runUntil(plan.durationMs)
-    this.#environment.publish({ kind: 'measured', run: { plan, figures: simulation.meter?.figures ?? null } })
+    this.#environment.publish({ kind: 'measured', run: { plan, figures: simulation.meter?.metrics ?? null } })
   }
 
   #respond(request: ToSimulator): void {

@@ -4,11 +4,11 @@
  */
 import { assert, present } from '#core/base'
 import type { ScriptedOperation, SimulationPlan, TraceEvent } from '#managed/sim'
-import type { Question, Scenario, Settings, Verdict } from '#managed/theory'
+import type { EvaluationOptions, Scenario, Settings, Verdict } from '#managed/theory'
 // Not imported through the index: scenarios arrive as data, so the worker's bundle need not include them.
-import { Inquiry } from '#managed/theory/inquiry'
+import { Evaluation } from '#managed/theory/evaluation'
 import type { ShardFork } from '#managed/theory/shards/types'
-import { judgePlans, shardTrial, type PlannedSide, type Trial } from '#managed/theory/trial'
+import { checkPlans, shardTrial, type PlannedSide, type Trial } from '#managed/theory/trial'
 import { ORIGIN_MS, type InFlightMessage, type SimulatorFrame } from './messages'
 import { SimulatorSession } from './session'
 
@@ -57,13 +57,13 @@ function replayOf(session: SimulatorSession): RunReplay {
 }
 
 const verdictOf = (scenario: Scenario, settings: Settings, trial: Trial): Verdict => ({
-  ...new Inquiry(scenario, { half: 'holds', settings }).add(trial),
+  ...new Evaluation(scenario, { half: 'holds', settings }).add(trial),
   isDone: true,
 })
 
 export class Trials {
   readonly #nowMs: () => number
-  #inquiry: Inquiry | null = null
+  #inquiry: Evaluation | null = null
   #sessions: readonly SimulatorSession[] = []
 
   constructor(nowMs: () => number) {
@@ -71,8 +71,8 @@ export class Trials {
   }
 
   /** Starts checking a scenario, replacing the previous check. */
-  start(scenario: Scenario, question: Question): Verdict {
-    this.#inquiry = new Inquiry(scenario, question)
+  start(scenario: Scenario, question: EvaluationOptions): Verdict {
+    this.#inquiry = new Evaluation(scenario, question)
     return this.resume()
   }
 
@@ -87,7 +87,7 @@ export class Trials {
 
   /** Returns the verdict of one run with user-supplied plans. */
   judge(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Verdict {
-    return verdictOf(scenario, settings, judgePlans(scenario, settings, sides))
+    return verdictOf(scenario, settings, checkPlans(scenario, settings, sides))
   }
 
   /** Returns the verdict of one sharded run with user-supplied faults. */

@@ -29,11 +29,17 @@ const props = defineProps<{
 const emit = defineEmits<{ toggle: [] }>()
 const i18n = useI18n()
 const { t } = i18n
-const [access, clusters, hostStore, router, system] = [useAccess(), useClusters(), useHosts(), useRouter(), useSystem()]
+const [access, clusters, hostLeaderless, router, system] = [
+  useAccess(),
+  useClusters(),
+  useHosts(),
+  useRouter(),
+  useSystem(),
+]
 const [format, formatMessage, time] = [useFormat(), useMessageFormatter(), useTime()]
 const host = computed(() => props.machine.host)
 const address = computed(() => host.value?.address ?? props.machine.members[0]?.address)
-const hops = computed(() => hopsOf([...(host.value?.via ?? []), props.machine.name], hostStore.ways))
+const hops = computed(() => hopsOf([...(host.value?.via ?? []), props.machine.name], hostLeaderless.ways))
 const sshText = computed(() => {
   const code = props.ssh === 'failed' ? failureOf(hops.value)?.code : null
   if (code && i18n.te(`failures.${code}.text`, 'en')) return t(`failures.${code}.text`).replace(/[.。]$/, '')

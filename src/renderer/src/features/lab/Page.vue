@@ -209,7 +209,7 @@ useCommands(
           <p v-if="derivation?.shards" class="faint roles">{{ t('shards.roles') }}</p>
           <MemberStrip :sandbox="managed" :nodes="nodes" />
           <ByzantineFaultList
-            v-if="managed.mayLie.value && time.isLive"
+            v-if="managed.toleratesByzantine.value && time.isLive"
             :members="members"
             :faults="managed.faults.value"
             :busy="managed.busy.value"
@@ -224,7 +224,7 @@ useCommands(
         :cluster-id="clusterId"
         :load="load"
         :rows="rows"
-        :lies="managed.mayLie.value"
+        :lies="managed.toleratesByzantine.value"
         :disabled="notRunning"
       />
       <FaultList :rows="rows" :sandbox="managed" :has-load="load.isRunning.value" />

@@ -2,7 +2,7 @@
  * The options of a managed cluster as table rows: each member's effective value, the default, and how the option is
  * changed. Pure.
  */
-import { entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '#managed/core/machine'
+import { entriesRetained, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '#managed/core/machine'
 import {
   countsMembers,
   optionChanges,
@@ -154,7 +154,7 @@ export function optionRows(state: ManagedClusterState, isLive: boolean): readonl
       ),
     )
   const bytes = fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, isRunning)
-  const fixed = PROTOCOLS[protocol].mayLie
+  const fixed = PROTOCOLS[protocol].toleratesByzantine
     ? [
         signingRow(state, isRunning),
         fixedRow('checkpointInterval', null, isRunning),
@@ -168,7 +168,7 @@ export function optionRows(state: ManagedClusterState, isLive: boolean): readonl
           'fixed',
           ({ snapshotAfterEntries = LEADER_OPTIONS.snapshotAfterEntries.default }) => ({
             kind: 'entries',
-            value: entriesKept(snapshotAfterEntries),
+            value: entriesRetained(snapshotAfterEntries),
           }),
         ),
         election,

@@ -33,7 +33,7 @@ const protocol = computed({
   set: (next: Protocol) => {
     const counts = nodeCounts(next)
     const nodes = counts.includes(choices.value.nodes) ? choices.value.nodes : (counts[0] ?? 3)
-    const groups = PROTOCOLS[next].mayLie
+    const groups = PROTOCOLS[next].toleratesByzantine
       ? [...new Set([...choices.value.groups, 'byzantine' as const])]
       : choices.value.groups.filter((group) => group !== 'byzantine')
     change({
@@ -55,7 +55,7 @@ const synchrony = computed({
   get: () => choices.value.synchrony,
   set: (next: Choices['synchrony']) => change({ synchrony: next }),
 })
-const isByzantine = computed(() => PROTOCOLS[choices.value.protocol].mayLie)
+const isByzantine = computed(() => PROTOCOLS[choices.value.protocol].toleratesByzantine)
 const groups = computed(() => FAULT_GROUPS.filter((group) => group !== 'byzantine' || isByzantine.value))
 const toggle = (group: FaultGroup, on: boolean): void =>
   change({ groups: on ? [...choices.value.groups, group] : choices.value.groups.filter((one) => one !== group) })

@@ -2,12 +2,12 @@
 /** Injects a fault into one group of a sharded cluster at the current time. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardFilm, ShardFork } from '#managed/theory/shards/types'
+import type { ShardRecording, ShardFork } from '#managed/theory/shards/types'
 import { Field, Select } from '../../ui'
 import ForkForm from '../../components/simulation/ForkForm.vue'
 import { useTheoryMessages } from './messages'
 
-const props = defineProps<{ film: ShardFilm; nowMs: number }>()
+const props = defineProps<{ film: ShardRecording; nowMs: number }>()
 const emit = defineEmits<{ inject: [fault: ShardFork] }>()
 const { t } = useI18n()
 const { localize } = useTheoryMessages()

@@ -4,8 +4,8 @@
  */
 import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch } from 'vue'
 import { Check, Cpu, Square } from 'lucide-vue-next'
-import type { Scenario, Shared } from '#managed/theory'
-import { needsProcesses, stepsOnProcesses } from '#managed/theory/processes/offer'
+import type { Scenario, SharedScenario } from '#managed/theory'
+import { needsProcesses, stepsOnProcesses } from '#managed/theory/processes/procedure'
 import { useAccess, failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
 import { Button, EmptyState, Notice, Panel, Progress, Spinner } from '../../ui'
 import LiveCluster from './LiveCluster.vue'
@@ -18,7 +18,7 @@ import VerdictPanel from './VerdictPanel.vue'
 import { useTheoryMessages } from './messages'
 
 /** `wasAsked`: the user requested real processes for a simulated scenario. */
-const props = defineProps<{ scenario: Scenario; shared: Shared; wasAsked: boolean }>()
+const props = defineProps<{ scenario: Scenario; shared: SharedScenario; wasAsked: boolean }>()
 const emit = defineEmits<{ begin: []; leave: [] }>()
 const access = useAccess()
 const { localize } = useTheoryMessages()

@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { Cpu, Play } from 'lucide-vue-next'
 import type { Scenario } from '#managed/theory'
-import { needsProcesses } from '#managed/theory/processes/offer'
+import { needsProcesses } from '#managed/theory/processes/procedure'
 import { IconButton, Spinner } from '../../ui'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'

@@ -2,7 +2,7 @@
 /** All scenarios in their original order, grouped into chapters. */
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, FolderOpen, Play, Presentation, Square } from 'lucide-vue-next'
-import type { Opened, Scenario } from '#managed/theory'
+import type { OpenedScenario, Scenario } from '#managed/theory'
 import { SCENARIOS, scenarioOf } from '#managed/theory/catalogue'
 import { readFile, readLink } from '#managed/theory/link'
 import { CHAPTERS } from '#managed/theory/scenario'
@@ -17,7 +17,7 @@ import { isUnexpected, isVerified, useResults } from './useResults'
 import { useTheoryMessages } from './messages'
 
 const props = defineProps<{ lastId: string | null }>()
-const emit = defineEmits<{ choose: [id: string]; open: [opened: Opened]; present: [first: Scenario] }>()
+const emit = defineEmits<{ choose: [id: string]; open: [opened: OpenedScenario]; present: [first: Scenario] }>()
 const { localize } = useTheoryMessages()
 const store = useResults()
 const toasts = useToasts()

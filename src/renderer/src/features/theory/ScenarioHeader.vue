@@ -2,7 +2,7 @@
 /** The header of a scenario: its position, links to its neighbours, and sharing actions. */
 import { computed } from 'vue'
 import { ChevronLeft, ChevronRight, Download, Presentation, X } from 'lucide-vue-next'
-import type { Scenario, Shared } from '#managed/theory'
+import type { Scenario, SharedScenario } from '#managed/theory'
 import { SCENARIOS } from '#managed/theory/catalogue'
 import { fileOf, linkOf } from '#managed/theory/link'
 import { CHAPTERS } from '#managed/theory/scenario'
@@ -13,7 +13,7 @@ import { useTheoryMessages } from './messages'
 
 const props = defineProps<{
   scenario: Scenario
-  shared: Shared
+  shared: SharedScenario
   slides: { readonly place: number; readonly count: number } | null
 }>()
 const emit = defineEmits<{ choose: [id: string | null]; present: []; move: [by: number]; end: [] }>()

@@ -2,9 +2,9 @@
 /** One scenario: the explanation on the left, the run in the middle, and the verdict below. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, Dices, GitFork } from 'lucide-vue-next'
-import type { Half, Scenario, Settings, Shared } from '#managed/theory'
-import { canRunOnProcesses, needsProcesses } from '#managed/theory/processes/offer'
-import { sensible, settingsOf } from '#managed/theory/settings'
+import type { Half, Scenario, Settings, SharedScenario } from '#managed/theory'
+import { canRunOnProcesses, needsProcesses } from '#managed/theory/processes/procedure'
+import { normaliseSettings, settingsOf } from '#managed/theory/settings'
 import { useKeys } from '../../composables'
 import PlaybackControls from '../../components/simulation/PlaybackControls.vue'
 import { Button, LoadingState, Notice } from '../../ui'
@@ -23,8 +23,8 @@ import { useRun, type Fork } from './useRun'
 import VerdictPanel from './VerdictPanel.vue'
 import { useTheoryMessages } from './messages'
 
-const props = defineProps<{ scenario: Scenario; shared: Shared; isFresh: boolean; slide: Slide | null }>()
-const emit = defineEmits<{ change: [shared: Shared] }>()
+const props = defineProps<{ scenario: Scenario; shared: SharedScenario; isFresh: boolean; slide: Slide | null }>()
+const emit = defineEmits<{ change: [shared: SharedScenario] }>()
 const { localize } = useTheoryMessages()
 /** Random seeds are short enough to be read aloud. */
 const RANDOM_SEED_MAX = 99_999
@@ -54,7 +54,7 @@ function requestRun(): void {
     })
 }
 function change(given: Settings, seed = props.shared.seed): void {
-  const { settings } = sensible(props.scenario, given)
+  const { settings } = normaliseSettings(props.scenario, given)
   emit('change', { id: props.scenario.id, half: variantOf(props.scenario, settings) ?? 'holds', seed, settings })
 }
 function show(wanted: Half): void {

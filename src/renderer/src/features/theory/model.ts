@@ -1,5 +1,5 @@
 /** View helpers for scenarios and verdicts. Pure. */
-import { shown, type Operation, type Value } from '#managed/core/checker'
+import { formatValue, type Operation, type Value } from '#managed/core/checker'
 import type { Half, Scenario, Settings, Verdict } from '#managed/theory'
 import { settingsOf } from '#managed/theory/settings'
 import type { DrawnRequest } from '../../composables/history/layout'
@@ -19,7 +19,7 @@ export function verdictTimeOf({ reason }: Verdict): number | null {
   return last?.completedAt ?? last?.invokedAt ?? null
 }
 
-export const valueText = (value: Value): string => (typeof value === 'string' ? value : shown(value))
+export const valueText = (value: Value): string => (typeof value === 'string' ? value : formatValue(value))
 
 /** Returns the value that was written, or the values that were returned. */
 export function valuesOf({ f, input, output }: Operation): string[] {

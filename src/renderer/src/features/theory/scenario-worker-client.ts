@@ -1,5 +1,5 @@
 /** The client of a worker that runs scenarios. The worker starts on the first call, and responds to calls in order. */
-import type { Question, Scenario, Verdict } from '#managed/theory'
+import type { EvaluationOptions, Scenario, Verdict } from '#managed/theory'
 import { startWorker } from '../../composables/simulation/simulator-client'
 import type { Trials, TrialsResponse, TrialsCall } from '../../composables/simulation/trials'
 
@@ -21,7 +21,7 @@ export class ScenarioWorkerClient {
   }
 
   /** Yields intermediate verdicts, then the final one. The runs stop when the caller exits the loop. */
-  async *evaluate(scenario: Scenario, question: Question): AsyncGenerator<Verdict> {
+  async *evaluate(scenario: Scenario, question: EvaluationOptions): AsyncGenerator<Verdict> {
     let verdict = await this.call('start', scenario, question)
     for (; !verdict.isDone; verdict = await this.call('resume')) yield verdict
     yield verdict

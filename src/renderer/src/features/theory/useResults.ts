@@ -5,7 +5,7 @@
 import { defineStore } from 'pinia'
 import { shallowReactive, shallowRef } from 'vue'
 import type { Half, Scenario, Verdict } from '#managed/theory'
-import { needsProcesses } from '#managed/theory/processes/offer'
+import { needsProcesses } from '#managed/theory/processes/procedure'
 import { useConsole } from '../../composables'
 import { runOnProcesses } from './processes'
 import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'

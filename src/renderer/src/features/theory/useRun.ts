@@ -4,7 +4,7 @@
  */
 import { computed, onScopeDispose, shallowRef } from 'vue'
 import type { FaultEvent } from '#managed/sim'
-import type { Question, Scenario, Settings, Verdict } from '#managed/theory'
+import type { EvaluationOptions, Scenario, Settings, Verdict } from '#managed/theory'
 import type { ShardFork } from '#managed/theory/shards/types'
 import { planAllowing } from '../../composables/simulation/faults'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
@@ -111,7 +111,7 @@ export function useRun(isResultHidden: () => boolean) {
     progress.value = { runs: 0, runsMax: 1 }
     jobs.add('run', job)
   }
-  const ask = (scenario: Scenario, question: Required<Question>): void =>
+  const ask = (scenario: Scenario, question: Required<EvaluationOptions>): void =>
     begin(async () => {
       for await (const verdict of worker.evaluate(scenario, question)) {
         if (jobs.isOutdated()) return

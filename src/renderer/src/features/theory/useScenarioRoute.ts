@@ -4,7 +4,7 @@
  */
 import { shallowRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
-import type { Opened, Shared, Text } from '#managed/theory'
+import type { OpenedScenario, SharedScenario, Text } from '#managed/theory'
 import { linkOf, readLink } from '#managed/theory/link'
 
 /** A link is this prefix followed by the page's path. */
@@ -13,7 +13,7 @@ const SCHEME = 'quorate:/'
 export function useScenarioRoute() {
   const route = useRoute()
   const router = useRouter()
-  const shared = shallowRef<Shared | null>(null)
+  const shared = shallowRef<SharedScenario | null>(null)
   const notes = shallowRef<readonly Text[]>([])
   /** The scenario was opened without settings: the user selected it, and may want to guess the outcome. */
   const isFresh = shallowRef(false)
@@ -23,7 +23,7 @@ export function useScenarioRoute() {
     written = router.resolve(shared.value ? linkOf(shared.value).slice(SCHEME.length) : '/theory').fullPath
     void router[how](written)
   }
-  function apply(opened: Opened, isChosen: boolean): void {
+  function apply(opened: OpenedScenario, isChosen: boolean): void {
     isFresh.value = isChosen
     shared.value = opened.shared
     notes.value = opened.notes
@@ -44,7 +44,7 @@ export function useScenarioRoute() {
     notes,
     isFresh,
     /** Opens the contents of a link or a file. */
-    open: (opened: Opened): void => {
+    open: (opened: OpenedScenario): void => {
       apply(opened, false)
       write('push')
     },
@@ -53,7 +53,7 @@ export function useScenarioRoute() {
       apply(readLink(`${SCHEME}/theory/${id ?? ''}`), true)
       write('push')
     },
-    change: (next: Shared): void => {
+    change: (next: SharedScenario): void => {
       apply({ shared: next, notes: [] }, false)
       write('replace')
     },

@@ -25,7 +25,7 @@ function byzantineEntriesFor(
   nodeId: string,
   t: (key: string) => string,
 ): readonly MenuEntry[] {
-  if (!managed.mayLie.value) return []
+  if (!managed.toleratesByzantine.value) return []
   const lie = managed.faults.value.find(({ fault }) => fault.kind === 'lying' && fault.nodeId === nodeId)?.fault
   const now: Behaviour = lie?.kind === 'lying' ? lie.lie : 'honest'
   return BEHAVIOURS.filter((each) => each !== now).map((each, at) => ({

@@ -74,7 +74,7 @@ const tolerance = computed(() =>
   sharding.value
     ? t('shards.create.tolerance')
     : isConsensus.value
-      ? t(`welcome.local.${protocolInfo.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
+      ? t(`welcome.local.${protocolInfo.value.toleratesByzantine ? 'lies' : 'tolerance'}.${size.value}`)
       : t(
           `welcome.local.${protocolInfo.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`,
           { n: tolerated.value },

@@ -4,9 +4,9 @@
  * red.
  */
 import { computed } from 'vue'
-import { BANDS, BUCKET_MS, COMPARED_MS, METERED_FROM_MS, type Figures } from '#managed/sim'
+import { BANDS, BUCKET_MS, COMPARED_MS, METERED_FROM_MS, type ComparisonMetrics } from '#managed/sim'
 
-const props = defineProps<{ figures: Figures; hasFaults: boolean }>()
+const props = defineProps<{ figures: ComparisonMetrics; hasFaults: boolean }>()
 const points = computed(() => {
   const most = Math.max(1, ...props.figures.buckets)
   return props.figures.buckets

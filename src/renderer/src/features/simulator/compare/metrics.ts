@@ -1,18 +1,18 @@
 /** The columns of the comparison, the guarantees of each protocol, and the impact of each fault. Pure. */
 import { PROTOCOLS } from '#managed/core/protocols'
-import { METERED_FROM_MS, type Figures, type SimulationPlan } from '#managed/sim'
+import { METERED_FROM_MS, type ComparisonMetrics, type SimulationPlan } from '#managed/sim'
 
 export interface Column {
   readonly name: 'writes' | 'median' | 'p99' | 'without' | 'lost' | 'stale' | 'bytes'
   readonly digits: number
   /** Which value is best. `none`: any value above 0 is bad. */
   readonly best: 'most' | 'least' | 'none'
-  readonly value: (figures: Figures) => number | null
+  readonly value: (figures: ComparisonMetrics) => number | null
   /** The time in the run that illustrates the value. */
-  readonly atMs?: (figures: Figures) => number | null
+  readonly atMs?: (figures: ComparisonMetrics) => number | null
 }
 
-const longestPause = ({ pauses }: Figures): number | null =>
+const longestPause = ({ pauses }: ComparisonMetrics): number | null =>
   pauses.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))[0]?.atMs ?? null
 
 export const COLUMNS: readonly Column[] = [
@@ -39,12 +39,15 @@ export const REQUIREMENTS = {
   durable: ({ store }: SimulationPlan): boolean => store === undefined || store.write > 1,
   fresh: ({ store }: SimulationPlan): boolean => store === undefined || store.level === 'strong',
   locks: ({ store }: SimulationPlan): boolean => store === undefined,
-  liars: ({ protocol }: SimulationPlan): boolean => PROTOCOLS[protocol].mayLie,
+  liars: ({ protocol }: SimulationPlan): boolean => PROTOCOLS[protocol].toleratesByzantine,
 }
 export type Requirement = keyof typeof REQUIREMENTS
 
 /** Returns the total duration of the write pauses that overlap a fault. */
-export const pausedMs = ({ pauses }: Figures, band: { readonly atMs: number; readonly untilMs: number }): number =>
+export const pausedMs = (
+  { pauses }: ComparisonMetrics,
+  band: { readonly atMs: number; readonly untilMs: number },
+): number =>
   pauses
     .filter(({ atMs, untilMs }) => untilMs > band.atMs && atMs < band.untilMs)
     .reduce((sum, { atMs, untilMs }) => sum + untilMs - atMs, 0)

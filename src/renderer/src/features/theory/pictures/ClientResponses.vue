@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The requests that the clients of a sharded run have sent so far, and their responses. */
 import { computed } from 'vue'
-import type { ShardFilm } from '#managed/theory/shards/types'
+import type { ShardRecording } from '#managed/theory/shards/types'
 import { useTheoryMessages } from '../messages'
 
-const props = defineProps<{ film: ShardFilm; nowMs: number }>()
+const props = defineProps<{ film: ShardRecording; nowMs: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { localize } = useTheoryMessages()
 const sentRequests = computed(() =>

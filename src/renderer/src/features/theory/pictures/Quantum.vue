@@ -8,11 +8,11 @@ import { present } from '#core/base'
 import type { Photon, Polarised } from '#managed/theory/quantum/experiments'
 import {
   CLASSICAL_FIDELITY,
-  electionFigures,
+  electionStatistics,
   ERROR_RATE_MAX,
   isWrong,
-  keyFigures,
-} from '#managed/theory/quantum/figures'
+  keyStatistics,
+} from '#managed/theory/quantum/statistics'
 import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 import Handshakes from './Handshakes.vue'
@@ -48,9 +48,9 @@ const toneOf = (check: string) =>
 const degreesOf = ({ axis, bit }: Polarised): number => (axis === 'z' ? 0 : -45) - 90 * bit
 const outcomeOf = (photon: Photon): string =>
   !isShown.value ? '' : photon.use === 'dropped' ? 'dropped' : isWrong(photon) ? 'wrong' : 'right'
-const errors = computed(() => keyFigures(record.value.photons).errorRate)
+const errors = computed(() => keyStatistics(record.value.photons).errorRate)
 const elections = computed(() => {
-  const { wins, none, several } = electionFigures(record.value.elections)
+  const { wins, none, several } = electionStatistics(record.value.elections)
   const failed = [
     { name: localize(MESSAGES.none), value: none, tone: 'lost' as const },
     { name: localize(MESSAGES.several), value: several, tone: 'lost' as const },

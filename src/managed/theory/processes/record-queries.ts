@@ -4,23 +4,23 @@ import { leaderOf } from '#core/observe'
 import { fail, pass, trace, undecided, type CheckResult } from '../checks/observed'
 import type { Text } from '../text'
 import type { LinkEnds } from './plan'
-import type { Deed, Row, RunRecord, Sight, Table } from './record'
+import type { ExecutedStep, Row, RunRecord, ConsoleSnapshot, Table } from './record'
 import { describeStep } from './describe'
 
-export const responsesIn = ({ moment }: Sight): readonly NodeObservation[] =>
+export const responsesIn = ({ moment }: ConsoleSnapshot): readonly NodeObservation[] =>
   moment.observations.filter(({ reachability }) => reachability === 'ok')
-export const responseOf = (snapshot: Sight, id: string): NodeObservation | undefined =>
+export const responseOf = (snapshot: ConsoleSnapshot, id: string): NodeObservation | undefined =>
   responsesIn(snapshot).find(({ nodeId }) => nodeId === id)
-export const linkIn = (snapshot: Sight, { from, to }: LinkEnds): LinkObservation | undefined =>
+export const linkIn = (snapshot: ConsoleSnapshot, { from, to }: LinkEnds): LinkObservation | undefined =>
   responseOf(snapshot, from)?.links.find(({ peerId }) => peerId === to)
-export const leaderIn = ({ derivation }: Sight): string | null => leaderOf(derivation)
-export const runningIn = ({ processes }: Pick<Sight, 'processes'>): readonly string[] =>
+export const leaderIn = ({ derivation }: ConsoleSnapshot): string | null => leaderOf(derivation)
+export const runningIn = ({ processes }: Pick<ConsoleSnapshot, 'processes'>): readonly string[] =>
   processes.flatMap(({ nodeId, state }) => (state === 'running' ? [nodeId] : []))
 export const pairsOf = (ids: readonly string[]): readonly LinkEnds[] =>
   ids.flatMap((from) => ids.flatMap((to) => (from === to ? [] : [{ from, to }])))
 export const arrow = ({ from, to }: LinkEnds): string => `${from} → ${to}`
 
-export function rttOf(snapshot: Sight, ends: LinkEnds): number | null {
+export function rttOf(snapshot: ConsoleSnapshot, ends: LinkEnds): number | null {
   const link = linkIn(snapshot, ends)
   return link === undefined ? null : knownOr(link.rttMs, null)
 }
@@ -30,8 +30,8 @@ export function rttOf(snapshot: Sight, ends: LinkEnds): number | null {
  * numbers. Returns null if the receiver reports no counts.
  */
 export function frameCountsOf(
-  first: Sight,
-  snapshot: Sight,
+  first: ConsoleSnapshot,
+  snapshot: ConsoleSnapshot,
   { from, to }: LinkEnds,
 ): Readonly<Record<'sent' | 'received' | 'missing' | 'doubled', number>> | null {
   const [before, now] = [first, snapshot].map((each) => responseOf(each, to)?.extras)
@@ -56,12 +56,12 @@ const REASON_CAUSES_MAX = 2
 const REASON_ERRORS_MAX = 3
 
 /** Returns the last steps that changed the cluster before an error, and those that hid something from the check. */
-function causesOf(deeds: readonly Deed[], beforeMs: number): readonly Deed[] {
-  const hiding = deeds.filter(({ step }) => step.do === 'alter' || (step.do === 'rules' && step.isOff))
-  const last = deeds
+function causesOf(executedSteps: readonly ExecutedStep[], beforeMs: number): readonly ExecutedStep[] {
+  const hiding = executedSteps.filter(({ step }) => step.do === 'alter' || (step.do === 'rules' && step.isOff))
+  const last = executedSteps
     .filter((executed) => executed.step.do !== 'look' && executed.atMs <= beforeMs && !hiding.includes(executed))
     .slice(-REASON_CAUSES_MAX)
-  return deeds.filter((executed) => last.includes(executed) || hiding.includes(executed))
+  return executedSteps.filter((executed) => last.includes(executed) || hiding.includes(executed))
 }
 
 /**
@@ -69,7 +69,7 @@ function causesOf(deeds: readonly Deed[], beforeMs: number): readonly Deed[] {
  * followed by the first few errors.
  */
 export function resultOf(
-  { first, deeds }: RunRecord,
+  { first, executedSteps: executedSteps }: RunRecord,
   columns: readonly Text[],
   lines: readonly Comparison[],
   ifPassed: Text,
@@ -85,10 +85,9 @@ export function resultOf(
   const [{ text } = { text: null }] = errors
   if (text === null) return { ...pass(ifPassed.en, ifPassed.zh), table }
   // The record is altered after the run, so that step has no time.
-  const causes = causesOf(deeds, lines.find(({ error }) => error !== null)?.atMs ?? Infinity).map(({ step, atMs }) => ({
-    atMs: step.do === 'alter' ? null : atMs - first.moment.atMs,
-    text: describeStep(step),
-  }))
+  const causes = causesOf(executedSteps, lines.find(({ error }) => error !== null)?.atMs ?? Infinity).map(
+    ({ step, atMs }) => ({ atMs: step.do === 'alter' ? null : atMs - first.moment.atMs, text: describeStep(step) }),
+  )
   const steps = [...causes, ...errors.slice(0, REASON_ERRORS_MAX)].map(({ atMs, text: { en, zh } }) => ({
     atMs,
     text: { en: `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, zh: `${zh.trim()}。` },

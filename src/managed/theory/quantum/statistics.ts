@@ -9,7 +9,7 @@ export const CLASSICAL_FIDELITY = 2 / 3
 
 export const isWrong = ({ alice, bob }: Photon): boolean => alice.bit !== bob.bit
 
-export function keyFigures(photons: readonly Photon[]) {
+export function keyStatistics(photons: readonly Photon[]) {
   const [compared = [], key = []] = (['compared', 'key'] as const).map((wanted) =>
     photons.filter(({ use }) => use === wanted),
   )
@@ -23,7 +23,7 @@ export function keyFigures(photons: readonly Photon[]) {
   }
 }
 
-export function electionFigures(elections: QuantumRecord['elections']) {
+export function electionStatistics(elections: QuantumRecord['elections']) {
   const wins = Array.from(
     { length: MEMBERS },
     (_, member) => elections.filter((leaders) => leaders.length === 1 && leaders[0] === member).length,

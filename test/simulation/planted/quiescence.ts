@@ -1,7 +1,7 @@
 /** Planted bugs of quiescence (`rest` in ids and profiles), and of the hint that a member has failed. */
 const QUIESCENCE = 'src/managed/runtime/driver/quiescence.ts'
 
-export const PLANTED_REST_BUGS = [
+export const PLANTED_QUIESCENCE_BUGS = [
   {
     id: 'rest/silence-not-noticed',
     protocol: 'raft',
@@ -54,7 +54,7 @@ export const PLANTED_REST_BUGS = [
       {
         file: 'src/managed/core/raft/election.ts',
         text: 'state.setLeader(null)',
-        run: "return stand(state, 'the leader is gone', false)",
+        run: "return startElection(state, 'the leader is gone', false)",
       },
     ],
   },

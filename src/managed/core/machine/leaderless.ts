@@ -1,6 +1,6 @@
 /**
  * The interface of leaderless protocols (ADR 23). Commands have no total order, and every member accepts requests and
- * replies itself. A `StoreMachine` is one member of such a group.
+ * replies itself. A `LeaderlessMachine` is one member of such a group.
  *
  * It updates its memory immediately, and writes a record of the change. No message or reply is sent until all records
  * up to the end of that turn are durable. So no peer or client sees a state, counter or timestamp that a crash could
@@ -10,9 +10,9 @@ import type { GroupObservation } from '#core/observation'
 import type { Control, ControlOutcome } from './control'
 import type { Frame, MachineConfig, MachineEvent } from './machine'
 import type { LogRecord } from './records'
-import type { StoreOutcome, StoreRequest, StoreState } from './store-requests'
+import type { LeaderlessOutcome, LeaderlessRequest, LeaderlessState } from './leaderless-requests'
 
-export interface StoreConfig extends Pick<
+export interface LeaderlessConfig extends Pick<
   MachineConfig,
   'groupId' | 'nodeId' | 'members' | 'timing' | 'random' | 'limits'
 > {
@@ -20,25 +20,25 @@ export interface StoreConfig extends Pick<
   readonly wallMs: () => number
 }
 
-export interface StoreOutput {
+export interface LeaderlessOutput {
   write(record: LogRecord): void
   send(frame: Frame): void
   /** Must be called exactly once per request. */
-  answer(token: number, outcome: StoreOutcome): void
-  tell(event: MachineEvent): void
+  respond(token: number, outcome: LeaderlessOutcome): void
+  emit(event: MachineEvent): void
   /** Raises an alarm, which expires unless it is raised again. */
   alarm(code: string, text: string): void
 }
 
 /** Startup order: `restore` if there is a snapshot, `replay` for each later record, then `start`. */
-export interface StoreMachine extends StoreState {
+export interface LeaderlessMachine extends LeaderlessState {
   /** Reapplies a record. Returns false if it is malformed. */
   replay(record: LogRecord): boolean
   start(): void
   tick(): void
   /** Returns the message kind, for metrics, or null if the bytes are malformed. */
   receive(from: string, bytes: Uint8Array): string | null
-  request(request: StoreRequest): void
+  request(request: LeaderlessRequest): void
   /** Called after all inputs of a turn, so that their messages can be batched. */
   endTurn?(): void
   /** Omitted if the protocol supports no control requests. */

@@ -2,7 +2,7 @@
 import type { Result } from '#core/base'
 import type { Level, PositionVector } from './levels'
 
-export interface StoreRequest {
+export interface LeaderlessRequest {
   readonly token: number
   readonly kind: 'command' | 'query'
   /** Encoded as defined in core/statemachine. */
@@ -12,7 +12,7 @@ export interface StoreRequest {
   readonly after: PositionVector
 }
 
-export type StoreOutcome =
+export type LeaderlessOutcome =
   /** `ageMs`: see `Freshness`. */
   | {
       readonly kind: 'answered'
@@ -25,12 +25,12 @@ export type StoreOutcome =
   /** The command was started, and may still take effect. */
   | { readonly kind: 'unknown' }
 
-export interface StoreAnswer {
+export interface LeaderlessResponse {
   readonly token: number
-  readonly outcome: StoreOutcome
+  readonly outcome: LeaderlessOutcome
 }
 
-export interface StoreState {
+export interface LeaderlessState {
   /** Serves a query from local memory only. Never throws. */
   query(query: Uint8Array): Uint8Array
   /** The state that results from all records written so far. */

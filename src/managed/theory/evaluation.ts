@@ -7,14 +7,14 @@ import { present } from '#core/base'
 import { faultTrial } from './fault-search'
 import type { Finding, Reason } from './finding'
 import type { FaultSearch, Half, Scenario, CounterexampleSearch, Settings } from './scenario'
-import { SEED_MAX, sensible, settingsOf } from './settings'
+import { SEED_MAX, normaliseSettings, settingsOf } from './settings'
 import { joined, type Text } from './text'
 import { isNeverAll, runTrial, searchTrial, type Trial } from './trial'
 
 /** The limit on runs with the user's own settings, so that the verdict comes within 2 s. */
 const CUSTOM_RUNS_MAX = 3
 
-export interface Question {
+export interface EvaluationOptions {
   readonly half: Half
   /** Default: the scenario's seed. */
   readonly seed?: number
@@ -41,7 +41,7 @@ export interface Verdict {
 const COMMA = { en: ', ', zh: '、' }
 const SEMICOLON = { en: '; ', zh: '；' }
 
-export class Inquiry {
+export class Evaluation {
   readonly scenario: Scenario
   readonly half: Half
   readonly seed: number
@@ -60,7 +60,7 @@ export class Inquiry {
   /** Real processes need only one run, because their steps produce the violation deterministically. */
   constructor(
     scenario: Scenario,
-    { half, seed = scenario.seed, settings = {} }: Question,
+    { half, seed = scenario.seed, settings = {} }: EvaluationOptions,
     on: 'simulator' | 'processes' = 'simulator',
   ) {
     const { breaks } = scenario
@@ -68,7 +68,7 @@ export class Inquiry {
     this.half = half
     this.seed = seed
     this.#search = half === 'breaks' && 'among' in breaks ? breaks : null
-    this.settings = sensible(scenario, this.#search ? {} : settings, half).settings
+    this.settings = normaliseSettings(scenario, this.#search ? {} : settings, half).settings
     const hasDefaultsOf = (of: Half): boolean =>
       Object.entries(settingsOf(scenario, of)).every(([id, value]) => this.settings[id] === value)
     this.#faultSearch =

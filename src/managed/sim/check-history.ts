@@ -1,7 +1,7 @@
 /** Checks the client history of a finished run for linearizability, each object against the model of its type. */
 import {
   checkLinearizable,
-  shown,
+  formatValue,
   type History,
   type LinearizabilityReport,
   type ModelName,
@@ -25,7 +25,7 @@ const BUDGET_STEPS = 2_000_000
 const EXPLAIN_STEPS = 300_000
 const SOURCE = 'Herlihy and Wing 1990'
 
-export function judge(history: History): HistoryCheck {
+export function checkHistory(history: History): HistoryCheck {
   const byModel = new Map<ModelName, Operation[]>()
   for (const operation of history.operations) {
     const model = MODELS[kindOf(operation)]
@@ -70,10 +70,10 @@ function checkIncrementResults(operations: readonly Operation[]): string | null 
     let latestInvocation = -1
     for (const [i, add] of sorted.entries()) {
       if (i > 0 && sorted[i - 1]?.output === add.output)
-        return `Two additions to counter ${key} were both answered ${shown(add.output)}.`
+        return `Two additions to counter ${key} were both answered ${formatValue(add.output)}.`
       // All earlier items of this list returned smaller values.
       if (add.completed < latestInvocation)
-        return `Counter ${key}: an addition was answered ${shown(add.output)} and had ended before one began that was answered with less.`
+        return `Counter ${key}: an addition was answered ${formatValue(add.output)} and had ended before one began that was answered with less.`
       latestInvocation = Math.max(latestInvocation, add.invoked)
     }
   }

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { seededRandom } from '#core/base'
 import type { ProtocolName } from '#managed/core/machine'
-import { drawPlan, PROTOCOLS, Simulation, type SimulationPlan } from '#managed/sim'
+import { generatePlan, PROTOCOLS, Simulation, type SimulationPlan } from '#managed/sim'
 import { adapterOf, type Adapter } from '#managed/sim/protocols'
 import { SimulatedKeys } from '#managed/sim/signer'
 import { ALL_VARIANTS } from '../variants'
@@ -61,7 +61,7 @@ function withFuzzedNode(protocol: ProtocolName, { nodes, seed }: SimulationPlan)
 
 /** Describes the members that crashed unexpectedly, or adopted an epoch near the integer limit. */
 function failuresOf(protocol: ProtocolName, seed: number): string[] {
-  const generated = drawPlan(protocol, seed, { durationMs: 5_000, livenessMs: 1_000, byzantine: [] })
+  const generated = generatePlan(protocol, seed, { durationMs: 5_000, livenessMs: 1_000, byzantine: [] })
   const plan = { ...generated, faults: generated.faults.filter(({ kind }) => FAULTS.includes(kind)) }
   const harm: string[] = []
   const simulation = new Simulation(plan, {

@@ -1,5 +1,5 @@
 /**
- * Adapts a leaderless protocol (`StoreMachine`) to `ProtocolMachine`, so that the common driver can run it. The adapter
+ * Adapts a leaderless protocol (`LeaderlessMachine`) to `ProtocolMachine`, so that the driver can run it. The adapter
  * numbers the protocol's records, which gives snapshots an index, and withholds all messages and replies until the
  * records written before them are durable.
  */
@@ -18,8 +18,8 @@ import type {
 } from './machine'
 import type { LogRecord } from './records'
 import type { SnapshotHead } from './snapshot'
-import type { StoreConfig, StoreMachine, StoreOutput } from './store'
-import type { StoreAnswer, StoreRequest } from './store-requests'
+import type { LeaderlessConfig, LeaderlessMachine, LeaderlessOutput } from './leaderless'
+import type { LeaderlessResponse, LeaderlessRequest } from './leaderless-requests'
 
 /** Backpressure: while more bytes than this wait for the disk, the protocol gets no inputs. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024
@@ -33,20 +33,20 @@ const NO_CONTROL: ControlOutcome = {
   message: 'This cluster has no leader, and its members are fixed.',
 }
 
-type OpenStore<Store> = (config: StoreConfig, out: StoreOutput) => Store
+type OpenStore<Store> = (config: LeaderlessConfig, out: LeaderlessOutput) => Store
 
 /** The records, messages and replies produced between two `drain` calls. */
 class Turn {
   readonly records: LogRecord[] = []
   readonly frames: Frame[] = []
-  readonly answers: StoreAnswer[] = []
+  readonly answers: LeaderlessResponse[] = []
   readonly controls: Effects['controls'][number][] = []
   bytes = 0
 }
 
-export class StoreHost<Store extends StoreMachine = StoreMachine> implements ProtocolMachine {
+export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine> implements ProtocolMachine {
   readonly store: Store
-  readonly #config: StoreConfig
+  readonly #config: LeaderlessConfig
   #turn = new Turn()
   /** Durable turns whose replies the driver has not drained yet. */
   #released: Turn[] = []
@@ -60,7 +60,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
   #durable = 0
   #compacted = 0
 
-  constructor(config: StoreConfig, open: OpenStore<Store>) {
+  constructor(config: LeaderlessConfig, open: OpenStore<Store>) {
     this.#config = config
     this.store = open(config, {
       write: ({ type, payload }) => {
@@ -72,10 +72,10 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
       send: (frame) => {
         this.#hold(frame.bytes.length).frames.push(frame)
       },
-      answer: (token, outcome) => {
+      respond: (token, outcome) => {
         this.#hold('reply' in outcome ? outcome.reply.length : 0).answers.push({ token, outcome })
       },
-      tell: (event) => {
+      emit: (event) => {
         this.#events.push(event)
       },
       alarm: (code, text) => {
@@ -137,7 +137,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
     return this.store.receive(from, bytes)
   }
 
-  request(request: StoreRequest): boolean {
+  request(request: LeaderlessRequest): boolean {
     if (this.#isFull) return false
     this.#hasInputs = true
     this.store.request(request)
@@ -226,11 +226,11 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
 
 const noop = (): void => undefined
 
-export const hostStore = <Store extends StoreMachine>(
+export const hostLeaderless = <Store extends LeaderlessMachine>(
   name: ProtocolName,
   open: OpenStore<Store>,
-): Protocol<StoreHost<Store>> => ({
+): Protocol<LeaderlessHost<Store>> => ({
   name,
   recover: (config) =>
-    new StoreHost({ ...config, wallMs: present(config.wallMs, 'a store is given a wall clock') }, open).recovery(),
+    new LeaderlessHost({ ...config, wallMs: present(config.wallMs, 'a store is given a wall clock') }, open).recovery(),
 })

@@ -4,7 +4,7 @@ import type { Value } from '../../core/checker'
 import { decodeReply, encodeQuery, type Operation, type Query, type Reply } from '../../core/statemachine'
 import type { ModelKind, WorkloadPlan } from '../plan'
 
-export interface Ask {
+export interface WorkloadRequest {
   readonly model: ModelKind
   /** The operation's name in a history, like Jepsen's `:f`. */
   readonly f: string
@@ -25,7 +25,7 @@ export type ReplyOutcome =
   | { readonly kind: 'broken'; readonly reply: string }
 
 /** Client state from which its next request is generated. */
-export interface Memory {
+export interface ClientMemory {
   /** Values last seen, for compare-and-swap to succeed now and then. */
   readonly seen: Map<string, string | null>
   /** Fencing tokens of locks that it holds. */
@@ -41,12 +41,12 @@ function generateModel(random: Random, mix: WorkloadPlan['mix']): ModelKind {
   return MODELS.find((model) => (draw -= mix[model]) < 0) ?? 'register'
 }
 
-export function drawAsk(
+export function generateRequest(
   random: Random,
   plan: Pick<WorkloadPlan, 'mix' | 'keys' | 'readShare' | 'deleteShare' | 'waitShare' | 'valueBytes'>,
   client: number,
-  memory: Memory,
-): Ask {
+  memory: ClientMemory,
+): WorkloadRequest {
   const model = generateModel(random, plan.mix)
   const key = `${model[0] as string}${random.integer(0, plan.keys)}`
   const isRead = random.next() < plan.readShare
@@ -95,7 +95,7 @@ export function drawAsk(
   }
 }
 
-const readRequest = (model: ModelKind, f: string, query: Query & { readonly key: string }): Ask => ({
+const readRequest = (model: ModelKind, f: string, query: Query & { readonly key: string }): WorkloadRequest => ({
   model,
   f,
   key: query.key,
@@ -104,7 +104,13 @@ const readRequest = (model: ModelKind, f: string, query: Query & { readonly key:
   query,
 })
 
-function registerWrite(key: string, choice: number, isDelete: boolean, value: string, memory: Memory): Ask {
+function registerWrite(
+  key: string,
+  choice: number,
+  isDelete: boolean,
+  value: string,
+  memory: ClientMemory,
+): WorkloadRequest {
   const seen = memory.seen.get(key)
   if (choice < 0.4 && seen !== undefined) {
     const expected = seen === null ? null : utf8Encode(seen)
@@ -134,7 +140,7 @@ export const queryBytes = (query: Query): Uint8Array => encodeQuery(query)
 const unexpected = (reply: Reply | null): ReplyOutcome => ({ kind: 'broken', reply: reply?.kind ?? 'no reply at all' })
 
 /** Interprets the reply to `request`, and updates the client's memory. */
-export function meaningOf(request: Ask, bytes: Uint8Array, memory: Memory): ReplyOutcome {
+export function interpretReply(request: WorkloadRequest, bytes: Uint8Array, memory: ClientMemory): ReplyOutcome {
   const reply = decodeReply(bytes)
   if (reply === null) return unexpected(reply)
   if (reply.kind === 'session-expired') return { kind: 'expired' }
@@ -183,7 +189,7 @@ export function meaningOf(request: Ask, bytes: Uint8Array, memory: Memory): Repl
   }
 }
 
-function valueRead(request: Ask, reply: Reply, memory: Memory): ReplyOutcome {
+function valueRead(request: WorkloadRequest, reply: Reply, memory: ClientMemory): ReplyOutcome {
   if (reply.kind === 'not-found') {
     if (request.model === 'register') memory.seen.set(request.key, null)
     return { kind: 'ok', value: request.model === 'kv' ? '' : null }

@@ -12,7 +12,7 @@ import {
 } from '#managed/core/replication/ordered'
 import { Group, type GroupOptions, type Outcome } from '../../group/group'
 
-export class Story {
+export class Scenario {
   readonly group: Group<OrderedMachine>
   /** Members that do not reach the configuration group. */
   readonly isolated = new Set<string>()
@@ -47,7 +47,7 @@ export class Story {
         if (this.#decided === null || decodeConfiguration(next)?.epoch === this.configuration.epoch + 1)
           this.#decided = next
       for (const { id, isUp, driver } of this.group.all)
-        if (this.#decided !== null && isUp && !this.isolated.has(id)) driver.told(this.#decided)
+        if (this.#decided !== null && isUp && !this.isolated.has(id)) driver.setConfiguration(this.#decided)
       this.group.settle()
     }
   }

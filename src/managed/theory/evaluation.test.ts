@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Inquiry, judgePlans, SEED_MAX, type Outcome, type Scenario, type Trial } from '.'
+import { Evaluation, checkPlans, SEED_MAX, type Outcome, type Scenario, type Trial } from '.'
 import { Simulation } from '../sim'
 import cap from './scenarios/cap'
 import quorum from './scenarios/quorum-replication'
@@ -19,7 +19,7 @@ const limited = (scenario: Scenario, runsMax: number): Scenario => ({
 
 describe('an evaluation', () => {
   it('tries consecutive seeds until a run breaks, and reports the number of runs', () => {
-    const evaluation = new Inquiry(readYourWrites, { half: 'breaks', seed: SEED_MAX })
+    const evaluation = new Evaluation(readYourWrites, { half: 'breaks', seed: SEED_MAX })
     expect(evaluation.add(trial(evaluation.nextSeed, 'kept'))).toMatchObject({ isDone: false, asExpected: false })
     expect(evaluation.add(trial(evaluation.nextSeed, 'broken'))).toMatchObject({
       isDone: true,
@@ -37,7 +37,7 @@ describe('an evaluation', () => {
     ['breaks', 'kept'],
     ['breaks', 'undecided'],
   ] as const)('is not as expected if %s ends %s', (half, outcome) => {
-    expect(new Inquiry(limited(readYourWrites, 1), { half }).add(trial(1, outcome))).toMatchObject({
+    expect(new Evaluation(limited(readYourWrites, 1), { half }).add(trial(1, outcome))).toMatchObject({
       isDone: true,
       asExpected: false,
     })
@@ -46,7 +46,7 @@ describe('an evaluation', () => {
   it.each(['broken', 'undecided'] as const)(
     'does not report that a search found nothing if one run was %s',
     (outcome) => {
-      const evaluation = new Inquiry(limited(cap, 2), { half: 'breaks' })
+      const evaluation = new Evaluation(limited(cap, 2), { half: 'breaks' })
       evaluation.add(trial(1, 'kept'))
       const { asExpected, sentence } = evaluation.add(trial(2, outcome))
       expect([asExpected, sentence.en.includes('no counterexample')]).toEqual([false, false])
@@ -54,7 +54,7 @@ describe('an evaluation', () => {
   )
 
   it('does not count an undecided run as one that held', () => {
-    const evaluation = new Inquiry(limited(readYourWrites, 3), { half: 'breaks' })
+    const evaluation = new Evaluation(limited(readYourWrites, 3), { half: 'breaks' })
     const [, , last] = (['kept', 'undecided', 'kept'] as const).map((outcome) =>
       evaluation.add(trial(evaluation.nextSeed, outcome)),
     )
@@ -63,9 +63,9 @@ describe('an evaluation', () => {
 
   it('changes its verdict when the user changes an assumption', () => {
     const labels = (scenario: Scenario, settings: Record<string, boolean>): string[] =>
-      new Inquiry(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
+      new Evaluation(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
     expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'inconsistent'])
-    expect(new Inquiry(cap, { half: 'holds' }).finish().sentence.en).toBe(
+    expect(new Evaluation(cap, { half: 'holds' }).finish().sentence.en).toBe(
       'It holds: “Raft register” is consistent, unavailable, cut between its clients; “Gossiping register” is inconsistent, available, cut between its clients.',
     )
     expect(new Set(labels(cap, { cut: false }))).toEqual(
@@ -78,15 +78,15 @@ describe('an evaluation', () => {
       ...cap,
       runs: { ...cap.runs, checks: [{ name: 'linearizable' }, { name: 'available' }] },
     }
-    expect(new Inquiry(withoutP, { half: 'holds', settings: { cut: false } }).finish().outcome).toBe('breaks')
+    expect(new Evaluation(withoutP, { half: 'holds', settings: { cut: false } }).finish().outcome).toBe('breaks')
   })
 
   it('returns a plan that can be replayed and forked', () => {
-    const evaluation = new Inquiry(readYourWrites, { half: 'breaks' })
+    const evaluation = new Evaluation(readYourWrites, { half: 'breaks' })
     const { plan } = evaluation.finish().trial.sides[0] ?? {}
     if (!plan) throw new Error('a simulated run has a plan')
-    expect(judgePlans(readYourWrites, evaluation.settings, [{ title: TEXT, plan }]).outcome).toBe('broken')
+    expect(checkPlans(readYourWrites, evaluation.settings, [{ title: TEXT, plan }]).outcome).toBe('broken')
     const fork = new Simulation(plan).inject({ kind: 'power-loss', atMs: 0, untilMs: 9_000 })
-    expect(judgePlans(readYourWrites, evaluation.settings, [{ title: TEXT, plan: fork }]).outcome).toBe('undecided')
+    expect(checkPlans(readYourWrites, evaluation.settings, [{ title: TEXT, plan: fork }]).outcome).toBe('undecided')
   })
 })
