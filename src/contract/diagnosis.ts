@@ -5,6 +5,7 @@ import type { LocalizedMessage } from '#core/observe'
 import type { Sees } from './define'
 import type { LogEntry } from './logs'
 import type { MemberSessions } from './sessions'
+import { localizedSchema } from './texts'
 
 const linkSchema = v.object({
   /** docs/reference/causes.md lists the kinds. */
@@ -28,6 +29,7 @@ const unreadSchema = v.object({
   code: v.string(),
   message: v.string(),
   hint: v.exactOptional(v.string()),
+  localized: localizedSchema,
 })
 export type UnreadSource = v.InferOutput<typeof unreadSchema>
 

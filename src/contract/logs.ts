@@ -1,5 +1,6 @@
 /** The logs of a cluster's members, read on demand. No call names a file: the members' hosts do. */
 import * as v from 'valibot'
+import type { Localized } from '#core/base'
 import { call, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'
@@ -47,7 +48,7 @@ export interface LogEntry {
   readonly isClientText: boolean
 }
 
-export interface LogProblem {
+export interface LogProblem extends Localized<'message' | 'hint'> {
   readonly code: 'no-host' | 'no-source' | 'unreachable' | 'permission' | 'missing' | 'failed'
   readonly message: string
   readonly hint?: string

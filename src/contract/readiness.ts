@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Severity } from '#core/observe'
 import { call, visibleEntries } from './define'
-import type { Language, Translations } from '#core/base'
+import type { Language, Localized, Translations } from '#core/base'
 import { clusterId } from './fields'
 
 export type FindingArea =
@@ -70,7 +70,7 @@ export interface ReviewedFinding extends Finding {
   readonly fingerprint: string
 }
 
-export interface Unchecked {
+export interface Unchecked extends Localized<'reason'> {
   readonly code: string
   readonly members: readonly string[]
   readonly title: Translations
@@ -140,14 +140,16 @@ export interface ParameterRow {
   readonly values: readonly ({ readonly value: string; readonly origin?: string; readonly saved?: string } | null)[]
 }
 
+interface ParametersMember extends Localized<'error'> {
+  readonly nodeId: string
+  readonly name: string
+  readonly isLeader: boolean
+  /** Why its parameters could not be read. */
+  readonly error: string | null
+}
+
 export interface Parameters {
-  readonly members: readonly {
-    readonly nodeId: string
-    readonly name: string
-    readonly isLeader: boolean
-    /** Why its parameters could not be read. */
-    readonly error: string | null
-  }[]
+  readonly members: readonly ParametersMember[]
   /** The differences that matter first. */
   readonly rows: readonly ParameterRow[]
 }

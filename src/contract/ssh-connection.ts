@@ -1,4 +1,4 @@
-import type { Failure } from '#core/base'
+import type { Failure, Localized } from '#core/base'
 
 /** Why an SSH connection to a host failed. */
 export const SSH_ERROR_CODES = [
@@ -51,7 +51,7 @@ export const SSH_CONNECTION_STEPS = [
 ] as const
 
 /** One step in the connection trace of a host. */
-export interface SshConnectionStep<Code extends string = SshErrorCode> {
+export interface SshConnectionStep<Code extends string = SshErrorCode> extends Localized<'text' | 'hint'> {
   readonly step: (typeof SSH_CONNECTION_STEPS)[number]
   readonly ok: boolean
   /** Null if the step succeeded, or if a fallback is tried next. */

@@ -3,7 +3,7 @@
  * window and the command line are the same for all verbs. `Control` is the engine's connection for commands.
  */
 import type { ClusterInfo, ClusterView } from '#contract/clusters'
-import type { Translations } from '#core/base'
+import { TextError, type Translations } from '#core/base'
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
@@ -78,13 +78,13 @@ export interface Reason extends Explanation {
  * A definite failure. Any other error that a condition or step throws means that the answer, or the effect of a
  * command, is unknown.
  */
-export class OperationError extends Error {
+export class OperationError extends TextError {
   readonly explanation: Reason
   /** The engine rejected the command, so even a point of no return was not passed. */
   readonly hadNoEffect: boolean
 
   constructor(explanation: Reason, { hadNoEffect = false } = {}) {
-    super(explanation.message.en)
+    super(explanation.message)
     this.explanation = explanation
     this.hadNoEffect = hadNoEffect
   }
