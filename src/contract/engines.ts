@@ -1,7 +1,16 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
 import type { AdviceTarget } from '#core/observe/advice-targets'
 import * as v from 'valibot'
-import { isKubernetesAddress, KUBERNETES_SCHEME, type Language, type Localized, type Translations } from '#core/base'
+import {
+  compose,
+  forWindow,
+  inLanguage,
+  isKubernetesAddress,
+  KUBERNETES_SCHEME,
+  type Language,
+  type Localized,
+  type Translations,
+} from '#core/base'
 import type { SignalName } from '#core/foresight'
 import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName, Role } from '#core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '#core/observe'
@@ -37,21 +46,23 @@ export interface EngineRule extends EngineLimit {
   readonly advice: Translations
 }
 
-/** Returns the messages of rules in one language, under the keys that their issues use. */
-export const messagesOfRules = (rules: readonly EngineRule[], language: Language): Record<string, string> =>
-  Object.fromEntries(
-    rules.flatMap(({ code, title, message, cause, advice, appendsDetail }) => {
-      return [
-        [`rule.${code}`, title[language]],
-        [`issue.${code}`, message[language]],
-        ...(appendsDetail
-          ? [[`issue.${code}.detail`, message[language].replace(/(?=[.。]$)/, ' ({detail})')] as const]
-          : []),
-        [`cause.${code}`, cause[language]],
-        [`advice.${code}`, advice[language]],
-      ]
-    }),
+/** Returns the templates of rules in one language, under the keys that their issues use. */
+export function messagesOfRules(
+  rules: readonly EngineRule[],
+  language: Language,
+  { isWindow = false } = {},
+): Record<string, string> {
+  const word = (text: Translations): string => inLanguage(isWindow ? forWindow(text) : text, language)
+  return Object.fromEntries(
+    rules.flatMap(({ code, title, message, cause, advice, appendsDetail }) => [
+      [`rule.${code}`, word(title)],
+      [`issue.${code}`, word(message)],
+      ...(appendsDetail ? [[`issue.${code}.detail`, word(message).replace(/(?=[.。]$)/, ' ({detail})')] as const] : []),
+      [`cause.${code}`, word(cause)],
+      [`advice.${code}`, word(advice)],
+    ]),
   )
+}
 
 /** An engine-specific metric. Members report it in `metrics`. */
 export interface EngineMetric {
@@ -90,12 +101,11 @@ export interface EngineOption {
   readonly isPath?: true
 }
 
-/** The word before it tells the noun from a member's name. */
-const STANDBY = /(?<=(?:^| )(?:\d+|[Aa]|[Nn]o|the|few|known|remaining|synchronous) )standby(?=s?(?:[ ,]|\.(?!\S)|$))/g
-
-/** Shared sentences say "standby". This rewords one, in either language, for an engine that has replicas instead. */
-export const inTermsOf = ({ roles }: EngineTerms, text: string): string =>
-  roles?.replica && !roles.standby ? text.replace(STANDBY, 'replica').replaceAll('备库', roles.replica['zh-CN']) : text
+/** The value of `{standbyTerm}` in shared messages, for an engine that has replicas instead. */
+export const standbyTermOf = ({ roles }: EngineTerms): Translations | undefined =>
+  roles?.replica && !roles.standby
+    ? compose([roles.replica], ([forms = '']) => forms.replace(/ \| .*/, '').toLowerCase())
+    : undefined
 
 /** How an engine is presented. The general term applies for whatever is omitted. */
 export interface EngineTerms {

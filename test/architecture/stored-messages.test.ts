@@ -5,8 +5,8 @@
 import { expect, it } from 'vitest'
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import { messagesOfRules } from '#contract/engines'
-import { CHINESE } from '#contract/zh-CN'
-import { ENGLISH_MESSAGES } from '#core/observe'
+import { inLanguage } from '#core/base'
+import { MESSAGES, type Templates } from '#core/observe'
 import { ENGINES } from '#console/engines/driver-table'
 import { read, under } from './project'
 
@@ -15,17 +15,21 @@ const RELEASED = under('test/integration/data/interface', /\.messages\.txt$/).fl
   read(name).trim().split('\n'),
 )
 
-it.each<[string, Readonly<Record<string, string>>]>([
-  ['English', { ...ENGLISH_MESSAGES, ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, 'en') }],
-  ['Chinese', { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') }],
-])('every stored message has a text in %s that needs no further parameter', (_language, texts) => {
-  const problems = RELEASED.flatMap((line) => {
-    const [key = '', ...stored] = line.split(' ')
-    const text = texts[key]
-    if (text === undefined) return `${key} has no text`
-    const needed = Array.from(text.matchAll(/\{(\w+)\}/g), ([, name = '']) => name)
-    return needed.filter((name) => !stored.includes(name)).map((name) => `${key} needs {${name}}`)
-  })
-  expect(RELEASED).not.toEqual([])
-  expect(problems).toEqual([])
-})
+it.each(['en', 'zh-CN'] as const)(
+  'every stored message has a text in %s that needs no further parameter',
+  (language) => {
+    const texts: Templates = { ...MESSAGES, ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, language) }
+    const problems = RELEASED.flatMap((line) => {
+      const [key = '', ...stored] = line.split(' ')
+      const text = texts[key]
+      if (text === undefined) return `${key} has no text`
+      const needed = Array.from(
+        inLanguage(text, language).matchAll(/\{(?!standbyTerm\})(\w+)\}/g),
+        ([, name = '']) => name,
+      )
+      return needed.filter((name) => !stored.includes(name)).map((name) => `${key} needs {${name}}`)
+    })
+    expect(RELEASED).not.toEqual([])
+    expect(problems).toEqual([])
+  },
+)

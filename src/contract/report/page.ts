@@ -2,7 +2,7 @@
 import { worstStateOf, type Availability } from '../availability'
 import type { ClusterReport, Report } from './gather'
 import { html, type Markup } from './html'
-import { PERIOD_MESSAGES } from './messages'
+import { periodWords } from './messages'
 import { STYLE } from './style'
 import { describeAvailability, periodOf, sectionsOf, summaryRows, type Rows, type Wording } from './tables'
 import { formatDateTime } from './times'
@@ -19,7 +19,7 @@ const renderCluster = (cluster: ClusterReport, wording: Wording): Markup =>
 ${sectionsOf(cluster, wording).map(({ title, rows }) => html`<h3>${title}</h3><table>${body(rows)}</table>`)}`
 
 export function renderReportPage(report: Report, wording: Wording): string {
-  const { title, method } = PERIOD_MESSAGES[wording.language]
+  const { title, method } = periodWords(wording.language)
   const [headings = [], ...rows] = summaryRows(report, wording)
   return html`<!doctype html>
 <html lang="${wording.language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">

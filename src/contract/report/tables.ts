@@ -1,11 +1,12 @@
 /** The report of a period as tables of text, which the terminal and the page lay out. */
+import { inLanguage, textOf } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { formatRatio, WRITE_STATES, type Availability } from '../availability'
 import { diagnosisMessages, rootCauseOf } from '../diagnosis'
 import { titledMessagesOf, type Incident, type ReportLanguage } from '../incidents'
 import { sentenceOf } from '../readiness'
 import type { ClusterReport, Report, ReportPart } from './gather'
-import { PERIOD_MESSAGES } from './messages'
+import { periodWords } from './messages'
 import { formatDateTime, zoneAt } from './times'
 
 export interface Wording {
@@ -24,15 +25,13 @@ export const describeAvailability = (span: Availability, { language, duration }:
   [
     ...(span.ratio === null ? [] : [formatRatio(span.ratio)]),
     ...WRITE_STATES.flatMap((state) =>
-      state !== 'up' && span[`${state}Ms`] > 0
-        ? `${PERIOD_MESSAGES[language][state]} ${duration(span[`${state}Ms`])}`
-        : [],
+      state !== 'up' && span[`${state}Ms`] > 0 ? `${periodWords(language)[state]} ${duration(span[`${state}Ms`])}` : [],
     ),
   ].join(' · ')
 
 /** The headings, then one row for each cluster. */
 export function summaryRows({ clusters }: Report, { language, duration }: Wording): Rows {
-  const words = PERIOD_MESSAGES[language]
+  const words = periodWords(language)
   const states = WRITE_STATES.filter(
     (state) => state !== 'excluded' || clusters.some((each) => each.availability?.excludedMs),
   )
@@ -49,7 +48,7 @@ export function summaryRows({ clusters }: Report, { language, duration }: Wordin
 }
 
 function incidentRows(incident: Incident, { language, message, duration }: Wording): Rows {
-  const [{ sinceMs, untilMs, diagnosis, likelyCause }, words] = [incident, PERIOD_MESSAGES[language]]
+  const [{ sinceMs, untilMs, diagnosis, likelyCause }, words] = [incident, periodWords(language)]
   const cause = diagnosis
     ? [...(rootCauseOf(diagnosis) ? [words.cause] : []), ...diagnosisMessages(diagnosis).map((each) => message(each))]
     : [words.likelyCause, message({ key: likelyCause, parameters: {} })]
@@ -65,7 +64,7 @@ export function sectionsOf(
   wording: Wording,
 ): { readonly title: string; readonly rows: Rows }[] {
   const { language, message, duration } = wording
-  const words = PERIOD_MESSAGES[language]
+  const words = periodWords(language)
   const { availability } = cluster
   const parts: Readonly<Record<ReportPart, Rows>> = {
     availability: (availability
@@ -99,7 +98,11 @@ export function sectionsOf(
   }
   return (Object.keys(parts) as ReportPart[]).map((part) => {
     const failure = cluster.unread[part]
-    const empty = failure ? `${words.unread} ${failure.message}` : part === 'lostWrites' ? words.noneKnown : words.none
+    const empty = failure
+      ? `${words.unread} ${inLanguage(textOf(failure, 'message'), language)}`
+      : part === 'lostWrites'
+        ? words.noneKnown
+        : words.none
     return { title: words[part], rows: parts[part].length > 0 ? parts[part] : [[empty]] }
   })
 }

@@ -1,4 +1,5 @@
 /** The parser of durations, for every option and form field. */
+import { joined, t, type Text } from './i18n'
 import { fail, ok, type Result } from './result'
 
 export const UNIT_MS = { ms: 1, s: 1_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const
@@ -42,40 +43,53 @@ export function formatExactly(ms: number): string {
 }
 
 /** Returns milliseconds, or the cause of the refusal, which is empty for text that does not resemble a duration. */
-function sumParts(text: string, bare: DurationUnit | undefined): number | string {
-  if (text.length > CHARACTERS_MAX) return 'it is too long'
-  if (/^-\d/.test(text)) return 'it is negative'
-  if (/\d,\d/.test(text)) return 'a number takes a decimal point, and no comma'
-  if (BARE_NUMBER.test(text)) return bare === undefined ? 'it has no unit' : Number(text) * UNIT_MS[bare]
+function sumParts(text: string, bare: DurationUnit | undefined): number | Text {
+  if (text.length > CHARACTERS_MAX) return t`it is too long`
+  if (/^-\d/.test(text)) return t`it is negative`
+  if (/\d,\d/.test(text)) return t`a number takes a decimal point, and no comma`
+  if (BARE_NUMBER.test(text)) return bare === undefined ? t`it has no unit` : Number(text) * UNIT_MS[bare]
   const parts = text.replace(ISO_DURATION, '$1$2')
   let ms = 0
   for (const [, count, word = ''] of parts.matchAll(PART)) {
     const unit = UNITS.find((each) => SPELLINGS[each].test(word))
-    if (unit === undefined) return `${word} is not one of the units ms, s, m, h, d and w`
+    if (unit === undefined) return t`${word} is not one of the units ms, s, m, h, d and w`
     ms += Number(count) * UNIT_MS[unit]
   }
   const rest = parts.replace(PART, '')
   if (rest === '' && parts !== '') return ms
-  return rest !== parts && BARE_NUMBER.test(rest) ? `${rest} has no unit` : ''
+  return rest !== parts && BARE_NUMBER.test(rest) ? t`${rest} has no unit` : ''
 }
+
+/** As `sumParts`, within the limits of a rule. */
+export function measureDuration(text: string, rule: DurationRule): number | Text {
+  const { bare, stepMs = 1, minMs = stepMs, maxMs = DURATION_MS_MAX } = rule
+  const sum = sumParts(foldTyped(text), bare)
+  if (typeof sum !== 'number') return sum
+  const microseconds = Math.round(sum * 1_000)
+  const ms = microseconds / 1_000
+  if (ms < minMs) return t`it is shorter than ${formatExactly(minMs)}`
+  if (ms > maxMs) return t`it is longer than ${formatExactly(maxMs)}`
+  return microseconds % (stepMs * 1_000) === 0 ? ms : t`it is not a multiple of ${formatExactly(stepMs)}`
+}
+
+/** What was typed, as the subject of a refusal. */
+export const asSubject = (text: string): Text => (text.trim() === '' ? t`An empty text` : text)
 
 /** Parses "90s", "2H", "1h 30m", "1.5 days", "2小时" or "PT5M" into milliseconds. */
 export function parseDuration(text: string, rule: DurationRule = {}): Result<number, 'usage'> {
+  const measured = measureDuration(text, rule)
+  if (typeof measured === 'number') return ok(measured)
   const { bare, stepMs = 1, minMs = stepMs, maxMs = DURATION_MS_MAX } = rule
-  const refuse = (cause: string) => {
-    const examples = maxMs > UNIT_MS.d ? '90s, 30m, 2h or 7d' : maxMs > UNIT_MS.min ? '20s or 2m' : '500ms or 5s'
-    const range = rule.maxMs === undefined ? '' : `Give ${formatExactly(minMs)} to ${formatExactly(maxMs)}. `
-    return fail(
-      'usage',
-      `${text.trim() === '' ? 'An empty text' : text} is not a valid duration${cause && `: ${cause}`}.`,
-      `${range}For example: ${examples}.${bare === undefined ? '' : ` The unit of a bare number is ${bare}.`}`,
-    )
-  }
-  const sum = sumParts(foldTyped(text), bare)
-  if (typeof sum === 'string') return refuse(sum)
-  const microseconds = Math.round(sum * 1_000)
-  const ms = microseconds / 1_000
-  if (ms < minMs) return refuse(`it is shorter than ${formatExactly(minMs)}`)
-  if (ms > maxMs) return refuse(`it is longer than ${formatExactly(maxMs)}`)
-  return microseconds % (stepMs * 1_000) === 0 ? ok(ms) : refuse(`it is not a multiple of ${formatExactly(stepMs)}`)
+  const examples = maxMs > UNIT_MS.d ? t`90s, 30m, 2h or 7d` : maxMs > UNIT_MS.min ? t`20s or 2m` : t`500ms or 5s`
+  return fail(
+    'usage',
+    measured === ''
+      ? t`${asSubject(text)} is not a valid duration.`
+      : t`${asSubject(text)} is not a valid duration: ${measured}.`,
+    joined(
+      rule.maxMs === undefined ? undefined : t`Give ${formatExactly(minMs)} to ${formatExactly(maxMs)}.`,
+      t`For example: ${examples}.`,
+      bare && t`The unit of a bare number is ${bare}.`,
+    ),
+  )
 }

@@ -1,4 +1,5 @@
 /** Decodes text files as editors and shells save them. */
+import { t, type Text } from './i18n'
 import { fail, ok, type Result } from './result'
 
 /** Standard in Node and in browsers, and pure. `core` is compiled without the types of either. */
@@ -15,16 +16,16 @@ export interface DecodeOptions {
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-const SAVE_HINT = 'Save it as UTF-8 text.'
-const UNPACK_HINT = 'Unpack it first.'
+const SAVE_HINT = t`Save it as UTF-8 text.`
+const UNPACK_HINT = t`Unpack it first.`
 /** Files that are mistaken for text, by their first bytes. */
-const SIGNATURES: readonly (readonly [bytes: readonly number[], what: string, hint: string])[] = [
-  [[0xff, 0xfe, 0, 0], 'in UTF-32', SAVE_HINT],
-  [[0, 0, 0xfe, 0xff], 'in UTF-32', SAVE_HINT],
-  [[0x1f, 0x8b], 'compressed with gzip', UNPACK_HINT],
-  [[0x28, 0xb5, 0x2f, 0xfd], 'compressed with zstd', UNPACK_HINT],
-  [[0x50, 0x4b, 3, 4], 'a ZIP archive or an office document', SAVE_HINT],
-  [[0x7b, 0x5c, 0x72, 0x74, 0x66], 'a rich text (RTF) document', SAVE_HINT],
+const SIGNATURES: readonly (readonly [bytes: readonly number[], what: Text, hint: Text])[] = [
+  [[0xff, 0xfe, 0, 0], t`in UTF-32`, SAVE_HINT],
+  [[0, 0, 0xfe, 0xff], t`in UTF-32`, SAVE_HINT],
+  [[0x1f, 0x8b], t`compressed with gzip`, UNPACK_HINT],
+  [[0x28, 0xb5, 0x2f, 0xfd], t`compressed with zstd`, UNPACK_HINT],
+  [[0x50, 0x4b, 3, 4], t`a ZIP archive or an office document`, SAVE_HINT],
+  [[0x7b, 0x5c, 0x72, 0x74, 0x66], t`a rich text (RTF) document`, SAVE_HINT],
 ]
 
 /** By the byte order mark. Without one, UTF-16 shows in the zero halves of its first two characters. */
@@ -70,11 +71,11 @@ function decodeStrictly(bytes: Uint8Array, encoding: Encoding): string | null {
  */
 export function decodeText(
   bytes: Uint8Array,
-  name: string,
+  name: Text,
   { isLenient = false, keepsLineEnds = false }: DecodeOptions = {},
 ): Result<string, 'not-text'> {
   const known = SIGNATURES.find(([signature]) => signature.every((byte, at) => bytes[at] === byte))
-  if (known) return fail('not-text', `${name} is ${known[1]}.`, known[2])
+  if (known) return fail('not-text', t.context('file')`${name} is ${known[1]}.`, known[2])
   const encoding = encodingOf(bytes)
   const valid = decodeStrictly(bytes, encoding)
   const text = valid ?? new TextDecoder(encoding, { fatal: false }).decode(bytes)
@@ -82,11 +83,11 @@ export function decodeText(
     const zero = text.indexOf('\0')
     const invalid = valid === null ? firstInvalid(text, bytes, encoding) : Infinity
     if (zero >= 0 && zero < invalid)
-      return fail('not-text', `${name} is not text: line ${String(lineAt(text, zero))} has a zero byte.`, SAVE_HINT)
+      return fail('not-text', t`${name} is not text: line ${lineAt(text, zero)} has a zero byte.`, SAVE_HINT)
     if (valid === null)
       return fail(
         'not-text',
-        `${name} is not valid ${encoding === 'utf-8' ? 'UTF-8' : 'UTF-16'} at line ${String(lineAt(text, invalid))}.`,
+        t`${name} is not valid ${encoding === 'utf-8' ? 'UTF-8' : 'UTF-16'} at line ${lineAt(text, invalid)}.`,
         SAVE_HINT,
       )
   }

@@ -1,5 +1,6 @@
 /** The parser of points in time, for every option and form field. */
-import { foldTyped, parseDuration, UNIT_MS } from './durations'
+import { t, type Text } from './i18n'
+import { asSubject, foldTyped, measureDuration, UNIT_MS } from './durations'
 import { fail, ok, type Result } from './result'
 
 export interface TimeRule {
@@ -62,17 +63,17 @@ function sinceMidnightMs({ hour = '0', minute = '0', second = '0', half }: Field
 }
 
 /** Returns the time, or the cause of the refusal. */
-function resolve(fields: Fields, { nowMs, direction, timeZone }: TimeRule): number | string {
+function resolve(fields: Fields, { nowMs, direction, timeZone }: TimeRule): number | Text {
   const zone = fields['zone'] === undefined ? namedZone(timeZone) : parseZone(fields['zone'])
-  if (zone === null) return 'write its zone as UTC, as an offset (+01:00) or by name (Europe/Berlin)'
+  if (zone === null) return t`write its zone as UTC, as an offset (+01:00) or by name (Europe/Berlin)`
   const clockMs = sinceMidnightMs(fields)
-  if (clockMs === null) return 'there is no such time of day'
-  const on = (midnightMs: number) => fromWallClock(midnightMs + clockMs, zone) ?? 'the clocks skip it on that day'
+  if (clockMs === null) return t`there is no such time of day`
+  const on = (midnightMs: number) => fromWallClock(midnightMs + clockMs, zone) ?? t`the clocks skip it on that day`
   const { year, month, day, word } = fields
   if (year !== undefined) {
     const date = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day)))
-    if (date.getUTCMonth() !== Number(month) - 1) return 'there is no such day'
-    return Number(year) < 1970 ? 'it is before 1970' : on(date.getTime())
+    if (date.getUTCMonth() !== Number(month) - 1) return t`there is no such day`
+    return Number(year) < 1970 ? t`it is before 1970` : on(date.getTime())
   }
   const todayMs = Math.floor((nowMs + zone(nowMs)) / UNIT_MS.d) * UNIT_MS.d
   if (word !== undefined) return on(todayMs + (DAYS_AHEAD[word] ?? 0) * UNIT_MS.d)
@@ -87,24 +88,23 @@ function resolve(fields: Fields, { nowMs, direction, timeZone }: TimeRule): numb
  * a duration from now ("3h", "3h ago", "in 3h") into milliseconds since the epoch.
  */
 export function parseTime(text: string, rule: TimeRule): Result<number, 'usage'> {
-  const refuse = (cause: string) =>
+  const refuse = (cause: Text) =>
     fail(
       'usage',
-      `${text.trim() === '' ? 'An empty text' : text} is not a valid time${cause && `: ${cause}`}.`,
-      'For example: 2h, 23:00, 2030-01-31 or "2030-01-31 13:00 UTC".',
+      cause === '' ? t`${asSubject(text)} is not a valid time.` : t`${asSubject(text)} is not a valid time: ${cause}.`,
+      t`For example: 2h, 23:00, 2030-01-31 or "2030-01-31 13:00 UTC".`,
     )
   const typed = foldTyped(text)
   if (typed === 'now') return ok(rule.nowMs)
   const fields = TIME.exec(typed)?.groups ?? {}
   if ((fields['year'] ?? fields['word'] ?? fields['hour']) !== undefined) {
     const atMs = resolve(fields, rule)
-    return typeof atMs === 'string' ? refuse(atMs) : ok(Math.max(0, atMs))
+    return typeof atMs === 'number' ? ok(Math.max(0, atMs)) : refuse(atMs)
   }
-  if (/^\d\d?[-/.]\d\d?[-/.]\d/.test(typed)) return refuse('write the year first, then month and day')
+  if (/^\d\d?[-/.]\d\d?[-/.]\d/.test(typed)) return refuse(t`write the year first, then month and day`)
   const [past, future] = [/^(?:now ?)?- ?| ago$/, /^(?:now ?)?\+ ?|^in /]
   const isPast = past.test(typed) || (rule.direction === 'past' && !future.test(typed))
   // Any length reaches into the past, since the result stops at the epoch.
-  const duration = parseDuration(typed.replace(isPast ? past : future, ''), isPast ? { maxMs: Number.MAX_VALUE } : {})
-  if (duration.ok) return ok(Math.max(0, rule.nowMs + (isPast ? -duration.value : duration.value)))
-  return refuse(/duration: (.*)\.$/.exec(duration.error.message)?.[1] ?? '')
+  const duration = measureDuration(typed.replace(isPast ? past : future, ''), isPast ? { maxMs: Number.MAX_VALUE } : {})
+  return typeof duration === 'number' ? ok(Math.max(0, rule.nowMs + (isPast ? -duration : duration))) : refuse(duration)
 }

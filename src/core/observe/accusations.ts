@@ -3,13 +3,14 @@
  * two is faulty, either for the violation or for inventing it. All accusations together give a lower bound on the
  * number of faulty members.
  */
+import { textOf, type Text } from '../base'
 import type { GroupState } from './group-state'
 
 export interface Accusation {
   readonly by: string
   readonly about: string
   /** The alleged violation. */
-  readonly text: string
+  readonly text: Text
   /** True if anyone with the keys can verify it. */
   readonly isProven: boolean
 }
@@ -21,9 +22,9 @@ const SEARCHED_MAX = 16
 
 export function accusationsOf(groupState: GroupState): readonly Accusation[] {
   return groupState.memberStates.flatMap((member) =>
-    (member.answering ? (member.observation?.alarms ?? []) : []).flatMap(({ code, text, about, proof }) =>
+    (member.answering ? (member.observation?.alarms ?? []) : []).flatMap(({ code, about, proof, ...alarm }) =>
       code === MISBEHAVIOUR && about !== undefined && about !== member.id
-        ? [{ by: member.id, about, text, isProven: proof !== undefined }]
+        ? [{ by: member.id, about, text: textOf(alarm, 'text'), isProven: proof !== undefined }]
         : [],
     ),
   )

@@ -17,7 +17,8 @@ const SHORTER: Readonly<Record<string, string>> = {
 export const remarksOf = ({ rest = [] }: LocalizedMessage): LocalizedMessage[] =>
   rest
     .filter(({ key }) => !SHOWN_AS_FIELD.some((pattern) => pattern.test(key)))
-    .map(({ key, parameters }) => ({
+    .map(({ key, parameters, localized }) => ({
+      ...(localized && { localized }),
       key: SHORTER[key] ?? key,
       parameters: parameters['whoKey'] === 'trouble.refused' ? { ...parameters, whoKey: 'trouble.ended' } : parameters,
     }))

@@ -11,7 +11,7 @@ import {
   samplesOf,
   samplesOfLag,
   renderMessage,
-  ENGLISH_MESSAGES,
+  MESSAGES,
   MESSAGE_PARAMETERS,
   timelineOf,
   type DerivationState,
@@ -228,7 +228,7 @@ describe('sentences', () => {
   })
 
   test('no key is the beginning of another, so that catalogues may be trees', () => {
-    const all = Object.keys(ENGLISH_MESSAGES)
+    const all = Object.keys(MESSAGES)
     for (const key of all) expect(all.filter((other) => other.startsWith(`${key}.`))).toEqual([])
   })
 

@@ -1,12 +1,12 @@
 /** The one word for a cluster's state that the window, the tray and the command line show. */
-import { t } from '../base'
+import { t, type Translations } from '../base'
 import type { ClusterDerivation, QuorumMargin } from './types'
 
 /** Worst first. `stopped` is for a managed cluster that was stopped on purpose, which is not judged. */
 export const CONDITIONS = ['down', 'partly-down', 'at-risk', 'degraded', 'unknown', 'healthy', 'stopped'] as const
 export type Condition = (typeof CONDITIONS)[number]
 
-export const CONDITION_NAMES: Readonly<Record<Condition, { readonly en: string; readonly 'zh-CN': string }>> = {
+export const CONDITION_NAMES: Readonly<Record<Condition, Translations>> = {
   down: t`Down`,
   'partly-down': t`Partly down`,
   'at-risk': t`At risk`,

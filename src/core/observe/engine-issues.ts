@@ -2,6 +2,7 @@
  * Issues from engine-specific rules: members report readings, and the rule sets the threshold at which a reading is an
  * issue.
  */
+import { textOf } from '../base'
 import type { NodeObservation, Reading } from '../observation'
 import { withoutManagerName } from './managers'
 import { formatNames, message } from './message-builders'
@@ -86,8 +87,8 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
       const by = [...new Set(found.get(key)?.by).add(id)]
       const params = {
         name: about === null ? name : nameOf(groupState, about),
-        subject,
-        detail,
+        subject: textOf(reading, 'subject') ?? '',
+        detail: textOf(reading, 'detail') ?? '',
         ...(value !== undefined && amountParameter('value', value, limit?.unit)),
         ...(limit && amountParameter('limit', limit.value, limit.unit)),
         reporters: formatNames(by.map((each) => ({ name: nameOf(groupState, each) }))),

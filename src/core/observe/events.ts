@@ -1,4 +1,5 @@
 /** Detects events by comparing two moments of one cluster. */
+import { textOf } from '../base'
 import type { Alarm, ClusterMoment, Epoch, NodeObservation } from '../observation'
 import { isUnknown } from '../observation'
 import { chainRolesMessage, blockedWritesDiagnosis } from './configuration'
@@ -276,18 +277,12 @@ function alarmEvents(
   const content = (alarm: string): LocalizedMessage['parameters'] => ({ name, alarm })
   const accused = new Set(was.alarms.map(({ about }) => about))
   return [
-    ...is.alarms.flatMap(({ about, text }) =>
-      about === undefined || about === is.nodeId || accused.has(about)
-        ? []
-        : [
-            eventDraft(
-              'misbehaviour',
-              'critical',
-              message('event.misbehaviour', { name, accused: after.byId.get(about)?.name ?? about, text }),
-              about,
-            ),
-          ],
-    ),
+    ...is.alarms.flatMap((alarm) => {
+      const { about } = alarm
+      if (about === undefined || about === is.nodeId || accused.has(about)) return []
+      const parameters = { name, accused: after.byId.get(about)?.name ?? about, text: textOf(alarm, 'text') }
+      return [eventDraft('misbehaviour', 'critical', message('event.misbehaviour', parameters), about)]
+    }),
     ...[...now]
       .filter((code) => !prior.has(code))
       .map((code) => eventDraft('alarm-raised', 'warning', message('event.alarm-raised', content(code)), is.nodeId)),

@@ -33,7 +33,7 @@ export { buildDerivationState, advanceDerivationState } from './advance-state'
 export { answerOf, DEFAULT_LAG_LIMIT, emptyAnswer } from './resolver/answer'
 export { defaultGroupId, needsGroup, resolvableGroupIds, resolveCluster, type ResolverInput } from './resolver/resolve'
 export * from './resolver/types'
-export { SHARED_RULES, sharedRule, sharedRuleMessages } from './rules'
+export { SHARED_RULES, sharedRule, SHARED_RULE_MESSAGES } from './rules'
 export type { HostStatus } from './rules/rule'
 export { samplesOf, samplesOfLag } from './samples'
 export { CONSOLE, formatGroupNames, formatNames } from './message-builders'
@@ -49,12 +49,13 @@ export * from './types'
 export { withPlannedChange } from './metric-issues'
 export {
   formatBytes,
-  pluralCount,
   formatCount,
   formatDuration,
-  ENGLISH_MESSAGES,
+  MESSAGES,
+  messageText,
   renderMessage,
   formatTimeOfDay,
+  type Templates,
 } from './messages'
 export { withoutManagerName } from './managers'
 export { reasonKeyOf, storesNothing } from './promotion'

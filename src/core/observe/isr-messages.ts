@@ -1,4 +1,6 @@
 /** Messages about groups with the rule 'isr', and the quorum that controls them. */
+import { t, type Translations } from '../base'
+
 export const ISR_MESSAGE_PARAMETERS = {
   'isr.replicas': [],
   'isr.copies': [],
@@ -50,68 +52,53 @@ export const ISR_MESSAGE_PARAMETERS = {
   'advice.isr.waiting': [],
 } as const
 
-export const ISR_MESSAGES_EN = {
-  'isr.replicas': 'replicas',
-  'isr.copies': 'copies',
-  'isr.whole': '{count} of {wanted} {copiesKey} is in sync. | {count} of {wanted} {copiesKey} are in sync.',
-  'isr.under-replicated':
-    '{count} of {wanted} {copiesKey} is in sync; out of sync: {names}. | {count} of {wanted} {copiesKey} are in sync; out of sync: {names}.',
-  'isr.unplaced':
-    '{count} of {wanted} {copiesKey} is in sync; the rest is unassigned. | {count} of {wanted} {copiesKey} are in sync; the rest is unassigned.',
-  'isr.hidden':
-    '{count} of {wanted} {copiesKey} is in sync, and the minimum cannot be read. | {count} of {wanted} {copiesKey} are in sync, and the minimum cannot be read.',
-  'isr.below-minimum':
-    '{count} of {wanted} {copiesKey} is in sync, and writes with acks=all need {needed}. | {count} of {wanted} {copiesKey} are in sync, and writes with acks=all need {needed}.',
-  'isr.undescribed': 'The monitoring user may not describe it.',
-  'isr.leader.controllers': 'Active controller',
-  'isr.leader.voters': 'Cluster manager',
-  'isr.offline': 'It is offline: no replica leads.',
-  'isr.unassigned': 'It has no active primary.',
-  'isr.waiting':
-    'Writes wait for {names}, which has failed but still counts as in sync. | Writes wait for {names}, which have failed but still count as in sync.',
-  'isr.unseen':
-    'Writes need {names}, which counts as in sync but cannot be polled. | Writes need {names}, which count as in sync but cannot be polled.',
-  'groups.offline':
-    '{count} of {total} {nounsKey} is offline ({groups}). | {count} of {total} {nounsKey} are offline ({groups}).',
-  'groups.unassigned':
-    '{count} of {total} {nounsKey} has no active primary ({groups}). | {count} of {total} {nounsKey} have no active primary ({groups}).',
-  'groups.below-minimum':
-    '{count} of {total} {nounsKey} is below the minimum ISR ({groups}). | {count} of {total} {nounsKey} are below the minimum ISR ({groups}).',
-  'groups.waiting':
-    '{count} of {total} {nounsKey} waits for a failed member that still counts as in sync ({groups}). | {count} of {total} {nounsKey} wait for a failed member that still counts as in sync ({groups}).',
-  'groups.at-minimum':
-    '{count} of {total} {nounsKey} is at the minimum ISR, and cannot lose another replica. | {count} of {total} {nounsKey} are at the minimum ISR, and cannot lose another replica.',
-  'groups.last-copy':
-    '{count} of {total} {nounsKey} has only one copy left. | {count} of {total} {nounsKey} have only one copy left.',
-  'groups.under-replicated':
-    '{count} of {total} {nounsKey} is under-replicated, and can lose {canLose} more. | {count} of {total} {nounsKey} are under-replicated, and can lose {canLose} more.',
-  'groups.incomplete':
-    '{count} of {total} {nounsKey} is under-replicated. | {count} of {total} {nounsKey} are under-replicated.',
-  'groups.in-sync': 'All {total} {nounsKey} are in sync.',
-  'groups.controllers.spare': 'The controller quorum can lose {canLose}.',
-  'groups.controllers.edge': 'The controller quorum has no voter to spare.',
-  'groups.controllers.lost': 'The controller quorum is lost: no leader is elected, and no ISR changes.',
-  'groups.controllers.unknown': 'The state of the controller quorum is unknown.',
-  'group.noun.controllers': 'Controller quorum',
-  'impact.control.controllers': 'The controller quorum is lost.',
-  'groups.voters.spare': 'The voting quorum can lose {canLose}.',
-  'groups.voters.edge': 'The voting quorum has no voter to spare.',
-  'groups.voters.lost': 'The voting quorum is lost: no shard fails over, and no index is created.',
-  'groups.voters.unknown': 'The state of the voting quorum is unknown.',
-  'group.noun.voters': 'Voting quorum',
-  'impact.control.voters': 'The voting quorum is lost.',
-  'group.noun.partition': 'Partition',
-  'group.nouns.partition': 'partitions',
-  'fence.primary-term': 'primary term',
-  'impact.min-isr': 'Too few in-sync replicas are left.',
-  'impact.minimum-hidden': 'The minimum of in-sync replicas cannot be read.',
-  'impact.isr-frozen': 'No quorum is left to replace the lost in-sync replicas, so writes wait for them.',
-  'impact.uncontrolled': 'The voters are left without a quorum: writes may fail, and nothing fails over.',
-  'cause.isr.offline': 'Every replica that holds all acknowledged writes is down, or has lost its disk.',
-  'advice.isr.offline':
-    'Bring back the member that led last. Promoting a replica that is out of sync loses acknowledged writes.',
-  'cause.isr.below-minimum': 'Replicas are down, or too far behind their leader.',
-  'advice.isr.below-minimum': 'Bring the missing replicas back. Lower the minimum only if you accept the risk of loss.',
-  'cause.isr.waiting': 'The failure has not been detected yet, or no quorum is left to act on it.',
-  'advice.isr.waiting': 'With a quorum of voters, this ends within about a minute. Otherwise bring voters back first.',
-} satisfies Readonly<Record<keyof typeof ISR_MESSAGE_PARAMETERS, string>>
+export const ISR_MESSAGES = {
+  'isr.replicas': t`replicas`,
+  'isr.copies': t`copies`,
+  'isr.whole': t`{count} of {wanted} {copiesKey} is in sync. | {count} of {wanted} {copiesKey} are in sync.`,
+  'isr.under-replicated': t`{count} of {wanted} {copiesKey} is in sync; out of sync: {names}. | {count} of {wanted} {copiesKey} are in sync; out of sync: {names}.`,
+  'isr.unplaced': t`{count} of {wanted} {copiesKey} is in sync; the rest is unassigned. | {count} of {wanted} {copiesKey} are in sync; the rest is unassigned.`,
+  'isr.hidden': t`{count} of {wanted} {copiesKey} is in sync, and the minimum cannot be read. | {count} of {wanted} {copiesKey} are in sync, and the minimum cannot be read.`,
+  'isr.below-minimum': t`{count} of {wanted} {copiesKey} is in sync, and writes with acks=all need {needed}. | {count} of {wanted} {copiesKey} are in sync, and writes with acks=all need {needed}.`,
+  'isr.undescribed': t`The monitoring user may not describe it.`,
+  'isr.leader.controllers': t`Active controller`,
+  'isr.leader.voters': t`Cluster manager`,
+  'isr.offline': t`It is offline: no replica leads.`,
+  'isr.unassigned': t`It has no active primary.`,
+  'isr.waiting': t`Writes wait for {names}, which has failed but still counts as in sync. | Writes wait for {names}, which have failed but still count as in sync.`,
+  'isr.unseen': t`Writes need {names}, which counts as in sync but cannot be polled. | Writes need {names}, which count as in sync but cannot be polled.`,
+  'groups.offline': t`{count} of {total} {nounsKey} is offline ({groups}). | {count} of {total} {nounsKey} are offline ({groups}).`,
+  'groups.unassigned': t`{count} of {total} {nounsKey} has no active primary ({groups}). | {count} of {total} {nounsKey} have no active primary ({groups}).`,
+  'groups.below-minimum': t`{count} of {total} {nounsKey} is below the minimum ISR ({groups}). | {count} of {total} {nounsKey} are below the minimum ISR ({groups}).`,
+  'groups.waiting': t`{count} of {total} {nounsKey} waits for a failed member that still counts as in sync ({groups}). | {count} of {total} {nounsKey} wait for a failed member that still counts as in sync ({groups}).`,
+  'groups.at-minimum': t`{count} of {total} {nounsKey} is at the minimum ISR, and cannot lose another replica. | {count} of {total} {nounsKey} are at the minimum ISR, and cannot lose another replica.`,
+  'groups.last-copy': t`{count} of {total} {nounsKey} has only one copy left. | {count} of {total} {nounsKey} have only one copy left.`,
+  'groups.under-replicated': t`{count} of {total} {nounsKey} is under-replicated, and can lose {canLose} more. | {count} of {total} {nounsKey} are under-replicated, and can lose {canLose} more.`,
+  'groups.incomplete': t`{count} of {total} {nounsKey} is under-replicated. | {count} of {total} {nounsKey} are under-replicated.`,
+  'groups.in-sync': t`All {total} {nounsKey} are in sync.`,
+  'groups.controllers.spare': t`The controller quorum can lose {canLose}.`,
+  'groups.controllers.edge': t`The controller quorum has no voter to spare.`,
+  'groups.controllers.lost': t`The controller quorum is lost: no leader is elected, and no ISR changes.`,
+  'groups.controllers.unknown': t`The state of the controller quorum is unknown.`,
+  'group.noun.controllers': t`Controller quorum`,
+  'impact.control.controllers': t`The controller quorum is lost.`,
+  'groups.voters.spare': t`The voting quorum can lose {canLose}.`,
+  'groups.voters.edge': t`The voting quorum has no voter to spare.`,
+  'groups.voters.lost': t`The voting quorum is lost: no shard fails over, and no index is created.`,
+  'groups.voters.unknown': t`The state of the voting quorum is unknown.`,
+  'group.noun.voters': t`Voting quorum`,
+  'impact.control.voters': t`The voting quorum is lost.`,
+  'group.noun.partition': t`Partition`,
+  'group.nouns.partition': t`partitions`,
+  'fence.primary-term': t`primary term`,
+  'impact.min-isr': t`Too few in-sync replicas are left.`,
+  'impact.minimum-hidden': t`The minimum of in-sync replicas cannot be read.`,
+  'impact.isr-frozen': t`No quorum is left to replace the lost in-sync replicas, so writes wait for them.`,
+  'impact.uncontrolled': t`The voters are left without a quorum: writes may fail, and nothing fails over.`,
+  'cause.isr.offline': t`Every replica that holds all acknowledged writes is down, or has lost its disk.`,
+  'advice.isr.offline': t`Bring back the member that led last. Promoting a replica that is out of sync loses acknowledged writes.`,
+  'cause.isr.below-minimum': t`Replicas are down, or too far behind their leader.`,
+  'advice.isr.below-minimum': t`Bring the missing replicas back. Lower the minimum only if you accept the risk of loss.`,
+  'cause.isr.waiting': t`The failure has not been detected yet, or no quorum is left to act on it.`,
+  'advice.isr.waiting': t`With a quorum of voters, this ends within about a minute. Otherwise bring voters back first.`,
+} satisfies Readonly<Record<keyof typeof ISR_MESSAGE_PARAMETERS, Translations>>

@@ -1,4 +1,5 @@
 /** Health issues, each with the members that report it, a likely cause and advice. */
+import { textOf } from '../base'
 import type { Alarm, Reachability } from '../observation'
 import { ALARM_CODES, isUnknown, knownOr, unreachableReasonOf } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
@@ -477,7 +478,7 @@ function engineAlarms({ groupState }: IssueInput): HealthIssue[] {
         clusterId: groupState.moment.clusterId,
         nodeId: member.id,
         by: [member.id],
-        sentence: message('issue.engine-alarm', { name: member.name, alarm: alarm.code, text: alarm.text }),
+        sentence: message('issue.engine-alarm', { name: member.name, alarm: alarm.code, text: textOf(alarm, 'text') }),
         cause: 'cause.engine-says',
         advice: 'advice.see-engine',
         ...ALARM_DIAGNOSES.get(alarm.code),

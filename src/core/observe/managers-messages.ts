@@ -1,4 +1,6 @@
-/** Messages about a cluster's manager: their parameters and English templates. */
+/** Messages about a cluster's manager: their parameters and templates. */
+import { t, type Translations } from '../base'
+
 export const MANAGER_MESSAGE_PARAMETERS = {
   'manager.present': ['manager'],
   'manager.fails-over': ['manager'],
@@ -14,20 +16,17 @@ export const MANAGER_MESSAGE_PARAMETERS = {
   'advice.manager.unnamed': [],
 } as const
 
-export const MANAGER_MESSAGES_EN = {
-  'manager.present': '{manager} manages the cluster.',
-  'manager.fails-over': '{manager} manages failover.',
-  'manager.opt-in': '{manager} manages failover, if that is enabled there.',
-  'manager.fixes-roles': '{manager} fixes the roles, and Quorate sees no automatic failover.',
-  'waits.primary.manager': 'No member is primary. {manager} decides the roles.',
-  'impact.manager': 'Writes pause until {manager} has failed over.',
-  'impact.manager-opt-in': 'Writes resume only if failover is enabled in {manager}, which Quorate cannot see.',
-  'impact.fixed-roles': '{manager} fixes the roles, so writes stop until the primary is back.',
-  'advice.manager.fails-over': 'Check the primary, and the status and log of {manager}. Change roles only through it.',
-  'advice.manager.command':
-    'Check the primary, and the status and log of {manager}. Change roles only through it, as with: {command}',
-  'advice.manager.fixes-roles':
-    'Restore the primary. {manager} fixes the roles, so clients may not follow a change that is made by hand.',
-  'advice.manager.unnamed':
-    'Check the primary, and the status and log of the cluster’s manager. Change roles only through that.',
-} satisfies Readonly<Record<keyof typeof MANAGER_MESSAGE_PARAMETERS, string>>
+export const MANAGER_MESSAGES = {
+  'manager.present': t`{manager} manages the cluster.`,
+  'manager.fails-over': t`{manager} manages failover.`,
+  'manager.opt-in': t`{manager} manages failover, if that is enabled there.`,
+  'manager.fixes-roles': t`{manager} fixes the roles, and Quorate sees no automatic failover.`,
+  'waits.primary.manager': t`No member is primary. {manager} decides the roles.`,
+  'impact.manager': t`Writes pause until {manager} has failed over.`,
+  'impact.manager-opt-in': t`Writes resume only if failover is enabled in {manager}, which Quorate cannot see.`,
+  'impact.fixed-roles': t`{manager} fixes the roles, so writes stop until the primary is back.`,
+  'advice.manager.fails-over': t`Check the primary, and the status and log of {manager}. Change roles only through it.`,
+  'advice.manager.command': t`Check the primary, and the status and log of {manager}. Change roles only through it, as with: {command}`,
+  'advice.manager.fixes-roles': t`Restore the primary. {manager} fixes the roles, so clients may not follow a change that is made by hand.`,
+  'advice.manager.unnamed': t`Check the primary, and the status and log of the cluster’s manager. Change roles only through that.`,
+} satisfies Readonly<Record<keyof typeof MANAGER_MESSAGE_PARAMETERS, Translations>>

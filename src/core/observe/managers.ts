@@ -1,7 +1,7 @@
 /** What is said of a cluster whose roles another program decides. */
 import { managerOf, type Manager } from '../observation'
 import type { GroupState } from './group-state'
-import { message } from './message-builders'
+import { parametersOf, message } from './message-builders'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 export const managerIn = ({ memberStates }: GroupState): Manager | null =>
@@ -17,10 +17,14 @@ export function deferringToManager(issue: HealthIssue, groupState: GroupState): 
   const manager = promotes ? managerIn(groupState) : null
   if (manager === null) return issue
   const { name, failsOver, command } = manager
-  const { key, parameters } = issue.sentence
+  const { sentence } = issue
   return {
     ...issue,
-    sentence: message(key, { ...parameters, manager: name, ...(command !== undefined && { command }) }),
+    sentence: message(sentence.key, {
+      ...parametersOf(sentence),
+      manager: name,
+      ...(command !== undefined && { command }),
+    }),
     advice: `advice.manager.${!failsOver ? 'fixes-roles' : command === undefined ? 'fails-over' : 'command'}`,
   }
 }

@@ -1,3 +1,4 @@
+import { localize, mapText, textOf, type Text } from '../base'
 import type { Epoch, GroupKind, Measured, NodeObservation } from '../observation'
 import { isUnknown, unreachableReasonOf } from '../observation'
 import type { GroupState, MemberState } from './group-state'
@@ -8,10 +9,31 @@ import type { DataLoss, QuorumState, QuorumMargin, LocalizedMessage } from './ty
 /** The reporter of a derived value that no single member reported. */
 export const CONSOLE = 'console'
 
-export const message = (key: string, parameters: LocalizedMessage['parameters'] = {}): LocalizedMessage => ({
-  key,
-  parameters,
-})
+type Parameters = Readonly<Record<string, Text | number>>
+
+const arePlain = (parameters: Parameters): parameters is LocalizedMessage['parameters'] =>
+  Object.values(parameters).every((value) => typeof value !== 'object')
+
+export function message(key: string, values: Parameters = {}): LocalizedMessage {
+  if (arePlain(values)) return { key, parameters: values }
+  const { localized, ...parameters } = localize(values)
+  return { key, parameters, ...(localized && { localized }) }
+}
+
+/** Returns the parameters with their translations. As in `textOf`, the English decides. */
+export function parametersOf({ parameters, localized }: LocalizedMessage): Parameters {
+  if (localized === undefined) return parameters
+  return Object.fromEntries(
+    Object.entries(parameters).map(([name, value]) => {
+      const text = localized[name]
+      return [name, text?.en === value ? text : value]
+    }),
+  )
+}
+
+/** Drops the full stop of a sentence that another one quotes. */
+export const asClause = (text: Text): Text =>
+  mapText(text, (wording, language) => wording.replace(language === 'en' ? /\.$/ : /[.。]$/, ''))
 
 /** Returns an epoch as two parameters: the message key of its kind, and its value. */
 export const epochParameters = (epoch: Measured<Epoch>): { fenceKey: string; fence: string } =>
@@ -20,10 +42,11 @@ export const epochParameters = (epoch: Measured<Epoch>): { fenceKey: string; fen
     : { fenceKey: `fence.${epoch.kind}`, fence: epochLabel(epoch) }
 
 /** Returns why a member does not respond, as parameters. An error that fits no class is quoted. */
-export function unreachableParameters(observation: NodeObservation): { whyKey: string; error?: string } {
-  const error = observation.reachability === 'unknown' && isRemote(observation) ? observation.reason : undefined
+export function unreachableParameters(observation: NodeObservation): { whyKey: string; error?: Text } {
+  const error =
+    observation.reachability === 'unknown' && isRemote(observation) ? textOf(observation, 'reason') : undefined
   return error
-    ? { whyKey: 'reachability.error', error: error.replace(/\.$/, '') }
+    ? { whyKey: 'reachability.error', error: asClause(error) }
     : { whyKey: `reachability.${unreachableReasonOf(observation)}` }
 }
 
@@ -56,7 +79,7 @@ export function formatNames(members: readonly Pick<MemberState, 'name'>[]): stri
 export const membersMessage = (
   key: string,
   members: readonly Pick<MemberState, 'name'>[],
-  more: LocalizedMessage['parameters'] = {},
+  more: Parameters = {},
 ): LocalizedMessage => message(key, { names: formatNames(members), count: members.length, ...more })
 
 /** The most groups that a message names. */
@@ -74,9 +97,9 @@ export function messageForGroups(
   kind: GroupKind,
   [group = '', ...others]: readonly string[],
   count: number,
-  { key, parameters }: LocalizedMessage,
+  inner: LocalizedMessage,
 ): LocalizedMessage {
-  const params = { ...parameters, groupKey: key, group, kindKey: `group.noun.${kind}` }
+  const params = { ...parametersOf(inner), groupKey: inner.key, group, kindKey: `group.noun.${kind}` }
   return count === 1
     ? message('group.one', params)
     : message('group.many', { ...params, more: count - 1, groups: formatGroupNames(others, count - 1) })

@@ -1,10 +1,21 @@
-import { expect, test } from 'vitest'
+import { expect, it } from 'vitest'
+import { bySurface } from '../base'
+import { message, messageForGroups } from './message-builders'
 import { renderMessage } from './messages'
 
-test.each([
-  ['.clusters[0]', 'See .clusters[0].'],
-  ['../ca.pem', 'See ../ca.pem.'],
-  ['', 'See.'],
-])('the space before the parameter %j stays only if a word follows', (what, text) => {
-  expect(renderMessage({ key: 'see', parameters: { what } }, { see: 'See {what}.' })).toBe(text)
+const reason = bySurface({ en: 'Use --x.', 'zh-CN': '请用 --x。' }, { en: 'Use X.', 'zh-CN': '请用 X。' })
+const unread = message('state.unknown.unread', { reason })
+
+it('a nested and stored message keeps every wording of a parameter', () => {
+  const stored = JSON.parse(JSON.stringify(messageForGroups('queue', ['q'], 1, unread)))
+  expect(stored.parameters.reason).toBe('Use --x.')
+  expect(renderMessage(stored)).toBe('Queue q: Unknown. Use --x.')
+  expect(renderMessage(stored, {}, { isWindow: true })).toBe('Queue q: Unknown. Use X.')
+  expect(renderMessage(stored, {}, { isWindow: true, language: 'zh-CN' })).toContain('未知。请用 X。')
 })
+
+it('a redacted parameter loses its translations', () =>
+  expect(renderMessage({ ...unread, parameters: { reason: '?' } }, {}, { language: 'zh-CN' })).toBe('未知。?'))
+
+it('a message that nests itself ends', () =>
+  expect(renderMessage(message('writes.rule', { ruleKey: 'writes.rule' }))).toBe('..'))

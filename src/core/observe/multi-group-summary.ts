@@ -127,8 +127,8 @@ function headline(tallies: readonly Tally[], worst: SummaryInput): LocalizedMess
   if (worst.writes === 'partial') return message('writes.partial')
   if (worst.writes === 'unknown' && worst.state !== 'unknown' && worst.state !== 'starting')
     return message('writes.unknown')
-  const { key, parameters } = summaryOf(worst)
-  return message(key, parameters)
+  const { rest: _rest, ...first } = summaryOf(worst)
+  return first
 }
 
 /**

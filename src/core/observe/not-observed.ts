@@ -1,4 +1,5 @@
 /** A single issue, with its cause, for all members that the console cannot observe. */
+import { textOf } from '../base'
 import { membersMessage, CONSOLE } from './message-builders'
 import type { GroupState, MemberState } from './group-state'
 import type { ClusterState, HealthIssue } from './types'
@@ -61,7 +62,7 @@ export function notObservedIssues({
         kind === 'host'
           ? { hosts }
           : kind === 'unread' || kind === 'login'
-            ? { reason: named[0]?.observation?.reason ?? '' }
+            ? { reason: (named[0]?.observation && textOf(named[0].observation, 'reason')) ?? '' }
             : {},
       ),
       cause,

@@ -1,19 +1,27 @@
 /** Issues from the findings of `core/progress/`. A finding that names an engine's rule is in the readings instead. */
+import { english, t, textOf, type Text } from '../base'
 import { FINDING_CODES, type Finding } from '../observation'
 import { isEngineRule } from './engine-issues'
 import { nameOf, type GroupState, type MemberState } from './group-state'
 import { WRITABLE_GROUPS_SUFFIX } from './groups'
-import { message } from './message-builders'
+import { asClause, message } from './message-builders'
 import { PROGRESS_RULES } from './rules/progress'
 import type { HealthIssue, IssueCode } from './types'
 import { isConfirmedSince } from './writes'
 
+function evidenceOf(finding: Finding): Text {
+  const subject = textOf(finding, 'subject') ?? ''
+  const detail = asClause(textOf(finding, 'detail') ?? '')
+  if (english(detail) === '') return subject
+  return english(subject) === '' ? detail : t`${subject}: ${detail}`
+}
+
 function issueOf(groupState: GroupState, reporter: MemberState, finding: Finding): HealthIssue {
-  const { sinceMs, memberId = reporter.id, groupId, subject = '', detail = '', count } = finding
+  const { sinceMs, memberId = reporter.id, groupId, count } = finding
   const isOvertaken = finding.stops === 'all' && isConfirmedSince(groupState, sinceMs)
   const kind = !isOvertaken ? finding.kind : finding.kind === 'stalled' ? 'commit' : 'some-failing'
   const [code, stops] = [FINDING_CODES[kind], isOvertaken ? 'some' : finding.stops]
-  const evidence = [subject, detail.replace(/\.$/, '')].filter((each) => each !== '').join(': ')
+  const evidence = evidenceOf(finding)
   const name = nameOf(groupState, memberId)
   return {
     // One stall is one alert, wherever the leadership moves meanwhile.
@@ -39,12 +47,12 @@ function issueOf(groupState: GroupState, reporter: MemberState, finding: Finding
 }
 
 /** Nothing tells since when a member that cannot be polled has turned clients away. */
-function rejectionIssue(groupState: GroupState, member: MemberState, error: string): HealthIssue {
+function rejectionIssue(groupState: GroupState, member: MemberState, error: Text): HealthIssue {
   // It may not have told its name, or which of many groups it leads.
   const mayLead = groupState.byId.get(groupState.leaderTerm?.leaderId ?? member.id)?.answering !== true
   return {
     ...issueOf(groupState, member, { kind: 'connect', sinceMs: groupState.nowMs, ...(mayLead && { stops: 'some' }) }),
-    sentence: message('progress.rejects-clients', { name: member.name, evidence: error.replace(/\.$/, '') }),
+    sentence: message('progress.rejects-clients', { name: member.name, evidence: asClause(error) }),
   }
 }
 
@@ -58,10 +66,11 @@ export function progressIssues({ groupState }: { readonly groupState: GroupState
   const { memberStates, byId, thresholds } = groupState
   const issues = new Map<string, HealthIssue>()
   for (const member of memberStates) {
-    const error = member.stale ? undefined : member.observation?.progress?.rejectsClients
+    const progress = member.stale ? undefined : member.observation?.progress
+    const error = progress && textOf(progress, 'rejectsClients')
     const rejection = error === undefined ? null : rejectionIssue(groupState, member, error)
     if (rejection !== null) issues.set(rejection.key, rejection)
-    for (const finding of member.stale ? [] : (member.observation?.progress?.findings ?? [])) {
+    for (const finding of progress?.findings ?? []) {
       const { rule, memberId } = finding
       if (rule !== undefined && (thresholds.engineRules?.[rule] ?? thresholds.rulesOff?.includes(rule))) continue
       if (memberId !== undefined && byId.get(memberId)?.answering !== true) continue

@@ -1,4 +1,6 @@
-/** Messages about progress and its evidence: their parameters and English templates. */
+/** Messages about progress and its evidence: their parameters and templates. */
+import { t, type Translations } from '../base'
+
 export const PROGRESS_MESSAGE_PARAMETERS = {
   'evidence.commits': ['agoMs'],
   'evidence.canary': [],
@@ -14,17 +16,17 @@ export const PROGRESS_MESSAGE_PARAMETERS = {
   'progress.writes.counted': ['count'],
 } as const
 
-export const PROGRESS_MESSAGES_EN = {
-  'evidence.commits': 'Commits seen {agoMs} ago.',
-  'evidence.canary': 'Confirmed by the canary.',
-  'evidence.idle': 'No commit seen, and no sign that writes are blocked.',
-  'evidence.obstacle': 'No recent commit seen.',
-  'evidence.unseen': 'No obstacle seen. Commits are not visible to Quorate.',
-  'writes.blocked': 'Some writes are blocked.',
-  'rule.leader-unobserved': 'No write is seen to reach the followers: the leader may be idle, or hang',
-  'progress.plain': '{findingKey}.',
-  'progress.rejects-clients': 'New connections to {name} fail: {evidence}.',
-  'progress.explained': '{findingKey}: {evidence}.',
-  'progress.writes.some': 'Writes wait',
-  'progress.writes.counted': '{count} write waits | {count} writes wait',
-} satisfies Readonly<Record<keyof typeof PROGRESS_MESSAGE_PARAMETERS, string>>
+export const PROGRESS_MESSAGES = {
+  'evidence.commits': t`Commits seen {agoMs} ago.`,
+  'evidence.canary': t`Confirmed by the canary.`,
+  'evidence.idle': t`No commit seen, and no sign that writes are blocked.`,
+  'evidence.obstacle': t`No recent commit seen.`,
+  'evidence.unseen': t`No obstacle seen. Commits are not visible to Quorate.`,
+  'writes.blocked': t`Some writes are blocked.`,
+  'rule.leader-unobserved': t`No write is seen to reach the followers: the leader may be idle, or hang`,
+  'progress.plain': t`{findingKey}.`,
+  'progress.rejects-clients': t`New connections to {name} fail: {evidence}.`,
+  'progress.explained': t`{findingKey}: {evidence}.`,
+  'progress.writes.some': t`Writes wait`,
+  'progress.writes.counted': t`{count} write waits | {count} writes wait`,
+} satisfies Readonly<Record<keyof typeof PROGRESS_MESSAGE_PARAMETERS, Translations>>

@@ -1,4 +1,5 @@
 /** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
+import { textOf } from '../base'
 import { DOMAIN_LEVELS, FINDING_CODES, isUnknown, unreachableReasonOf, type Writes } from '../observation'
 import { accusationsOf } from './accusations'
 import {
@@ -19,7 +20,7 @@ import { notObservedIssues } from './not-observed'
 import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
 import { hasFaultyMember, ineligibleMessages } from './promotion'
 import { sharedRule } from './rules'
-import { formatNames, membersMessage, epochParameters, message } from './message-builders'
+import { parametersOf, formatNames, membersMessage, epochParameters, message } from './message-builders'
 import { startTimesOf, leaderTermKey, type StartTimes } from './start-times'
 import {
   openConflictCount,
@@ -335,9 +336,9 @@ const ruleMessages = ({ issues }: SummaryInput, rule: string | undefined): Local
 
 /** Returns why the engine rejects writes, apart from a missing leader; empty if it gives no reason. */
 export function refusalMessages(input: SummaryInput): LocalizedMessage[] {
-  const { key, parameters } = input.issues.find(({ stopsWrites }) => stopsWrites)?.sentence ?? {}
-  if (key === undefined || parameters === undefined) return ruleMessages(input, refusingRule(input.groupState))
-  return [message(key.replace(/^issue\.alarm\./, 'writes.alarm.'), parameters)]
+  const sentence = input.issues.find(({ stopsWrites }) => stopsWrites)?.sentence
+  if (sentence === undefined) return ruleMessages(input, refusingRule(input.groupState))
+  return [message(sentence.key.replace(/^issue\.alarm\./, 'writes.alarm.'), parametersOf(sentence))]
 }
 
 const hasWaitingWrites = ({ memberStates }: GroupState): boolean =>
@@ -433,8 +434,9 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
   const unidentified = groupState.memberStates.filter(
     ({ observation }) => observation?.isUnidentified && observation.reachability !== 'tunnel-down',
   )
-  const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation?.reason
-  if (unread !== undefined) return message('state.unknown.unread', { reason: unread })
+  const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation
+  const reason = unread ? textOf(unread, 'reason') : undefined
+  if (reason !== undefined) return message('state.unknown.unread', { reason })
   if (unidentified.length > 0) return membersMessage('state.unknown.unidentified', unidentified)
   const responseTimes = [...prior.respondedAtMs.values()]
   for (const { observation } of groupState.memberStates)

@@ -49,7 +49,7 @@ export type ClusterState = QuorumState | 'behind'
  */
 export type AttentionLevel = 'needs-you' | 'watch' | 'well'
 
-/** A message key with its parameters. The UI renders it in the user's language, and messages.ts in English. */
+/** A message key with its parameters. They are in English, and `localized` has their translations. */
 export interface LocalizedMessage extends Localized<string> {
   readonly key: string
   readonly parameters: Readonly<Record<string, string | number>>

@@ -2,11 +2,11 @@
  * Determines whether writes succeed. A leader is necessary but not sufficient: its own signals and the canary count
  * too.
  */
-import { asSentence } from '../base'
+import { textOf } from '../base'
 import type { CanaryResult, GroupObservation, Writes } from '../observation'
 import { isEngineRule } from './engine-issues'
 import { isFault } from './promotion'
-import { message } from './message-builders'
+import { asClause, message } from './message-builders'
 import { isLeaderRole, type GroupState, type MemberState } from './group-state'
 import type { HealthIssue, QuorumState, QuorumMargin, LocalizedMessage } from './types'
 
@@ -113,7 +113,7 @@ export function canaryIssues({ groupState }: { readonly groupState: GroupState }
         `issue.canary.${canary.outcome}`,
         canary.outcome === 'blocked'
           ? { name, forMs: Math.max(0, groupState.nowMs - canary.atMs) }
-          : { name, error: asSentence(canary.error).replace(/\.$/, '') },
+          : { name, error: asClause(textOf(canary, 'error')) },
       ),
     },
   ]

@@ -3,10 +3,9 @@ import { Option, type Command } from 'commander'
 import type { Span } from '#contract/availability'
 import { REPORT_LANGUAGES, type ReportLanguage } from '#contract/incidents'
 import { gatherReport, REPORT_CALL, type Report } from '#contract/report/gather'
-import { PERIOD_MESSAGES } from '#contract/report/messages'
+import { periodWords } from '#contract/report/messages'
 import { renderReportPage } from '#contract/report/page'
 import { periodOf, sectionsOf, summaryRows, type Wording } from '#contract/report/tables'
-import { CHINESE } from '#contract/zh-CN'
 import { oneLine } from '#core/base'
 import { formatDuration } from '#core/observe'
 import type { ConsoleClient } from '#wire/client'
@@ -31,13 +30,13 @@ interface Flags {
 const wordingIn = (language: ReportLanguage): Wording => ({
   language,
   message: (message) => notificationText([message], language),
-  duration: (ms) => formatDuration(ms, language === 'en' ? undefined : CHINESE.units),
+  duration: (ms) => formatDuration(ms, language),
 })
 
 const formatReport = (report: Report, wording: Wording): string =>
   [
     periodOf(report),
-    `${formatColumns(summaryRows(report, wording))}\n${PERIOD_MESSAGES[wording.language].method}`,
+    `${formatColumns(summaryRows(report, wording))}\n${periodWords(wording.language).method}`,
     ...report.clusters.flatMap((cluster) => [
       oneLine(`--- ${cluster.name} (${cluster.engine})`),
       ...sectionsOf(cluster, wording).map(
@@ -62,6 +61,7 @@ async function showReport(
     named ? [named.value] : listed.value,
     period,
   )
+  if (lang === 'zh-CN') await import('#console/chinese')
   const document = publicReport(report, (clusterId) => known.find(({ id }) => id === clusterId)?.name ?? clusterId)
   if (html === undefined)
     return printed(

@@ -4,7 +4,7 @@ import { fieldsOf, type Words } from '#contract/state-fields'
 import { oneLine } from '#core/base'
 import type { Role } from '#core/observation'
 import { formatCount, formatDuration, formatTimeOfDay, type ClusterDerivation, type Condition } from '#core/observe'
-import { formatInEnglish, termsOf } from '#console/engines/messages'
+import { formatMessages, termsOf } from '#console/engines/messages'
 
 interface Tree {
   readonly [key: string]: Tree | string
@@ -33,7 +33,7 @@ export function fieldLines(kind: string | undefined, derivation: ClusterDerivati
     roles: (role) => formsOf(role).at(-1) ?? t(`state.plurals.${role}`),
     terms,
     format: { duration: formatDuration, clock: formatTimeOfDay, number: formatCount },
-    formatMessage: formatInEnglish,
+    formatMessage: (message) => formatMessages([message], 'en', kind),
   }).map(({ label, value, trouble, note }) => `${label}: ${[value, trouble, note].filter(Boolean).join(', ')}`)
   return fields.length === 0 ? [] : [oneLine(fields.join(' · '))]
 }

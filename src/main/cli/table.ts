@@ -1,6 +1,6 @@
 /** Formats one round of observations as text tables. */
 import { oneLine } from '#core/base'
-import { inTermsOf, type EngineMetric } from '#contract/engines'
+import type { EngineMetric } from '#contract/engines'
 import {
   isUnknown,
   positionLabel,
@@ -25,7 +25,7 @@ import {
 } from '#core/observe'
 import { ENGINES } from '#console/engines'
 import { CONDITION_NAMES, conditionOf } from '#core/observe/condition'
-import { formatInEnglish, termsOf } from '#console/engines/messages'
+import { formatFor, formatInEnglish } from '#console/engines/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
 import { consumerGroupLines } from './consumer-lines'
@@ -100,7 +100,11 @@ function rowOf(
 /** The maximum number of groups in the table. `--json` and `--group` show more. */
 const GROUP_LINES_MAX = 10
 
-function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) => string): string[] {
+function groupLines(
+  cluster: ClusterIdentity,
+  { groups, totals }: ClusterDerivation,
+  nameOf: (id: string) => string,
+): string[] {
   if (totals === undefined) return []
   const hasIsr = groups.some(({ isr }) => isr)
   const rows = groups
@@ -112,7 +116,7 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
       'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN,
       ...(hasIsr ? [isr?.wanted ? `${isr.ids.length}/${isr.wanted}, min ${isr.minimum ?? UNKNOWN}` : '-'] : []),
       margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)),
-      ailment === null ? '' : formatInEnglish(ailment),
+      ailment === null ? '' : formatFor(cluster, ailment),
     ])
   const more = totals.total - rows.length
   return [
@@ -285,10 +289,13 @@ function metricLines(observations: readonly NodeObservation[]): string[] {
     : ['', 'Metrics', ...columnLines([['', 'METRIC', ...members.map(({ name }) => name)], ...rows])]
 }
 
-const issueLines = ({ severity, sentence, advice, stopsSomeWrites }: HealthIssue): string[] => [
-  `  ${severity}: ${formatInEnglish(sentence)}`,
+const issueLines = (
+  cluster: ClusterIdentity,
+  { severity, sentence, advice, stopsSomeWrites }: HealthIssue,
+): string[] => [
+  `  ${severity}: ${formatFor(cluster, sentence)}`,
   ...(severity === 'critical' || stopsSomeWrites
-    ? [`    What to do: ${formatInEnglish({ key: advice, parameters: sentence.parameters })}`]
+    ? [`    What to do: ${formatFor(cluster, { key: advice, parameters: sentence.parameters })}`]
     : []),
 ]
 
@@ -308,11 +315,11 @@ export function observationTable(
   const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
   const lines = [
     `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}: ${CONDITION_NAMES[conditionOf(derivation)].en}`,
-    formatInEnglish(derivation.sentence),
-    ...(derivation.evidence?.sentence ? [formatInEnglish(derivation.evidence.sentence)] : []),
+    formatFor(cluster, derivation.sentence),
+    ...(derivation.evidence?.sentence ? [formatFor(cluster, derivation.evidence.sentence)] : []),
     ...fieldLines(cluster.kind, derivation, conditionOf(derivation)),
     '',
-    ...groupLines(derivation, nameOf),
+    ...groupLines(cluster, derivation, nameOf),
   ]
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
   lines.push(...memberTable(byName, derivation, nameOf))
@@ -359,6 +366,7 @@ export function observationTable(
       )
     }
   }
-  if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.flatMap(issueLines))
-  return inTermsOf(termsOf(cluster.kind), lines.map(oneLine).join('\n'))
+  if (derivation.issues.length > 0)
+    lines.push('', 'Issues', ...derivation.issues.flatMap((each) => issueLines(cluster, each)))
+  return lines.map(oneLine).join('\n')
 }

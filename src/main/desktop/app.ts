@@ -19,7 +19,7 @@ import { reportStartupTiming } from './startup-timing'
 import { describeBadge, describeDuties } from './summaries'
 import { StatusTray } from './tray'
 import { WindowStateFile } from './window-state'
-import { desktopMessagesFor } from './messages'
+import { loadDesktopMessages, type DesktopMessages } from './messages'
 
 /** At login, the panel may start after the app. */
 const TRAY_WAIT = { attempts: 10, pauseMs: 1_000 } as const
@@ -30,6 +30,8 @@ export interface DesktopSettings {
   readonly dataDirectory: string
   readonly firstCluster: boolean
   readonly shellEnvironment: Promise<Record<string, string>>
+  /** In the system's language, until the console has told the user's. */
+  readonly messages: DesktopMessages
   readonly log: ErrorLog
 }
 
@@ -46,7 +48,8 @@ export class Desktop {
     () => this.show(),
   )
   readonly #dialogs = new AbortController()
-  #messages = desktopMessagesFor(app.getLocale())
+  #messages: DesktopMessages
+  #locale = app.getLocale()
   #badge: Badge | null = null
   #leaving: Promise<void> | null = null
   #window: BrowserWindow | null = null
@@ -54,6 +57,7 @@ export class Desktop {
 
   constructor(settings: DesktopSettings) {
     this.#settings = settings
+    this.#messages = settings.messages
     this.#state = new WindowStateFile(settings.dataDirectory)
     nativeTheme.themeSource = this.#state.state.theme
     this.#console = new ConsoleProcess(
@@ -223,10 +227,17 @@ export class Desktop {
     this.#tray.refresh()
   }
 
+  async #setLocale(locale: string): Promise<void> {
+    this.#locale = locale
+    const messages = await loadDesktopMessages(locale)
+    // The user may have chosen another one meanwhile.
+    if (locale !== this.#locale || messages.language === this.#messages.language) return
+    this.#messages = messages
+    this.#refreshMenus()
+  }
+
   #setAppearance({ theme, language }: Appearance): void {
-    const before = this.#messages
-    this.#messages = desktopMessagesFor(language === 'system' ? app.getLocale() : language)
-    if (this.#messages !== before) this.#refreshMenus()
+    void this.#setLocale(language === 'system' ? app.getLocale() : language)
     nativeTheme.themeSource = theme
     this.#state.change({ theme })
     this.#state.save()

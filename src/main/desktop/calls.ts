@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { BrowserWindow, app, dialog } from 'electron'
 import type { WebContents } from 'electron'
-import { fail, ok } from '#core/base'
+import { fail, ok, t, textOf } from '#core/base'
 import { readTextFile } from '../text-file'
 import type { ErrorLog } from './error-log'
 import type { DesktopHandlers } from './ipc'
@@ -44,8 +44,8 @@ export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) =>
         log.write('file not saved', error)
         return fail(
           'write-failed',
-          `${filePath} could not be written.`,
-          'Choose another directory, or free some space.',
+          t`${filePath} could not be written.`,
+          t`Choose another directory, or free some space.`,
         )
       }
     },
@@ -56,8 +56,12 @@ export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) =>
       const name = path.basename(file)
       const text = await readTextFile(file, { bytesMax: TEXT_FILE_BYTES_MAX, name, isRegular: true })
       if (text.ok) return ok({ name, text: text.value })
-      const { code, message, hint = 'Choose another text file.' } = text.error
-      return fail(code === 'too-large' ? code : 'read-failed', message, hint)
+      const { error } = text
+      return fail(
+        error.code === 'too-large' ? error.code : 'read-failed',
+        textOf(error, 'message'),
+        textOf(error, 'hint') ?? t`Choose another text file.`,
+      )
     },
   }
 }

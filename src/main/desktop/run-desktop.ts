@@ -9,7 +9,7 @@ import { Desktop } from './app'
 import { readArguments } from './arguments'
 import { openErrorLog } from './error-log'
 import type { ErrorLog } from './error-log'
-import { desktopMessagesFor } from './messages'
+import { loadDesktopMessages } from './messages'
 import { registerAppScheme } from './scheme'
 import { hardenEverything } from './security'
 import { readShellEnvironment, shellToRead } from './shell-environment'
@@ -49,7 +49,7 @@ async function refuseDataDirectory({ code, message, hint = '' }: Failure): Promi
   const scratch = mkdtempSync(path.join(tmpdir(), 'quorate-'))
   setChromiumPaths(scratch)
   await app.whenReady()
-  const { newerData, unusableData, quit } = desktopMessagesFor(app.getLocale())
+  const { newerData, unusableData, quit } = await loadDesktopMessages(app.getLocale())
   await dialog.showMessageBox({
     type: 'error',
     title: 'Quorate',
@@ -123,13 +123,15 @@ export function runDesktop(out: string): void {
   // Windows shows notifications only under the ID of the installer's shortcut.
   if (process.platform === 'win32') app.setAppUserModelId(isPackaged ? APP_ID : process.execPath)
   // `ready` fires only after the entry module is evaluated, so it must not be awaited at the top level.
-  void app.whenReady().then(() => {
+  void app.whenReady().then(async () => {
+    const messages = await loadDesktopMessages(app.getLocale())
     // Opening a link never starts a cluster, not even the sandbox of the first start.
     const desktop = new Desktop({
       out,
       dataDirectory,
       firstCluster: firstCluster && firstLink === null,
       shellEnvironment,
+      messages,
       log,
     })
     openLink = (link) => (link === null ? desktop.show() : desktop.openLink(link))

@@ -1,7 +1,7 @@
 /** Validates a call from a page: checks the sender and parses the input before the handler runs. */
 import type { WebContents } from 'electron'
 import { safeParse } from 'valibot'
-import { fail } from '#core/base'
+import { fail, t } from '#core/base'
 import type { Result } from '#core/base'
 import { desktopContract } from '#contract/desktop'
 import type { DesktopContract } from '#contract/desktop'
@@ -22,18 +22,18 @@ export function withCallValidation(name: keyof DesktopContract, handler: CallHan
     const problem = senderRejectionReason(event.senderFrame)
     if (problem !== null) {
       log.write(`call refused: ${name}`, problem)
-      return fail('internal', 'This call was refused.')
+      return fail('internal', t`This call was refused.`)
     }
     const input = safeParse(desktopContract[name].input, sent[0])
-    if (sent.length !== 1 || !input.success) return fail('invalid-input', 'The input of this call is invalid.')
+    if (sent.length !== 1 || !input.success) return fail('invalid-input', t`The input of this call is invalid.`)
     try {
       return await handler(input.output, event.sender)
     } catch (error) {
       log.write(`call failed: ${name}`, error)
       return fail(
         'internal',
-        'The desktop could not do this.',
-        'The file desktop.log in the data directory has the details.',
+        t`The desktop could not do this.`,
+        t`The file desktop.log in the data directory has the details.`,
       )
     }
   }

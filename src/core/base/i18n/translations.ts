@@ -105,3 +105,13 @@ export function bySurface(terminal: Text, window: Text, ...remedies: readonly Re
     remedies.length > 0 && { remedies },
   )
 }
+
+/** Words a table of texts, such as the labels of a report. */
+export const allInLanguage = <Key extends string>(
+  texts: Readonly<Record<Key, Text>>,
+  language: Language,
+): Readonly<Record<Key, string>> =>
+  Object.fromEntries(Object.entries<Text>(texts).map(([key, text]) => [key, inLanguage(text, language)])) as Record<
+    Key,
+    string
+  >

@@ -1,5 +1,5 @@
 /** Whether the cluster has one leader, and members that can follow or replace it. */
-import { t } from '../../base'
+import { bySurface, t } from '../../base'
 import { pendingTimes, type SharedRule } from './rule'
 
 export const AVAILABILITY_RULES = [
@@ -23,7 +23,10 @@ export const AVAILABILITY_RULES = [
       'issue.quorum-lost-all': t`Quorum lost. The only member is not responding. Writes have stopped. | Quorum lost. None of {voters} members responds. Writes have stopped.`,
       'cause.majority-down': t`A majority of the voters is down or cannot be reached.`,
       'cause.standbys-missing': t`Replication is synchronous, and the members that must confirm are down or disconnected.`,
-      'advice.restore-majority': t`Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: quorate cluster recover shows what that loses.`,
+      'advice.restore-majority': bySurface(
+        t`Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: quorate cluster recover shows what that loses.`,
+        t`Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: the plan of a recovery shows what that loses.`,
+      ),
       'advice.restore-standbys': t`Bring one of them back. Lower the number that must confirm only if you accept the risk of loss.`,
     },
   },

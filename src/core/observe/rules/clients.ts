@@ -1,5 +1,5 @@
 /** What keeps clients from writing although the members are well: the canary, operations, routes and dependencies. */
-import { t } from '../../base'
+import { bySurface, remedy, t } from '../../base'
 import type { SharedRule } from './rule'
 
 export const CLIENT_RULES = [
@@ -54,7 +54,10 @@ export const CLIENT_RULES = [
       'issue.operation.unknown': t`What operation {id} ({verb}) has sent may still take effect.`,
       'issue.operation.stopped': t`Operation {id} ({verb}) stopped half way.`,
       'cause.operation': t`An operation of Quorate could not be completed.`,
-      'advice.operation': t`See why in the Operations tab, or with quorate operations. Cancel it before you repair the cluster by hand.`,
+      'advice.operation': bySurface(
+        t`See why in the Operations tab, or with quorate operations. Cancel it before you repair the cluster by hand.`,
+        t`See why in the Operations tab. Cancel it before you repair the cluster by hand.`,
+      ),
     },
   },
   {
@@ -72,8 +75,11 @@ export const CLIENT_RULES = [
       'cause.route-down.empty': t`There is no primary, or the proxy cannot connect to it.`,
       'cause.route-down.failed': t`Its port is in use, or HAProxy cannot run on its host.`,
       'cause.route-down.astray': t`The primary has changed, and the console could not move the proxy.`,
-      'advice.route.empty': t`Check the primary, and the network from the host of the proxy. See: quorate route list`,
-      'advice.route.failed': t`Read the error on the Services page, or with: quorate route list`,
+      'advice.route.empty': t`Check the primary, and the network from the host of the proxy. ${remedy.see('route', 'list')}`,
+      'advice.route.failed': bySurface(
+        t`Read the error on the Services page, or with: quorate route list`,
+        t`Read the error on the Services page.`,
+      ),
       'advice.route.astray': t`Restore the connection from the console to the host of the proxy. The route then moves by itself.`,
     },
   },

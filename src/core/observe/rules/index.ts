@@ -1,5 +1,5 @@
 /** The alert rules that all engines share, and what derives from their records. */
-import type { Language } from '../../base'
+import type { Translations } from '../../base'
 import { AVAILABILITY_RULES } from './availability'
 import { CAPACITY_RULES } from './capacity'
 import { CLIENT_RULES } from './clients'
@@ -38,7 +38,6 @@ export const DEFAULT_LIMITS = Object.fromEntries(
 ) as Readonly<Record<ThresholdName, number>>
 
 /** By message key. */
-export const sharedRuleMessages = (language: Language): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    SHARED_RULES.flatMap(({ messages = {} }) => Object.entries(messages).map(([key, text]) => [key, text[language]])),
-  )
+export const SHARED_RULE_MESSAGES: Readonly<Record<string, Translations>> = Object.fromEntries(
+  SHARED_RULES.flatMap(({ messages = {} }) => Object.entries(messages)),
+)

@@ -1,5 +1,5 @@
 /** Data that is lost, damaged, or of another cluster. */
-import { t } from '../../base'
+import { bySurface, t } from '../../base'
 import type { SharedRule } from './rule'
 
 export const INTEGRITY_RULES = [
@@ -56,7 +56,10 @@ export const INTEGRITY_RULES = [
     messages: {
       'issue.member-damaged': t`The data of {name} is damaged. It does not vote until it is rebuilt.`,
       'cause.damaged': t`Its disk lost or changed what was written, or files in its data directory were changed, removed or replaced.`,
-      'advice.refill': t`Rebuild it from the others, in the Lab or with the command quorate cluster member refill. If too few others are left for that, quorate cluster recover shows the options.`,
+      'advice.refill': bySurface(
+        t`Rebuild it from the others, in the Lab or with the command quorate cluster member refill. If too few others are left for that, quorate cluster recover shows the options.`,
+        t`Rebuild it from the others. If too few others are left for that, the plan of a recovery shows the options.`,
+      ),
     },
   },
 ] as const satisfies readonly SharedRule[]

@@ -1,4 +1,6 @@
-/** Messages about sharded clusters: their parameters and English templates. */
+/** Messages about sharded clusters: their parameters and templates. */
+import { t, type Translations } from '../../base'
+
 export const SHARD_MESSAGE_PARAMETERS = {
   'shards.lost': ['groups', 'slots', 'total'],
   'shards.leaderless': ['groups', 'slots', 'total'],
@@ -28,38 +30,31 @@ export const SHARD_MESSAGE_PARAMETERS = {
   'event.moved': ['count', 'from', 'to'],
 } as const
 
-export const SHARD_MESSAGES_EN = {
-  'shards.lost':
-    'Group {groups} ({slots} of {total} slots) has lost its majority. | Groups {groups} ({slots} of {total} slots) have lost their majority.',
-  'shards.leaderless':
-    'Group {groups} ({slots} of {total} slots) has no leader. | Groups {groups} ({slots} of {total} slots) have no leader.',
-  'shards.unknown':
-    'The state of group {groups} ({slots} of {total} slots) is unknown. | The state of groups {groups} ({slots} of {total} slots) is unknown.',
-  'shards.starting': 'Group {groups} is starting. | Groups {groups} are starting.',
-  'shards.moving': 'A move of {count} slot is under way. | A move of {count} slots is under way.',
-  'shards.configuration.spare': 'The configuration group can lose {canLose}.',
-  'shards.configuration.edge': 'The configuration group cannot lose another member.',
-  'shards.configuration.lost':
-    'The configuration group has no quorum, which affects only locks and changes to the slot table.',
-  'shards.configuration.unknown': 'The state of the configuration group is unknown.',
-  'shards.configuration.says': 'Configuration group: {groupKey}',
-  'shards.waits.configuration': 'the configuration group',
-  'shards.waits.group': 'group {group}',
-  'shards.waits.transaction': 'transaction {transaction}',
-  'shards.waits.key': 'the value that its compensation expects in {name}',
-  'shards.taken-back':
-    'The move of {count} slot from group {from} to group {to} was rolled back: {whyKey}. | The move of {count} slots from group {from} to group {to} was rolled back: {whyKey}.',
-  'shards.failure.cancelled': 'it was cancelled',
-  'shards.failure.no-space': 'the disk of the target is full',
-  'shards.failure.too-fast': 'keys changed faster than they were copied',
-  'shards.failure.differs': 'the copy differed from its source',
-  'shards.failure.group-lost': 'one of the two groups was lost',
-  'cause.group-stopped': 'A group that is needed has lost its majority or its leader, or cannot be reached.',
-  'advice.restore-group':
-    'Bring back a majority of that group. Pending operations then resume automatically; delete nothing by hand.',
-  'event.group-added': 'Group {group} was added.',
-  'event.group-removed': 'Group {group} was removed.',
-  'event.moves-planned': '{count} slot begins to move. | {count} slots begin to move.',
-  'event.moved':
-    '{count} slot has moved from group {from} to group {to}. | {count} slots have moved from group {from} to group {to}.',
-} satisfies Readonly<Record<keyof typeof SHARD_MESSAGE_PARAMETERS, string>>
+export const SHARD_MESSAGES = {
+  'shards.lost': t`Group {groups} ({slots} of {total} slots) has lost its majority. | Groups {groups} ({slots} of {total} slots) have lost their majority.`,
+  'shards.leaderless': t`Group {groups} ({slots} of {total} slots) has no leader. | Groups {groups} ({slots} of {total} slots) have no leader.`,
+  'shards.unknown': t`The state of group {groups} ({slots} of {total} slots) is unknown. | The state of groups {groups} ({slots} of {total} slots) is unknown.`,
+  'shards.starting': t`Group {groups} is starting. | Groups {groups} are starting.`,
+  'shards.moving': t`A move of {count} slot is under way. | A move of {count} slots is under way.`,
+  'shards.configuration.spare': t`The configuration group can lose {canLose}.`,
+  'shards.configuration.edge': t`The configuration group cannot lose another member.`,
+  'shards.configuration.lost': t`The configuration group has no quorum, which affects only locks and changes to the slot table.`,
+  'shards.configuration.unknown': t`The state of the configuration group is unknown.`,
+  'shards.configuration.says': t`Configuration group: {groupKey}`,
+  'shards.waits.configuration': t`the configuration group`,
+  'shards.waits.group': t`group {group}`,
+  'shards.waits.transaction': t`transaction {transaction}`,
+  'shards.waits.key': t`the value that its compensation expects in {name}`,
+  'shards.taken-back': t`The move of {count} slot from group {from} to group {to} was rolled back: {whyKey}. | The move of {count} slots from group {from} to group {to} was rolled back: {whyKey}.`,
+  'shards.failure.cancelled': t`it was cancelled`,
+  'shards.failure.no-space': t`the disk of the target is full`,
+  'shards.failure.too-fast': t`keys changed faster than they were copied`,
+  'shards.failure.differs': t`the copy differed from its source`,
+  'shards.failure.group-lost': t`one of the two groups was lost`,
+  'cause.group-stopped': t`A group that is needed has lost its majority or its leader, or cannot be reached.`,
+  'advice.restore-group': t`Bring back a majority of that group. Pending operations then resume automatically; delete nothing by hand.`,
+  'event.group-added': t`Group {group} was added.`,
+  'event.group-removed': t`Group {group} was removed.`,
+  'event.moves-planned': t`{count} slot begins to move. | {count} slots begin to move.`,
+  'event.moved': t`{count} slot has moved from group {from} to group {to}. | {count} slots have moved from group {from} to group {to}.`,
+} satisfies Readonly<Record<keyof typeof SHARD_MESSAGE_PARAMETERS, Translations>>

@@ -13,7 +13,7 @@ import { isMoveFinished } from './derive'
  * Rewrites a message in Quorate's own terms: groups and a configuration group, where other engines have shards and a
  * meta group.
  */
-export function withShardTerms({ key, parameters, rest }: LocalizedMessage): LocalizedMessage {
+export function withShardTerms({ key, parameters, localized, rest }: LocalizedMessage): LocalizedMessage {
   const renamed = (name: string): string =>
     name.replace(/^groups\.meta\./, 'shards.configuration.').replace(/^(group\.nouns?)\.shard$/, '$1.data')
   const named = Object.fromEntries(
@@ -25,6 +25,7 @@ export function withShardTerms({ key, parameters, rest }: LocalizedMessage): Loc
   return {
     key: parameters['kindKey'] === 'group.noun.meta' ? 'shards.configuration.says' : renamed(key),
     parameters: named,
+    ...(localized && { localized }),
     ...(rest && { rest: rest.map(withShardTerms) }),
   }
 }

@@ -1,5 +1,5 @@
 /** Returns the desktop API, or null in a browser. */
-import { decodeText, fail, ok, type Result } from '#core/base'
+import { decodeText, fail, ok, t, textOf, type Result } from '#core/base'
 import { DESKTOP_API, PORT_MESSAGE, type DesktopApi } from '#contract/desktop-api'
 import { portChannel } from '#wire/channel'
 import type { Connector } from '#wire/client'
@@ -25,8 +25,8 @@ export function desktopConnector(api: DesktopApi): Connector {
         resolve(
           fail(
             'desktop-gone',
-            'The console service did not respond in time.',
-            'It is started again by itself; restart Quorate if it does not come back.',
+            t`The console service did not respond in time.`,
+            t`It is started again by itself; restart Quorate if it does not come back.`,
           ),
         )
       }
@@ -78,7 +78,7 @@ export async function openTextFile(
       if (!file) return resolve(ok(null))
       if (file.size > FILE_BYTES_MAX)
         return resolve(
-          fail('too-large', `${file.name} is larger than the limit of 256 KiB.`, 'Choose a smaller text file.'),
+          fail('too-large', t`${file.name} is larger than the limit of 256 KiB.`, t`Choose a smaller text file.`),
         )
       file.arrayBuffer().then(
         (bytes) => {
@@ -86,10 +86,10 @@ export async function openTextFile(
           resolve(
             text.ok
               ? ok({ name: file.name, text: text.value })
-              : fail('read-failed', text.error.message, text.error.hint),
+              : fail('read-failed', textOf(text.error, 'message'), textOf(text.error, 'hint')),
           )
         },
-        () => resolve(fail('read-failed', `${file.name} could not be read.`)),
+        () => resolve(fail('read-failed', t`${file.name} could not be read.`)),
       )
     })
     input.click()

@@ -1,5 +1,5 @@
 /** The WebSocket to `quorate serve`, opened with a token from the page's address or with the session's cookie. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '#contract/loopback'
 import { webSocketChannel, type Channel } from '#wire/channel'
 import type { Connector } from '#wire/client'
@@ -18,15 +18,15 @@ export function extractToken(): string | null {
 
 const NO_TOKEN = fail(
   'no-token',
-  'This address carries no access token.',
-  'Open the address that “quorate serve” printed, with all that follows the #.',
+  t`This address carries no access token.`,
+  t`Open the address that “quorate serve” printed, with all that follows the #.`,
 )
 const LOOPBACK_GONE = fail(
   'loopback-gone',
-  'The console service cannot be reached.',
-  'See whether “quorate serve” still runs. After a restart, open the new address that it prints.',
+  t`The console service cannot be reached.`,
+  t`See whether “quorate serve” still runs. After a restart, open the new address that it prints.`,
 )
-const SERVER_GONE = fail('server-gone', 'The server cannot be reached.', 'A reverse proxy must pass WebSockets.')
+const SERVER_GONE = fail('server-gone', t`The server cannot be reached.`, t`A reverse proxy must pass WebSockets.`)
 
 function openSocket(token: string | null, signal: AbortSignal): Promise<Channel | null> {
   return new Promise((resolve) => {

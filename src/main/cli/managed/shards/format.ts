@@ -2,7 +2,7 @@
 import type { Operation, ShardsProgress } from '#contract/managed-change'
 import type { RecoveryLosses, ShardMove, ShardsPlan, ShardsState } from '#contract/shards'
 import type { MoveProgress, SlotRanges } from '#core/observation'
-import { formatBytes, formatCount, formatDuration, ENGLISH_MESSAGES } from '#core/observe'
+import { formatBytes, formatCount, formatDuration, MESSAGES } from '#core/observe'
 import { CONFIGURATION_GROUP } from '#managed/core/shards'
 import { isUnfinished, SLOTS, slotsIn } from '#core/observation/slots'
 import { formatColumns } from '../../columns'
@@ -42,7 +42,7 @@ const STATE_LABELS: Partial<Record<ShardMove['state'], string>> = {
 }
 
 function formatMoveState({ state, failure, progress }: ShardMove): string {
-  const why = failure === null ? '' : `: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}`
+  const why = failure === null ? '' : `: ${MESSAGES[`shards.failure.${failure}`].en}`
   const copied =
     progress === null || state !== 'moving'
       ? ''

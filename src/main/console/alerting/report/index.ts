@@ -9,14 +9,14 @@ import {
 } from '#contract/diagnosis'
 import { entryText } from '#contract/logs'
 import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '#contract/incidents'
-import { CHINESE } from '#contract/zh-CN'
+import { inLanguage, textOf } from '#core/base'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '#core/observe'
 import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
 import { chartsOf, samplesOf, spanOf, type RecordedCluster, type Sample } from './evidence'
 import { html, type Markup } from '#contract/report/html'
 import { STYLE } from '#contract/report/style'
 import { formatDateTime, zoneAt } from '#contract/report/times'
-import { REPORT_MESSAGES } from './messages'
+import { reportWords } from './messages'
 
 export type { RecordedCluster } from './evidence'
 
@@ -40,9 +40,6 @@ interface Section {
 
 const CLUSTERS_DRAWN_MAX = 4
 
-const formatSpan = (ms: number, language: ReportLanguage): string =>
-  formatDuration(ms, language === 'en' ? undefined : CHINESE.units)
-
 function sectionOf(cluster: RecordedCluster, { incident, language, formatMessages, nowMs }: ReportInput): Section {
   const span = spanOf(incident, nowMs)
   const samples = samplesOf(cluster, incident, span)
@@ -54,7 +51,7 @@ function sectionOf(cluster: RecordedCluster, { incident, language, formatMessage
   const weight = (id: string): number => 2 * Number(incident.nodeIds.includes(id)) + Number(leaders.has(id))
   const drawn = new Set(all.toSorted((one, other) => weight(other.id) - weight(one.id)).slice(0, MEMBERS_DRAWN_MAX))
   const canvas = {
-    messages: REPORT_MESSAGES[language],
+    messages: reportWords(language),
     formatMessages: (sentence: LocalizedMessage) => formatMessages([sentence]),
     span,
     members: all.filter((node) => drawn.has(node)),
@@ -65,7 +62,7 @@ function sectionOf(cluster: RecordedCluster, { incident, language, formatMessage
 
 function renderFacts({ incident, clusters, language, formatMessages }: ReportInput): Markup {
   const { sinceMs, untilMs, cost, likelyCause, dependents = [] } = incident
-  const words = REPORT_MESSAGES[language]
+  const words = reportWords(language)
   const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(
     ({ leaderlessMs, leaderlessSinceMs }) => leaderlessMs > 0 && leaderlessSinceMs === null,
   )
@@ -76,11 +73,13 @@ function renderFacts({ incident, clusters, language, formatMessages }: ReportInp
     [words.began, `${formatDateTime(sinceMs)} ${zoneAt(sinceMs)}`],
     [
       words.ended,
-      untilMs === null ? words.open : `${formatDateTime(untilMs)} (${formatSpan(untilMs - sinceMs, language)})`,
+      untilMs === null ? words.open : `${formatDateTime(untilMs)} (${formatDuration(untilMs - sinceMs, language)})`,
     ],
     [
       words.withoutWrites,
-      outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatSpan(leaderlessMs, language)).join(', '),
+      outages
+        .map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatDuration(leaderlessMs, language))
+        .join(', '),
     ],
     [words.cause, rootCauseOf(incident.diagnosis) ? '' : formatMessages([{ key: likelyCause, parameters: {} }])],
     [words.advice, formatMessages(adviceKeysOf(incident).map((key) => ({ key, parameters: {} })))],
@@ -94,7 +93,7 @@ function renderEventTable({
   language,
   formatMessages,
 }: ReportInput): Markup | null {
-  const words = REPORT_MESSAGES[language]
+  const words = reportWords(language)
   const omitted = Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
   const hasDependents = clusters.length > 1
   const rows = parts.map(
@@ -109,7 +108,7 @@ function renderEventTable({
 
 function renderDiagnosis({ incident: { diagnosis }, evidence, language, formatMessages }: ReportInput): Markup | null {
   if (diagnosis === undefined) return null
-  const words = REPORT_MESSAGES[language]
+  const words = reportWords(language)
   const quote = (ids: readonly string[] = []): Markup[] =>
     quotedLines(evidence, ids).map(
       (line) =>
@@ -121,7 +120,8 @@ function renderDiagnosis({ incident: { diagnosis }, evidence, language, formatMe
   })
   const errors = quote(evidence?.unrecognisedIds)
   const unread = diagnosis.unread.map(
-    (each) => html`<p>${formatMessages([unreadMessage(each)])} ${each.message} ${each.hint ?? ''}</p>`,
+    (each) =>
+      html`<p>${formatMessages([unreadMessage(each)])} ${inLanguage(textOf(each, 'message'), language)} ${inLanguage(textOf(each, 'hint') ?? '', language)}</p>`,
   )
   return html`<h2>${words.why}</h2>${!rootCauseOf(diagnosis) && html`<p>${formatMessages(diagnosisMessages(diagnosis).slice(0, 1))}</p>`}<ol>${links}</ol>
     ${errors.length > 0 && html`<h3>${words.otherErrors}</h3>${errors}`}${unread.length > 0 && html`<h3>${words.unread}</h3>${unread}`}`
@@ -131,9 +131,7 @@ function renderNotes({ incident: { notes = [] }, language }: ReportInput): Marku
   const rows = notes.map(
     ({ atMs, by, text }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${by}: ${text}</td></tr>`,
   )
-  return rows.length === 0
-    ? null
-    : html`<h2>${REPORT_MESSAGES[language].notes}</h2><table><tbody>${rows}</tbody></table>`
+  return rows.length === 0 ? null : html`<h2>${reportWords(language).notes}</h2><table><tbody>${rows}</tbody></table>`
 }
 
 function renderChanges({ incident: { changedFirst = [] }, language, formatMessages }: ReportInput): Markup {
@@ -141,14 +139,14 @@ function renderChanges({ incident: { changedFirst = [] }, language, formatMessag
     ({ atMs, sentence }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${formatMessages([sentence])}</td></tr>`,
   )
   return rows.length === 0
-    ? html`<p class="note">${REPORT_MESSAGES[language].unchanged}</p>`
+    ? html`<p class="note">${reportWords(language).unchanged}</p>`
     : html`<table><tbody>${rows}</tbody></table>`
 }
 
 function renderTimeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
   const stepMs = Math.max(0, ...samples.slice(1).map(({ moment }, at) => moment.atMs - (samples[at]?.moment.atMs ?? 0)))
   const hidden = Math.max(...samples.map(({ derivation }) => derivation.topology.nodes.length)) - canvas.members.length
-  return html`${drawLanes(samples, canvas)}<p class="note">${canvas.messages.resolution}${formatSpan(stepMs, language)}${hidden > 0 && html` · ${canvas.messages.moreMembers}${hidden}`}</p>`
+  return html`${drawLanes(samples, canvas)}<p class="note">${canvas.messages.resolution}${formatDuration(stepMs, language)}${hidden > 0 && html` · ${canvas.messages.moreMembers}${hidden}`}</p>`
 }
 
 const severityOf = ({ derivation: { writes, issues } }: Sample): number =>
@@ -183,7 +181,7 @@ function renderCharts({ cluster, samples, canvas }: Section, language: ReportLan
 
 export function renderIncidentReport(input: ReportInput): string {
   const { incident, clusters, language, formatMessages, version } = input
-  const words = REPORT_MESSAGES[language]
+  const words = reportWords(language)
   const sections = clusters.slice(0, CLUSTERS_DRAWN_MAX).map((cluster) => sectionOf(cluster, input))
   const forEach = (draw: (section: Section) => Markup): Markup[] =>
     sections.map(

@@ -1,24 +1,30 @@
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
-import { inTermsOf, messagesOfRules, type EngineTerms } from '#contract/engines'
+import { messagesOfRules, standbyTermOf, type EngineTerms } from '#contract/engines'
 import type { Settings } from '#contract/system'
-import { CHINESE } from '#contract/zh-CN'
-import { renderMessage, type LocalizedMessage } from '#core/observe'
+import type { Language } from '#core/base'
+import { renderMessage, type LocalizedMessage, type Templates } from '#core/observe'
 import { ENGINES } from '../driver-table'
 
 const RULES = ENGINES.flatMap(({ rules }) => rules)
-const ENGLISH_CATALOG = { ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, 'en') }
-let chinese: Record<string, string> | undefined
-const chineseCatalog = (): Record<string, string> =>
-  (chinese ??= { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') })
+const templates: Partial<Record<Language, Templates>> = {}
+const templatesIn = (language: Language): Templates =>
+  (templates[language] ??= { ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, language) })
 
 /** Formats a message in English, for the CLI, receivers, search and exports. */
-export const formatInEnglish = (message: LocalizedMessage): string => renderMessage(message, ENGLISH_CATALOG)
+export const formatInEnglish = (message: LocalizedMessage): string => renderMessage(message, templatesIn('en'))
 
 export const termsOf = (kind: string | undefined): EngineTerms => ENGINES.find(({ id }) => id === kind)?.terms ?? {}
 
 /** Formats a message in English, in the terms of a cluster's engine. */
 export const formatFor = ({ kind }: { readonly kind?: string }, message: LocalizedMessage): string =>
-  inTermsOf(termsOf(kind), formatInEnglish(message))
+  renderMessage(message, templatesIn('en'), { standbyTerm: standbyTermOf(termsOf(kind)) })
+
+/** `kind` is the engine whose terms apply. For Chinese, `console/chinese.ts` must have been loaded. */
+export const formatMessages = (messages: readonly LocalizedMessage[], language: Language, kind?: string): string =>
+  messages
+    .map((each) => renderMessage(each, templatesIn(language), { language, standbyTerm: standbyTermOf(termsOf(kind)) }))
+    .join(' ')
+    .replaceAll('。 ', '。')
 
 /** Returns the text of a notification in the user's language. `locale` is the system locale. */
 export function notificationText(
@@ -27,8 +33,5 @@ export function notificationText(
   locale = 'en',
 ): string {
   const isChinese = /^zh\b/i.test(language === 'system' ? locale : language)
-  return messages
-    .map((each) => (isChinese ? renderMessage(each, chineseCatalog(), CHINESE.units) : formatInEnglish(each)))
-    .join(' ')
-    .replaceAll('。 ', '。')
+  return formatMessages(messages, isChinese ? 'zh-CN' : 'en')
 }

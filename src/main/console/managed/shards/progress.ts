@@ -1,7 +1,7 @@
 /** Progress of a shard change, and the timeouts for waiting on it. */
 import { fail, ok, type Result } from '#core/base'
 import type { Move, MoveFailure, PlacementObservation, ShardTable } from '#core/observation'
-import { ENGLISH_MESSAGES } from '#core/observe'
+import { MESSAGES } from '#core/observe'
 import { isRemovalOpen } from '#managed/core/shards'
 import { isUnfinished, slotsIn } from '#core/observation/slots'
 import type { ShardsProgress } from '#contract/managed-change'
@@ -60,7 +60,7 @@ export function planOutcome(table: ShardTable): Result<'done' | 'cancelled', 'ta
   const moved = `${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
   return fail(
     'taken-back',
-    `The move from group ${from} to group ${to} was rolled back: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}. ${moved}`,
+    `The move from group ${from} to group ${to} was rolled back: ${MESSAGES[`shards.failure.${failure}`].en}. ${moved}`,
     `${ADVICE[failure]} Then resume with --continue.`,
   )
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
-import { MESSAGE_PARAMETERS, sharedRuleMessages } from '#core/observe'
+import { MESSAGE_PARAMETERS, MESSAGES, SHARED_RULE_MESSAGES } from '#core/observe'
 import chinese from './zh-CN'
 import english from './en'
 import { createAppI18n, setLanguage, systemLanguage } from './index'
@@ -31,26 +31,20 @@ describe('the catalogues', () => {
     const odd = [...zh].filter(
       ([key, text]) => !placeholders(text).every((name) => placeholders(en.get(key) ?? '').includes(name)),
     )
-    expect(odd.filter(([key]) => !key.startsWith('sentences/')).map(([key]) => key)).toEqual([])
+    expect(odd.map(([key]) => key)).toEqual([])
   })
 
-  it.each([
-    ['en', english],
-    ['zh-CN', chinese],
-  ] as const)('tell every sentence of the derivations in %s', (_language, catalogue) => {
-    expect(Object.keys(catalogue.sentences).sort()).toEqual(
-      [
-        ...Object.keys(MESSAGE_PARAMETERS),
-        ...Object.keys(sharedRuleMessages('en')),
-        ...Object.keys(CONSOLE_MESSAGES),
-      ].sort(),
+  it.each(['en', 'zh-CN'] as const)('tell every sentence of the derivations in %s', (language) => {
+    expect(Object.keys(MESSAGES).sort()).toEqual(
+      [...Object.keys(MESSAGE_PARAMETERS), ...Object.keys(SHARED_RULE_MESSAGES)].sort(),
     )
+    expect(Object.keys(CONSOLE_MESSAGES).filter((key) => key in MESSAGES)).toEqual([])
     for (const [key, parameters] of Object.entries(MESSAGE_PARAMETERS) as [
       keyof typeof MESSAGE_PARAMETERS,
       readonly string[],
     ][]) {
       expect(
-        placeholders(catalogue.sentences[key]).filter((name) => !parameters.includes(name)),
+        placeholders(MESSAGES[key][language]).filter((name) => name !== 'standbyTerm' && !parameters.includes(name)),
         key,
       ).toEqual([])
     }
@@ -61,8 +55,7 @@ describe('the catalogues', () => {
     for (const language of ['en', 'zh-CN'] as const) {
       await setLanguage(i18n, language)
       for (const key of en.keys()) {
-        if (!key.startsWith('sentences/'))
-          expect(i18n.global.t(key.replaceAll('/', '.'), 2), key).not.toBe(key.replaceAll('/', '.'))
+        expect(i18n.global.t(key.replaceAll('/', '.'), 2), key).not.toBe(key.replaceAll('/', '.'))
       }
     }
   })

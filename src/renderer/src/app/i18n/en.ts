@@ -1,13 +1,7 @@
-/** The English catalogue: every `*.en.ts` beside a feature or shared component, and the console's messages. */
-import { CONSOLE_MESSAGES } from '#contract/console-messages'
-import { ENGLISH_MESSAGES } from '#core/observe'
+/** The English catalogue: every `*.en.ts` beside a feature or shared component. */
 import { ENGLISH_UI_MESSAGES } from '../../ui'
 import { mergeMessages, type MessageTree } from './merge'
 
 const catalogues = import.meta.glob<MessageTree>('../../*/*/*.en.ts', { eager: true, import: 'default' })
 
-export default {
-  ...mergeMessages(Object.values(catalogues)),
-  ui: ENGLISH_UI_MESSAGES,
-  sentences: { ...ENGLISH_MESSAGES, ...CONSOLE_MESSAGES },
-}
+export default { ...mergeMessages(Object.values(catalogues)), ui: ENGLISH_UI_MESSAGES }

@@ -1,6 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { defineComponent, h, type Plugin } from 'vue'
+import { localize } from '#core/base'
 import { useFailureFormatter } from '../../composables'
 import { FailureNotice } from '../../ui'
 import { createAppI18n, setLanguage } from './index'
@@ -30,8 +31,10 @@ it('has the words of the service in English', async () => {
 it('is translated with its facts', async () => {
   const notice = await shown('zh-CN', {
     ...failure,
-    message: 'Port 80 cannot be opened (EACCES).',
-    hint: 'Choose another port.',
+    ...localize({
+      message: { en: 'Port 80 cannot be opened (EACCES).', 'zh-CN': '无法打开端口 80（EACCES）。' },
+      hint: { en: 'Choose another port.', 'zh-CN': '请选择其他端口。' },
+    }),
   })
   expect(notice.find('strong').text()).toBe('无法打开端口 80（没有权限）。')
   expect(notice.text()).toContain('请选择其他端口。')

@@ -1,17 +1,11 @@
 /** Supported UI languages. English is bundled; the others are loaded on demand. */
 import { createI18n, type I18n } from 'vue-i18n'
-import { loadChineseConsoleText } from '../../composables'
 import type { UiMessages } from '../../ui'
 import english from './en'
-import { escapeMessageKeys } from './message-keys'
 
 export type Language = 'en' | 'zh-CN'
 
 type Catalogue = typeof english
-const prepareCatalogue = (catalogue: Catalogue): Catalogue => ({
-  ...catalogue,
-  sentences: escapeMessageKeys(catalogue.sentences) as Catalogue['sentences'],
-})
 
 /** Returns the first supported language among those that the system prefers. */
 export function systemLanguage(preferred: readonly string[] = navigator.languages): Language {
@@ -26,7 +20,7 @@ export function createAppI18n(): AppI18n {
     legacy: false,
     locale: 'en',
     fallbackLocale: 'en',
-    messages: { en: prepareCatalogue(english) },
+    messages: { en: english },
     missingWarn: false,
     fallbackWarn: false,
   }) as unknown as AppI18n
@@ -34,8 +28,8 @@ export function createAppI18n(): AppI18n {
 
 export async function setLanguage(i18n: AppI18n, language: Language): Promise<void> {
   if (language === 'zh-CN' && !i18n.global.availableLocales.includes('zh-CN')) {
-    const [{ default: chinese }] = await Promise.all([import('./zh-CN'), loadChineseConsoleText()])
-    i18n.global.setLocaleMessage('zh-CN', prepareCatalogue(chinese as Catalogue))
+    const { default: chinese } = await import('./zh-CN')
+    i18n.global.setLocaleMessage('zh-CN', chinese as Catalogue)
   }
   i18n.global.locale.value = language
   document.documentElement.lang = language

@@ -12,7 +12,6 @@ const i18n = createI18n({
   fallbackWarn: false,
   messages: {
     en: {
-      sentences: { 'fence·raft-term': 'term' },
       consensus: { timeline: { reading: '{name} {role} {epoch}', nothing: '{name} silent' } },
       drawing: { roles: { leader: 'leads', follower: 'follows' } },
     },

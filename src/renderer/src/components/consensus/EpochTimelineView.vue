@@ -10,7 +10,7 @@ import { useElementSize } from '../../ui/drawing/element-size'
 import { EPOCH_HUES, epochColour } from '../../ui/epoch'
 import { isUnknown, type Epoch, type Measured, type ReplicationRoute } from '#core/observation'
 import { epochNumber, formatEpoch } from '../../composables/epoch/epoch'
-import { messagePath } from '../../composables/message/useMessageFormatter'
+import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 import {
   epochText,
   spanKindOf,
@@ -36,6 +36,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
+const formatMessage = useMessageFormatter()
 
 const LANE = 40
 const AXIS = 22
@@ -103,7 +104,7 @@ const drawn = computed(() =>
 function epochLabel(measuredEpoch: Measured<Epoch>): string {
   return isUnknown(measuredEpoch)
     ? '–'
-    : `${t(messagePath(`fence.${measuredEpoch.kind}`))} ${formatEpoch(measuredEpoch)}`
+    : `${formatMessage({ key: `fence.${measuredEpoch.kind}`, parameters: {} })} ${formatEpoch(measuredEpoch)}`
 }
 function describe(lane: Lane, atMs: number): string {
   const span = spanAt(lane, atMs)

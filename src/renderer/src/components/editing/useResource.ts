@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { CHANGE_TIMEOUT_MS, stemOf, type ResourceItem, type Spec } from '#contract/resources'
 import { ok, type Failure } from '#core/base'
 import { desktopApi } from '../../bridge'
-import { useConsoleText, useAccess, useConsole, useRequest } from '../../composables'
+import { useTranslation, useAccess, useConsole, useRequest } from '../../composables'
 import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
 import { formOf, pathsOf, type FormField, type MaySet } from './form'
 import { LAYOUTS } from './layout'
@@ -19,7 +19,7 @@ const locked = (field: FormField): FormField => ({ ...field, isReadOnly: true, c
 /** Changes one entry of any kind. `applies` leaves keys, or paths of two keys, out of its form. */
 export function useResource(kind: string, id: () => string, applies: (key: string) => boolean = () => true) {
   const [client, access, { t }] = [useConsole(), useAccess(), useI18n()]
-  const consoleText = useConsoleText()
+  const translate = useTranslation()
   const form = ref<FormField | null>(null)
   const item = shallowRef<ResourceItem | null>(null)
   const failure = shallowRef<Failure | null>(null)
@@ -90,7 +90,7 @@ export function useResource(kind: string, id: () => string, applies: (key: strin
       form.value,
       code === 'name-taken' ? `name: ${t('resources.nameTaken')}` : message,
     )
-    mistakes.value = new Map([...byField].map(([id, text]) => [id, consoleText(text)]))
+    mistakes.value = new Map([...byField].map(([id, text]) => [id, translate(text)]))
     failure.value = others.length === 0 ? null : { ...saved.error, message: others.join(' ') }
     return false
   }

@@ -4,18 +4,18 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '#contract/attaching'
 import { addressOf } from '#contract/engines'
-import { isKubernetesAddress } from '#core/base'
+import { isKubernetesAddress, textOf } from '#core/base'
 import { Button } from '../../ui'
 import { useEngines } from '../../composables/clusters/useEngines'
 import { useConsole } from '../../composables/connection/console'
 import { useRequest } from '../../composables/connection/useRequest'
 import FailureAdvice from './FailureAdvice.vue'
-import { useConsoleText } from '../../composables'
+import { useTranslation } from '../../composables'
 
 const props = defineProps<{ via: string; sshConfig?: string | undefined; kubeconfig?: string | undefined }>()
 const emit = defineEmits<{ attach: [address: string, workload: DiscoveredWorkload | undefined] }>()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const client = useConsole()
 const engines = useEngines()
 const discovery = useRequest((signal: AbortSignal) =>
@@ -58,7 +58,7 @@ const rows = computed(() =>
       <li v-for="(row, at) of rows" :key="at">
         <span v-if="row.workload">
           <strong>{{ row.name }}</strong> {{ row.workload.namespace }}/{{ row.workload.name }}
-          <small>{{ consoleText(row.workload.problem) || t(`attach.found.podStates.${row.podState}`) }}</small>
+          <small>{{ translate(textOf(row.workload, 'problem')) || t(`attach.found.podStates.${row.podState}`) }}</small>
           <small v-for="{ pod, node, zone } of row.workload.members" :key="pod" class="pod mono">{{
             [pod, node ?? t('attach.found.unscheduled'), zone].filter(Boolean).join(' · ')
           }}</small>

@@ -3,12 +3,13 @@
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { FunctionRun, RunOutcome } from '#contract/functions'
-import { useConsoleText, useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
+import { textOf } from '#core/base'
+import { useTranslation, useClusters, useConsole, useFailureFormatter, useFormat, useRequest } from '../../composables'
 import { Badge, FailureNotice, LoadingState } from '../../ui'
 
 const props = defineProps<{ run: FunctionRun; startsOpen?: boolean }>()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const [client, clusters, format, describeFailure] = [useConsole(), useClusters(), useFormat(), useFailureFormatter()]
 const TONES: Partial<Record<RunOutcome, 'ok' | 'accent' | 'unknown'>> = {
   ok: 'ok',
@@ -53,7 +54,7 @@ const known = (value: number | null, as: (value: number) => string): string =>
       </span>
     </summary>
     <div v-if="isOpen" class="detail">
-      <p v-if="run.reason">{{ consoleText(run.reason) }}</p>
+      <p v-if="run.reason">{{ translate(textOf(run, 'reason')) }}</p>
       <p class="faint">
         {{
           t('functions.runs.used', {

@@ -6,7 +6,8 @@ import type { ClusterInfo } from '#contract/clusters'
 import { DETECT_TIMEOUT_MS } from '#contract/hosts'
 import { isControlled, withoutCommands, type Service } from '#contract/operation-settings'
 import { RECEIVER_LIMITS } from '#contract/receivers'
-import { useConsole, useConsoleText, useFailureFormatter, useRequest } from '../../composables'
+import { textOf } from '#core/base'
+import { useConsole, useTranslation, useFailureFormatter, useRequest } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Button, Checkbox, Dialog, FailureNotice, Field, LoadingState, Notice, TextInput } from '../../ui'
 import CommandLine from '../shards/CommandLine.vue'
@@ -15,7 +16,7 @@ const props = defineProps<{ cluster: Pick<ClusterInfo, 'id' | 'name' | 'isDeclar
 const emit = defineEmits<{ close: []; saved: [] }>()
 const clusterId = props.cluster.id
 const { t } = useI18n()
-const [client, consoleText, formatFailure, id] = [useConsole(), useConsoleText(), useFailureFormatter(), useId()]
+const [client, translate, formatFailure, id] = [useConsole(), useTranslation(), useFailureFormatter(), useId()]
 const { settings, reload, save, busy: isSaving, failure: saveFailure } = useOperationSettings(clusterId)
 /** What the user entered in place of the suggestions. */
 const hosts = reactive(new Map<string, string>())
@@ -107,11 +108,11 @@ async function submit(): Promise<void> {
           </dl>
           <p v-else class="faint">{{ t('hosts.access.skipped') }}</p>
           <Notice
-            v-for="{ message, hint } of group[0]?.problems"
-            :key="message"
+            v-for="problem of group[0]?.problems"
+            :key="problem.message"
             severity="warning"
-            :title="consoleText(message)"
-            >{{ consoleText(hint) }}</Notice
+            :title="translate(textOf(problem, 'message'))"
+            >{{ translate(textOf(problem, 'hint')) }}</Notice
           >
         </section>
         <Checkbox

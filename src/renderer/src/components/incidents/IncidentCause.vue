@@ -11,8 +11,9 @@ import {
   type Diagnosis,
 } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
+import { textOf } from '#core/base'
 import { useAccess, useConsole, useFormat, useMessageFormatter, useRequest } from '../../composables'
-import { useConsoleText } from '../../composables/message/useConsoleText'
+import { useTranslation } from '../../composables/message/useTranslation'
 import { Button } from '../../ui'
 import HostAccessButton from '../hosts/HostAccessButton.vue'
 import QuotedLines from './QuotedLines.vue'
@@ -21,7 +22,7 @@ const props = defineProps<{ incident: Incident; diagnosis: Diagnosis }>()
 const { t } = useI18n()
 const [access, client, format] = [useAccess(), useConsole(), useFormat()]
 const formatMessage = useMessageFormatter()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 
 const mayQuote = computed(() => access.can('operate', props.incident.clusterId))
 const showsAll = ref(false)
@@ -69,7 +70,7 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
         </div>
       </li>
     </ol>
-    <p v-if="failure" role="alert">{{ consoleText(failure.message) }}</p>
+    <p v-if="failure" role="alert">{{ translate(textOf(failure, 'message')) }}</p>
     <details v-if="errors.length > 0" :open="!root">
       <summary>{{ t('incidents.why.errors', { count: errors.length }) }}</summary>
       <QuotedLines :lines="errors" with-detail />
@@ -77,8 +78,8 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
     <details v-if="diagnosis.unread.length > 0" :open="!root">
       <summary>{{ t('incidents.why.unread', { count: diagnosis.unread.length }) }}</summary>
       <p v-for="(each, at) of diagnosis.unread" :key="at">
-        <b>{{ formatMessage(unreadMessage(each)) }}</b> {{ consoleText(each.message) }}
-        <template v-if="each.code !== 'no-host'">{{ consoleText(each.hint) }}</template>
+        <b>{{ formatMessage(unreadMessage(each)) }}</b> {{ translate(textOf(each, 'message')) }}
+        <template v-if="each.code !== 'no-host'">{{ translate(textOf(each, 'hint')) }}</template>
       </p>
       <HostAccessButton v-for="id of withoutAccess" :key="id" :cluster-id="id" size="s" />
     </details>

@@ -9,7 +9,8 @@ import {
   type ListedSession,
   type SessionVerb,
 } from '#contract/sessions'
-import { useConsoleText, useFormat, useOperations, useTime, useTranslation } from '../../composables'
+import { textOf } from '#core/base'
+import { useFormat, useOperations, useTime, useTranslation } from '../../composables'
 import { useSessions } from '../../composables/sessions/useSessions'
 import { AgeText, DataTable, LoadingState, Notice, Panel, Segmented, TextInput } from '../../ui'
 import SessionRow from './SessionRow.vue'
@@ -18,7 +19,7 @@ const props = defineProps<{ clusterId: string; nodeId: string }>()
 const INTERVAL_MS = 5_000
 const ROWS_MAX = 100
 const { t } = useI18n()
-const [format, translate, consoleText] = [useFormat(), useTranslation(), useConsoleText()]
+const [format, translate] = [useFormat(), useTranslation()]
 const [operations, time] = [useOperations(), useTime()]
 const element = useTemplateRef<HTMLElement>('panel')
 // No row may move under the pointer.
@@ -78,7 +79,9 @@ const plan = (verb: SessionVerb, session: ListedSession): void =>
 <template>
   <div ref="panel" class="sessions">
     <Notice v-if="time.viewMs !== null">{{ t('sessions.onlyLive') }}</Notice>
-    <Notice v-if="failure" severity="warning" :title="t('sessions.failed')">{{ consoleText(failure.message) }}</Notice>
+    <Notice v-if="failure" severity="warning" :title="t('sessions.failed')">{{
+      translate(textOf(failure, 'message'))
+    }}</Notice>
     <LoadingState v-else-if="!sessions" :text="t('sessions.loading')" />
     <template v-else>
       <dl class="totals">

@@ -1,7 +1,6 @@
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '#core/base'
-import { translateConsoleText } from '../message/console-text'
-import { useConsoleText } from '../message/useConsoleText'
+import { textOf, type Failure } from '#core/base'
+import { useTranslation } from '../message/useTranslation'
 import { failureDetailOf, type FailureMessage } from './messages'
 
 /**
@@ -10,10 +9,11 @@ import { failureDetailOf, type FailureMessage } from './messages'
  */
 export function useFailureFormatter(): (failure: Failure) => FailureMessage {
   const i18n = useI18n({ useScope: 'global' })
-  const consoleText = useConsoleText()
-  return ({ code, message, hint }) => {
-    const failure = { code, message: consoleText(message), hint: consoleText(hint) }
-    if (i18n.locale.value === 'en' || translateConsoleText(message, i18n.locale.value) !== message)
+  const translate = useTranslation()
+  return (given) => {
+    const message = textOf(given, 'message')
+    const failure = { code: given.code, message: translate(message), hint: translate(textOf(given, 'hint')) }
+    if (i18n.locale.value === 'en' || typeof message !== 'string')
       return { text: failure.message, hint: failure.hint, detail: null }
     if (!i18n.te(`failures.${failure.code}.text`)) {
       return {

@@ -1,68 +1,53 @@
 import { shallowRef } from 'vue'
-import { useI18n } from 'vue-i18n'
-import { messagesOfRules, type EngineRule } from '#contract/engines'
-import { pluralCount, type LocalizedMessage } from '#core/observe'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { messagesOfRules, standbyTermOf, type EngineRule, type EngineTerms } from '#contract/engines'
+import type { Language } from '#core/base'
+import { renderMessage, type LocalizedMessage, type Templates } from '#core/observe'
 import { useFormat } from '../format/format'
-import { windowText } from './window-text'
-
-/** Returns the catalogue path of a message key. Dots separate levels in a catalogue, so they are replaced with `·`. */
-export const messagePath = (key: string): string => `sentences.${key.replaceAll('.', '·')}`
+import { withErrnoWords } from './errno'
+import { useLanguage } from './useTranslation'
 
 const SHORT_MS = 1_000
 const CACHE_ENTRIES_MAX = 2_000
-/** Formatted messages by language, key and parameters, since many rows repeat the same message. */
+/** Formatted messages, since many rows repeat the same one. */
 const cache = new Map<string, string>()
 
-/**
- * Messages of the engines' rules, by language. Stored outside the catalogues, since they contain characters that are
- * special there.
- */
-const engineMessages = shallowRef<Readonly<Record<string, Readonly<Record<string, string>>>>>({})
+const engineRules = shallowRef<readonly EngineRule[]>([])
+const templates = new Map<Language, Templates>()
 
 export function registerRuleMessages(rules: readonly EngineRule[]): void {
   cache.clear()
-  engineMessages.value = { en: messagesOfRules(rules, 'en'), 'zh-CN': messagesOfRules(rules, 'zh-CN') }
+  templates.clear()
+  engineRules.value = rules
 }
 
-/** Removes a nested message's own parameter, to prevent infinite recursion. */
-const without = (parameters: LocalizedMessage['parameters'], key: string): LocalizedMessage['parameters'] =>
-  Object.fromEntries(Object.entries(parameters).filter(([name]) => name !== key))
-
-/**
- * Returns a function that formats a message in the user's language. A parameter whose name ends in `Key` is a nested
- * message, one ending in `AtMs` is a time of day, and any other ending in `Ms` is a duration.
- */
-export function useMessageFormatter(): (message: LocalizedMessage) => string {
-  const i18n = useI18n({ useScope: 'global' })
-  const format = useFormat()
-  const render = (key: string, parameters: LocalizedMessage['parameters']): string => {
-    const path = messagePath(key)
-    const engineTemplate = engineMessages.value[i18n.locale.value]?.[key]
-    if (engineTemplate === undefined && !i18n.te(path) && !i18n.te(path, 'en')) return key
-    const values: Record<string, string> = {}
-    for (const [name, value] of Object.entries(parameters)) {
-      if (name.endsWith('Key') && typeof value === 'string') values[name] = render(value, without(parameters, name))
-      else if (name.endsWith('AtMs') && typeof value === 'number') values[name] = format.value.clock(value)
-      else if (name.endsWith('Ms') && typeof value === 'number')
-        values[name] = value < SHORT_MS ? format.value.milliseconds(value) : format.value.duration(value)
-      else
-        values[name] = typeof value === 'number' ? format.value.number(value, Number.isInteger(value) ? 0 : 1) : value
-    }
-    return (
-      engineTemplate?.replaceAll(/\{(\w+)\}/g, (_match, name: string) => values[name] ?? '') ??
-      i18n.t(path, values, pluralCount(parameters) ?? 2)
-    )
+function templatesIn(language: Language): Templates {
+  // Read first, so that a cached message still depends on the rules.
+  const rules = engineRules.value
+  const known = templates.get(language) ?? {
+    ...CONSOLE_MESSAGES,
+    ...messagesOfRules(rules, language, { isWindow: true }),
   }
-  const renderCached = (key: string, parameters: LocalizedMessage['parameters']): string => {
-    const name = JSON.stringify([i18n.locale.value, key, parameters])
-    const text = cache.get(name) ?? windowText(render(key, parameters), i18n.locale.value)
+  templates.set(language, known)
+  return known
+}
+
+/** Returns a function that formats a message in the user's language, and in an engine's terms if they are given. */
+export function useMessageFormatter(terms?: () => EngineTerms): (message: LocalizedMessage) => string {
+  const [chosen, format] = [useLanguage(), useFormat()]
+  function formatNumber(name: string, value: number): string {
+    if (name.endsWith('AtMs')) return format.value.clock(value)
+    if (name.endsWith('Ms')) return value < SHORT_MS ? format.value.milliseconds(value) : format.value.duration(value)
+    return format.value.number(value, Number.isInteger(value) ? 0 : 1)
+  }
+  return (message) => {
+    const language = chosen.value
+    const known = templatesIn(language)
+    const style = { language, isWindow: true, standbyTerm: terms && standbyTermOf(terms()), formatNumber }
+    const id = JSON.stringify([style, message])
+    const text = cache.get(id) ?? withErrnoWords(renderMessage(message, known, style), language).replaceAll('。 ', '。')
     if (cache.size >= CACHE_ENTRIES_MAX) cache.clear()
-    if (text !== key) cache.set(name, text)
+    cache.set(id, text)
     return text
   }
-  return (first) =>
-    [first, ...(first.rest ?? [])]
-      .map(({ key, parameters }) => renderCached(key, parameters))
-      .join(' ')
-      .replaceAll('。 ', '。')
 }

@@ -1,6 +1,6 @@
 /** The form of a verb, which is generated from its inputs. */
 import { pauseRollsBack, type InputName, type Plan, type VerbDescription, type VerbInput } from '#contract/plans'
-import { parseDuration } from '#core/base'
+import { hasRemedy, parseDuration } from '#core/base'
 import type { TopologyNode } from '#core/observe/types'
 
 type Inputs = VerbDescription['inputs']
@@ -79,7 +79,7 @@ export const canTakeOver = (member: Member & Pick<TopologyNode, 'reachability'>,
 export const usesBudget = (plan: Plan): boolean =>
   pauseRollsBack(plan) ||
   plan.steps.some(({ command }) => /<(pause budget|seconds)/.test(command)) ||
-  plan.conditions.some(({ reason }) => reason?.advice?.en.includes('--max-pause'))
+  plan.conditions.some(({ reason }) => hasRemedy(reason?.advice, '--max-pause'))
 
 /** Fills in the pause budget, which a driver does not know when it plans. */
 export const withBudget = (command: string, { pause }: Pick<Plan, 'pause'>): string =>

@@ -1,17 +1,17 @@
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '#core/base'
+import { textOf, type Failure } from '#core/base'
 import type { FailureMessage } from '../failure/messages'
 import { useFailureFormatter } from '../failure/useFailureFormatter'
-import { useConsoleText } from '../message/useConsoleText'
+import { useTranslation } from '../message/useTranslation'
 
 /** Like `useFailureFormatter`, for failures to connect to a site, whose codes mean something else for a cluster. */
 export function useSiteFailure(): (failure: Failure) => FailureMessage {
   const [i18n, describe] = [useI18n({ useScope: 'global' }), useFailureFormatter()]
-  const consoleText = useConsoleText()
+  const translate = useTranslation()
   return (failure) => {
     const key = `sites.failures.${failure.code}`
     return i18n.locale.value === 'en' || !i18n.te(key)
       ? describe(failure)
-      : { text: i18n.t(key), hint: '', detail: consoleText(failure.message) }
+      : { text: i18n.t(key), hint: '', detail: translate(textOf(failure, 'message')) }
   }
 }

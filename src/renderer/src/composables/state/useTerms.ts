@@ -1,7 +1,7 @@
 /** The words of a cluster's engine, in the user's language. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { inTermsOf, type EngineTerms } from '#contract/engines'
+import type { EngineTerms } from '#contract/engines'
 import type { Translations } from '#core/base'
 import type { Epoch, Role } from '#core/observation'
 import type { LocalizedMessage } from '#core/observe'
@@ -22,8 +22,8 @@ function useOwnTerms(clusterId: () => string) {
 }
 
 export function useOwnMessageFormatter(clusterId: () => string): (message: LocalizedMessage) => string {
-  const [own, formatMessage] = [useOwnTerms(clusterId), useMessageFormatter()]
-  return (message) => inTermsOf(own.value, formatMessage(message))
+  const own = useOwnTerms(clusterId)
+  return useMessageFormatter(() => own.value)
 }
 
 export function useTerms(clusterId: () => string) {

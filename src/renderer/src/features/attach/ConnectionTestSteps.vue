@@ -4,14 +4,15 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, X } from 'lucide-vue-next'
 import type { EngineDescription, ConnectionTestReport, ConnectionTestStep } from '#contract/engines'
-import { useConsoleText, useMessageFormatter } from '../../composables'
+import { fail, textOf } from '#core/base'
+import { useTranslation, useMessageFormatter } from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button, Notice } from '../../ui'
 
 const props = defineProps<{ report: ConnectionTestReport; engines: readonly EngineDescription[] }>()
 const emit = defineEmits<{ instead: [found: NonNullable<ConnectionTestStep['instead']>] }>()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const formatMessage = useMessageFormatter()
 const endpoints = computed(() => {
   const byEndpoint = new Map<string, ConnectionTestStep[]>()
@@ -40,9 +41,12 @@ const summary = computed(() =>
             :aria-label="step.ok ? t('attach.report.passed') : t('attach.report.failedStep')"
           />
           <span class="what">{{ t(`attach.steps.${step.step}`) }}</span>
-          <FailureAdvice v-if="step.code" :failure="{ code: step.code, message: step.text, hint: step.hint ?? '' }" />
+          <FailureAdvice
+            v-if="step.code"
+            :failure="fail(step.code, textOf(step, 'text'), textOf(step, 'hint')).error"
+          />
           <span v-else-if="step.sentence" class="text">{{ formatMessage(step.sentence) }}</span>
-          <span v-else class="text">{{ consoleText(step.text) }} {{ consoleText(step.hint) }}</span>
+          <span v-else class="text">{{ translate(textOf(step, 'text')) }} {{ translate(textOf(step, 'hint')) }}</span>
           <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{
             t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name })
           }}</Button>

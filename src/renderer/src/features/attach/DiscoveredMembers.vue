@@ -3,13 +3,14 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ConnectionTestReport } from '#contract/engines'
+import { textOf } from '#core/base'
 import { knownOr } from '#core/observation'
-import { useConsoleText, useFormat } from '../../composables'
+import { useTranslation, useFormat } from '../../composables'
 
 const props = defineProps<{ report: ConnectionTestReport }>()
 const COLUMNS = ['member', 'address', 'role', 'version', 'time'] as const
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const format = useFormat()
 const rows = computed(() =>
   props.report.membersFound.map((member) => {
@@ -44,7 +45,7 @@ const rows = computed(() =>
         >
         <td v-else colspan="3">
           <span class="silent">{{ t(`topology.reachability.${row.said?.reachability ?? 'timeout'}`) }}</span
-          ><small>{{ consoleText(row.said?.reason) }}</small>
+          ><small>{{ translate(row.said && textOf(row.said, 'reason')) }}</small>
         </td>
       </tr>
     </tbody>

@@ -7,21 +7,24 @@ import { useI18n } from 'vue-i18n'
 import { CircleCheck, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
 import type { UsedHost } from '#contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '#contract/system'
-import { useConsoleText, useAccess, useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
+import { localize, textOf } from '#core/base'
+import { useTranslation, useAccess, useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
 import { Button, CopyButton, TextInput } from '../../ui'
 import { failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
 const access = useAccess()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
 const toasts = useToasts()
 const failure = computed(() => {
-  const { code = null, hint = null } = failureOf(props.hops) ?? {}
+  const step = failureOf(props.hops)
   // The failed cell already shows the message.
-  return code === null ? null : describeFailure({ code, message: '', ...(hint !== null && { hint }) })
+  return step?.code
+    ? describeFailure({ code: step.code, ...localize({ message: '', hint: textOf(step, 'hint') ?? '' }) })
+    : null
 })
 const keys = computed(() => failureOf(props.hops)?.keyChange)
 /** Steps with no result on any hop are omitted. */
@@ -76,8 +79,8 @@ async function retry(): Promise<void> {
                   v-if="said.ok || said.code !== null || said.hint !== null"
                   :size="13"
                   aria-hidden="true"
-                />{{ said.keyChange ? t('hosts.page.keys.changed') : consoleText(said.text) }}
-                <template v-if="said.code === null">{{ consoleText(said.hint) }}</template>
+                />{{ said.keyChange ? t('hosts.page.keys.changed') : translate(textOf(said, 'text')) }}
+                <template v-if="said.code === null">{{ translate(textOf(said, 'hint')) }}</template>
               </li>
             </ul>
             <span v-if="hop.cells[at]?.state === 'untried'" class="faint">{{ t('hosts.page.untried') }}</span>

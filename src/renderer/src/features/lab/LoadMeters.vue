@@ -2,7 +2,8 @@
 /** Throughput, p99 latency and errors for the minute before the selected time, with a marker at each fault. */
 import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useConsoleText, useFormat, useMessageFormatter, useTime } from '../../composables'
+import { textOf } from '#core/base'
+import { useTranslation, useFormat, useMessageFormatter, useTime } from '../../composables'
 import { pointAt, type ChartPoint } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
@@ -20,7 +21,7 @@ const props = defineProps<{
   disabled: boolean
 }>()
 const { t, locale } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const time = useTime()
 const format = useFormat()
 const formatMessage = useMessageFormatter()
@@ -108,7 +109,7 @@ const marks = computed(() =>
 
 <template>
   <section class="meters" :aria-label="t('cockpit.meters')">
-    <Notice v-if="time.isLive && state?.reason" severity="warning">{{ consoleText(state.reason) }}</Notice>
+    <Notice v-if="time.isLive && state?.reason" severity="warning">{{ translate(textOf(state, 'reason')) }}</Notice>
     <p v-if="isIdle" class="idle">
       {{ t('cockpit.needsLoad')
       }}<Button size="s" :disabled="disabled" :busy="load.busy.value" @press="load.start()">{{

@@ -3,12 +3,13 @@
 import { useI18n } from 'vue-i18n'
 import { Users } from 'lucide-vue-next'
 import type { ManagedNode } from '#contract/managed'
+import { textOf } from '#core/base'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import type { MemberAction } from '../../composables/managed/membership'
 import { Badge, Button, CopyButton, DropdownMenu } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
-import { useConsoleText } from '../../composables'
+import { useTranslation } from '../../composables'
 
 const props = defineProps<{
   nodes: readonly ManagedNode[]
@@ -23,7 +24,7 @@ const emit = defineEmits<{
   member: [nodeId: string, action: MemberAction]
 }>()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 /** Columns that yield to the actions when there is no room for both. */
 const OPTIONAL_COLUMNS = new Set(['pid', 'port', 'folder', 'restarts'])
 const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) => one.id === id)
@@ -60,7 +61,7 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
           </th>
           <td :class="node.state" :title="node.reason">
             {{ t(`lab.states.${node.state}`)
-            }}<small v-if="node.reason" class="reason">{{ consoleText(node.reason) }}</small>
+            }}<small v-if="node.reason" class="reason">{{ translate(textOf(node, 'reason')) }}</small>
           </td>
           <td class="mono minor">{{ node.pid ?? '–' }}</td>
           <td class="mono minor" :title="`${node.address}:${node.port}`">

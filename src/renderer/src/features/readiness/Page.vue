@@ -7,13 +7,13 @@ import { ShieldCheck } from 'lucide-vue-next'
 import { isFinding, type OutlookItem } from '#contract/outlook'
 import { CHECK_TIMEOUT_MS, type ReviewedFinding } from '#contract/readiness'
 import { REBALANCE_EVERY_MS, TUNING_TIMEOUT_MS, type TuningAction } from '#contract/tuning'
+import { textOf } from '#core/base'
 import BackupsCard from '../../components/backups/BackupsCard.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import CommandText from '../../components/operations/CommandText.vue'
 import {
   useAccess,
   useConsole,
-  useConsoleText,
   useFailureFormatter,
   useMessageFormatter,
   useOperations,
@@ -35,7 +35,7 @@ const [client, router, operations, access, time] = [useConsole(), useRouter(), u
 const [translate, formatMessage, describeFailure] = [useTranslation(), useMessageFormatter(), useFailureFormatter()]
 const params = { clusterId: props.clusterId }
 
-const [consoleText, summaries] = [useConsoleText(), useReadinessSummaries()]
+const summaries = useReadinessSummaries()
 const checking = useRequest((signal, isFresh: boolean) =>
   client.call('readiness.get', { ...params, isFresh }, { signal, timeoutMs: CHECK_TIMEOUT_MS }),
 )
@@ -202,13 +202,13 @@ function openPlan(action: TuningAction): void {
       <LoadingState v-else-if="!failure" />
       <ul v-if="readiness?.unchecked.length" class="gaps">
         <Finding
-          v-for="{ code, title, members, reason, grant } of readiness.unchecked"
-          :key="`${code} ${reason}`"
+          v-for="{ code, title, members, grant, ...gap } of readiness.unchecked"
+          :key="`${code} ${gap.reason}`"
           status="unchecked"
           :text="translate(title)"
-          :consequence="consoleText(reason)"
+          :consequence="translate(textOf(gap, 'reason'))"
         >
-          <p>{{ members.join(', ') || consoleText(reason) }}</p>
+          <p>{{ members.join(', ') || translate(textOf(gap, 'reason')) }}</p>
           <p v-if="grant?.startsWith('quorate cluster service')">
             <HostAccessButton size="s" variant="primary" :cluster-id="clusterId" @saved="read(true)" />
           </p>

@@ -4,8 +4,9 @@ import { reactive, shallowRef, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Webhook } from 'lucide-vue-next'
 import type { Receiver, ReceiverKind } from '#contract/receivers'
+import { textOf } from '#core/base'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
-import { useConsoleText, useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
+import { useTranslation, useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, LoadingState, Panel } from '../../ui'
 import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
@@ -14,7 +15,7 @@ import { kindKey } from './receiver-draft'
 import ReceiverForm from './ReceiverForm.vue'
 
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const [client, clusters, format, toasts] = [useConsole(), useClusters(), useFormat(), useToasts()]
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
@@ -101,7 +102,8 @@ async function test(receiverId: string): Promise<void> {
                 ><Badge tone="lost">{{
                   t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
                 }}</Badge> <span
-                  >{{ consoleText(receiver.failure.reason) }} {{ consoleText(receiver.failure.hint) }}</span
+                  >{{ translate(textOf(receiver.failure, 'reason')) }}
+                  {{ translate(textOf(receiver.failure, 'hint')) }}</span
                 ></template
               >
               <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{

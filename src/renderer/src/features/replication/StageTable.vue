@@ -9,7 +9,7 @@ import type { ClusterDerivation, FollowerLag } from '#core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes, faultTextOf } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'
-import { messagePath } from '../../composables/message/useMessageFormatter'
+import { useMessageFormatter } from '../../composables/message/useMessageFormatter'
 import { FormattedNumber } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { lagText } from './model'
@@ -24,6 +24,7 @@ const props = defineProps<{
   unit: Position['unit']
 }>()
 const { t, locale } = useI18n()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 const scale = computed(() => scaleOf(props.derivation.lag, props.unit))
 const text = (distance: number | bigint): string =>
@@ -114,7 +115,7 @@ const rows = computed(() => {
       const fence =
         group === undefined || isUnknown(group.fence)
           ? ''
-          : `${t(messagePath(`fence.${group.fence.kind}`))} ${formatEpoch(group.fence)}`
+          : `${formatMessage({ key: `fence.${group.fence.kind}`, parameters: {} })} ${formatEpoch(group.fence)}`
       const fedBy =
         lag && lag.by !== props.primary?.nodeId ? t('standbys.notes.fed-by', { name: nameOf(lag.by) }) : null
       const figures = lag && lagMetricsOf(lag)

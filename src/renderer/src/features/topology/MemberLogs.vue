@@ -3,8 +3,9 @@
 import { computed, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { entryText, LOG_LIMITS } from '#contract/logs'
+import { textOf } from '#core/base'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
-import { useAccess, useConsoleText, useFailureFormatter, useFormat, useTime } from '../../composables'
+import { useAccess, useTranslation, useFailureFormatter, useFormat, useTime } from '../../composables'
 import { Button, FailureNotice, LoadingState, Notice, Segmented, TextInput } from '../../ui'
 import { useLogs } from './useLogs'
 
@@ -13,7 +14,7 @@ const PAGE_ENTRIES = 500
 const props = defineProps<{ clusterId: string; nodeId: string }>()
 const { t } = useI18n()
 const [access, time, format] = [useAccess(), useTime(), useFormat()]
-const [consoleText, formatFailure] = [useConsoleText(), useFailureFormatter()]
+const [translate, formatFailure] = [useTranslation(), useFailureFormatter()]
 
 const scope = shallowRef('member')
 const scopes = computed(() => ['member', 'all'].map((value) => ({ value, text: t(`topology.logs.scopes.${value}`) })))
@@ -48,7 +49,7 @@ const gaps = computed(() => {
   const byText = new Map<string, { text: string; members: Set<string>; clusterId: string; needsSetup: boolean }>()
   for (const { problem, member, clusterId } of sources.value) {
     if (problem === null) continue
-    const text = `${consoleText(problem.message)} ${consoleText(problem.hint ?? '')}`
+    const text = `${translate(textOf(problem, 'message'))} ${translate(textOf(problem, 'hint'))}`
     const needsSetup = problem.code === 'no-host' || problem.code === 'no-source'
     if (needsSetup && readable.value.some((each) => each.member === member && each.kind === 'engine')) continue
     const members = byText.get(clusterId + text)?.members ?? new Set<string>()

@@ -3,16 +3,17 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CHECK_TIMEOUT_MS } from '#contract/readiness'
-import { useConsole, useConsoleText, useFailureFormatter, useRequest, useTime } from '../../composables'
+import { textOf } from '#core/base'
+import { useConsole, useTranslation, useFailureFormatter, useRequest, useTime } from '../../composables'
 import { Badge, Button, FailureNotice, LoadingState, Notice, TextInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string; nodeId: string }>()
 const TONES = { critical: 'lost', warning: 'risk', info: 'neutral' } as const
-const [{ t }, client, time, consoleText, describeFailure] = [
+const [{ t }, client, time, translate, describeFailure] = [
   useI18n(),
   useConsole(),
   useTime(),
-  useConsoleText(),
+  useTranslation(),
   useFailureFormatter(),
 ]
 const {
@@ -27,7 +28,10 @@ void run()
 const filter = ref('')
 const unfolded = ref<Record<string, boolean>>({ differs: true })
 const own = computed(() => table.value?.members.findIndex(({ nodeId }) => nodeId === props.nodeId) ?? -1)
-const error = computed(() => table.value?.members[own.value]?.error)
+const error = computed(() => {
+  const member = table.value?.members[own.value]
+  return member && textOf(member, 'error')
+})
 const rows = computed(() => table.value?.rows.filter(({ values }) => values[own.value]) ?? [])
 /** This member first, then those that have the same kind of parameters. */
 const columns = computed(() =>
@@ -63,7 +67,7 @@ const sections = computed(() => {
     </div>
     <FailureNotice v-if="failure" :words="describeFailure(failure)" />
     <LoadingState v-else-if="!table" />
-    <Notice v-else-if="error" severity="warning" :title="t('readiness.unchecked')">{{ consoleText(error) }}</Notice>
+    <Notice v-else-if="error" severity="warning" :title="t('readiness.unchecked')">{{ translate(error) }}</Notice>
     <p v-else-if="rows.length === 0" class="faint">{{ t('readiness.parameters.none') }}</p>
     <details v-for="section of rows.length > 0 ? sections : []" :key="section.id" :open="section.isOpen">
       <summary @click.prevent="unfolded[section.id] = !unfolded[section.id]">

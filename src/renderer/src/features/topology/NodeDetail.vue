@@ -2,10 +2,11 @@
 /** Details of one member: each reported value with its source and age, its links, and the available actions. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { textOf } from '#core/base'
 import { isUnknown, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import type { NodeProcessState } from '#contract/managed'
-import { useConsoleText, useFormat } from '../../composables'
+import { useTranslation, useFormat } from '../../composables'
 import { kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
@@ -34,7 +35,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ act: [action: NodeAction]; selectLink: [from: string, to: string] }>()
 const i18n = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const { t, locale } = i18n
 const format = useFormat()
 
@@ -149,7 +150,7 @@ const extras = computed(() => [
     </header>
     <p v-if="observation && observation.reachability !== 'ok'" class="reason">
       {{ t(`topology.reachability.${observation.reachability}`)
-      }}<span v-if="observation.reason" class="said">{{ consoleText(observation.reason) }}</span>
+      }}<span v-if="observation.reason" class="said">{{ translate(textOf(observation, 'reason')) }}</span>
     </p>
     <p v-if="!observation" class="reason">{{ t('topology.neverHeard') }}</p>
     <OperateMenu v-if="viewMs === null" :cluster-id="clusterId" :member="node" />
@@ -239,7 +240,7 @@ const extras = computed(() => [
         </template>
       </dl>
       <p v-for="alarm of report.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason">
-        <b>{{ alarm.code }}</b> {{ consoleText(alarm.text) }}
+        <b>{{ alarm.code }}</b> {{ translate(textOf(alarm, 'text')) }}
       </p>
     </section>
   </div>

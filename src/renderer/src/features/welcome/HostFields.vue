@@ -7,7 +7,8 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } from 'lucide-vue-next'
 import { PORT_MAX, PORT_MIN } from '#contract/fields'
-import { useConsoleText, useConsole, useHosts, useRequest } from '../../composables'
+import { textOf } from '#core/base'
+import { useTranslation, useConsole, useHosts, useRequest } from '../../composables'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
 import { colocatedVoterCount, membersAt, withHosts, type ChosenHost } from './hosts'
 
@@ -33,7 +34,7 @@ const ICONS = {
   failed: CircleX,
 } as const
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const client = useConsole()
 const hosts = useHosts()
 const typed = ref('')
@@ -150,7 +151,7 @@ defineExpose({ take })
         class="path"
         :label="t('hosts.form.path')"
         :hint="t('hosts.form.configHint')"
-        :error="consoleText(known.failure.value?.message) || null"
+        :error="translate(known.failure.value && textOf(known.failure.value, 'message')) || null"
         ><TextInput v-model="config" mono placeholder="~/.ssh/config" :maxlength="1024"
       /></Field>
     </details>

@@ -1,14 +1,14 @@
 /** What is queued about an alert or an incident, and its form for webhooks and commands. */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
-import { inTermsOf } from '#contract/engines'
 import { diagnosisMessages, rootCauseOf } from '#contract/diagnosis'
 import { timeMs } from '#contract/fields'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '#contract/incidents'
 import { SEVERITIES, type Severity } from '#contract/receivers'
+import { t } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
-import { notificationText, termsOf } from '#console/engines/messages'
+import { formatMessages } from '#console/engines/messages'
 
 /** Go's zero time, used as `endsAt` of an unresolved alert. */
 const NO_END = '0001-01-01T00:00:00Z'
@@ -56,8 +56,7 @@ function annotationsOf(
   explanation: readonly string[],
   { language, situation, kind }: Wording,
 ): Letter['annotations'] {
-  const format = (...messages: LocalizedMessage[]): string =>
-    inTermsOf(termsOf(kind), notificationText(messages, language))
+  const format = (...messages: LocalizedMessage[]): string => formatMessages(messages, language, kind)
   return {
     summary: sentence ? format(sentence) : '',
     description: format(...explanation.map((key) => ({ key, parameters: sentence?.parameters ?? {} }))),
@@ -90,7 +89,7 @@ export const diagnosisAnnotation = (
   { diagnosis }: Pick<Incident, 'diagnosis'>,
   language: ReportLanguage,
 ): Letter['annotations'] =>
-  diagnosis && rootCauseOf(diagnosis) ? { diagnosis: notificationText(diagnosisMessages(diagnosis), language) } : {}
+  diagnosis && rootCauseOf(diagnosis) ? { diagnosis: formatMessages(diagnosisMessages(diagnosis), language) } : {}
 
 export function incidentAnnotations(incident: Incident, wording: Wording): Letter['annotations'] {
   const guess = rootCauseOf(incident.diagnosis) ? [] : [incident.likelyCause]
@@ -108,14 +107,9 @@ export const incidentLetter = (incident: Incident, severity: Severity, site: str
   fingerprint: fingerprintOf(JSON.stringify([site, wording.cluster, incident.cause, incident.nodeIds])),
 })
 
-const TEST_ANNOTATIONS = {
-  en: { summary: 'A test from Quorate.', description: 'Nothing is wrong.' },
-  'zh-CN': { summary: '来自 Quorate 的测试。', description: '一切正常。' },
-} as const
-
 export const testLetter = (nowMs: number, language: ReportLanguage): Letter => ({
   labels: { alertname: 'test', cluster: 'test', cluster_id: 'test', issue: 'test', severity: 'info' },
-  annotations: TEST_ANNOTATIONS[language],
+  annotations: { summary: t`A test from Quorate.`[language], description: t`Nothing is wrong.`[language] },
   startsAtMs: nowMs,
   fingerprint: fingerprintOf('test'),
 })

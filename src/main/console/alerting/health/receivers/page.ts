@@ -1,7 +1,7 @@
 /** The text of a message for people, before any service's markup. */
 import type { ReportLanguage } from '#contract/incidents'
 import type { Severity } from '#contract/receivers'
-import { oneLine } from '#core/base'
+import { allInLanguage, oneLine, t } from '#core/base'
 import { severityOf, type Notification } from './message'
 
 export interface Page {
@@ -15,27 +15,13 @@ export interface Page {
 }
 
 const WORDS = {
-  en: {
-    critical: 'Critical',
-    warning: 'Warning',
-    info: 'Info',
-    resolved: 'Resolved',
-    unobserved: 'No longer observed',
-    since: 'Seen by Quorate at {start}.',
-    until: 'Seen by Quorate from {start} to {end}.',
-    open: 'Open in Quorate',
-  },
-  'zh-CN': {
-    critical: '严重',
-    warning: '警告',
-    info: '提示',
-    resolved: '已恢复',
-    unobserved: '不再观测',
-    since: 'Quorate 发现于 {start}。',
-    until: 'Quorate 发现于 {start}，结束于 {end}。',
-    open: '在 Quorate 中打开',
-  },
-} as const
+  critical: t`Critical`,
+  warning: t`Warning`,
+  info: t`Info`,
+  resolved: t`Resolved`,
+  unobserved: t`No longer observed`,
+  open: t`Open in Quorate`,
+}
 
 /** A whole page stays below the smallest limit of any service: the 4,096 bytes of ntfy. */
 const BYTES_MAX = { title: 400, diagnosis: 400, line: 1_000 } as const
@@ -50,19 +36,18 @@ const utc = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, 1
 /** Marks the end of a page as no recovery. `isTitled`: the message gets a title of its own, which then says so. */
 export function asUnobserved(notification: Notification, language: ReportLanguage, isTitled: boolean): Notification {
   const { summary = '', situation: _situation, ...others } = notification.letter.annotations
-  const prefix = isTitled ? '' : `[${WORDS[language].unobserved}] `
+  const prefix = isTitled ? '' : `[${WORDS.unobserved[language]}] `
   const annotations = { ...others, summary: prefix + summary, outcome: 'no-longer-observed' }
   return { ...notification, letter: { ...notification.letter, annotations } }
 }
 
 export function toPage({ letter, resolvedAtMs, link }: Notification, language: ReportLanguage): Page {
-  const words = WORDS[language]
+  const words = allInLanguage(WORDS, language)
   const { summary = '', diagnosis, details, situation, description, outcome } = letter.annotations
   const status = resolvedAtMs === null ? severityOf(letter) : 'resolved'
-  const span = (resolvedAtMs === null ? words.since : words.until.replace('{end}', utc(resolvedAtMs))).replace(
-    '{start}',
-    utc(letter.startsAtMs),
-  )
+  const start = utc(letter.startsAtMs)
+  const span =
+    resolvedAtMs === null ? t`Seen by Quorate at ${start}.` : t`Seen by Quorate from ${start} to ${utc(resolvedAtMs)}.`
   return {
     key: `quorate-${letter.fingerprint}`,
     startsAtMs: letter.startsAtMs,
@@ -78,7 +63,7 @@ export function toPage({ letter, resolvedAtMs, link }: Notification, language: R
       details,
       situation,
       resolvedAtMs === null ? description : '',
-      span,
+      span[language],
     ].flatMap((line) => (line ? [clip(oneLine(line), BYTES_MAX.line)] : [])),
     link: link === null ? null : { url: link, text: words.open },
   }

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { targetOfDraft } from '#contract/attaching'
 import { addressOf, messagesOfRules } from '#contract/engines'
 import { present } from '#core/base'
-import { DEFAULT_THRESHOLDS, derive, ENGLISH_MESSAGES, renderMessage } from '#core/observe'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
 import { Kubernetes } from '#main/kubernetes'
 import { MockApiServer, type MockObject } from '#main/kubernetes/mock.fixture'
 import { draftFromAddress, parseAddress } from '../../attach/address'
@@ -63,7 +63,7 @@ async function controlPlane(announced?: readonly string[]) {
   async function look() {
     await cluster.discover()
     const derivation = derive(cluster.moment(), Date.now(), THRESHOLDS)
-    const sentence = renderMessage(derivation.sentence, { ...ENGLISH_MESSAGES, ...messagesOfRules(RULES, 'en') })
+    const sentence = renderMessage(derivation.sentence, messagesOfRules(RULES, 'en'))
     return { ...derivation, sentence, codes: derivation.issues.map(({ code }) => code).sort() }
   }
   return { servers, cluster, look }

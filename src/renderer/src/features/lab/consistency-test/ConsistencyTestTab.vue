@@ -4,8 +4,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ScanSearch } from 'lucide-vue-next'
 import { checkCommandOf, verdictOf } from '#contract/consistency-test'
+import { textOf } from '#core/base'
 import { LEVELS } from '#managed/core/machine'
-import { useConsoleText, useFormat, useTime } from '#renderer/composables'
+import { useTranslation, useFormat, useTime } from '#renderer/composables'
 import { CopyButton, EmptyState, Notice, Panel, Progress } from '#renderer/ui'
 import TestTimeline from './TestTimeline.vue'
 import TestVerdict from './TestVerdict.vue'
@@ -15,7 +16,7 @@ import type { ConsistencyTestControls } from './useConsistencyTest'
 const props = defineProps<{ probe: ConsistencyTestControls }>()
 defineEmits<{ moment: [] }>()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const [format, time] = [useFormat(), useTime()]
 /** The latest run, unless it started after the selected time. */
 const run = computed(() =>
@@ -71,7 +72,7 @@ const command = computed(() =>
 <template>
   <span class="visually-hidden" role="status">{{ status }}</span>
   <Notice v-if="run?.trouble" severity="warning" :title="t('probe.trouble')"
-    ><span>{{ consoleText(run.trouble) }}</span></Notice
+    ><span>{{ translate(textOf(run, 'trouble')) }}</span></Notice
   >
   <Notice v-if="done && done.keysLeft !== 0" severity="warning">{{
     t('probe.keysLeft', { prefix: done.prefix })

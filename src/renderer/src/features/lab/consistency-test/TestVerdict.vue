@@ -4,8 +4,9 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Download, History, StepForward } from 'lucide-vue-next'
 import { verdictOf, type ConsistencyTestRun } from '#contract/consistency-test'
+import { textOf } from '#core/base'
 import { saveFile } from '#renderer/bridge/desktop'
-import { useConsoleText, useFormat, useTime, useToasts } from '#renderer/composables'
+import { useTranslation, useFormat, useTime, useToasts } from '#renderer/composables'
 import { Button, Panel } from '#renderer/ui'
 import HistoryDrawing from '#renderer/components/history/HistoryDrawing.vue'
 import VerdictMark from './VerdictMark.vue'
@@ -13,7 +14,7 @@ import VerdictMark from './VerdictMark.vue'
 const props = defineProps<{ run: ConsistencyTestRun }>()
 const emit = defineEmits<{ moment: [] }>()
 const { t } = useI18n()
-const consoleText = useConsoleText()
+const translate = useTranslation()
 const [format, time, toasts] = [useFormat(), useTime(), useToasts()]
 const step = ref<number | null>(null)
 const verdict = computed(() => verdictOf(props.run))
@@ -91,7 +92,7 @@ async function save(): Promise<void> {
         <VerdictMark :verdict="verdict" />
         <p>
           <strong>{{ summary[0] }}</strong> {{ summary[1]
-          }}<small v-if="run.finding?.sentence" lang="en">{{ consoleText(run.finding.sentence) }}</small>
+          }}<small v-if="run.finding?.sentence" lang="en">{{ translate(textOf(run.finding, 'sentence')) }}</small>
         </p>
       </div>
     </div>

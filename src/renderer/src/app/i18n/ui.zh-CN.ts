@@ -1,9 +1,8 @@
-import { CHINESE } from '#contract/zh-CN'
 import type { UiMessages } from '../../ui'
 
-export default {
+const ui = {
   locale: 'zh-CN',
-  units: CHINESE.units,
+  units: { ms: '毫秒', s: '秒', min: '分钟', h: '小时', d: '天' },
   states: {
     quorate: '达到法定人数',
     'at-risk': '有风险',
@@ -44,3 +43,5 @@ export default {
   notCopied: '未能复制',
   typeToConfirm: '输入“{name}”以确认',
 } satisfies UiMessages
+
+export default { ui }

@@ -1,12 +1,16 @@
 import { expect, it } from 'vitest'
 import { consoleContract } from '#contract/console'
+import { CONSOLE_MESSAGES } from '#contract/console-messages'
+import { allInLanguage, forWindow, inLanguage } from '#core/base'
+import { MESSAGES } from '#core/observe'
 import { ADVICE_TARGETS } from '#core/observe/advice-targets'
-import { windowText } from '../../composables/message/window-text'
+import { withErrnoWords } from '../../composables/message/errno'
 import { advisedPlace } from '../../composables/operations/advice'
 import audit from '../../features/operations/audit.en'
 import english from './en'
 import chinese from './zh-CN'
 
+const TEMPLATES = { ...MESSAGES, ...CONSOLE_MESSAGES }
 const leaves = (node: unknown, path: string): [string, string][] =>
   typeof node === 'string'
     ? [[path, node]]
@@ -19,34 +23,15 @@ it.each([
   ['en', english],
   ['zh-CN', chinese],
 ] as const)('no message in %s names a flag, a command or a raw code', (language, catalogue) => {
-  const shown = leaves(catalogue, '').map(([path, text]) =>
-    path.startsWith('/sentences/') ? windowText(text, language) : text,
-  )
+  const shown = [
+    ...leaves(catalogue, '').map(([, text]) => text),
+    ...Object.values(TEMPLATES).map((text) => inLanguage(forWindow(text), language)),
+  ]
   expect(shown.filter((text) => RAW.test(text.replace(ALLOWED, '')))).toEqual([])
 })
 
-it('no rule or plan of a driver names a flag or a command of Quorate', () => {
-  const sources = import.meta.glob<string>(
-    ['../../../../main/console/engines/drivers/*/{rules,describe,switchover,operations/*}.ts', '!**/*.test.ts'],
-    { eager: true, query: '?raw', import: 'default' },
-  )
-  const own = /quorate [a-z]|--(to|waive|max-pause|all|group|pgdata|db-password-file)\b/
-  const texts = Object.values(sources)
-    .flatMap((source) => source.replaceAll(/\$\{[^}]*\}/g, 'x').split('\n'))
-    .filter((line) => !/^\s*(\/?\*|\/\/|const command)/.test(line))
-    .flatMap((line) => [...line.matchAll(/(['`])(.*?)\1/g)].map(([, , text = '']) => text))
-    .filter((text) => own.test(text))
-  expect(texts.length).toBeGreaterThan(50)
-  const shown = texts.map((text) => windowText(text, /\p{Script=Han}/u.test(text) ? 'zh-CN' : 'en'))
-  expect(shown.filter((text) => own.test(text))).toEqual([])
-})
-
-it.each([
-  ['Or go on: --waive bystanders-respond', 'Or go on: select “Proceed without this check”.'],
-  ['Correct it with: quorate cluster operator', 'Correct it under Settings > Permissions and logins.'],
-  ['pg1: read ECONNRESET', 'pg1: connection reset'],
-  ['Run redis-cli --cluster fix.', 'Run redis-cli --cluster fix.'],
-])('rewrites %s', (text, shown) => expect(windowText(text, 'en')).toBe(shown))
+it('an errno code becomes words', () =>
+  expect(withErrnoWords('pg1: read ECONNRESET', 'en')).toBe('pg1: connection reset'))
 
 it('every audited call has a name', () => {
   const named = leaves(audit.auditLog.actions, '').map(([path]) => path.slice(1).replace('/', '.'))
@@ -57,7 +42,7 @@ it('every audited call has a name', () => {
 })
 
 it('every place of advice has a label, and only messages that exist', () => {
-  const paths = leaves(english, '').map(([path]) => `${path}.`)
+  const paths = leaves({ ...english, sentences: allInLanguage(TEMPLATES, 'en') }, '').map(([path]) => `${path}.`)
   const wanted = Object.entries(ADVICE_TARGETS).flatMap(([target, keys]) => [
     `/operate/advice/${target}.`,
     ...keys.map((key: string) => `/sentences/${key}.`),
