@@ -1,12 +1,10 @@
 /** Keeps a plan from making a leader of a member that is stalled or has diverged, whatever its engine says of it. */
 import { remedy, t, type Translations } from '#core/base'
-import { CHINESE } from '#contract/zh-CN'
 import type { ClusterMoment, Ineligibility } from '#core/observation'
-import { reasonKeyOf, renderMessage, storesNothing } from '#core/observe'
+import { messageText, reasonKeyOf, storesNothing } from '#core/observe'
 import {
   memberName,
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Procedure,
@@ -38,7 +36,7 @@ function describeStall(view: Pick<ClusterSnapshot, 'moment' | 'derivation'>, sta
     key: 'margin.stalled',
     parameters: { names: memberName(view, stall.memberId), reasonKey: reasonKeyOf(stall) },
   }
-  return text(renderMessage(why), renderMessage(why, CHINESE.sentences))
+  return messageText(why)
 }
 
 /** Names the stalled bystanders of a plan that promotes or stops a member: they cannot stand in for it. */

@@ -35,11 +35,13 @@ function labelOf({ key }: FormField, parent = ''): string {
 }
 provide(FORM, { kind: props.kind, maySet, mistakes, textOf, labelOf })
 
-/** The text for a code says too little about a form, so a translation comes with the console's own words. */
+/** The text for a code says too little about a form, so a failure without translations keeps its English too. */
 const words = computed(() => {
   if (failure.value === null) return null
-  const [described, { message, hint = '' }] = [describe(failure.value), failure.value]
-  return described.text === message ? described : { ...described, detail: failureText({ text: message, hint }) }
+  const [described, { message, hint = '', localized }] = [describe(failure.value), failure.value]
+  return i18n.locale.value === 'en' || localized?.message
+    ? described
+    : { ...described, detail: failureText({ text: message, hint }) }
 })
 
 const [fields, notices] = [useTemplateRef<HTMLElement>('fields'), useTemplateRef<HTMLElement>('notices')]
@@ -89,11 +91,7 @@ async function submit(consent?: Consent): Promise<void> {
             <Button size="s" @press="submit({ keepSecrets: true })">{{ t('resources.secrets.keep') }}</Button>
           </template>
         </Notice>
-        <Notice
-          v-else-if="failure?.code === 'different-clusters' && failure.hint?.includes('sameCluster')"
-          severity="warning"
-          :title="words?.text"
-        >
+        <Notice v-else-if="failure?.form?.needsConsent === 'sameCluster'" severity="warning" :title="words?.text">
           {{ t('resources.sameCluster.text') }}
           <template #detail
             ><Button size="s" @press="submit({ sameCluster: true })">{{

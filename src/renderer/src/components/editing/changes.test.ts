@@ -69,7 +69,13 @@ it('finds an entry that would replace another', () =>
 
 it('puts each mistake at its field', () => {
   const form = edited({})
-  expect(placeMistakes(form, 'instances.0.rise: Low.\npasswordFile: Empty.\nnone: Odd.')).toEqual({
+  expect(
+    placeMistakes(form, [
+      ['instances.0.rise', 'Low.'],
+      ['passwordFile', 'Empty.'],
+      ['none', 'Odd.'],
+    ]),
+  ).toEqual({
     byField: new Map([
       [at(form, 'instances.0.rise').id, 'Low.'],
       [at(form, 'password').id, 'Empty.'],

@@ -91,14 +91,16 @@ export const incompleteRowsOf = (form: FormField): FormField[] =>
       : [],
   )
 
-/** Assigns each line of `path: message` to the closest field. */
-export function placeMistakes(form: FormField, lines: string): { byField: Map<number, string>; others: string[] } {
+/** Assigns each mistake to the closest field. */
+export function placeMistakes(
+  form: FormField,
+  mistakes: readonly (readonly [path: string, message: string])[],
+): { byField: Map<number, string>; others: string[] } {
   const [byField, others, fields] = [new Map<number, string>(), [] as string[], pathsOf(form)]
-  for (const line of lines.split('\n')) {
-    const [, at = '', message = ''] = /^(\S+): (.*)$/.exec(line) ?? []
+  for (const [at, message] of mistakes) {
     const field = fields.findLast(([path]) => at !== '' && `${stemOf(at)}.`.startsWith(`${stemOf(path)}.`))?.[1]
     if (field) byField.set(field.id, `${byField.get(field.id) ?? ''} ${message}`.trim())
-    else others.push(line)
+    else others.push(at === '' ? message : `${at}: ${message}`)
   }
   return { byField, others }
 }

@@ -1,7 +1,8 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { ResourceFailure } from '#contract/failure'
 import { CHANGE_TIMEOUT_MS, stemOf, type ResourceItem, type Spec } from '#contract/resources'
-import { ok, type Failure } from '#core/base'
+import { fail, joined, ok, textOf } from '#core/base'
 import { desktopApi } from '../../bridge'
 import { useTranslation, useAccess, useConsole, useRequest } from '../../composables'
 import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
@@ -22,7 +23,7 @@ export function useResource(kind: string, id: () => string, applies: (key: strin
   const translate = useTranslation()
   const form = ref<FormField | null>(null)
   const item = shallowRef<ResourceItem | null>(null)
-  const failure = shallowRef<Failure | null>(null)
+  const failure = shallowRef<ResourceFailure | null>(null)
   const mistakes = shallowRef<ReadonlyMap<number, string>>(new Map())
   /** After a newer entry was loaded: the fields in which the user's input overrides it. */
   const overridden = shallowRef<readonly FormField[] | null>(null)
@@ -72,6 +73,20 @@ export function useResource(kind: string, id: () => string, applies: (key: strin
     failure.value = null
   }
 
+  /** Shows each mistake at its field, and whatever has none as a notice. */
+  function showRefusal(fields: FormField, error: ResourceFailure): void {
+    const found =
+      error.code === 'name-taken' ? [{ path: 'name', text: t('resources.nameTaken') }] : error.form?.mistakes
+    const { byField, others } = placeMistakes(
+      fields,
+      (found ?? []).map(({ path, text }) => [path, translate(text)]),
+    )
+    mistakes.value = byField
+    if (found === undefined) failure.value = error
+    else if (others.length === 0) failure.value = null
+    else failure.value = fail(error.code, joined(...others), textOf(error, 'hint')).error
+  }
+
   /** Returns whether nothing is left to save. */
   async function save(given: Consent = {}): Promise<boolean> {
     if (form.value === null || item.value === null) return false
@@ -85,24 +100,18 @@ export function useResource(kind: string, id: () => string, applies: (key: strin
     const spec = JSON.parse(JSON.stringify({ ...patch.value, ...keys })) as Spec
     const saved = await writing.run({ spec, revision: item.value.revision, keepSecrets })
     if (saved === null || saved.ok) return saved !== null
-    const { code, message } = saved.error
-    const { byField, others } = placeMistakes(
-      form.value,
-      code === 'name-taken' ? `name: ${t('resources.nameTaken')}` : message,
-    )
-    mistakes.value = new Map([...byField].map(([id, text]) => [id, translate(text)]))
-    failure.value = others.length === 0 ? null : { ...saved.error, message: others.join(' ') }
+    showRefusal(form.value, saved.error)
     return false
   }
 
-  /** Points at the secrets that the refusal names. */
+  /** Points at the secrets that the refusal names, or at all if an older server names none. */
   function askForSecrets(): void {
-    const named = new Set(failure.value?.message.split(/[,.]?(?: |$)/))
+    const named = failure.value?.form?.movingSecrets
     const kept = (form.value ? pathsOf(form.value) : []).filter(
       ([, each]) => each.shape === 'secret' && each.isOn && each.text === '',
     )
     flag(
-      kept.flatMap(([path, each]) => (named.has(path) ? [each] : [])),
+      kept.flatMap(([path, each]) => (named === undefined || named.includes(path) ? [each] : [])),
       t('resources.secrets.again'),
     )
   }
