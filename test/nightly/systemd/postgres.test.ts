@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { CLUSTER, PATIENCE_MS, ROUTE } from '../../bed'
 import { canBoot, debianPostgres, DebianSite } from '../../bed/systemd'
 import { until } from '../../integration/support/until'
-import { expectNothingLost, LONG, rebootPrimary, rebuildReplica, stopStartRestart } from './story'
+import { expectNothingLost, LONG, rebootPrimary, rebuildReplica, stopStartRestart, untilActive } from './story'
 
 const [UNIT] = debianPostgres.units
 
@@ -54,7 +54,7 @@ describe.skipIf(!canBoot()).concurrent('under systemd', () => {
     await quorate.perform('rejoin', site.db.endpoint('n1'))
     await debian.untilHealthy()
     await writer.untilWriting()
-    await expect.poll(() => debian.machine('n1').property(UNIT)).toBe('active')
+    await untilActive(debian, 'n1', UNIT)
     expect(await site.db.claimants()).not.toContain('n1')
   })
 })

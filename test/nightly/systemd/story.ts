@@ -7,6 +7,10 @@ import { until } from '../../integration/support/until'
 
 export const LONG = { timeout: 900_000 }
 
+/** The global `expect.poll` throws once any of the concurrent tests has ended. */
+export const untilActive = (debian: DebianSite, name: string, unit: string): Promise<unknown> =>
+  until(`${unit} on ${name}`, 20_000, async () => (await debian.machine(name).property(unit)) === 'active')
+
 export async function stopStartRestart(debian: DebianSite, { units: [unit] }: Package): Promise<void> {
   const { quorate } = debian
   const n3 = debian.site.db.endpoint('n3')
@@ -16,7 +20,7 @@ export async function stopStartRestart(debian: DebianSite, { units: [unit] }: Pa
   await quorate.perform('stop', n3)
   expect(await debian.machine('n3').property(unit)).toBe('inactive')
   await quorate.perform('start', n3)
-  await expect.poll(() => debian.machine('n3').property(unit)).toBe('active')
+  await untilActive(debian, 'n3', unit)
 
   const before = await invocations()
   await quorate.perform('restart', '--all')
@@ -27,7 +31,7 @@ export async function rebuildReplica(debian: DebianSite, { units: [unit] }: Pack
   const { db } = debian.site
   const replica = (await db.primary()) === 'n3' ? 'n2' : 'n3'
   await debian.quorate.perform('rejoin', db.endpoint(replica), '--rebuild')
-  await expect.poll(() => debian.machine(replica).property(unit)).toBe('active')
+  await untilActive(debian, replica, unit)
 }
 
 /** The maintenance is ended while the host still boots. */
