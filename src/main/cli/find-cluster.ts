@@ -19,14 +19,12 @@ export function findCluster<Cluster extends Named>(
   clusters: readonly Cluster[],
   name: string | undefined,
   kind?: Kind,
+  noun = kind === undefined ? 'cluster' : `${kind} cluster`,
 ): Result<Cluster, 'not-found' | 'usage'> {
   const candidates = clusters.filter(
     ({ isManaged = false }) => kind === undefined || isManaged === (kind === 'managed'),
   )
-  const [noun, names] = [
-    kind === undefined ? 'cluster' : `${kind} cluster`,
-    candidates.map((each) => each.name).join(', '),
-  ]
+  const names = candidates.map((each) => each.name).join(', ')
   if (name === undefined && candidates.length > 1)
     return fail('usage', `There are several ${noun}s: ${names}.`, 'Name one with --cluster NAME.')
   const found = name === undefined ? candidates[0] : lookUpCluster(candidates, name)

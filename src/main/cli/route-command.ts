@@ -112,14 +112,11 @@ async function add(target: string, flags: AddFlags): Promise<Outcome> {
   const work: Work = async (client, nameOf) => {
     const listed = await client.call('clusters.list', {})
     if (!listed.ok) return listed
-    const [cluster, service] = [findCluster(listed.value, target), v.safeParse(serviceName, target)]
+    const cluster = findCluster(listed.value, target, undefined, 'cluster or service')
+    const service = v.safeParse(serviceName, target)
     const names = await client.call('discovery.names', {})
     const isService = names.ok && names.value.some((each) => each.clusterId === null && each.label === service.output)
-    if (!cluster.ok && !isService && callAs === undefined)
-      return {
-        ok: false,
-        error: { ...cluster.error, message: cluster.error.message.replace('cluster', 'cluster or service') },
-      }
+    if (!cluster.ok && !isService && callAs === undefined) return cluster
     const subject =
       cluster.ok && callAs === undefined
         ? { clusterId: cluster.value.id, to: to ?? 'primary' }

@@ -54,17 +54,13 @@ async function queryOf(client: ConsoleClient, name: string, flags: Flags, atMs?:
     if (!parsed.success) return fail('usage', 'The tag is not valid.', parsed.issues[0].message)
     return ok({ service: named.label, ...(parsed.output !== undefined && { tag: parsed.output }) })
   }
-  const found = findCluster(clusters.value, name)
+  const found = findCluster(clusters.value, name, undefined, 'cluster or service')
   const clusterId = found.ok ? found.value.id : named?.clusterId
   if (clusterId === undefined) {
     const known = names.value.map((each) => each.name).slice(0, 20)
     return found.ok || known.length === 0
       ? fail('not-found', 'There is no cluster or service.', 'Attach a cluster, or use `quorate service register`.')
-      : fail(
-          'not-found',
-          found.error.message.replace('cluster', 'cluster or service'),
-          `Name one of: ${known.join(', ')}.`,
-        )
+      : fail('not-found', found.error.message, `Name one of: ${known.join(', ')}.`)
   }
   if (tag !== undefined)
     return fail('usage', 'Only the instances of a service have tags.', 'Select members with --role.')
