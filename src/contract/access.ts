@@ -1,5 +1,6 @@
 /** Who may use the console: roles, the caller's identity, and tokens. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { ACCESS_LEVELS, ADMIN_VIEW, call, notForwarded, type Access } from './define'
 import { clusterName, timeMs } from './fields'
 import { marked } from './marks'
@@ -18,8 +19,7 @@ export const TOKENS_MAX = 1_000
 export const SCOPE_CLUSTERS_MAX = 1_000
 /** Without spaces and brackets, so that it cannot pass for a local caller such as `root (terminal)`. */
 export const USER_NAME = /^[\p{L}\p{N}][\p{L}\p{N}._@+-]{0,63}$/u
-export const USER_NAME_RULE =
-  'A name has up to 64 letters, digits or any of . _ @ + -, and starts with a letter or digit.'
+export const USER_NAME_RULE = t`A name has up to 64 letters, digits or any of . _ @ + -, and starts with a letter or digit.`
 export const userName = marked(v.pipe(v.string(), v.regex(USER_NAME)), 'audited')
 
 export const tokenFields = {

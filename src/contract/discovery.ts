@@ -1,9 +1,10 @@
 /** Service discovery: the names of clusters and services, their answers, and how those are published. */
 import * as v from 'valibot'
-import { fail, ok, parseDuration, type Result } from '#core/base'
+import { english, fail, ok, parseDuration, t, type Result } from '#core/base'
 import { SERVICE_ROLES, type Answer, type LagLimit, type ServiceRole } from '#core/observe'
 import { call, stream, visibleEntries } from './define'
 import { clusterId, groupId, PORT_MAX, timeMs } from './fields'
+import { issueText, saying } from './issues'
 import { formatAddress } from './loopback'
 import { marked } from './marks'
 
@@ -15,13 +16,14 @@ export const SERVICE_INSTANCES_MAX = 256
 
 /** One DNS label. It is also safe in a path, a tag and a proxy's configuration. */
 export const DNS_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i
-export const LABEL_RULE = 'Use 1 to 63 of the letters a-z, digits and inner hyphens.'
-const label = marked(v.pipe(v.string(), v.regex(DNS_LABEL, LABEL_RULE), v.toLowerCase()), 'audited')
+export const LABEL_TEXT = t`Use 1 to 63 of the letters a-z, digits and inner hyphens.`
+export const LABEL_RULE = english(LABEL_TEXT)
+const label = marked(v.pipe(v.string(), v.regex(DNS_LABEL, saying(LABEL_TEXT)), v.toLowerCase()), 'audited')
 export const serviceName = label
 export const isServiceRole = (text: string): text is ServiceRole => SERVICE_ROLES.some((each) => each === text)
 export const serviceTag = v.pipe(
   label,
-  v.check((tag) => !isServiceRole(tag), 'primary, replica and any are roles, not tags.'),
+  v.check((tag) => !isServiceRole(tag), saying(t`primary, replica and any are roles, not tags.`)),
 )
 
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/
@@ -43,27 +45,27 @@ export function parseHostPort(text: string): HostPort | null {
 
 export const isUnspecifiedHost = (host: string): boolean => /^[0:.]+$/.test(host)
 
-export const ADDRESS_RULE = 'Give a host and a port, such as 10.0.0.5:8080.'
+export const ADDRESS_RULE = t`Give a host and a port, such as 10.0.0.5:8080.`
 export const instanceAddress = marked(
   v.pipe(
     v.string(),
     v.rawTransform(({ dataset, addIssue, NEVER }) => {
       const parsed = parseHostPort(dataset.value)
       if (parsed !== null && !isUnspecifiedHost(parsed.host)) return formatAddress(parsed.host, parsed.port)
-      addIssue({ message: ADDRESS_RULE })
+      addIssue({ message: saying(ADDRESS_RULE) })
       return NEVER
     }),
   ),
   'text',
 )
 
-export const HTTP_URL_RULE = 'Give an http:// or https:// address without a login.'
+export const HTTP_URL_RULE = t`Give an http:// or https:// address without a login.`
 export const httpUrl = marked(
   v.pipe(
     v.string(),
     v.maxLength(2_048),
-    v.regex(/^https?:\/\/[^\s/?#@]+([/?][!-~]*)?$/i, HTTP_URL_RULE),
-    v.url(HTTP_URL_RULE),
+    v.regex(/^https?:\/\/[^\s/?#@]+([/?][!-~]*)?$/i, saying(HTTP_URL_RULE)),
+    v.url(saying(HTTP_URL_RULE)),
   ),
   'address',
 )
@@ -73,15 +75,15 @@ export const CHECK_DURATION = { minMs: 100, maxMs: 3_600_000 } as const
 const checkMs = v.pipe(
   v.number(),
   v.integer(),
-  v.minValue(CHECK_DURATION.minMs, 'Give at least 100 ms.'),
-  v.maxValue(CHECK_DURATION.maxMs, 'Give at most 1 h.'),
+  v.minValue(CHECK_DURATION.minMs, saying(t`Give at least 100 ms.`)),
+  v.maxValue(CHECK_DURATION.maxMs, saying(t`Give at most 1 h.`)),
 )
-const THRESHOLD_RULE = 'Give a whole number from 1 to 100.'
+const THRESHOLD_RULE = t`Give a whole number from 1 to 100.`
 export const checkThreshold = v.pipe(
-  v.number(THRESHOLD_RULE),
-  v.integer(THRESHOLD_RULE),
-  v.minValue(1, THRESHOLD_RULE),
-  v.maxValue(100, THRESHOLD_RULE),
+  v.number(saying(THRESHOLD_RULE)),
+  v.integer(saying(THRESHOLD_RULE)),
+  v.minValue(1, saying(THRESHOLD_RULE)),
+  v.maxValue(100, saying(THRESHOLD_RULE)),
 )
 /** `rise` successes in a row make a failing instance healthy, and `fall` failures the reverse. */
 const probing = { intervalMs: checkMs, timeoutMs: checkMs, rise: checkThreshold, fall: checkThreshold }
@@ -96,7 +98,7 @@ export type ServiceCheck = v.InferOutput<typeof checkSchema>
 export const instanceSchema = v.object({
   name: serviceName,
   address: marked(instanceAddress, 'audited', 'address'),
-  tags: v.pipe(v.array(serviceTag), v.maxLength(16, 'Give at most 16 tags.')),
+  tags: v.pipe(v.array(serviceTag), v.maxLength(16, saying(t`Give at most 16 tags.`))),
   check: checkSchema,
 })
 export type Instance = v.InferOutput<typeof instanceSchema>
@@ -128,9 +130,9 @@ export function parseInstance(draft: InstanceDraft): Result<Instance, 'invalid-i
   const { name, address, tags = [], check = 'tcp', ttlMs } = draft
   const given = (['intervalMs', 'timeoutMs', 'rise', 'fall'] as const).filter((key) => draft[key] !== undefined)
   if (ttlMs !== undefined && draft.check !== undefined)
-    return fail('invalid-input', 'An instance has either a check or a TTL.', 'Give one of them.')
+    return fail('invalid-input', t`An instance has either a check or a TTL.`, t`Give one of them.`)
   if ((ttlMs !== undefined || check === 'none') && given.length > 0)
-    return fail('invalid-input', 'Interval, timeout, rise and fall apply only to TCP and HTTP checks.', 'Omit them.')
+    return fail('invalid-input', t`Interval, timeout, rise and fall apply only to TCP and HTTP checks.`, t`Omit them.`)
   const timing = { ...CHECK_DEFAULTS, ...Object.fromEntries(given.map((key) => [key, draft[key]])) }
   const tcp = /^tcp(?::\/\/(.*))?$/i.exec(check)
   const parsed = v.safeParse(instanceSchema, {
@@ -151,8 +153,10 @@ export function parseInstance(draft: InstanceDraft): Result<Instance, 'invalid-i
   const path = v.getDotPath(issue) ?? ''
   const field = path === 'check.address' ? 'check' : (/^(?:check\.)?(\w+)/.exec(path)?.[1] ?? '')
   const hint =
-    field === 'url' ? 'Give an http:// or https:// address without a login, tcp://HOST:PORT, or none.' : issue.message
-  return fail('invalid-input', `The ${FIELD_NAMES[field] ?? field} is not valid.`, hint)
+    field === 'url'
+      ? t`Give an http:// or https:// address without a login, tcp://HOST:PORT, or none.`
+      : issueText(issue)
+  return fail('invalid-input', t`The ${FIELD_NAMES[field] ?? field} is not valid.`, hint)
 }
 
 const SIZE_UNITS: Readonly<Record<string, number>> = { '': 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 }
@@ -170,7 +174,7 @@ export function parseLagLimit(text: string): Result<LagLimit, 'invalid-input'> {
     else if (size) limit = { ...limit, bytes: Number(size[1]) * (SIZE_UNITS[size[2]?.toLowerCase() ?? ''] ?? 1) }
     else if (entries) limit = { ...limit, entries: Number(entries[1]) }
     else if (duration.ok) limit = { ...limit, seconds: duration.value / 1_000 }
-    else return fail('invalid-input', 'The lag limit is not valid.', 'Give it with a unit: 5s, 16MB or 1000entries.')
+    else return fail('invalid-input', t`The lag limit is not valid.`, t`Give it with a unit: 5s, 16MB or 1000entries.`)
   }
   return ok(limit)
 }
@@ -211,10 +215,11 @@ export interface InstanceStatus extends Instance {
   readonly enabled?: boolean
 }
 
-export const LISTEN_RULE = 'Give a port, or an IP address and a port, such as 127.0.0.1:8600.'
+export const LISTEN_TEXT = t`Give a port, or an IP address and a port, such as 127.0.0.1:8600.`
+export const LISTEN_RULE = english(LISTEN_TEXT)
 const listenSchema = marked(
   v.object({
-    host: v.pipe(v.string(), v.check(isIpAddress, LISTEN_RULE)),
+    host: v.pipe(v.string(), v.check(isIpAddress, saying(LISTEN_TEXT))),
     port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(PORT_MAX)),
   }),
   'audited',
@@ -225,7 +230,7 @@ export function parseListenAddress(text: string): Result<HostPort, 'invalid-inpu
   const parsed = parseHostPort(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text.replace(/^localhost:/, '127.0.0.1:'))
   return v.is(listenSchema, parsed)
     ? ok(parsed)
-    : fail('invalid-input', 'The listen address is not valid.', LISTEN_RULE)
+    : fail('invalid-input', t`The listen address is not valid.`, LISTEN_TEXT)
 }
 
 export const CONSUL_NODE = 'quorate'

@@ -1,6 +1,17 @@
 /** A failure as it travels between processes. Public JSON has only its code, message and hint. */
 import * as v from 'valibot'
-import type { Failure } from '#core/base'
+import {
+  asTranslations,
+  fail,
+  joined,
+  listed,
+  mapText,
+  textOf,
+  type Failure,
+  type Result,
+  type Text,
+  type Translations,
+} from '#core/base'
 import { localizedSchema, translationsSchema } from './texts'
 
 /** A path has dots, as in `tls.caFile` or `hosts.0`. */
@@ -31,3 +42,22 @@ export const failureSchema = v.object({
   localized: localizedSchema,
   form: v.exactOptional(formSchema),
 })
+
+/** The same failure under a code that the call declares. */
+export const failAs = <Code extends string>(code: Code, failure: Failure): Result<never, Code> => ({
+  ok: false,
+  error: { ...failure, code },
+})
+
+export const messageWithHint = (failure: Failure): Translations =>
+  joined(textOf(failure, 'message'), textOf(failure, 'hint'))
+
+/** Refuses a spec, with one line for each mistake. */
+export function invalidFields(
+  found: readonly (readonly [path: string, text: Text])[],
+  hint: Text,
+): Result<never, 'invalid-input'> {
+  const lines = found.map(([path, text]) => (path === '' ? text : mapText(text, (wording) => `${path}: ${wording}`)))
+  const mistakes = found.map(([path, text]) => ({ path, text: asTranslations(text) }))
+  return withForm(fail('invalid-input', listed(lines, 'lines'), hint), { mistakes })
+}

@@ -1,6 +1,8 @@
 /** Fields that several contracts share, each with its limits. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { OPTIONS, type OptionDescription, type OptionValue, type ProtocolOptions } from '#managed'
+import { saying } from './issues'
 import { marked } from './marks'
 
 /** The pattern of a site's name. Ids from a site start with it and a tilde. */
@@ -37,7 +39,7 @@ export function optionSchema(option: OptionDescription): v.GenericSchema<unknown
       return v.pipe(
         v.array(managedNodeId),
         v.maxLength(option.max),
-        v.check((names) => new Set(names).size === names.length, 'Each name may appear only once.'),
+        v.check((names) => new Set(names).size === names.length, saying(t`Each name may appear only once.`)),
         v.readonly(),
       )
   }

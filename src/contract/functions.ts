@@ -1,8 +1,9 @@
 /** Functions: the user's programs and modules, which run on events (docs/reference/functions.md). */
 import * as v from 'valibot'
-import { formatExactly, type Localized } from '#core/base'
+import { formatExactly, t, type Localized, type Text } from '#core/base'
 import { ADMIN_VIEW, call, stream } from './define'
 import { clusterId } from './fields'
+import { saying } from './issues'
 import { marked } from './marks'
 import { codeSchema, VERB_IDS } from './plans'
 import { commandSchema, RECEIVER_LIMITS } from './receivers'
@@ -35,22 +36,28 @@ const visible = (charactersMax: number) =>
   v.pipe(
     v.string(),
     v.maxLength(charactersMax),
-    v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'It must be visible text on one line.'),
+    v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, saying(t`It must be visible text on one line.`)),
   )
 
 export const FUNCTION_NAME = /^[A-Za-z\d][\w.-]{0,63}$/
 export const functionName = marked(
-  v.pipe(v.string(), v.regex(FUNCTION_NAME, 'A name has up to 64 letters, digits, dots, hyphens and underscores.')),
+  v.pipe(
+    v.string(),
+    v.regex(FUNCTION_NAME, saying(t`A name has up to 64 letters, digits, dots, hyphens and underscores.`)),
+  ),
   'audited',
 )
 export const variableName = v.pipe(
   v.string(),
-  v.regex(/^[A-Za-z_]\w{0,255}$/, 'This is not the name of an environment variable.'),
-  v.check((name) => !/^QUORATE_(FUNCTION|EVENT_ID|RUN_ID|ATTEMPT)$/.test(name), 'Quorate sets this variable itself.'),
+  v.regex(/^[A-Za-z_]\w{0,255}$/, saying(t`This is not the name of an environment variable.`)),
+  v.check(
+    (name) => !/^QUORATE_(FUNCTION|EVENT_ID|RUN_ID|ATTEMPT)$/.test(name),
+    saying(t`Quorate sets this variable itself.`),
+  ),
 )
 export const variableValue = marked(visible(1_000), 'text')
 export const hostName = marked(
-  v.pipe(v.string(), v.regex(/^[^\s\p{C}-][^\s\p{C}]{0,254}$/u, 'This is not an SSH host.')),
+  v.pipe(v.string(), v.regex(/^[^\s\p{C}-][^\s\p{C}]{0,254}$/u, saying(t`This is not an SSH host.`))),
   'audited',
   'address',
 )
@@ -122,16 +129,16 @@ export function triggerMistake({
   schedule,
   operations,
   onFailure,
-}: Pick<NewFunction, 'on' | 'schedule' | 'operations' | 'onFailure'>): readonly [key: string, message: string] | null {
-  if (on.length === 0 && schedule === undefined) return ['on', 'A function needs a trigger or a schedule.']
-  if (on.includes('schedule') && schedule === undefined) return ['on', 'The trigger schedule needs a cron schedule.']
+}: Pick<NewFunction, 'on' | 'schedule' | 'operations' | 'onFailure'>): readonly [key: string, message: Text] | null {
+  if (on.length === 0 && schedule === undefined) return ['on', t`A function needs a trigger or a schedule.`]
+  if (on.includes('schedule') && schedule === undefined) return ['on', t`The trigger schedule needs a cron schedule.`]
   if (operations !== undefined && !on.some((each) => each.startsWith('operation.')))
-    return ['operations', 'Only a function with a trigger of operations can be limited to some of them.']
+    return ['operations', t`Only a function with a trigger of operations can be limited to some of them.`]
   const unknown = operations?.find((each) => !VERB_IDS.some((id) => id === each))
   if (unknown !== undefined)
-    return ['operations', `There is no operation ${unknown}. Choose from ${VERB_IDS.join(', ')}.`]
+    return ['operations', t`There is no operation ${unknown}. Choose from ${VERB_IDS.join(', ')}.`]
   if (onFailure !== undefined && !on.some(isStepTrigger))
-    return ['onFailure', 'Only operation.before, operation.paused and operation.after can stop an operation.']
+    return ['onFailure', t`Only operation.before, operation.paused and operation.after can stop an operation.`]
   return null
 }
 

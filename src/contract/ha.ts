@@ -1,6 +1,6 @@
 /** High availability: several servers with one configuration file, which elect an active one through etcd. */
 import type * as v from 'valibot'
-import type { Result } from '#core/base'
+import type { Localized, Result } from '#core/base'
 
 /**
  * - `active`: it holds the lease, notifies and runs operations.
@@ -20,7 +20,7 @@ export interface HaServer {
   readonly isActive: boolean
 }
 
-export interface HaStatus {
+export interface HaStatus extends Localized<'reason'> {
   /** Of this server. */
   readonly name: string
   readonly role: HaRole

@@ -1,9 +1,11 @@
 /** What the user allows operations to do on a cluster: its mode, the logins for changes, and the host commands. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import type { Manager } from '#core/observation'
 import { call } from './define'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId, nodeId } from './fields'
+import { saying } from './issues'
 import { marked } from './marks'
 import { RECEIVER_LIMITS } from './receivers'
 
@@ -17,10 +19,10 @@ export const managerSettingSchema = marked(
   v.pipe(
     v.string(),
     v.trim(),
-    v.maxLength(MANAGER_CHARACTERS_MAX, `A manager's name has at most ${MANAGER_CHARACTERS_MAX} characters.`),
+    v.maxLength(MANAGER_CHARACTERS_MAX, saying(t`A manager's name has at most ${MANAGER_CHARACTERS_MAX} characters.`)),
     v.check(
       (name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name),
-      'Give the name of a manager on one line, or none, or auto.',
+      saying(t`Give the name of a manager on one line, or none, or auto.`),
     ),
     v.transform((name) => (/^(auto|none)$/i.test(name) ? name.toLowerCase() : name)),
   ),
@@ -36,8 +38,8 @@ const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 
 export const LOG_FILES_MAX = 16
 export const SERVICES_MAX = 1_000
-const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, 'Give an absolute path on the host.'))
-const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, 'Give the name of a unit or a container.'))
+const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, saying(t`Give an absolute path on the host.`)))
+const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, saying(t`Give the name of a unit or a container.`)))
 
 /** Where a member runs, and how it is stopped and started. It permits Quorate to connect to that SSH host. */
 export const serviceSchema = marked(

@@ -1,21 +1,23 @@
 /** Where members run, and what the loss of a failure domain would do. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import { DOMAIN_CHARACTERS_MAX, type MemberLocation } from '#core/observation'
 import type { ClusterDomain, ClusterImpact } from '#core/observe'
 import { call, visibleEntries } from './define'
 import { clusterId, nodeId } from './fields'
+import { saying } from './issues'
 import { marked } from './marks'
 
 export const IMPACT_NAMES_MAX = 1_000
 
-const NAME_RULE = `A name has 1 to ${DOMAIN_CHARACTERS_MAX} characters, and no control characters.`
+const NAME_RULE = t`A name has 1 to ${DOMAIN_CHARACTERS_MAX} characters, and no control characters.`
 export const domainName = marked(
   v.pipe(
     v.string(),
     v.trim(),
-    v.minLength(1, NAME_RULE),
-    v.maxLength(DOMAIN_CHARACTERS_MAX, NAME_RULE),
-    v.regex(/^\P{Cc}*$/u, NAME_RULE),
+    v.minLength(1, saying(NAME_RULE)),
+    v.maxLength(DOMAIN_CHARACTERS_MAX, saying(NAME_RULE)),
+    v.regex(/^\P{Cc}*$/u, saying(NAME_RULE)),
   ),
   'audited',
 )

@@ -1,4 +1,5 @@
 /** Interfaces that several parts of the console need from their environment. */
+import type { Text } from '#core/base'
 
 export interface Log {
   info(text: string): void
@@ -13,7 +14,7 @@ export interface SecretStore {
   /** Returns null if the secret can no longer be decrypted. */
   unseal(sealed: string): Promise<string | null>
   /** Only a store with a key file has this. It never prompts, so it may be tried again and again. */
-  whyUnusable?(): Promise<string | null>
+  whyUnusable?(): Promise<Text | null>
 }
 
 /** For systems without a secret store. */

@@ -1,9 +1,10 @@
 /** Receivers: the services and commands that are notified. docs/reference/receivers.md describes each kind. */
 import * as v from 'valibot'
-import type { Localized } from '#core/base'
+import { t, type Localized } from '#core/base'
 import { ADMIN_VIEW, call, notForwarded, stream } from './define'
 import { clusterId } from './fields'
 import { REPORT_LANGUAGES, type ReportLanguage } from './incidents'
+import { saying } from './issues'
 import { localUnlessPem, marked } from './marks'
 
 export const RECEIVER_LIMITS = {
@@ -79,10 +80,16 @@ export const commandLine = (argv: readonly string[]): string =>
 export const commandSchema = marked(
   v.pipe(
     v.array(
-      v.pipe(v.string(), v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'A command must not contain invisible characters.')),
+      v.pipe(
+        v.string(),
+        v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, saying(t`A command must not contain invisible characters.`)),
+      ),
     ),
-    v.check(([program = '']) => program !== '', 'A command must name an executable.'),
-    v.check((argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
+    v.check(([program = '']) => program !== '', saying(t`A command must name an executable.`)),
+    v.check(
+      (argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax,
+      saying(t`The command is too long.`),
+    ),
   ),
   'local',
 )
@@ -98,16 +105,19 @@ export const receiverName = marked(
   v.pipe(
     v.string(),
     v.maxLength(RECEIVER_LIMITS.nameCharactersMax),
-    v.check((name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name) && name === name.trim(), 'A name must be visible text.'),
+    v.check(
+      (name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name) && name === name.trim(),
+      saying(t`A name must be visible text.`),
+    ),
   ),
   'audited',
 )
 export const headerName = v.pipe(
   v.string(),
-  v.regex(/^[\w!#$%&'*+.^`|~-]{1,100}$/, 'This is not the name of a header.'),
+  v.regex(/^[\w!#$%&'*+.^`|~-]{1,100}$/, saying(t`This is not the name of a header.`)),
   v.check(
     (name) => !/^(connection|content-length|transfer-encoding|proxy-authorization)$/i.test(name),
-    'Quorate sets this header itself.',
+    saying(t`Quorate sets this header itself.`),
   ),
 )
 export const mailAddress = marked(
@@ -115,7 +125,7 @@ export const mailAddress = marked(
     text(320),
     v.regex(
       /^([^<>@",;\r\n]*<[^\s<>@,;]+@[^\s<>@,;]+>|[^\s<>@,;]+@[^\s<>@,;]+)$/,
-      'Give one e-mail address, such as ops@example.com.',
+      saying(t`Give one e-mail address, such as ops@example.com.`),
     ),
   ),
   'text',

@@ -1,10 +1,11 @@
 /** Routes: ports of HAProxy that lead to the members of a cluster, or the instances of a service, that qualify. */
 import * as v from 'valibot'
-import type { Failure } from '#core/base'
+import { english, t, type Failure, type Text } from '#core/base'
 import { SERVICE_ROLES, type LocalizedMessage } from '#core/observe'
 import { call, notForwarded, visibleEntries, visibleItem } from './define'
-import { LISTEN_RULE, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
+import { LISTEN_TEXT, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
 import { clusterId, groupId, timeMs } from './fields'
+import { saying } from './issues'
 import { formatAddress } from './loopback'
 import { marked } from './marks'
 
@@ -15,9 +16,10 @@ export const ROUTE_LIMITS = {
   changeTimeoutMs: 90_000,
 } as const
 
-export const ROUTE_NAME_RULE = 'A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.'
+const ROUTE_NAME_TEXT = t`A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.`
+export const ROUTE_NAME_RULE = english(ROUTE_NAME_TEXT)
 export const routeName = marked(
-  v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, ROUTE_NAME_RULE)),
+  v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, saying(ROUTE_NAME_TEXT))),
   'audited',
 )
 export const isRouteName = (text: string): boolean => v.is(routeName, text)
@@ -31,8 +33,8 @@ export function parseListen(text: string): string | null {
 const listenAddress = marked(
   v.pipe(
     v.string(),
-    v.maxLength(64, LISTEN_RULE),
-    v.check((text) => parseListen(text) !== null, LISTEN_RULE),
+    v.maxLength(64, saying(LISTEN_TEXT)),
+    v.check((text) => parseListen(text) !== null, saying(LISTEN_TEXT)),
     v.transform((text) => parseListen(text) ?? text),
   ),
   'audited',
@@ -41,13 +43,13 @@ const listenAddress = marked(
 const shortText = (charactersMax: number) =>
   v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax), v.regex(/^\P{Cc}*$/u))
 
-const SPLIT_RULE = 'Give each tag a whole percentage, at most 100 in all.'
+const SPLIT_RULE = t`Give each tag a whole percentage, at most 100 in all.`
 /** The percentage of connections for each tag. Instances with none of the tags get the rest. */
 const splitSchema = marked(
   v.pipe(
-    v.record(serviceTag, v.pipe(v.number(), v.integer(SPLIT_RULE), v.minValue(0, SPLIT_RULE))),
+    v.record(serviceTag, v.pipe(v.number(), v.integer(saying(SPLIT_RULE)), v.minValue(0, saying(SPLIT_RULE)))),
     v.maxEntries(ROUTE_LIMITS.tagsMax),
-    v.check((split) => Object.values(split).reduce((sum, each) => sum + each, 0) <= 100, SPLIT_RULE),
+    v.check((split) => Object.values(split).reduce((sum, each) => sum + each, 0) <= 100, saying(SPLIT_RULE)),
   ),
   'audited',
 )
@@ -72,7 +74,7 @@ export const routeFields = {
     marked(
       v.pipe(
         shortText(64),
-        v.check((text) => parseLagLimit(text).ok, 'Give it with a unit: 5s, 16MB or 1000entries.'),
+        v.check((text) => parseLagLimit(text).ok, saying(t`Give it with a unit: 5s, 16MB or 1000entries.`)),
       ),
       'audited',
     ),
@@ -103,18 +105,18 @@ export type Route = Readonly<v.InferOutput<typeof routeSchema>>
 export function whyInconsistent(
   route: Partial<Record<Exclude<keyof Route, 'name'>, unknown>>,
   isService: boolean,
-): string | null {
+): Text | null {
   if (route.callAs !== undefined && (route.serveAs !== undefined || route.split !== undefined || !isService))
-    return 'A route that calls through the mesh leads to an identity, and neither serves as one nor splits traffic.'
+    return t`A route that calls through the mesh leads to an identity, and neither serves as one nor splits traffic.`
   if (route.serveAs !== undefined && /^(0\.0\.0\.0|\[[0:]+\]):/.test(String(route.listen)))
-    return 'A route that serves in the mesh listens on one IP address, at which its callers reach it.'
+    return t`A route that serves in the mesh listens on one IP address, at which its callers reach it.`
   if (isService && ((route.to ?? 'any') !== 'any' || route.group !== undefined))
-    return 'A service has no roles or groups: its route leads to any healthy instance.'
-  if (!isService && route.split !== undefined) return 'Only the traffic of a service can be split by tag.'
-  if (route.to !== 'replica' && route.fallback === true) return 'Only a route to replicas has a fallback.'
+    return t`A service has no roles or groups: its route leads to any healthy instance.`
+  if (!isService && route.split !== undefined) return t`Only the traffic of a service can be split by tag.`
+  if (route.to !== 'replica' && route.fallback === true) return t`Only a route to replicas has a fallback.`
   if ((isService || (route.to ?? 'primary') === 'primary') && route.maxLag !== undefined)
-    return 'Only a route to replicas or to any member has a lag limit.'
-  return route.sshConfig !== undefined && route.host === undefined ? 'An SSH configuration needs a host.' : null
+    return t`Only a route to replicas or to any member has a lag limit.`
+  return route.sshConfig !== undefined && route.host === undefined ? t`An SSH configuration needs a host.` : null
 }
 
 /** A request that a proxy repeats. All texts are Latin-1 bytes. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import { channelPair, type Channel } from './channel'
 import { createConsoleClient, type ConsoleClient } from './client'
 import type { ClientMessage, ServerMessage } from './messages'
@@ -55,6 +55,14 @@ describe('the console client', () => {
     last().answer({ t: 'ok', id: a?.id ?? 0, value: [] })
     expect(await first).toEqual({ ok: true, value: [] })
     expect(await second).toMatchObject({ ok: false, error: { code: 'internal' } })
+  })
+
+  it('keeps the translations of a failure', async () => {
+    const answer = client.call('clusters.list', {})
+    await settle()
+    const failed = fail('internal', t`Try again.`, bySurface('--all', t`Try again.`))
+    last().answer({ t: 'error', id: last().told[0].id, error: failed.error })
+    expect(await answer).toEqual(failed)
   })
 
   it('keeps calls made before there is a connection', async () => {

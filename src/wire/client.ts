@@ -3,7 +3,7 @@
  * its time. After a lost connection streams are opened again.
  */
 import * as v from 'valibot'
-import { backoff, fail, ok, type Failure, type Result } from '#core/base'
+import { backoff, fail, ok, t, type Failure, type Result } from '#core/base'
 import type { ConsoleContract } from '#contract/console'
 import type { CallName, CodeOf, Contract, InputOf, OutputOf, PayloadOf, StreamName } from '#contract/define'
 import type { Channel } from './channel'
@@ -98,11 +98,11 @@ class Client {
   }
 
   call(name: string, input: unknown, options: CallOptions = {}): Promise<Result<unknown>> {
-    if (this.closed) return Promise.resolve(fail('disconnected', 'The connection to the console is closed.'))
-    if (options.signal?.aborted) return Promise.resolve(fail('cancelled', 'The request was cancelled.'))
+    if (this.closed) return Promise.resolve(fail('disconnected', t`The connection to the console is closed.`))
+    if (options.signal?.aborted) return Promise.resolve(fail('cancelled', t`The request was cancelled.`))
     if (this.calls.size >= LIMITS.callsWaitingMax)
       return Promise.resolve(
-        fail('too-large', 'Too many requests are waiting for a response.', 'Wait a moment and try again.'),
+        fail('too-large', t`Too many requests are waiting for a response.`, t`Wait a moment and try again.`),
       )
     const id = this.nextId++
     return new Promise((resolve) => {
@@ -110,12 +110,16 @@ class Client {
       const timer = setTimeout(
         () =>
           give(
-            fail('disconnected', `The console did not respond within ${Math.round(timeoutMs / 1000)} s.`, 'Try again.'),
+            fail(
+              'disconnected',
+              t`The console did not respond within ${Math.round(timeoutMs / 1000)} s.`,
+              t`Try again.`,
+            ),
             true,
           ),
         timeoutMs,
       )
-      const onAbort = (): void => give(fail('cancelled', 'The request was cancelled.'), true)
+      const onAbort = (): void => give(fail('cancelled', t`The request was cancelled.`), true)
       const give = (result: Result<unknown>, cancel = false): void => {
         clearTimeout(timer)
         options.signal?.removeEventListener('abort', onAbort)
@@ -208,8 +212,8 @@ class Client {
         pending.settle(
           fail(
             'disconnected',
-            'The connection was lost before the response arrived.',
-            'It is unknown whether the request took effect.',
+            t`The connection was lost before the response arrived.`,
+            t`It is unknown whether the request took effect.`,
           ),
         )
     }
@@ -282,7 +286,7 @@ export function createClient<C extends Contract>(connector: Connector): ClientOf
 const UNKNOWN_CALL = 'There is no call of this name.'
 
 export const outdatedServer = (version: string): Result<never> =>
-  fail('not-found', `The server runs Quorate ${version}, which does not support this.`, 'Upgrade the server.')
+  fail('not-found', t`The server runs Quorate ${version}, which does not support this.`, t`Upgrade the server.`)
 
 /** A client that ends with its one connection. `outdated` is the result of a call that the other end lacks. */
 export function clientOver(channel: Channel, outdated?: Result<never>): ConsoleClient {

@@ -1,6 +1,6 @@
 /** The console's end: serves a contract on one channel until it closes. */
 import * as v from 'valibot'
-import { fail, type Failure, type Result } from '#core/base'
+import { fail, t, type Failure, type Result, type Text } from '#core/base'
 import type { CallDefinition, CommonErrorCode, Contract, StreamDefinition } from '#contract/define'
 import type { Channel } from './channel'
 import type { CallContext, Caller, Guard, Handlers, Narrowing, Request, StreamSink } from './handlers'
@@ -120,14 +120,23 @@ class Connection {
 
   private parse(kind: 'call' | 'stream', called: string, input: unknown, fits: boolean): Result<Request> {
     const definition = this.definitions.get(called)
-    if (definition?.kind !== kind) return failure('not-found', `There is no ${kind} of this name.`)
-    if (!fits) return failure('too-large', `The input of ${called} is too large.`)
+    if (definition?.kind !== kind)
+      return failure(
+        'not-found',
+        kind === 'call' ? t`There is no call of this name.` : t`There is no stream of this name.`,
+      )
+    if (!fits) return failure('too-large', t`The input of ${called} is too large.`)
     const parsed = v.safeParse(definition.input, input, { abortEarly: true })
     if (parsed.success)
       return { ok: true, value: { name: called, definition, input: parsed.output, caller: this.caller } }
     // Only the place is told: what stood there may be a secret.
     const place = v.getDotPath(parsed.issues[0])
-    return failure('invalid-input', `The input of ${called} is not valid${place ? ` at "${place.slice(0, 80)}"` : ''}.`)
+    return failure(
+      'invalid-input',
+      place
+        ? t`The input of ${called} is not valid at "${place.slice(0, 80)}".`
+        : t`The input of ${called} is not valid.`,
+    )
   }
 
   private async call(callId: number, called: string, input: unknown, fits: boolean): Promise<void> {
@@ -137,7 +146,7 @@ class Connection {
       return this.send({
         t: 'error',
         id: callId,
-        error: failure('too-large', 'Too many calls are in progress on this connection.').error,
+        error: failure('too-large', t`Too many calls are in progress on this connection.`).error,
       })
     }
     const controller = new AbortController()
@@ -192,7 +201,7 @@ class Connection {
           resolve(
             failure(
               'cancelled',
-              tooLong ? `${called} did not finish within ${seconds} s.` : `${called} was cancelled.`,
+              tooLong ? t`${called} did not finish within ${seconds} s.` : t`${called} was cancelled.`,
             ),
           )
         },
@@ -211,7 +220,7 @@ class Connection {
     const logId = `E${Date.now().toString(36)}-${logSequence}`
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     this.log.error(`${logId} ${called}: ${redact(text, input)}`)
-    return failure('internal', `${called} failed unexpectedly.`, `The console's log has the details under ${logId}.`)
+    return failure('internal', t`${called} failed unexpectedly.`, t`The console's log has the details under ${logId}.`)
   }
 
   private async open(streamId: number, called: string, input: unknown, fits: boolean): Promise<void> {
@@ -221,7 +230,7 @@ class Connection {
       return this.send({
         t: 'end',
         id: streamId,
-        error: failure('too-large', 'Too many streams are open on this connection.').error,
+        error: failure('too-large', t`Too many streams are open on this connection.`).error,
       })
     }
     const definition = parsed.value.definition as StreamDefinition
@@ -336,8 +345,8 @@ function createStreamQueue(options: StreamQueueOptions): StreamQueue {
 
 function failure(
   code: CommonErrorCode,
-  message: string,
-  hint?: string,
+  message: Text,
+  hint?: Text,
 ): { readonly ok: false; readonly error: Failure<CommonErrorCode> } {
   return fail(code, message, hint)
 }

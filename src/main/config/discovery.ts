@@ -1,17 +1,19 @@
 /** The section `discovery`. */
 import * as v from 'valibot'
-import { CONSUL_NODE, httpUrl, LISTEN_RULE, parseListenAddress, serviceName } from '#contract/discovery'
+import { CONSUL_NODE, httpUrl, LISTEN_TEXT, parseListenAddress, serviceName } from '#contract/discovery'
+import { messageWithHint } from '#contract/failure'
+import { saying } from '#contract/issues'
 import { formatAddress, isTokenText } from '#contract/loopback'
-import type { Result } from '#core/base'
+import { TextError, type Result } from '#core/base'
 import type { DeclaredPublishing, StoredPublishing } from '#console/traffic/discovery'
 import { converting, optional, required, secretKeys, secretOf, textFile, type Source } from './fields'
 import { compact, type Mapping, type Variables } from './write'
 
 const orError = <Value>(parsed: Result<Value>): Value | Error =>
-  parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
+  parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))
 
 const listen = v.pipe(
-  v.union([v.string(), v.number()], LISTEN_RULE),
+  v.union([v.string(), v.number()], saying(LISTEN_TEXT)),
   converting((given: string | number) => orError(parseListenAddress(String(given)))),
 )
 

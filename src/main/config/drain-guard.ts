@@ -1,15 +1,16 @@
 /** The section `drainGuard`, which turns the webhook for evictions on. */
 import * as v from 'valibot'
+import { t, type Text } from '#core/base'
 import type { DrainGuardSettings } from '#console/maintenance/drain-guard'
 import { clusterReference, duration, optional, requireOneOf, secretKeys, secretOf, type Source } from './fields'
 
 const SECRET_CHARACTERS_MIN = 16
 const GRANT_LIFETIME = { defaultMs: 60_000, minMs: 5_000, maxMs: 3_600_000 }
 
-const whyUnusable = (secret: string): string | null =>
+const whyUnusable = (secret: string): Text | null =>
   secret.length >= SECRET_CHARACTERS_MIN
     ? null
-    : `The secret has at least ${SECRET_CHARACTERS_MIN} characters. Make one with: openssl rand -hex 32`
+    : t`The secret has at least ${SECRET_CHARACTERS_MIN} characters. Make one with: openssl rand -hex 32`
 
 export const drainGuardSection = (source: Source) =>
   v.pipe(

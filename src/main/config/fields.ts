@@ -4,16 +4,20 @@
  */
 import path from 'node:path'
 import * as v from 'valibot'
+import { messageWithHint } from '#contract/failure'
 import { clusterName } from '#contract/fields'
-import { saying } from '#contract/issues'
+import { issueText, saying } from '#contract/issues'
 import { marked } from '#contract/marks'
 import {
   closestName,
   errorText,
+  joined,
   nameKey,
   parseDuration,
   parseTime,
+  t,
   TextError,
+  textOf,
   type DurationRule,
   type Text,
 } from '#core/base'
@@ -48,7 +52,7 @@ const SUGGESTED_FROM_MAX = 100
 const VARIABLE = /^[A-Za-z_]\w{0,255}$/
 
 /** Maps a value. `convert` returns an `Error` for a mistake. */
-export const converting = <Input, Output>(convert: (input: Input) => Output | Error) =>
+export const converting = <Input, Output>(convert: (input: Input) => Output | Error | TextError) =>
   v.rawTransform<Input, Output>(({ dataset, addIssue, NEVER }) => {
     const output = convert(dataset.value)
     if (!(output instanceof Error)) return output
@@ -77,8 +81,14 @@ export const requireOneOf = <Input>(...keys: readonly string[]) =>
   checkKeys<Input>((entries) =>
     keys.some((key) => key in entries || key.replace(/(File|Env)$/, '') in entries)
       ? []
-      : [[null, `One of ${keys.join(', ')} is required.`]],
+      : [[null, t`One of ${keys.join(', ')} is required.`]],
   )
+
+/** The message of a union of text and a reference: what is wrong with the alternative that was meant. */
+export function textOrReferenceMessage(issue: v.BaseIssue<unknown>): string {
+  const meant = issue.issues?.find(({ kind }) => kind !== 'schema')
+  return saying(meant ? issueText(meant) : t`Give text, { valueFile } or { valueEnv }.`)(issue)
+}
 
 /** An optional key with its description. */
 export const optional = <Schema extends v.GenericSchema>(schema: Schema, description: string) =>
@@ -95,14 +105,14 @@ export const filePath = ({ directory }: Source) =>
     v.maxLength(PATH_CHARACTERS_MAX),
     converting((file: string) =>
       /:\/\/|\p{Cc}|-----BEGIN/u.test(file)
-        ? new Error('Give the path of a file, not its content.')
+        ? new TextError(t`Give the path of a file, not its content.`)
         : path.resolve(directory, file),
     ),
   )
 
 function readFile(file: string): string | Error {
   const read = readRegularTextFileSync(file, { bytesMax: FILE_BYTES_MAX })
-  return read.ok ? read.value : new Error(read.error.message)
+  return read.ok ? read.value : new TextError(textOf(read.error, 'message'))
 }
 
 /** Yields the absolute path and the text of a file, such as a certificate. */
@@ -120,8 +130,10 @@ export const secretFile = (source: Source) =>
     marked(textFile(source), 'secret'),
     converting(({ path: file, text }: { path: string; text: string }): Secret | Error => {
       const [value, ...others] = text.split('\n').filter((line) => line.trim() !== '')
-      if (value === undefined) return new Error(`${file} is empty.`)
-      return others.length === 0 ? { value, file } : new Error(`${file} has several lines of text. It must have one.`)
+      if (value === undefined) return new TextError(t`${file} is empty.`)
+      return others.length === 0
+        ? { value, file }
+        : new TextError(t`${file} has several lines of text. It must have one.`)
     }),
   )
 
@@ -129,11 +141,13 @@ export const secretEnv = ({ environment }: Source) =>
   v.pipe(
     marked(v.string(), 'secret', 'local'),
     converting((name: string): Secret | Error => {
-      if (!VARIABLE.test(name)) return new Error('Give the name of an environment variable, without $.')
+      if (!VARIABLE.test(name)) return new TextError(t`Give the name of an environment variable, without $.`)
       const value = Object.hasOwn(environment, name) ? environment[name] : undefined
       // Any other spelling may be the secret itself.
       const shown = name === name.toUpperCase() ? ` ${name}` : ''
-      return value ? { value, variable: name } : new Error(`The environment variable${shown} is not set, or is empty.`)
+      return value
+        ? { value, variable: name }
+        : new TextError(t`The environment variable${shown} is not set, or is empty.`)
     }),
   )
 
@@ -185,25 +199,25 @@ export const instant = ({ isRequest }: Source) =>
   v.pipe(
     marked(v.string(), 'audited'),
     converting((given: string) => {
-      if (!isRequest && !/^\d{4}\D/.test(given)) return new Error('Give a date, such as 2030-01-31T18:00:00Z.')
+      if (!isRequest && !/^\d{4}\D/.test(given)) return new TextError(t`Give a date, such as 2030-01-31T18:00:00Z.`)
       const parsed = parseTime(given, { nowMs: Date.now(), direction: 'future' })
-      return parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
+      return parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))
     }),
   )
 
 /** Yields milliseconds. */
 export const duration = (rule: DurationRule = {}) =>
   v.pipe(
-    marked(v.union([v.string(), v.number()], 'Give a duration, such as 30s.'), 'audited'),
+    marked(v.union([v.string(), v.number()], saying(t`Give a duration, such as 30s.`)), 'audited'),
     converting((given: string | number) => {
       const parsed = parseDuration(String(given), given === 0 ? { ...rule, bare: 'ms' } : rule)
-      return parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
+      return parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))
     }),
   )
 
-export const suggestion = (typed: string, names: Iterable<string>): string => {
+export const suggestion = (typed: string, names: Iterable<string>): Text | undefined => {
   const closest = closestName(typed, names)
-  return closest === undefined ? '' : ` Did you mean ${closest}?`
+  return closest === undefined ? undefined : t`Did you mean ${closest}?`
 }
 
 /** Yields the name as it is declared. A file without `clusters` may name any attached cluster. */
@@ -214,8 +228,11 @@ export const clusterReference = ({ clusterNames, isRequest }: Source) =>
       clusterNames === null
         ? name
         : (clusterNames.get(nameKey(name)) ??
-          new Error(
-            `No cluster named ${name} ${isRequest ? 'exists' : 'is declared'}.${suggestion(name, clusterNames.size > SUGGESTED_FROM_MAX ? [] : clusterNames.values())}`,
+          new TextError(
+            joined(
+              isRequest ? t`No cluster named ${name} exists.` : t`No cluster named ${name} is declared.`,
+              suggestion(name, clusterNames.size > SUGGESTED_FROM_MAX ? [] : clusterNames.values()),
+            ),
           )),
     ),
   )

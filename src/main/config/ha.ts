@@ -1,5 +1,6 @@
 /** The section `ha`: the etcd through which several servers elect the active one. */
 import * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import type { HaSettings } from '#console/platform/ha'
 import { checkKeys, converting, optional, required, secretKeys, secretOf, textFile, type Source } from './fields'
 
@@ -45,7 +46,7 @@ export function haSection(source: Source) {
   const pemFile = v.pipe(
     textFile(source),
     converting(({ path, text }: { path: string; text: string }) =>
-      text.includes('-----BEGIN') ? text : new Error(`${path} contains no PEM data.`),
+      text.includes('-----BEGIN') ? text : new TextError(t`${path} contains no PEM data.`),
     ),
   )
   return v.pipe(

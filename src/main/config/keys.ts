@@ -1,5 +1,5 @@
 /** Checks the keys of every mapping. A strict object would report only its first unknown key. */
-import { closestName } from '#core/base'
+import { closestName, t, type Text } from '#core/base'
 import { MISTAKES_MAX, type Finding, type KeyPath } from './mistakes'
 
 /** The parts of a Valibot schema that hold other schemas. */
@@ -22,17 +22,20 @@ export const isMapping = (value: unknown): value is Record<string, unknown> =>
 /** Any other key may be a secret that a missing space or quote turned into a key. */
 export const isPlainKey = (key: string): boolean => /^[A-Za-z][\w-]{0,39}$/.test(key)
 
-function unknownKey(key: string, known: readonly string[]): string {
-  if (!isPlainKey(key)) return 'Unknown key. Put a space after each colon, and quotes around a value with a comma.'
-  const references = [`${key}File`, `${key}Env`]
-  if (references.every((each) => known.includes(each)))
-    return `A secret does not belong in this file. Use ${references.join(' or ')}.`
+const isSecretKey = (key: string, known: readonly string[]): boolean =>
+  known.includes(`${key}File`) && known.includes(`${key}Env`)
+
+function unknownKey(key: string, known: readonly string[]): Text {
+  if (!isPlainKey(key)) return t`Unknown key. Put a space after each colon, and quotes around a value with a comma.`
+  if (isSecretKey(key, known)) return t`A secret does not belong in this file. Use ${key}File or ${key}Env.`
   const stem = closestName(
     key,
     known.flatMap((each) => (each.endsWith('File') ? [each.slice(0, -'File'.length)] : [])),
   )
   const closest = closestName(key, known) ?? (stem && `${stem}File`)
-  return `Unknown key. ${closest === undefined ? `The keys here are ${known.join(', ')}.` : `Did you mean ${closest}?`}`
+  return closest === undefined
+    ? t`Unknown key. The keys here are ${known.join(', ')}.`
+    : t`Unknown key. Did you mean ${closest}?`
 }
 
 /** The alternative of a union or variant that describes this list or mapping. */
@@ -81,10 +84,11 @@ export function withKnownKeys(shape: Shape, value: unknown, findings: Finding[],
       findings.push({
         path: at,
         // A suggestion is costly, and only the first findings are shown.
-        message: findings.length < MISTAKES_MAX ? unknownKey(key, Object.keys(entries ?? {})) : 'Unknown key.',
+        message: findings.length < MISTAKES_MAX ? unknownKey(key, Object.keys(entries ?? {})) : t`Unknown key.`,
         hidesKey: each === null,
+        isUnknownKey: !isSecretKey(key, Object.keys(entries ?? {})),
       })
-    else if (rival) findings.push({ path: at, message: `Give ${rival} or ${key}, not both.` })
+    else if (rival) findings.push({ path: at, message: t`Give ${rival} or ${key}, not both.` })
     else kept.push([key, withKnownKeys(child, each, findings, at)])
   }
   return Object.fromEntries(kept)

@@ -1,5 +1,5 @@
 /** A mistake in the configuration file, and its text. */
-import { fail, type Result } from '#core/base'
+import { fail, type Result, type Text } from '#core/base'
 
 /** The most that are listed. */
 export const MISTAKES_MAX = 200
@@ -9,7 +9,8 @@ export type KeyPath = readonly (string | number)[]
 
 export interface Finding {
   readonly path: KeyPath
-  readonly message: string
+  readonly message: Text
+  readonly isUnknownKey?: boolean
   /** The key is in its place and has the right type, but what it gives is not usable. */
   readonly isOfValue?: boolean
   /** The last key of the path is not shown. */

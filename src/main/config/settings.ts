@@ -1,8 +1,10 @@
 /** The key `settings`. */
 import * as v from 'valibot'
-import { HISTORY_SIZE_RULE, isHistorySize, settingsSchema } from '#contract/system'
+import { messageWithHint } from '#contract/failure'
+import { saying } from '#contract/issues'
+import { HISTORY_SIZE_TEXT, isHistorySize, settingsSchema } from '#contract/system'
 import { marked } from '#contract/marks'
-import { UNIT_MS } from '#core/base'
+import { TextError, UNIT_MS } from '#core/base'
 import { postQuantumFailure } from '#trust/key-exchange'
 import { converting, duration, optional } from './fields'
 
@@ -18,9 +20,9 @@ export const settingsSection = v.pipe(
     ),
     historySize: optional(
       v.pipe(
-        marked(v.union([v.string(), v.number()], HISTORY_SIZE_RULE), 'audited'),
+        marked(v.union([v.string(), v.number()], saying(HISTORY_SIZE_TEXT)), 'audited'),
         converting((size: string | number) =>
-          isHistorySize(String(size)) ? String(size) : new Error(HISTORY_SIZE_RULE),
+          isHistorySize(String(size)) ? String(size) : new TextError(HISTORY_SIZE_TEXT),
         ),
       ),
       'The size of the history, such as 20G, above which its oldest metrics are deleted. Default: no limit.',
@@ -31,7 +33,7 @@ export const settingsSection = v.pipe(
         v.boolean(),
         converting((isRequired: boolean) => {
           const unmet = postQuantumFailure(isRequired)
-          return unmet === null ? isRequired : new Error(`${unmet.message} ${unmet.hint ?? ''}`)
+          return unmet === null ? isRequired : new TextError(messageWithHint(unmet))
         }),
       ),
       "Quorate's own TLS accepts only the key exchange X25519MLKEM768. Default: false.",

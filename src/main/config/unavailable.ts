@@ -1,13 +1,14 @@
 /**
  * Lets a server start while a secret or a certificate of its file cannot be read: only what needs that one stays off.
  */
+import { localize, type Localized } from '#core/base'
 import { withoutCredentials } from './ha'
 import { isMapping } from './keys'
 import type { Finding, KeyPath } from './mistakes'
 
 type Mapping = Record<string, unknown>
 
-export interface Unavailable {
+export interface Unavailable extends Localized<'reason'> {
   readonly path: KeyPath
   /** As it is written: a path, or the name of a variable. */
   readonly reference: string
@@ -34,7 +35,7 @@ export function asUnavailable({ path, message, isOfValue }: Finding, written: Ma
   const isReference = key.endsWith('Env')
     ? /^[A-Za-z_]\w*$/.test(reference)
     : key.endsWith('File') && !/:\/\/|\p{Cc}|-----BEGIN/u.test(reference)
-  return isReference ? { path, reference, reason: message } : null
+  return isReference ? { path, reference, ...localize({ reason: message }) } : null
 }
 
 function standIn(sections: Mapping, path: KeyPath): void {

@@ -1,4 +1,5 @@
 /** Words the mistakes of a YAML text, and finds the position of a key. */
+import { english } from '#core/base'
 import { readYamlSync, type Yaml, type YamlProblem } from '../text-file/yaml'
 import { isPlainKey } from './keys'
 import type { Finding, KeyPath, Mistake } from './mistakes'
@@ -60,6 +61,6 @@ export function parseYaml(text: string, { value, problems, lines, offsetOf }: Ya
     value: value !== undefined && problems.every(({ code }) => code === 'DUPLICATE_KEY') ? (value ?? {}) : undefined,
     mistakes: problems.map((problem) => at(problem.offset, messageOf(problem))),
     locate: ({ path, message, hidesKey }) =>
-      at(offsetOf(path), message, formatKey(hidesKey ? path.slice(0, -1) : path)),
+      at(offsetOf(path), english(message), formatKey(hidesKey ? path.slice(0, -1) : path)),
   }
 }

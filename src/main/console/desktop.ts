@@ -3,7 +3,7 @@
  * open the system's secret store. Uses structural types only and imports nothing from Electron.
  */
 import * as v from 'valibot'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { FromHost, ToHost } from '#contract/host'
 import type { SecretStore } from '#contract/ports'
 import { RECEIVER_LIMITS } from '#contract/receivers'
@@ -85,15 +85,15 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
       pendingForks.get(message.id)?.(
         fail(
           'start-failed',
-          `The process could not be started: ${message.message}`,
-          'The system may be out of processes or memory.',
+          t`The process could not be started: ${message.message}`,
+          t`The system may be out of processes or memory.`,
         ),
       )
     } else if (message.kind === 'agent-exit') {
       const isKill = SIGKILL_CODES.includes(message.exitCode)
       running.get(message.id)?.({ code: isKill ? null : message.exitCode, signal: isKill ? 'SIGKILL' : null })
       running.delete(message.id)
-      pendingForks.get(message.id)?.(fail('start-failed', 'The process exited before it could be used.'))
+      pendingForks.get(message.id)?.(fail('start-failed', t`The process exited before it could be used.`))
     }
   })
 
@@ -110,8 +110,8 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
           settle(
             fail(
               'start-failed',
-              `The process of ${name} was not started within ${FORK_TIMEOUT_MS / 1000} s.`,
-              'The machine may be overloaded; try again.',
+              t`The process of ${name} was not started within ${FORK_TIMEOUT_MS / 1000} s.`,
+              t`The machine may be overloaded; try again.`,
             ),
           ),
         FORK_TIMEOUT_MS,

@@ -221,7 +221,7 @@ export async function createConsole(
     return ok(service)
   } catch (error) {
     directory.value.close()
-    if (error instanceof UnreadableFile) return fail('not-usable', error.message, error.hint)
+    if (error instanceof UnreadableFile) return fail('not-usable', error.text, error.hint)
     throw error
   }
 }

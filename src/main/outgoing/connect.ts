@@ -5,6 +5,7 @@ import { connect, isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import { formatAddress, hostOf } from '#contract/loopback'
+import { t, TextError } from '#core/base'
 import { withAuthorities } from './authorities'
 import { abortError, DeadlineError, ProxyError, reasonOf } from './errors'
 import { credentialsIn, isSocks } from './proxy'
@@ -39,7 +40,8 @@ function established(socket: Duplex, step: Promise<unknown>, { timeoutMs, signal
       socket.destroy()
     }
     const abort = (): void => settle(abortError())
-    const closed = (): void => settle(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' }))
+    const closed = (): void =>
+      settle(Object.assign(new TextError(t`the connection was closed`), { code: 'ECONNRESET' }))
     const timer = setTimeout(() => settle(new DeadlineError(timeoutMs)), timeoutMs)
     signal?.addEventListener('abort', abort)
     // The listener for errors stays, for the time until the socket has its next owner.
@@ -75,7 +77,7 @@ export async function connectToProxy(proxy: URL, deadline: Deadline): Promise<Du
     const socket = await connectDirectly(destinationOf(proxy), deadline)
     return proxy.protocol === 'https:' ? await startTls(socket, hostOf(proxy), {}, deadline) : socket
   } catch (error) {
-    throw new ProxyError(`is unreachable (${reasonOf(error)})`)
+    throw new ProxyError(t`is unreachable (${reasonOf(error)})`)
   }
 }
 
@@ -83,7 +85,7 @@ async function requestTunnel(socket: Duplex, proxy: URL, to: Destination): Promi
   const headers = { Host: endpointOf(to), Connection: 'keep-alive', ...credentialsIn(proxy, 'Proxy-Authorization') }
   const sent = request({ method: 'CONNECT', path: endpointOf(to), headers, createConnection: () => socket })
   const [{ statusCode = 0 }] = (await once(sent.end(), 'connect')) as [IncomingMessage]
-  if (Math.floor(statusCode / 100) !== 2) throw new ProxyError(`responded with status ${statusCode}`)
+  if (Math.floor(statusCode / 100) !== 2) throw new ProxyError(t`responded with status ${statusCode}`)
 }
 
 /** The deadline holds for each step. */
@@ -92,6 +94,6 @@ export async function openConnection(to: Destination, proxy: URL | null, deadlin
   const socket = await connectToProxy(proxy, deadline)
   const step = isSocks(proxy) ? requestSocks(socket, proxy, to.host, to.port) : requestTunnel(socket, proxy, to)
   return established(socket, step, deadline).catch((error: unknown) => {
-    throw error instanceof ProxyError ? error : new ProxyError(`opened no tunnel (${reasonOf(error)})`)
+    throw error instanceof ProxyError ? error : new ProxyError(t`opened no tunnel (${reasonOf(error)})`)
   })
 }

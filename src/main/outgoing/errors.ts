@@ -1,27 +1,28 @@
 /** The client's own errors. No message holds a path, a query or a login. */
+import { t, TextError, type Text } from '#core/base'
 
-export class DeadlineError extends Error {
+export class DeadlineError extends TextError {
   readonly code = 'ETIMEDOUT'
 
   constructor(timeoutMs: number) {
-    super(`no response within ${Math.round(timeoutMs / 100) / 10} s`)
+    super(t`no response within ${Math.round(timeoutMs / 100) / 10} s`)
   }
 }
 
-export class TooLargeError extends Error {
+export class TooLargeError extends TextError {
   constructor(bytesMax: number) {
-    super(`the response is larger than ${bytesMax} bytes`)
+    super(t`the response is larger than ${bytesMax} bytes`)
   }
 }
 
 /** It has no `code`, so that nobody takes the proxy's failure for the server's. */
-export class ProxyError extends Error {
-  readonly hint = 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.'
+export class ProxyError extends TextError {
+  readonly hint = t`Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.`
   /** Completes "The proxy". */
-  readonly predicate: string
+  readonly predicate: Text
 
-  constructor(predicate: string) {
-    super(`the proxy ${predicate}`)
+  constructor(predicate: Text) {
+    super(t`the proxy ${predicate}`)
     this.predicate = predicate
   }
 }

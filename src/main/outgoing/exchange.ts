@@ -4,6 +4,7 @@ import https, { type AgentOptions } from 'node:https'
 import type { Duplex } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
+import { t, TextError } from '#core/base'
 import type { Deadline } from './connect'
 import { abortError, DeadlineError, TooLargeError } from './errors'
 
@@ -74,7 +75,10 @@ export function exchange<Value>(
     request
       .on('error', stop)
       .on('response', (response) => void receive(response).catch(stop))
-      .on('close', () => state === 'sent' && stop(new Error('the connection closed before the response was complete')))
+      .on(
+        'close',
+        () => state === 'sent' && stop(new TextError(t`the connection closed before the response was complete`)),
+      )
       .end(body)
   })
 }

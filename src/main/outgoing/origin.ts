@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events'
 import type { Agent } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { t, TextError } from '#core/base'
 import { connectDirectly, connectToProxy, destinationOf, openConnection, startTls, type Deadline } from './connect'
 import { ProxyError } from './errors'
 import { agentOf, exchange, readBody, type Reader } from './exchange'
@@ -70,7 +71,8 @@ export class Origin {
       { method, path: forwarder ? url.origin + path : path, headers, agent: this.#agent },
       { body, signal, timeoutMs: untilMs - performance.now(), isRepeatable: method === 'GET' },
       (response) => {
-        if (forwarder && response.statusCode === 407) throw new ProxyError('responded with status 407')
+        if (forwarder && response.statusCode === 407)
+          throw new ProxyError(t`responded with status ${response.statusCode}`)
         return read(response)
       },
     )
@@ -117,13 +119,13 @@ export async function download(from: URL, { timeoutMs, signal }: Deadline, bytes
       const { statusCode = 0, headers } = response
       if (statusCode === 200) return readBody(response, bytesMax)
       if (REDIRECT_STATUSES.includes(statusCode) && headers.location !== undefined) return headers.location
-      throw new Error(`the server responded with status ${statusCode}`)
+      throw new TextError(t`the server responded with status ${statusCode}`)
     })
     if (typeof result !== 'string') return result
     // Only a relative location inherits the login.
     const next = new URL(result, url)
-    if (next.protocol !== 'https:' && next.protocol !== url.protocol) throw new Error('a redirect leaves HTTPS')
+    if (next.protocol !== 'https:' && next.protocol !== url.protocol) throw new TextError(t`a redirect leaves HTTPS`)
     url = next
   }
-  throw new Error('there are too many redirects')
+  throw new TextError(t`there are too many redirects`)
 }

@@ -2,6 +2,7 @@
 import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import { hostOf, isLoopbackHost } from '#contract/loopback'
+import { t } from '#core/base'
 import { ProxyError } from './errors'
 
 export const basicAuthorization = (user: string, password: string): string =>
@@ -69,6 +70,6 @@ export function proxyFor(url: URL, environment: NodeJS.ProcessEnv = process.env)
   const proxy = parseProxy(given)
   // A proxy on another machine cannot reach this one's loopback.
   if (isLoopback(url) && !(proxy && isLoopback(proxy))) return null
-  if (proxy === null) throw new ProxyError(`in ${variable} is not an http://, https:// or socks5:// URL`)
+  if (proxy === null) throw new ProxyError(t`in ${variable} is not an http://, https:// or socks5:// URL`)
   return proxy
 }

@@ -3,21 +3,22 @@ import { once } from 'node:events'
 import { isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
+import { t, type Text } from '#core/base'
 import { ProxyError } from './errors'
 
 const [VERSION, LOGIN_VERSION, CONNECT, SUCCESS] = [5, 1, 1, 0]
 const METHOD = { none: 0, password: 2 } as const
 const ADDRESS = { ipv4: 1, name: 3, ipv6: 4 } as const
-const REPLIES: Readonly<Record<number, string>> = {
-  2: 'its rules forbid that',
-  3: 'there is no route',
-  4: 'there is no route',
-  5: 'the server refuses it',
+const REPLIES: Readonly<Record<number, Text>> = {
+  2: t`its rules forbid that`,
+  3: t`there is no route`,
+  4: t`there is no route`,
+  5: t`the server refuses it`,
 }
 
 function counted(text: string): number[] {
   const bytes = Buffer.from(text)
-  if (bytes.length > 255) throw new ProxyError('takes no name or password of more than 255 bytes')
+  if (bytes.length > 255) throw new ProxyError(t`takes no name or password of more than 255 bytes`)
   return [bytes.length, ...bytes]
 }
 
@@ -51,18 +52,18 @@ export async function requestSocks(socket: Duplex, proxy: URL, host: string, por
   }
   const methods: number[] = proxy.username === '' ? [METHOD.none] : [METHOD.none, METHOD.password]
   const [version, method = -1] = await ask([VERSION, methods.length, ...methods])
-  if (version !== VERSION) throw new ProxyError('does not speak SOCKS 5')
-  if (!methods.includes(method)) throw new ProxyError('requires a login')
+  if (version !== VERSION) throw new ProxyError(t`does not speak SOCKS 5`)
+  if (!methods.includes(method)) throw new ProxyError(t`requires a login`)
   if (method === METHOD.password) {
     const [, status] = await ask([
       LOGIN_VERSION,
       ...counted(unescape(proxy.username)),
       ...counted(unescape(proxy.password)),
     ])
-    if (status !== SUCCESS) throw new ProxyError('refused the login')
+    if (status !== SUCCESS) throw new ProxyError(t`refused the login`)
   }
   const [, reply = -1] = await ask([VERSION, CONNECT, 0, ...addressOf(host), port >> 8, port & 0xff])
-  if (reply !== SUCCESS) throw new ProxyError(`cannot connect: ${REPLIES[reply] ?? `error ${reply}`}`)
+  if (reply !== SUCCESS) throw new ProxyError(t`cannot connect: ${REPLIES[reply] ?? t`error ${reply}`}`)
   // The proxy's own address and port follow.
   const [, type] = await read(socket, 2)
   const [length = 0] = type === ADDRESS.name ? await read(socket, 1) : [type === ADDRESS.ipv4 ? 4 : 16]

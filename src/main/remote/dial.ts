@@ -10,7 +10,7 @@ import {
   PROTOCOL_HEADER,
   PROTOCOL_VERSION,
 } from '#contract/loopback'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import type { KeyExchange } from '#core/observation'
 import { keyExchangeOf, keyExchangeOptions, postQuantumFailure } from '#trust/key-exchange'
 import { webSocketChannel, type Channel } from '#wire/channel'
@@ -54,11 +54,15 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
   if (!isTls && !options.tunnel && !isLoopbackHost(to.host))
     return fail(
       'insecure-url',
-      `The token would be sent to ${url.host} unencrypted.`,
-      'Use https://, or connect over SSH.',
+      t`The token would be sent to ${url.host} unencrypted.`,
+      t`Use https://, or connect over SSH.`,
     )
   if (!isTokenText(options.token))
-    return fail('unauthorized', 'The token is empty or malformed.', 'Copy it as `quorate token create` printed it.')
+    return fail(
+      'unauthorized',
+      t`The token is empty or malformed.`,
+      bySurface('Copy it as `quorate token create` printed it.', t`Copy it as it was shown when it was created.`),
+    )
   const unmet = isTls ? postQuantumFailure() : null
   if (unmet !== null) return { ok: false, error: unmet }
   const ca = await readAuthorities(options)
@@ -126,7 +130,7 @@ async function connect(
     return ok({ transport, stream, untilMs })
   } catch (error) {
     if (error instanceof ProxyError)
-      return fail('unreachable', `${url.host} cannot be reached: ${error.message}.`, error.hint)
+      return fail('unreachable', t`${url.host} cannot be reached: ${error.text}.`, error.hint)
     return connectionFailure(url, signal?.aborted ? { code: 'ETIMEDOUT', message: '' } : (error as Error))
   }
 }
@@ -136,7 +140,10 @@ async function readAuthorities({ ca, caFile }: DialOptions): Promise<Result<stri
   const text = ca ? ok(ca) : await readTextFile(caFile ?? '', { bytesMax: CA_BYTES_MAX })
   return !text.ok || text.value.includes('-----BEGIN CERTIFICATE-----')
     ? text
-    : fail('invalid-input', `${ca ? 'The certificate authority' : caFile} contains no certificate in PEM format.`)
+    : fail(
+        'invalid-input',
+        t`${ca ? t`The certificate authority` : String(caFile)} contains no certificate in PEM format.`,
+      )
 }
 
 /** Detects a link that is cut without a reset. Bytes count rather than messages, which take long on a slow link. */

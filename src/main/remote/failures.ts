@@ -1,17 +1,17 @@
 /** Explains why a server could not be dialled. */
 import type { IncomingMessage } from 'node:http'
 import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '#contract/loopback'
-import { fail, type Result } from '#core/base'
+import { bySurface, fail, joined, t, type Result, type Text } from '#core/base'
 import { isPostQuantumRequired, POST_QUANTUM_GROUP } from '#trust/key-exchange'
 
-const REASONS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'the connection was refused',
-  ECONNRESET: 'the connection was reset',
-  ETIMEDOUT: 'it did not respond in time',
-  ENOTFOUND: 'its name does not resolve',
-  EAI_AGAIN: 'its name does not resolve',
-  EHOSTUNREACH: 'there is no route to it',
-  ENETUNREACH: 'there is no route to it',
+const REASONS: Readonly<Record<string, Text>> = {
+  ECONNREFUSED: t`the connection was refused`,
+  ECONNRESET: t`the connection was reset`,
+  ETIMEDOUT: t`it did not respond in time`,
+  ENOTFOUND: t`its name does not resolve`,
+  EAI_AGAIN: t`its name does not resolve`,
+  EHOSTUNREACH: t`there is no route to it`,
+  ENETUNREACH: t`there is no route to it`,
 }
 const GATEWAY_STATUSES = [502, 503, 504]
 
@@ -22,25 +22,28 @@ export function connectionFailure(
   if (/CERT|UNABLE_TO_(GET|VERIFY)/.test(code))
     return fail(
       'untrusted-certificate',
-      `The certificate of ${url.host} is not trusted (${code}).`,
+      t`The certificate of ${url.host} is not trusted (${code}).`,
       code === 'ERR_TLS_CERT_ALTNAME_INVALID'
-        ? 'Use a name that the certificate is issued for.'
-        : 'Check its validity, and give the certificate of the authority that issued it.',
+        ? t`Use a name that the certificate is issued for.`
+        : t`Check its validity, and give the certificate of the authority that issued it.`,
     )
   if (/ALERT.(HANDSHAKE.FAILURE|PROTOCOL.VERSION)/i.test(`${code} ${message}`))
     return fail(
       'unreachable',
-      `${url.host} has no TLS version, cipher or key exchange in common with this machine.`,
+      t`${url.host} has no TLS version, cipher or key exchange in common with this machine.`,
       isPostQuantumRequired()
-        ? `This machine requires post-quantum key exchange. The server, or its proxy, must offer ${POST_QUANTUM_GROUP}.`
-        : 'The server may require post-quantum key exchange, which needs a current Node.js 24 here.',
+        ? t`This machine requires post-quantum key exchange. The server, or its proxy, must offer ${POST_QUANTUM_GROUP}.`
+        : t`The server may require post-quantum key exchange, which needs a current Node.js 24 here.`,
     )
   if (/^ERR_SSL_(WRONG_VERSION|PACKET_LENGTH)|^EPROTO$/.test(code))
-    return fail('not-a-server', `${url.host} does not accept TLS connections.`, 'Check the scheme and the port.')
+    return fail('not-a-server', t`${url.host} does not accept TLS connections.`, t`Check the scheme and the port.`)
   return fail(
     'unreachable',
-    `${url.host} cannot be reached: ${REASONS[code] ?? (code || message)}.`,
-    'Check the address and its scheme, and that `quorate serve` is running there.',
+    t`${url.host} cannot be reached: ${REASONS[code] ?? (code || message)}.`,
+    bySurface(
+      'Check the address and its scheme, and that `quorate serve` is running there.',
+      t`Check the address and its scheme, and that the server is running.`,
+    ),
   )
 }
 
@@ -59,35 +62,41 @@ export function handshakeFailure(
   if (GATEWAY_STATUSES.includes(status))
     return fail(
       'unreachable',
-      `${url.host} is unavailable (HTTP ${status}).`,
-      'Check that `quorate serve` is running there.',
+      t`${url.host} is unavailable (HTTP ${status}).`,
+      bySurface('Check that `quorate serve` is running there.', t`Check that the server is running.`),
     )
   // A server from before the handshake sends no protocol version, and responds with 101 or an empty 401.
   const isFromBefore = status === 101 || (status === 401 && headers['content-length'] === '0')
   if (protocol === 0 && !isFromBefore)
     return fail(
       'not-a-server',
-      `${url.href} did not respond as a Quorate server (HTTP ${status}).`,
-      'Check the address and its sub-path. A reverse proxy must pass WebSockets.',
+      t`${url.href} did not respond as a Quorate server (HTTP ${status}).`,
+      t`Check the address and its sub-path. A reverse proxy must pass WebSockets.`,
     )
   const version = serverVersion(response)
-  const server = `The server at ${url.host}${version === null ? '' : ` (${version})`}`
+  const server = version === null ? t`The server at ${url.host}` : t`The server at ${url.host} (${version})`
   if (protocol < PROTOCOL_VERSION)
-    return fail('upgrade-server', `${server} is too old for this Quorate (${ownVersion}).`, 'Upgrade the server.')
+    return fail('upgrade-server', t`${server} is too old for this Quorate (${ownVersion}).`, t`Upgrade the server.`)
   if (protocol > PROTOCOL_VERSION)
     return fail(
       'upgrade-client',
-      `${server} is too new for this Quorate (${ownVersion}).`,
-      'Upgrade Quorate on this machine.',
+      t`${server} is too new for this Quorate (${ownVersion}).`,
+      t`Upgrade Quorate on this machine.`,
     )
   if (status === 101) return null
-  const hint = 'It may have expired or been revoked. An administrator creates one with `quorate token create`.'
-  if (status === 401) return fail('unauthorized', `${server} did not accept the token.`, hint)
+  const hint = joined(
+    t`It may have expired or been revoked.`,
+    bySurface(
+      'An administrator creates one with `quorate token create`.',
+      t`An administrator creates one in the server’s Settings, under Access.`,
+    ),
+  )
+  if (status === 401) return fail('unauthorized', t`${server} did not accept the token.`, hint)
   if (status === 429)
-    return fail('rate-limited', `${server} did not accept the token, after too many failed sign-ins.`, hint)
+    return fail('rate-limited', t`${server} did not accept the token, after too many failed sign-ins.`, hint)
   return fail(
     'not-a-server',
-    `${server} refused the address ${url.href} (HTTP ${status}).`,
-    "Use the server's own URL, with its sub-path. A reverse proxy must pass WebSockets.",
+    t`${server} refused the address ${url.href} (HTTP ${status}).`,
+    t`Use the server's own URL, with its sub-path. A reverse proxy must pass WebSockets.`,
   )
 }

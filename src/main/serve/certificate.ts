@@ -1,5 +1,6 @@
 /** Keeps the server's certificate current, and reports one that expires or cannot be renewed. */
 import { isDeepStrictEqual } from 'node:util'
+import { textOf } from '#core/base'
 import { certificateFault, describeCertificate } from '#console/platform/system/certificate'
 import type { ConsoleService } from '#console/service'
 import type { Log } from '#contract/ports'
@@ -58,7 +59,13 @@ export class CertificateWatcher {
       console.notices.withdraw(UNUSABLE)
     } else if (isAsked || this.#hasFailed) {
       // A renewal writes two files, so a single check may fall between them.
-      console.notices.raise(UNUSABLE, 'warning', `notice.${UNUSABLE}`, { file, reason: read.error.message }, false)
+      console.notices.raise(
+        UNUSABLE,
+        'warning',
+        `notice.${UNUSABLE}`,
+        { file, reason: textOf(read.error, 'message') },
+        false,
+      )
     }
     this.#hasFailed = !read.ok
     this.#reportExpiry()

@@ -42,4 +42,5 @@ export const sendFailure = (
   status: number,
   error: Failure,
   headers: OutgoingHttpHeaders = {},
-): void => sendJson(response, status, { error: { ...error, hint: error.hint ?? null } }, headers)
+): void =>
+  sendJson(response, status, { error: { code: error.code, message: error.message, hint: error.hint ?? null } }, headers)

@@ -3,7 +3,7 @@ import { constants, createReadStream, openSync, readFileSync, statSync } from 'n
 import { stat } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { addAbortSignal, type Readable } from 'node:stream'
-import { decodeText, fail, ok, type DecodeOptions, type Result } from '#core/base'
+import { decodeText, fail, ok, t, type DecodeOptions, type Result, type Text } from '#core/base'
 
 export interface ReadOptions extends DecodeOptions {
   readonly bytesMax: number
@@ -20,7 +20,7 @@ export type ReadCode = 'not-found' | 'too-large' | 'read-failed'
 
 const KIB = 1024
 const STANDARD_INPUT = ['-', '/dev/stdin', '/dev/fd/0']
-const REASONS: Readonly<Record<string, string>> = { EACCES: 'permission denied', ABORT_ERR: 'it was interrupted' }
+const REASONS: Readonly<Record<string, Text>> = { EACCES: t`permission denied`, ABORT_ERR: t`it was interrupted` }
 
 const formatSize = (bytes: number): string =>
   bytes >= KIB * KIB ? `${String(bytes / KIB / KIB)} MiB` : `${String(bytes / KIB)} KiB`
@@ -36,12 +36,12 @@ const openPipe = (file: string): Readable =>
     : createReadStream(file)
 
 const sizeFailure = (name: string, bytesMax: number): Result<never, ReadCode> =>
-  fail('too-large', `${name} is larger than the limit of ${formatSize(bytesMax)}.`)
+  fail('too-large', t`${name} is larger than the limit of ${formatSize(bytesMax)}.`)
 
 function readFailure(name: string, error: unknown): Result<never, ReadCode> {
   const { code = 'unknown error' } = error as NodeJS.ErrnoException
-  if (code === 'ENOENT' || code === 'ENOTDIR') return fail('not-found', `${name} cannot be read: it does not exist.`)
-  return fail('read-failed', `${name} cannot be read: ${REASONS[code] ?? code}.`)
+  if (code === 'ENOENT' || code === 'ENOTDIR') return fail('not-found', t`${name} cannot be read: it does not exist.`)
+  return fail('read-failed', t`${name} cannot be read: ${REASONS[code] ?? code}.`)
 }
 
 /** A regular file that is too large is not opened; a stream is read only up to the limit. */
@@ -53,8 +53,8 @@ export async function readBytes(file: string, options: ReadOptions): Promise<Res
     let stream = STANDARD_INPUT.includes(file) ? standardInput?.() : undefined
     if (stream === undefined) {
       const found = await stat(file)
-      if (found.isDirectory()) return fail('read-failed', `${name} is a directory, not a file.`)
-      if (isRegular && !found.isFile()) return fail('read-failed', `${name} is not a regular file.`)
+      if (found.isDirectory()) return fail('read-failed', t`${name} is a directory, not a file.`)
+      if (isRegular && !found.isFile()) return fail('read-failed', t`${name} is not a regular file.`)
       if (found.size > bytesMax) return tooLarge
       stream = found.isFIFO() ? openPipe(file) : createReadStream(file)
     }
@@ -84,7 +84,7 @@ export function readRegularTextFileSync(
 ): Result<string, ReadCode | 'not-text'> {
   try {
     const found = statSync(file)
-    if (!found.isFile()) return fail('read-failed', `${file} is not a regular file.`)
+    if (!found.isFile()) return fail('read-failed', t`${file} is not a regular file.`)
     return found.size > bytesMax ? sizeFailure(file, bytesMax) : decodeText(readFileSync(file), file, decoding)
   } catch (error) {
     return readFailure(file, error)

@@ -10,7 +10,7 @@ import { declaredError } from '#contract/declared'
 import { hasAccess } from '#contract/define'
 import type { Mode } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import { fail, ok, redactFields, type Result } from '#core/base'
+import { bySurface, fail, ok, redactFields, t, type Result } from '#core/base'
 import type { Guard, Narrowing, Request } from '#wire/handlers'
 import { detailsOf, isObject, textAt } from './details'
 import { whyOutOfReach } from './reach'
@@ -32,14 +32,14 @@ export interface GuardPorts extends ScopePorts {
 
 function callerRefusal(request: Request, ports: GuardPorts): Result<never> | null {
   const { name, definition, input, caller } = request
-  if (caller.signal?.aborted) return fail('forbidden', 'This session has ended.', 'Sign in again.')
+  if (caller.signal?.aborted) return fail('forbidden', t`This session has ended.`, t`Sign in again.`)
   if (caller.isReporter && !('admitsReporters' in definition))
-    return fail('forbidden', 'This token can only report backups.', 'Ask an administrator of this console.')
+    return fail('forbidden', t`This token can only report backups.`, t`Ask an administrator of this console.`)
   if (!caller.isReporter && !hasAccess(caller.access, definition.access))
     return fail(
       'forbidden',
-      `${name} needs the role ${roleOf(definition.access)}, and ${caller.name} is ${roleOf(caller.access)}.`,
-      'Ask an administrator of this console.',
+      t`${name} needs the role ${roleOf(definition.access)}, and ${caller.name} is ${roleOf(caller.access)}.`,
+      t`Ask an administrator of this console.`,
     )
   const outOfScope = scopeRefusal(request, ports)
   if (outOfScope !== null) return outOfScope
@@ -52,14 +52,17 @@ function clusterRefusal(request: Request, ports: GuardPorts): Result<never> | nu
   const cluster = ports.cluster(textAt(input, 'clusterId') ?? '')
   if (!cluster || definition.kind !== 'call') return null
   if (definition.configuresCluster && cluster.isDeclared && ports.configFile !== undefined)
-    return declaredError(`The cluster ${cluster.name}`, ports.configFile)
+    return declaredError(t`The cluster ${cluster.name}`, ports.configFile)
   // No mode or approval would help: the handler refuses attached clusters.
   if (!cluster.isManaged && definition.errors.includes('not-a-sandbox')) return null
   if (definition.changesCluster && ports.modeOf(cluster.id) !== 'operate')
     return fail(
       'read-only',
-      `${cluster.name} is read-only, so Quorate does not change it.`,
-      `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
+      t`${cluster.name} is read-only, so Quorate does not change it.`,
+      bySurface(
+        `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
+        t`Allow changes under Settings > Permissions and logins.`,
+      ),
     )
   // Plans are approved in their own domain.
   const isApprovable = definition.approval?.(isObject(input) ? input : {}) ?? definition.changesCluster

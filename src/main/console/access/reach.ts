@@ -5,6 +5,7 @@
 import { isSocketFile, type Target } from '#contract/engines'
 import type { ManagedClusterState } from '#contract/managed'
 import { fieldsOf, type Field } from '#contract/marks'
+import { t, type Text } from '#core/base'
 import { isLocalUser, type Request } from '#wire/handlers'
 
 export const pathsAndHostsOf = (target?: Target | null, managed?: ManagedClusterState): unknown[] => [
@@ -18,18 +19,18 @@ export const pathsAndHostsOf = (target?: Target | null, managed?: ManagedCluster
 export function whyOutOfReach(
   { definition, input, caller }: Request,
   inUse: () => readonly unknown[],
-): [string, string] | null {
+): [Text, Text] | null {
   if (isLocalUser(caller)) return null
   const isNew = ({ value }: Field): boolean => value === null || !inUse().includes(value)
   const fields = fieldsOf(definition.input, input)
   const local = fields.filter(({ value, marks }) => Boolean(value) && marks.includes('local')).find(isNew)
   if (local !== undefined)
     return [
-      `"${local.path.join('.').slice(0, 79)}" names a file or a command of the server, which a signed-in user may not.`,
-      'Use the configuration file or the command line on the server. A certificate can be given as PEM text.',
+      t`"${local.path.join('.').slice(0, 79)}" names a file or a command of the server, which a signed-in user may not.`,
+      t`Use the configuration file or the command line on the server. A certificate can be given as PEM text.`,
     ]
   if (caller.access === 'admin' && !caller.clusters) return null
   return fields.filter(({ marks }) => marks.includes('address')).some(isNew)
-    ? ['Only an admin of the whole console may name a new host or address.', 'Ask an administrator of this console.']
+    ? [t`Only an admin of the whole console may name a new host or address.`, t`Ask an administrator of this console.`]
     : null
 }

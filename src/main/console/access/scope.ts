@@ -1,7 +1,7 @@
 /** Runs a request for a caller that is limited to some clusters. */
 import type { ViewChange } from '#contract/clusters'
 import type { Sees } from '#contract/define'
-import { fail, nameKey, ok, type Result } from '#core/base'
+import { fail, nameKey, ok, t, type Result } from '#core/base'
 import type { Narrowing, Request } from '#wire/handlers'
 import { isObject, textAt } from './details'
 import { mask, type Masking } from './masking'
@@ -21,7 +21,7 @@ export interface ScopePorts {
 const SCANNED_MAX = 100_000
 
 /** The same as for something that does not exist, so that a refusal reveals nothing. */
-const NOT_FOUND = fail('not-found', 'There is no such item among your clusters.', 'It may have been removed.')
+const NOT_FOUND = fail('not-found', t`There is no such item among your clusters.`, t`It may have been removed.`)
 
 /** Returns the clusters that an input refers to, its own first. Null: something unknown, or about all clusters. */
 export function clustersNamedBy(input: unknown, ports: ScopePorts): (string | null)[] {
@@ -89,8 +89,8 @@ export function scopeRefusal({ name, definition, input, caller }: Request, ports
   }
   return fail(
     'forbidden',
-    `${name} concerns the whole console, and your access is limited to some clusters.`,
-    scope === 'cluster' ? 'Name one of your clusters.' : 'Ask an administrator of this console.',
+    t`${name} concerns the whole console, and your access is limited to some clusters.`,
+    scope === 'cluster' ? t`Name one of your clusters.` : t`Ask an administrator of this console.`,
   )
 }
 

@@ -2,7 +2,9 @@
 import * as v from 'valibot'
 import type { TargetDraft } from '#contract/attaching'
 import { givenEndpointSchema } from '#contract/engines'
+import { messageWithHint } from '#contract/failure'
 import { marked, type Marker } from '#contract/marks'
+import { bySurface, joined, t, TextError } from '#core/base'
 import { draftFromAddress, exampleAddress, parseAddress } from '../engines/attach/address'
 import { isPemText } from '../engines/connection/tls'
 import { ENGINES } from '../engines/driver-table'
@@ -12,8 +14,10 @@ import { converting, suggestion } from '#main/config/fields'
 
 const CHARACTERS_MAX = 16 * 1024
 const SCHEMES = ENGINES.map(({ id }) => id)
-const HAS_SECRET =
-  'A password or token does not belong in the address. Use user with passwordFile or passwordEnv, or tokenFile or tokenEnv.'
+const HAS_SECRET = joined(
+  t`A password or token does not belong in the address.`,
+  bySurface('Use user with passwordFile or passwordEnv, or tokenFile or tokenEnv.', t`Enter it in its own field.`),
+)
 
 export interface ClusterAddress {
   readonly engine: Engine
@@ -22,29 +26,28 @@ export interface ClusterAddress {
 
 function parse(text: string): ClusterAddress | Error {
   const address = parseAddress(text, ENGINES)
-  if (address === null) return new Error(`Give an address with a scheme, such as ${exampleAddress(ENGINES[0])}.`)
+  if (address === null) return new TextError(t`Give an address with a scheme, such as ${exampleAddress(ENGINES[0])}.`)
   const { credentials, parameters, scheme } = address
   const engine = ENGINES.find((each) => each === address.engine)
   if (
     (credentials !== null && (/:./s.test(credentials) || (engine?.hasLonePassword && !credentials.includes(':')))) ||
     parameters.some(([name, value]) => /pass|token/i.test(name) || value.includes('PRIVATE KEY'))
   )
-    return new Error(HAS_SECRET)
+    return new TextError(HAS_SECRET)
   if (engine === undefined)
-    return new Error(
-      `The scheme is not supported.${suggestion(scheme, SCHEMES) || ` Use one of ${SCHEMES.join(', ')}.`}`,
+    return new TextError(
+      joined(t`The scheme is not supported.`, suggestion(scheme, SCHEMES) ?? t`Use one of ${SCHEMES.join(', ')}.`),
     )
   const draft = draftFromAddress(engine, address)
-  if (!draft.ok) return new Error(`${draft.error.message} ${draft.error.hint ?? ''}`)
+  if (!draft.ok) return new TextError(messageWithHint(draft.error))
   const { endpoints = [], ignored = [], password } = draft.value
-  if (password !== undefined) return new Error(HAS_SECRET)
+  if (password !== undefined) return new TextError(HAS_SECRET)
   const invalid = endpoints.findIndex((endpoint) => !v.is(givenEndpointSchema, endpoint))
-  if (invalid >= 0) return new Error(`Host ${String(invalid + 1)} of the address is not HOST or HOST:PORT.`)
-  if (endpoints.length === 0 || endpoints.length > MEMBERS_MAX)
-    return new Error(`Give 1 to ${String(MEMBERS_MAX)} hosts.`)
+  if (invalid >= 0) return new TextError(t`Host ${invalid + 1} of the address is not HOST or HOST:PORT.`)
+  if (endpoints.length === 0 || endpoints.length > MEMBERS_MAX) return new TextError(t`Give 1 to ${MEMBERS_MAX} hosts.`)
   if (ignored.length === 0) return { engine, draft: draft.value }
   const names = ignored.map((name) => (/^[a-z_ ]{1,30}$/i.test(name) ? name : 'a parameter'))
-  return new Error(`Quorate does not use ${names.join(', ')} in an address of ${engine.name}. Remove it.`)
+  return new TextError(t`Quorate does not use ${names.join(', ')} in an address of ${engine.name}. Remove it.`)
 }
 
 /** Parameters such as sslrootcert name files. */

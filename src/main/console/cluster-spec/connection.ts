@@ -3,7 +3,9 @@ import path from 'node:path'
 import * as v from 'valibot'
 import { targetOfDraft } from '#contract/attaching'
 import { addressOf, TOKEN_USER, loginSchema, targetSchema, usesKubeconfig, type Target } from '#contract/engines'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
+import { bySurface, joined, t } from '#core/base'
 import { PEM_BYTES_MAX } from '../engines/limits'
 import type { ClusterAddress } from './address'
 import {
@@ -24,17 +26,17 @@ const hasPem = (text: string): boolean => text.includes('-----BEGIN')
 export const pemFile = (source: Source) =>
   v.pipe(
     textFile(source),
-    v.check(({ text }) => hasPem(text), 'The file contains no PEM data, which begins with -----BEGIN.'),
+    v.check(({ text }) => hasPem(text), saying(t`The file contains no PEM data, which begins with -----BEGIN.`)),
   )
 
 export const certificateText = (key: string) =>
   v.pipe(
     marked(v.string(), 'text'),
     v.maxLength(PEM_BYTES_MAX),
-    v.check(hasPem, `Give PEM text, or name a file with ${key}File.`),
+    v.check(hasPem, saying(t`Give PEM text, or name a file with ${key}File.`)),
     v.check(
       (text) => !text.includes('PRIVATE KEY'),
-      'A private key does not belong in this file. Use keyFile or keyEnv.',
+      saying(t`A private key does not belong in this file. Use keyFile or keyEnv.`),
     ),
   )
 
@@ -110,19 +112,19 @@ export const addressIn = ({ address }: Readonly<Record<string, unknown>>): Clust
 /** Finds the keys that do not fit each other or the engine. */
 export function* connectionMistakes(entries: Readonly<Record<string, unknown>>): Iterable<KeyMistake> {
   const given = (name: string): string | undefined => [name, `${name}File`, `${name}Env`].find((key) => key in entries)
-  if (given('sshConfig') && !given('via')) yield ['sshConfig', 'It requires via.']
+  if (given('sshConfig') && !given('via')) yield ['sshConfig', t`It requires via.`]
   const address = addressIn(entries)
   if (address === null) return
   const { engine, draft } = address
   const ofKubernetes = given('kubeconfig') ?? given('allowCommands')
   if (ofKubernetes && !usesKubeconfig({ engine: engine.id, via: String(entries['via']) }))
-    yield [ofKubernetes, 'It requires an address or a via that starts with k8s://.']
+    yield [ofKubernetes, t`It requires an address or a via that starts with k8s://.`]
   const [password, second, dbPassword, cert, key] = ['password', 'secondPassword', 'dbPassword', 'cert', 'key'].map(
     given,
   )
   const unused = ['user', 'password', 'token', 'ca', 'cert', 'key', 'serverName', 'verify'].map(given).find(Boolean)
   if (unused && engine.addressOption) {
-    yield [unused, `${engine.name} takes this from its kubeconfig.`]
+    yield [unused, t`${engine.name} takes this from its kubeconfig.`]
     return
   }
   const user = entries['user'] ?? draft.user
@@ -134,23 +136,33 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     given('verify') ??
     ((draft.ca ?? draft.certificate) && 'address')
   if (tlsKey && targetOfDraft(draft).tls === null)
-    yield [tlsKey, `The address has no TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
+    yield [tlsKey, t`The address has no TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
   if (((cert ?? draft.certificate) === undefined) !== ((key ?? draft.key) === undefined))
-    yield [cert ?? key ?? 'address', 'A client certificate and its key must be given together.']
+    yield [cert ?? key ?? 'address', t`A client certificate and its key must be given together.`]
   const [token, login] = [given('token'), given('user') ?? password]
   if (token && engine.defaultUser !== TOKEN_USER)
-    yield [token, `${engine.name} takes no token. Use user with passwordFile or passwordEnv.`]
-  if (login && engine.tokenVariable) yield [login, `${engine.name} takes a token. Use tokenFile or tokenEnv.`]
+    yield [
+      token,
+      joined(
+        t`${engine.name} takes no token.`,
+        bySurface('Use user with passwordFile or passwordEnv.', t`Give a user and a password.`),
+      ),
+    ]
+  if (login && engine.tokenVariable)
+    yield [login, joined(t`${engine.name} takes a token.`, bySurface('Use tokenFile or tokenEnv.', t`Give a token.`))]
   else if (token && (login ?? draft.user) && engine.defaultUser === TOKEN_USER)
-    yield [token, 'A token takes the place of the user and the password.']
-  if (user !== (draft.user ?? user)) yield ['user', 'The address names another user.']
+    yield [token, t`A token takes the place of the user and the password.`]
+  if (user !== (draft.user ?? user)) yield ['user', t`The address names another user.`]
   if (user !== undefined && !password && engine.needsPassword)
-    yield [given('user') ?? 'address', 'The user needs passwordFile or passwordEnv.']
-  if (password && (user ?? engine.defaultUser) === undefined) yield [password, 'A password requires user.']
-  if (second && engine.secondPassword === undefined) yield [second, `${engine.name} takes no second password.`]
+    yield [
+      given('user') ?? 'address',
+      bySurface('The user needs passwordFile or passwordEnv.', t`The user needs a password.`),
+    ]
+  if (password && (user ?? engine.defaultUser) === undefined) yield [password, t`A password requires user.`]
+  if (second && engine.secondPassword === undefined) yield [second, t`${engine.name} takes no second password.`]
   const dbKey = given('dbUser') ?? dbPassword
-  if (dbKey && !engine.takesDbAuth) yield [dbKey, `${engine.name} takes no database login. Use user.`]
-  else if (dbPassword && !given('dbUser')) yield [dbPassword, 'A database password requires dbUser.']
+  if (dbKey && !engine.takesDbAuth) yield [dbKey, t`${engine.name} takes no database login. Use user.`]
+  else if (dbPassword && !given('dbUser')) yield [dbPassword, t`A database password requires dbUser.`]
 }
 
 export function targetOf({ engine, draft }: ClusterAddress, keys: ConnectionKeys, { directory }: Source): Target {

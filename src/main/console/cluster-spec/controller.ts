@@ -2,7 +2,7 @@
 import type { ClusterInfo } from '#contract/clusters'
 import type { PasswordFiles, Target } from '#contract/engines'
 import { isRunning } from '#contract/plans'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, t, type Result } from '#core/base'
 import { overridesOf, ruleResource } from '../alerting/health/rule-resource'
 import { engineOf, nameTaken } from '../engines'
 import type { Modules } from '../modules'
@@ -68,7 +68,7 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     const saved = await (previous ? save() : this.#modules.engines.engines.inTurn(save))
     if (saved?.ok === false) return saved
     const info = saved && this.#modules.clusters.registry.get(saved.value.id)
-    return info ? ok({ entry: this.#entryOf(info) }) : fail('not-found', `${spec.name} was detached meanwhile.`)
+    return info ? ok({ entry: this.#entryOf(info) }) : fail('not-found', t`${spec.name} was detached meanwhile.`)
   }
 
   readonly remove = async (entry: ClusterEntry): Promise<Result<unknown>> =>
@@ -114,13 +114,13 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
   /** Checked again before writing: other calls go on while a connection is tested, or the user is asked. */
   #whyNotNow({ spec, previous, changes, signal }: Request): Result<never> | null {
     const { registry } = this.#modules.clusters
-    if (signal.aborted) return fail('cancelled', 'The call was cancelled.')
+    if (signal.aborted) return fail('cancelled', t`The call was cancelled.`)
     if ('name' in changes && registry.nameTaken(spec.name, previous?.id)) return nameTaken(spec.name)
     if (previous === undefined) return null
     const info = registry.get(previous.id)
     const revision = (entry: ClusterEntry): string => revisionOf(specOf(entry, { nameOf: (id) => id }))
     if (info === null || info.isDeclared || revision(this.#entryOf(info)) !== revision(previous))
-      return staleError(`The cluster ${previous.name}`)
+      return staleError(t`The cluster ${previous.name}`)
     return KEYS_IN_USE.some((key) => key in changes) ? this.#whyBusy(previous) : null
   }
 
@@ -131,8 +131,8 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     if (!operations.isStarting(id) && (run === null || !isRunning(run))) return null
     return fail(
       'busy',
-      `An operation is using the connection to ${name}.`,
-      'Wait until it has ended. See: quorate operations',
+      t`An operation is using the connection to ${name}.`,
+      joined(t`Wait until it has ended.`, bySurface('See: quorate operations', t`See the cluster’s Operations tab.`)),
     )
   }
 

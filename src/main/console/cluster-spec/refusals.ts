@@ -1,8 +1,9 @@
 /** What a caller may not ask of a cluster, beyond what the marks of its fields decide. */
 import * as v from 'valibot'
 import { isSocketFile, targetSchema, type Target } from '#contract/engines'
+import { invalidFields } from '#contract/failure'
 import { commandLine } from '#contract/receivers'
-import { fail, isKubernetesAddress, type Result } from '#core/base'
+import { bySurface, fail, isKubernetesAddress, joined, t, type Result } from '#core/base'
 import type { ChangeContext } from '../platform/resources'
 import { CONNECTION_KEYS } from './connection'
 import type { ClusterSpec } from './schema'
@@ -13,8 +14,11 @@ export const LISTING_KEYS = ['name', 'group', 'critical', 'approval'] as const
 export const managedRemoval = ({ name }: ClusterEntry): Result<never> =>
   fail(
     'invalid-input',
-    `${name} is a managed cluster, and removing it would destroy its data.`,
-    `To do that, run: ${commandLine(['quorate', 'cluster', 'remove', name])}`,
+    t`${name} is a managed cluster, and removing it would destroy its data.`,
+    bySurface(
+      `To do that, run: ${commandLine(['quorate', 'cluster', 'remove', name])}`,
+      t`To do that, delete it in its Settings tab.`,
+    ),
   )
 
 /** Scopes name clusters, and a connection reaches any host, so these concern the whole console. */
@@ -25,18 +29,25 @@ function whyBeyondScope({ caller, changes }: ChangeContext): Result<never> | nul
   if (!caller.clusters || key === undefined) return null
   return fail(
     'forbidden',
-    `Only an admin of the whole console may change ${key}.`,
-    'Ask an administrator of this console.',
+    t`Only an admin of the whole console may change ${key}.`,
+    t`Ask an administrator of this console.`,
   )
 }
 
 function whyOnlyListed({ name, isManaged }: ClusterEntry, { changes }: ChangeContext): Result<never> | null {
   if (Object.keys(changes).every((key) => LISTING_KEYS.some((each) => each === key))) return null
-  const reason = isManaged ? 'is a managed cluster' : 'was stored by another version of Quorate'
+  const keys = LISTING_KEYS.join(', ')
   return fail(
     'invalid-input',
-    `${name} ${reason}, so only these keys can be changed here: ${LISTING_KEYS.join(', ')}.`,
-    isManaged ? 'Its members, options and mode have commands of their own. See: quorate cluster --help' : undefined,
+    isManaged
+      ? t`${name} is a managed cluster, so only these keys can be changed here: ${keys}.`
+      : t`${name} was stored by another version of Quorate, so only these keys can be changed here: ${keys}.`,
+    isManaged
+      ? joined(
+          t`Its members, options and mode have commands of their own.`,
+          bySurface('See: quorate cluster --help', ''),
+        )
+      : undefined,
   )
 }
 
@@ -52,19 +63,19 @@ export function whyRefused(
   const refusal = whyBeyondScope(context)
   if (refusal !== null) return refusal
   if (previous && !previous.settings) return whyOnlyListed(previous, context)
-  if (target === null) return fail('invalid-input', 'address: It is required.', 'Give one, such as ENGINE://HOST:PORT.')
+  if (target === null) return invalidFields([['address', t`It is required.`]], t`Give one, such as ENGINE://HOST:PORT.`)
   if (!CONNECTION_KEYS.some((key) => key in changes)) return null
   // Removing `via` makes a socket file local, too.
   const inUse = localSockets(previous?.settings?.record.target)
   if (!['terminal', 'window'].includes(caller.channel) && localSockets(target).some((each) => !inUse.includes(each)))
     return fail(
       'forbidden',
-      "address names a socket file of the console's machine.",
-      'Use the configuration file, or the command line on that machine.',
+      t`address names a socket file of the console's machine.`,
+      t`Use the configuration file, or the command line on that machine.`,
     )
   // The next start could not read such a record.
   const [issue] = v.safeParse(targetSchema, target).issues ?? []
   return issue
-    ? fail('invalid-input', `${v.getDotPath(issue) ?? 'address'} is empty or too long.`, 'Correct that.')
+    ? fail('invalid-input', t`${v.getDotPath(issue) ?? 'address'} is empty or too long.`, t`Correct that.`)
     : null
 }

@@ -3,11 +3,12 @@ import * as v from 'valibot'
 import { loginSchema, TOKEN_USER, type Target } from '#contract/engines'
 import { clusterName } from '#contract/fields'
 import { RULE_SET_NAMES } from '#contract/health'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
 import { managerSettingSchema, MODES, serviceSchema, type NewLogin } from '#contract/operation-settings'
 import { domainName } from '#contract/placement'
 import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema, TENANT } from '#contract/prometheus'
-import { nameKey } from '#core/base'
+import { bySurface, nameKey, t, type Text } from '#core/base'
 import { isEngineRule } from '#core/observe'
 import { engineOf } from '../engines/driver-table'
 import { CLUSTERS_MAX } from '../engines/limits'
@@ -48,7 +49,7 @@ const loginOf = (user: string, secret: Secret | undefined): NewLogin => ({
 })
 
 /** A longer one could not be read back from where it is stored. */
-const whyTooLong = (secret: string): string | null => (secret.length > SECRET_CHARACTERS_MAX ? 'It is too long.' : null)
+const whyTooLong = (secret: string): Text | null => (secret.length > SECRET_CHARACTERS_MAX ? t`It is too long.` : null)
 
 const login = (source: Source) =>
   v.pipe(
@@ -62,8 +63,9 @@ const login = (source: Source) =>
 function* loginMistakes(entries: Entries): Iterable<KeyMistake> {
   const token = ['token', 'tokenFile', 'tokenEnv'].some((key) => key in entries)
   const login = ['user', 'password', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
-  if (token && login) yield [login, 'Give a token, or a user with a password.']
-  else if (!token && !('user' in entries)) yield [login ?? [], 'Give user, or tokenFile or tokenEnv.']
+  if (token && login) yield [login, t`Give a token, or a user with a password.`]
+  else if (!token && !('user' in entries))
+    yield [login ?? [], bySurface('Give user, or tokenFile or tokenEnv.', t`Give a user or a token.`)]
 }
 
 const loginOrToken = (source: Source) =>
@@ -95,7 +97,10 @@ function service(source: Source) {
       binDir: optional(binDir.wrapped, "The directory of the database's programs on the host."),
       runAs: optional(runAs.wrapped, 'The system user that owns the data.'),
     }),
-    v.check((keys) => (keys.stop === undefined) === (keys.start === undefined), 'Give stop and start together.'),
+    v.check(
+      (keys) => (keys.stop === undefined) === (keys.start === undefined),
+      saying(t`Give stop and start together.`),
+    ),
   )
 }
 
@@ -168,16 +173,16 @@ const prometheus = (source: Source) =>
 function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
   yield* connectionMistakes(entries)
   const { approval, critical, canary, rules } = entries
-  if (approval === true && critical !== true) yield ['approval', 'It requires critical: true.']
+  if (approval === true && critical !== true) yield ['approval', t`It requires critical: true.`]
   const engine = addressIn(entries)?.engine
   if (engine === undefined) return
-  if (canary && engine.canaryTarget === undefined) yield ['canary', `${engine.name} has no canary.`]
+  if (canary && engine.canaryTarget === undefined) yield ['canary', t`${engine.name} has no canary.`]
   if ('prometheus' in entries && !engine.exported)
-    yield ['prometheus', `${engine.name} exports no metrics that Quorate supports.`]
+    yield ['prometheus', t`${engine.name} exports no metrics that Quorate supports.`]
   const known = [...engine.rules, ...((engine.fork && engineOf({ engine: engine.fork })?.rules) || [])]
   for (const code of Object.keys(isMapping(rules) ? rules : {}))
     if (isEngineRule(code) && !known.some((rule) => rule.code === code))
-      yield [['rules', code], `${engine.name} has no such rule.`]
+      yield [['rules', code], t`${engine.name} has no such rule.`]
 }
 
 const address = required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.')
@@ -282,7 +287,7 @@ function* circularDependencies(clusters: Entries): Iterable<KeyMistake> {
     const chain = new Set([link[1]])
     for (const name of chain) chain.add(next.get(name) ?? name)
     if (chain.has(link[0]))
-      yield [[index, 'dependsOn'], 'A cluster cannot depend on itself, directly or through others.']
+      yield [[index, 'dependsOn'], t`A cluster cannot depend on itself, directly or through others.`]
   }
 }
 

@@ -1,7 +1,8 @@
 /** A change to the settings of one cluster. All that waits or asks comes first, and then all is written in one step. */
 import type { ClusterInfo } from '#contract/clusters'
+import { invalidFields } from '#contract/failure'
 import type { NewLogin } from '#contract/operation-settings'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { isMapping } from '#main/config/keys'
 import { ruleEntries, ruleResource } from '../alerting/health/rule-resource'
@@ -77,8 +78,8 @@ export class SettingsChange {
     const saved = run()
     if (!saved.ok) {
       if (undo.filter((restore) => !restore().ok).length === 0) return saved
-      const message = `${saved.error.message} A part of the change was saved, and could not be undone.`
-      return fail('internal', message, 'Check the disk, and then the settings of the cluster.')
+      const message = t`${textOf(saved.error, 'message')} A part of the change was saved, and could not be undone.`
+      return fail('internal', message, t`Check the disk, and then the settings of the cluster.`)
     }
     const { changes, spec, cluster } = this.#request
     if ('manager' in changes && spec.manager === 'auto') this.#modules.operations.settings.managers.redetect(cluster.id)
@@ -139,8 +140,9 @@ export class SettingsChange {
       const [named, other] = membersNamed(members, key)
       const id = known?.get(key) ?? (other ? undefined : named?.id)
       if (id === undefined) {
-        const hint = `Give one of: ${members.map((each) => (other ? each.id : each.name)).join(', ')}.`
-        return fail('invalid-input', `members: ${other ? 'Several are' : 'None is'} named ${key.slice(0, 100)}.`, hint)
+        const hint = t`Give one of: ${members.map((each) => (other ? each.id : each.name)).join(', ')}.`
+        const name = key.slice(0, 100)
+        return invalidFields([['members', other ? t`Several are named ${name}.` : t`None is named ${name}.`]], hint)
       }
       byId.set(id, { ...byId.get(id), ...keys })
     }

@@ -5,6 +5,7 @@ import { isOperationInProgress, type Operation } from '#contract/managed-change'
 import type { Fault, ManagedNode } from '#contract/managed'
 import type { Run } from '#contract/plans'
 import type { RecoveryLosses } from '#contract/shards'
+import { localize, t, textOf, type Text } from '#core/base'
 import type { ClusterDerivation, ClusterEvent } from '#core/observe'
 import { CONFIGURATION_GROUP } from '#managed'
 
@@ -15,7 +16,7 @@ export interface CompletedSwitchover {
 }
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
-type Parameters = RecordedEvent['sentence']['parameters']
+type Parameters = Readonly<Record<string, Text | number>>
 
 /** Shorter gaps in observation produce no event. */
 export const GAP_EVENT_MIN_MS = 10_000
@@ -31,10 +32,11 @@ export function consoleEvent(
   kind: string,
   key: ConsoleMessageKey,
   context: EventContext,
-  parameters: Parameters = {},
+  values: Parameters = {},
 ): NewEvent {
   const { atMs, clusterId, nodeId = null, severity = 'info' } = context
-  return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters } }
+  const { localized, ...parameters } = localize(values)
+  return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters, ...(localized && { localized }) } }
 }
 
 /** Events that are expected during any switchover. */
@@ -155,14 +157,19 @@ export function operationEvents(
     ? events
     : [
         ...events,
-        operationEndEvent(after, steps.filter(isDone).length, failure?.message ?? 'It was cancelled.', context),
+        operationEndEvent(
+          after,
+          steps.filter(isDone).length,
+          failure ? textOf(failure, 'message') : t`It was cancelled.`,
+          context,
+        ),
       ]
 }
 
 function operationEndEvent(
   { kind, steps, phase }: Operation,
   done: number,
-  reason: string,
+  reason: Text,
   context: EventContext,
 ): NewEvent {
   const warning = { ...context, severity: 'warning' as const }

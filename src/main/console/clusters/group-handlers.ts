@@ -1,6 +1,6 @@
 /** Handlers of contract/groups.ts. */
 import { deriveView, type groupsContract, type DerivationInput } from '#contract/groups'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState, type Thresholds } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -41,7 +41,7 @@ export function groupHandlers({ registry, live, past }: GroupHandlersOptions): H
   let cached: DerivationInput | null = null
 
   function fullMomentAt(clusterId: string, atMs: number | null): Result<DerivationInput, 'not-found' | 'unavailable'> {
-    if (!registry.get(clusterId)) return fail('not-found', 'There is no such cluster.')
+    if (!registry.get(clusterId)) return fail('not-found', t`There is no such cluster.`)
     const now = live.whole(clusterId)
     if (atMs === null) return ok(now)
     if (cached?.moment.clusterId === clusterId && cached.moment.atMs === atMs) return ok(cached)

@@ -1,6 +1,6 @@
 /** Handlers of contract/clusters.ts. */
 import type { ClusterInfo, clustersContract } from '#contract/clusters'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { Topic } from '#wire/topic'
 import type { StatusSources } from './status'
@@ -20,7 +20,7 @@ export function clusterHandlers(
     'clusters.mark': ({ clusterId, ...marks }) => registry.set(clusterId, marks),
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) =>
-      registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.'),
+      registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', t`There is no such cluster.`),
     'clusters.watch': (_input, sink) => {
       sink.push(registry.list())
       return ok(lists.subscribe((list) => sink.push(list)))

@@ -5,7 +5,7 @@ import type { EventFilter, historyContract, RecordedEvent, SeriesPoints, SeriesQ
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import type { LoadSample } from '#contract/load'
 import type { Settings } from '#contract/system'
-import { fail, type Result } from '#core/base'
+import { fail, t, type Result } from '#core/base'
 import { shareOf, type HostFigures } from '#core/host'
 import { isUnknown, type ClusterMoment, type Measured, type NodeObservation } from '#core/observation'
 import { samplesOfLag, type LocalizedMessage, type Sample } from '#core/observe'
@@ -82,7 +82,7 @@ export class Recorder {
   /** Returns a recorded moment with all of its groups. */
   readonly past = (clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> =>
     this.history?.fullMoment(clusterId, atMs) ??
-    fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
+    fail('unavailable', t`No history is being recorded.`, t`See the notices for the cause.`)
 
   event(event: NewEvent): void {
     this.recordEvents([event])

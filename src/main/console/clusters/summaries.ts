@@ -9,7 +9,7 @@ import {
   type SummaryChange,
   type SummaryUpdate,
 } from '#contract/summaries'
-import { diff, fail, ok } from '#core/base'
+import { diff, fail, ok, t } from '#core/base'
 import { isUnknown, type Measured } from '#core/observation'
 import type { Handlers } from '#wire/handlers'
 import { derivedStatus, type StatusSources } from './status'
@@ -20,7 +20,7 @@ const REFRESH_TICKS = { quiet: 60, needsAttention: 4 } as const
 /** Shorter than the silence after which a client pings, so that a quiet link carries nothing else. */
 const HEARTBEAT_TICKS = 18
 
-const NO_SUCH_CLUSTER = fail('not-found', 'There is no such cluster.')
+const NO_SUCH_CLUSTER = fail('not-found', t`There is no such cluster.`)
 
 /** Three significant digits, so that noise is not sent. */
 const rounded = (value: Measured<number>): Measured<number> => (isUnknown(value) ? value : Number(value.toPrecision(3)))

@@ -3,6 +3,7 @@
  */
 import { statSync } from 'node:fs'
 import path from 'node:path'
+import { textOf } from '#core/base'
 import { createTopic } from '#wire/topic'
 import type { Config, Mistake, Unavailable } from '#main/config'
 import { declaredOutboxes } from '../alerting/health/receivers/settings'
@@ -149,7 +150,8 @@ export class Reloader {
     const ids = faults.map(([id]) => id)
     for (const id of this.#noticeIds) if (!ids.includes(id)) notices.withdraw(id)
     this.#noticeIds = ids
-    for (const [id, { path: at, reason }] of faults) {
+    for (const [id, fault] of faults) {
+      const [at, reason] = [fault.path, textOf(fault, 'reason')]
       const key = at.join('.').replace(/\.(\d+)(?=\.)/, '[$1]')
       notices.raise(id, 'critical', 'notice.secret-unavailable', { key, reason }, false)
     }

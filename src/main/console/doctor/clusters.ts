@@ -1,5 +1,6 @@
 /** What the latest polls show of logins, grants, certificates and this machine's clock. Pure. */
 import type { Finding } from '#contract/doctor'
+import { textOf } from '#core/base'
 import { knownOr, type NodeObservation } from '#core/observation'
 import type { HealthIssue } from '#core/observe'
 import { finding } from './finding'
@@ -18,19 +19,20 @@ export function checkCluster({ name, observations, issues, grantCodes }: PolledC
   const polled = observations.filter(({ isUnpolled }) => isUnpolled !== true)
   if (polled.length === 0) return [finding('cluster', 'unknown', 'doctor.not-polled', {}, name)]
   // A command has neither the window's secret store nor what a console holds in memory.
-  if (polled.some(({ lacksSecret }) => lacksSecret)) {
-    const reason = polled.find(({ lacksSecret }) => lacksSecret)?.reason ?? ''
+  const lacking = polled.find(({ lacksSecret }) => lacksSecret)
+  if (lacking) {
+    const reason = textOf(lacking, 'reason') ?? ''
     return [finding('secrets', isLive ? 'critical' : 'unknown', 'doctor.secret-missing', { reason }, name)]
   }
   const failed = polled.filter(({ reachability }) => reachability !== 'ok')
   const status = failed.length === polled.length ? 'critical' : 'warning'
   const found = [
-    ...failed.map(({ name: member, reachability, reason = `${reachability}.` }) =>
+    ...failed.map((each) =>
       finding(
         'cluster',
         status,
-        reachability === 'auth-failed' ? 'doctor.login-refused' : 'doctor.unreachable',
-        { member, reason },
+        each.reachability === 'auth-failed' ? 'doctor.login-refused' : 'doctor.unreachable',
+        { member: each.name, reason: textOf(each, 'reason') ?? `${each.reachability}.` },
         name,
       ),
     ),

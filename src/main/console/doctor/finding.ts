@@ -1,18 +1,17 @@
 import type { Finding } from '#contract/doctor'
 import { DOCTOR_MESSAGES } from '#contract/doctor-messages'
-import type { LocalizedMessage } from '#core/observe'
+import { localize, type Text } from '#core/base'
 
 /** The remedy is the message `KEY.remedy`, if there is one. */
 export const finding = (
   check: Finding['check'],
   status: Finding['status'],
   key: keyof typeof DOCTOR_MESSAGES,
-  parameters: LocalizedMessage['parameters'] = {},
+  values: Readonly<Record<string, Text | number>> = {},
   subject: string | null = null,
-): Finding => ({
-  check,
-  subject,
-  status,
-  sentence: { key, parameters },
-  remedy: `${key}.remedy` in DOCTOR_MESSAGES ? { key: `${key}.remedy`, parameters } : null,
-})
+): Finding => {
+  const { localized, ...parameters } = localize(values)
+  const sentence = { key, parameters, ...(localized && { localized }) }
+  const remedy = `${key}.remedy` in DOCTOR_MESSAGES ? { ...sentence, key: `${key}.remedy` } : null
+  return { check, subject, status, sentence, remedy }
+}

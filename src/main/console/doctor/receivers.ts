@@ -3,6 +3,7 @@ import { access, constants } from 'node:fs/promises'
 import path from 'node:path'
 import type { Finding } from '#contract/doctor'
 import type { SecretStore } from '#contract/ports'
+import { textOf } from '#core/base'
 import type { StoredTarget } from '../alerting/health/receivers/deliver'
 import { resolveEndpoint } from '../alerting/health/receivers/endpoint'
 import type { LastDelivery } from '../alerting/health/receivers/last-deliveries'
@@ -31,11 +32,22 @@ export async function checkReceiver(
   } else if (target) {
     const resolved = await resolveEndpoint(target, secrets)
     // A command cannot open the window's secret store.
-    if (!resolved.ok && (isLive || !resolved.error.message.includes('secret store')))
-      return finding('secrets', 'critical', 'doctor.receiver-secret', { reason: resolved.error.message }, name)
+    if (!resolved.ok && (isLive || resolved.error.code !== 'undecryptable'))
+      return finding(
+        'secrets',
+        'critical',
+        'doctor.receiver-secret',
+        { reason: textOf(resolved.error, 'message') },
+        name,
+      )
   }
   if (failure !== null) {
-    const parameters = { id, date: utcMinute(failure.atMs), reason: failure.reason, hint: failure.hint }
+    const parameters = {
+      id,
+      date: utcMinute(failure.atMs),
+      reason: textOf(failure, 'reason'),
+      hint: textOf(failure, 'hint'),
+    }
     return finding('receiver', isDown ? 'critical' : 'warning', 'doctor.not-delivered', parameters, name)
   }
   return deliveredAtMs === null

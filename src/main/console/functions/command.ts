@@ -1,6 +1,7 @@
 /** The command of a function: a program, or a JavaScript module. */
 import { accessSync, constants, statSync } from 'node:fs'
 import path from 'node:path'
+import { t, type Text } from '#core/base'
 
 export const isModule = (file: string): boolean => /\.[cm]?js$/.test(file)
 
@@ -28,18 +29,18 @@ export const resolveCommand = (command: readonly string[], directory: string): s
   })
 
 /** Returns why a command cannot be one of an SSH host, or null. */
-export const remoteMistake = ([program = '']: readonly string[]): string | null =>
+export const remoteMistake = ([program = '']: readonly string[]): Text | null =>
   (program.includes('/') || isModule(program)) && !program.startsWith('/')
-    ? 'On an SSH host, give the absolute path that the file has there.'
+    ? t`On an SSH host, give the absolute path that the file has there.`
     : null
 
 /** Returns why a resolved command cannot run on this machine, or null. */
-export function localMistake([program = '']: readonly string[]): string | null {
+export function localMistake([program = '']: readonly string[]): Text | null {
   if (!path.isAbsolute(program)) {
     const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((each) => path.isAbsolute(each))
     if (folders.some((folder) => isFile(path.join(folder, program), constants.X_OK))) return null
-    return `There is no program ${program} in the console's PATH. For a file, give its path, such as ./${program}.`
+    return t`There is no program ${program} in the console's PATH. For a file, give its path, such as ./${program}.`
   }
-  if (!isFile(program, constants.F_OK)) return `There is no file ${program}.`
-  return isModule(program) || isFile(program, constants.X_OK) ? null : `${program} is not executable.`
+  if (!isFile(program, constants.F_OK)) return t`There is no file ${program}.`
+  return isModule(program) || isFile(program, constants.X_OK) ? null : t`${program} is not executable.`
 }

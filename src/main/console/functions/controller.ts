@@ -1,8 +1,9 @@
 /** Adds and changes functions. Only someone at this machine decides what the console runs, where, and on what. */
 import type { CommonErrorCode } from '#contract/define'
+import { failAs } from '#contract/failure'
 import { functionArguments, triggerMistake, type NewFunction } from '#contract/functions'
 import { commandLine } from '#contract/receivers'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result, type Text } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import type { Clusters, Collection, Controller } from '../platform/resources'
 import { localMistake, remoteMistake, resolveCommand } from './command'
@@ -19,15 +20,18 @@ export interface ControllerPorts {
 type Code = CommonErrorCode | 'needs-consent'
 
 const PROMPT_CHARACTERS_MAX = 2_000
-const USE_TERMINAL = "Use `quorate function add` or `set` in a terminal on the console's machine."
-const NO_CONSENT = fail('needs-consent', 'The function was not allowed.', USE_TERMINAL)
+const USE_TERMINAL = bySurface(
+  "Use `quorate function add` or `set` in a terminal on the console's machine.",
+  t`Allow it when the desktop app asks. On a server, only its command line or configuration file can set this.`,
+)
+const NO_CONSENT = fail('needs-consent', t`The function was not allowed.`, USE_TERMINAL)
 
-function mistakeIn(definition: Definition): string | null {
+function mistakeIn(definition: Definition): Text | null {
   const { host, command, sshConfig, schedule } = definition
   return (
     triggerMistake(definition)?.[1] ??
     (host === undefined ? localMistake : remoteMistake)(command) ??
-    (host === undefined && sshConfig !== undefined ? 'An SSH configuration needs a host.' : null) ??
+    (host === undefined && sshConfig !== undefined ? t`An SSH configuration needs a host.` : null) ??
     (schedule === undefined ? null : scheduleMistake(schedule))
   )
 }
@@ -55,10 +59,10 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
   ): Promise<Result<Definition, Code | 'name-taken' | 'stale'>> {
     if (channel !== 'terminal' && (channel !== 'window' || mayRun === undefined)) return NO_CONSENT
     const mistake = mistakeIn(entry)
-    if (mistake !== null) return fail('invalid-input', mistake, 'See `quorate function add --help`.')
+    if (mistake !== null) return fail('invalid-input', mistake, bySurface('See `quorate function add --help`.', ''))
     const whyNot = () =>
       clusterIdsOf(entry)?.some((id) => !clusters.list().some((each) => each.id === id))
-        ? fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+        ? fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
         : collection.refusal(entry, previous)
     if (channel === 'window' && whyNot() === null && !(await prompt(entry))) return NO_CONSENT
     return whyNot() ?? collection.put(entry, previous)
@@ -70,14 +74,14 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
       if (previous !== undefined && previous.name !== parsed.name)
         return fail(
           'invalid-input',
-          `The function ${previous.name} cannot be renamed.`,
-          'Add another, and remove this one.',
+          t`The function ${previous.name} cannot be renamed.`,
+          t`Add another, and remove this one.`,
         )
       const { changes, caller } = context
       if (needsConsent(changes) && caller.channel !== 'terminal' && caller.channel !== 'window')
         return fail(
           'forbidden',
-          'From here, a function can only be disabled, enabled, removed or given other limits.',
+          t`From here, a function can only be disabled, enabled, removed or given other limits.`,
           USE_TERMINAL,
         )
       // Read again, an argument may resolve to another file, and a name to another cluster.
@@ -101,10 +105,14 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
     const command = requested.host === undefined ? resolveCommand(requested.command, process.cwd()) : requested.command
     const saved = await putWithConsent({ ...requested, command }, undefined, context)
     if (saved.ok) return saved
-    const { code, message, hint } = saved.error
+    const { code } = saved.error
     return code === 'name-taken' || code === 'stale' || code === 'declared'
-      ? fail('invalid-input', `A function named ${requested.name} exists.`, 'Choose another name, or change that one.')
-      : fail(code, message, hint)
+      ? fail(
+          'invalid-input',
+          t`A function named ${requested.name} exists.`,
+          t`Choose another name, or change that one.`,
+        )
+      : failAs(code, saved.error)
   }
 
   return { ...controller, add }

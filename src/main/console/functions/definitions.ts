@@ -1,9 +1,10 @@
 /** Which functions an event is for, and the settings that they share. */
 import { declaredError } from '#contract/declared'
 import type { CommonErrorCode } from '#contract/define'
+import { failAs } from '#contract/failure'
 import { FUNCTION_LIMITS, type FunctionLimits, type FunctionSettings } from '#contract/functions'
 import type { Trigger } from '#contract/triggers'
-import { closestName, fail, isSameName, nameKey, ok, type Result } from '#core/base'
+import { bySurface, closestName, fail, isSameName, nameKey, ok, t, type Result } from '#core/base'
 import type { Collection } from '../platform/resources'
 import { clusterIdsOf, limitedTo, type Definition } from './resource'
 import type { FunctionsFile } from './settings'
@@ -58,8 +59,9 @@ export class Definitions {
       typed,
       this.all().map(({ name }) => name),
     )
-    const hint = closest === undefined ? 'List them with `quorate function list`.' : `Did you mean ${closest}?`
-    return fail('not-found', `There is no function named ${typed}.`, hint)
+    const hint =
+      closest === undefined ? bySurface('List them with `quorate function list`.', '') : t`Did you mean ${closest}?`
+    return fail('not-found', t`There is no function named ${typed}.`, hint)
   }
 
   isDeclared(definition: Definition): boolean {
@@ -97,9 +99,9 @@ export class Definitions {
 
   setSettings(settings: FunctionSettings): Result<FunctionSettings, CommonErrorCode> {
     const { stored, config } = this.#ports
-    if (this.settings().isDeclared) return declaredError('The section functionSettings', config()?.file ?? '')
+    if (this.settings().isDeclared) return declaredError(t`The section functionSettings`, config()?.file ?? '')
     const saved = stored.set({ ...stored.get(), settings })
-    return saved.ok ? ok(settings) : fail('internal', saved.error.message, saved.error.hint)
+    return saved.ok ? ok(settings) : failAs('internal', saved.error)
   }
 
   remove(name: string): Result<null, CommonErrorCode> {

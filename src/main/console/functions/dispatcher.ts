@@ -1,6 +1,7 @@
 /** Delivers stored events at least once: queues them, starts their runs within the limits, and retries. */
 import { randomBytes } from 'node:crypto'
 import { FUNCTION_LIMITS, type CloudEvent, type EventState } from '#contract/functions'
+import { t, type Text } from '#core/base'
 import { Backlog, backoffMs, type BacklogItem } from '#core/backlog'
 import { isEnabled } from '../platform/resources'
 import { sleep } from '../platform/time/wait'
@@ -14,8 +15,8 @@ import type { Delivery, Store } from './store'
 const STORE_RETRY_MS = 5_000
 const LANE_POLL_MS = 10
 
-export const LOOP = `Functions triggered themselves ${FUNCTION_LIMITS.chainMax} times in a row, so the loop was stopped.`
-export const BACKLOG_FULL = `${FUNCTION_LIMITS.backlogMax} events were already waiting.`
+export const LOOP = t`Functions triggered themselves ${FUNCTION_LIMITS.chainMax} times in a row, so the loop was stopped.`
+export const BACKLOG_FULL = t`${FUNCTION_LIMITS.backlogMax} events were already waiting.`
 
 export type Envelope = Pick<Delivery, 'clusterId' | 'trigger' | 'subject' | 'atMs'> & { readonly event: CloudEvent }
 
@@ -79,7 +80,7 @@ export class Dispatcher {
     envelope: Envelope,
     targets: readonly { readonly definition: Definition; readonly depth: number }[],
     { isFirst = false, also }: { readonly isFirst?: boolean; readonly also?: () => void } = {},
-  ): (string | null)[] {
+  ): (Text | null)[] {
     const { store } = this.#ports
     const stored = store.durably(() => {
       also?.()

@@ -1,7 +1,7 @@
 /** Handlers of contract/functions.ts. */
 import type { functionsContract, RunDetail } from '#contract/functions'
 import type { Incident, IncidentPartKind } from '#contract/incidents'
-import { fail, ok, present, UNIT_MS, type Result } from '#core/base'
+import { bySurface, errorText, fail, ok, present, t, textOf, UNIT_MS, type Result } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { isEnabled } from '../platform/resources'
 import type { Functions } from '.'
@@ -35,9 +35,13 @@ export interface HandlerPorts extends Omit<ReplayPorts, 'store' | 'occurrences'>
   readonly holderOf: (token: string) => string | undefined
 }
 
-const STANDBY = fail('standby', 'Only the active server runs functions.', 'Repeat the request there.')
+const STANDBY = fail('standby', t`Only the active server runs functions.`, t`Repeat the request there.`)
 const disabled = (name: string) =>
-  fail('invalid-input', `The function ${name} is disabled.`, `Enable it: quorate function enable ${name}`)
+  fail(
+    'invalid-input',
+    t`The function ${name} is disabled.`,
+    bySurface(`Enable it: quorate function enable ${name}`, t`Enable it first.`),
+  )
 
 /** Turns a disk error into a result. */
 async function withStore<Value, Code extends string>(
@@ -46,11 +50,11 @@ async function withStore<Value, Code extends string>(
   try {
     return await work()
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = errorText(error)
     return fail(
       'unavailable',
-      `The database of functions cannot be used: ${reason}`,
-      'Check the disk of the data directory.',
+      t`The database of functions cannot be used: ${reason}`,
+      t`Check the disk of the data directory.`,
     )
   }
 }
@@ -62,14 +66,14 @@ function parseInput(input: string): Result<unknown, 'invalid-input'> {
     JSON.stringify({ data: { value } })
     return ok(value)
   } catch {
-    return fail('invalid-input', 'The input is not JSON.', 'For example: {"reason": "drill"}')
+    return fail('invalid-input', t`The input is not JSON.`, t`For example: {"reason": "drill"}`)
   }
 }
 
 export function functionHandlers(functions: Functions, ports: HandlerPorts): Handlers<typeof functionsContract> {
   const { definitions, occurrences } = functions
   const notOfCluster = (name: string) =>
-    fail('invalid-input', `${name} is not a function of that cluster.`, 'Leave the cluster out.')
+    fail('invalid-input', t`${name} is not a function of that cluster.`, t`Leave the cluster out.`)
   const nameOf = (typed: string | undefined): string | undefined => {
     const found = typed === undefined ? undefined : definitions.find(typed)
     return found?.ok ? found.value.name : typed
@@ -89,8 +93,8 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
         if (ids.length > 0 || eventId === undefined) return ok(ids)
         return fail(
           'not-found',
-          `${found.value.name} has no failed event ${eventId}.`,
-          'List them with `quorate function runs --failed`.',
+          t`${found.value.name} has no failed event ${eventId}.`,
+          bySurface('List them with `quorate function runs --failed`.', ''),
         )
       })
   return {
@@ -125,15 +129,17 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
         const [found, input, cluster] = [definitions.find(name), parseInput(text), ports.cluster(clusterId ?? '')]
         // The hint would name functions to a caller that may not list them.
         if (!found.ok)
-          return caller.access === 'admin' && !caller.clusters ? found : fail('not-found', found.error.message)
+          return caller.access === 'admin' && !caller.clusters
+            ? found
+            : fail('not-found', textOf(found.error, 'message'))
         if (!input.ok) return input
         const definition = found.value
         if (!isEnabled(definition)) return disabled(definition.name)
         if (!definition.on.includes('http'))
           return fail(
             'invalid-input',
-            `${definition.name} cannot be called.`,
-            'Only a function with the trigger http can.',
+            t`${definition.name} cannot be called.`,
+            t`Only a function with the trigger http can.`,
           )
         if (clusterId !== null && (cluster === null || !definitions.covers(definition, clusterId)))
           return notOfCluster(definition.name)
@@ -148,11 +154,11 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
         const depth = Math.max(0, ...causes.map(({ delivery }) => delivery.depth + 1))
         const data = { caller: caller.name, input: input.value, leader: occurrences.leader(clusterId) }
         const envelope = toEnvelope({ trigger: 'http', cluster, atMs: ports.nowMs(), data })
-        if (dispatcher.isFull(definition.name)) return fail('backlog-full', BACKLOG_FULL, 'Try again later.')
+        if (dispatcher.isFull(definition.name)) return fail('backlog-full', BACKLOG_FULL, t`Try again later.`)
         const [refusal = null] = dispatcher.enqueue(envelope, [{ definition, depth }])
         return refusal === null
           ? ok({ eventId: envelope.event.id })
-          : fail('loop', LOOP, 'Check what the function calls.')
+          : fail('loop', LOOP, t`Check what the function calls.`)
       }),
     'functions.test': ({ name, ...request }, { signal }) =>
       withStore<RunDetail, 'not-found' | 'invalid-input' | 'standby'>(async () => {
@@ -187,7 +193,9 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
     'functions.run': ({ runId }) =>
       withStore(() => {
         const run = functions.openIfUsed()?.store.run(runId)
-        return run ? ok(run) : fail('not-found', `There is no run ${runId}.`, 'List them with `quorate function runs`.')
+        return run
+          ? ok(run)
+          : fail('not-found', t`There is no run ${runId}.`, bySurface('List them with `quorate function runs`.', ''))
       }),
     'functions.usage': ({ name, days }) =>
       withStore(() => {

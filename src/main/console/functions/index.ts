@@ -9,7 +9,7 @@ import type { Ha } from '../platform/ha'
 import { isEnabled } from '../platform/resources'
 import type { Participant } from '../operations'
 import { Definitions, limitsOf, triggersOf, type Definition, type DefinitionsPorts } from './definitions'
-import { Dispatcher, LOOP, toEnvelope } from './dispatcher'
+import { Dispatcher, toEnvelope } from './dispatcher'
 import type { Cluster, Occurrence, View } from './events'
 import { createLauncher, type LauncherPorts } from './launcher'
 import { Leaders, type LeaderPorts } from './leaders'
@@ -350,7 +350,7 @@ export class Functions {
       if (count === this.#alerted.get(name)) continue
       const [last] = this.#parts?.store.runs({ name, only: 'failed', limit: 1 }) ?? []
       // Its output may be secret, and viewers and receivers get alerts.
-      const key = last?.reason === LOOP ? 'notice.function-loop' : 'notice.function-failed'
+      const key = last && this.#parts?.store.isStoppedLoop(last.id) ? 'notice.function-loop' : 'notice.function-failed'
       if (count === undefined) notices.withdraw(`${FAILED}:${name}`)
       else notices.raise(`${FAILED}:${name}`, 'warning', key, { name, count }, 'hides')
     }

@@ -1,6 +1,8 @@
 /** Turns a definition and an event into a run: resolves the command and the secrets, and reaches the host. */
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
+import { messageWithHint } from '#contract/failure'
+import { errorText, t, TextError, textOf } from '#core/base'
 import { moduleArguments, isPackaged } from '#main/installed'
 import type { SshConnectionPool } from '#main/ssh'
 import { shellQuote } from '#main/ssh/shell'
@@ -38,9 +40,9 @@ async function readSecrets({ env = {}, secrets }: Definition): Promise<Record<st
     if (typeof source === 'string' || Object.hasOwn(read, name)) continue
     const file =
       'file' in source ? await readTextFile(source.file, { bytesMax: SECRET_BYTES_MAX, isRegular: true }) : null
-    if (file?.ok === false) throw new Error(`The secret ${name} cannot be read. ${file.error.message}`)
+    if (file?.ok === false) throw new TextError(t`The secret ${name} cannot be read. ${textOf(file.error, 'message')}`)
     const value = 'env' in source ? process.env[source.env] : file?.value.replace(/\r?\n$/, '')
-    if (!value) throw new Error(`The secret ${name} is empty, or the console's environment lacks it.`)
+    if (!value) throw new TextError(t`The secret ${name} is empty, or the console's environment lacks it.`)
     read[name] = value
   }
   return read
@@ -81,7 +83,7 @@ async function openShell(
   if (host === undefined) return localShell()
   const aborted = new Promise<never>((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error())))
   const connection = await Promise.race([network(sshConfig ?? null).connect(host), aborted])
-  if (!connection.ok) throw new Error(`${connection.error.message} ${connection.error.hint ?? ''}`.trim())
+  if (!connection.ok) throw new TextError(messageWithHint(connection.error))
   return remoteShell(connection.value)
 }
 
@@ -109,6 +111,6 @@ export const createLauncher =
       return await execute(shell, { runId, words, environment, event, secrets, signal, limits: limitsOf(definition) })
     } catch (error) {
       if (signal.aborted) return withoutProcess('interrupted', INTERRUPTED)
-      return withoutProcess('failed', error instanceof Error ? error.message : String(error))
+      return withoutProcess('failed', errorText(error))
     }
   }

@@ -1,6 +1,6 @@
 /** Functions as steps of operations. */
 import { STEP_TRIGGERS } from '#contract/triggers'
-import { t } from '#core/base'
+import { bySurface, t, textOf } from '#core/base'
 import type { AddedStep, Participant, ParticipantContext } from '../operations'
 import { OperationError } from '../operations/verb'
 import { isEnabled } from '../platform/resources'
@@ -72,15 +72,18 @@ export const createParticipant = ({ definitions, vetoes, nowMs, run }: Participa
       return context.report(t`The function ${name} no longer exists.`)
     if (!isEnabled(definition)) return context.report(t`The function ${name} is disabled.`)
     const occurrence = { trigger, cluster: context.cluster.info, atMs: nowMs(), data: await dataOf(step, context) }
-    const { id, outcome, reason } = await run(definition, occurrence, context.signal)
-    if (outcome === 'ok') return
-    const why = reason ?? ''
+    const result = await run(definition, occurrence, context.signal)
+    if (result.outcome === 'ok') return
+    const why = textOf(result, 'reason') ?? ''
     throw new OperationError({
       message:
         at !== 'after' && step.isRequired
           ? t`The function ${name} vetoed the operation: ${why}`
           : t`The function ${name} failed: ${why}`,
-      advice: t`See its output: quorate function runs --run ${id}`,
+      advice: bySurface(
+        t`See its output: quorate function runs --run ${result.id}`,
+        t`See its output on the Functions page.`,
+      ),
     })
   },
 })

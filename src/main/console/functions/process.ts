@@ -2,8 +2,9 @@
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import type { Readable, Writable } from 'node:stream'
+import { messageWithHint } from '#contract/failure'
 import { formatSize, type FunctionLimits, type FunctionRun } from '#contract/functions'
-import { formatExactly, oneLine } from '#core/base'
+import { formatExactly, localize, oneLine, t, TextError, type Text } from '#core/base'
 import type { Connection } from '#main/ssh'
 import { scriptLine, SHELL_COMMAND, shellQuote } from '#main/ssh/shell'
 import { parseReport, supervisorScript, type Report, type Supervision } from './supervisor'
@@ -25,7 +26,7 @@ export interface Shell {
 }
 
 export function localShell(): Shell {
-  if (process.platform === 'win32') throw new Error('On Windows, a function can only run on an SSH host.')
+  if (process.platform === 'win32') throw new TextError(t`On Windows, a function can only run on an SSH host.`)
   const { PATH = '/usr/local/bin:/usr/bin:/bin', TMPDIR = '/tmp' } = process.env
   const child = spawn('/bin/sh', ['-c', SHELL_COMMAND], {
     cwd: '/',
@@ -34,14 +35,14 @@ export function localShell(): Shell {
     stdio: ['pipe', 'pipe', 'ignore'],
   })
   child.on('error', (error) => child.stdout?.destroy(error))
-  if (!child.stdout) throw new Error('No process could be started: the console has too many open files.')
+  if (!child.stdout) throw new TextError(t`No process could be started: the console has too many open files.`)
   return { input: child.stdin, output: child.stdout }
 }
 
 export async function remoteShell(connection: Pick<Connection, 'run'>): Promise<Shell> {
   const kept = 'PATH="$PATH" HOME="$HOME" TMPDIR="${TMPDIR:-/tmp}"'
   const started = await connection.run(`exec env -i ${kept} /bin/sh -c ${shellQuote(SHELL_COMMAND)}`)
-  if (!started.ok) throw new Error(`${started.error.message} ${started.error.hint ?? ''}`.trim())
+  if (!started.ok) throw new TextError(messageWithHint(started.error))
   return { input: started.value.stream, output: started.value.stream }
 }
 
@@ -56,14 +57,14 @@ export interface Execution extends Pick<Supervision, 'runId' | 'words' | 'enviro
 
 export interface RunResult extends Pick<
   FunctionRun,
-  'outcome' | 'reason' | 'exitCode' | 'durationMs' | 'cpuMs' | 'peakMemoryBytes'
+  'outcome' | 'reason' | 'localized' | 'exitCode' | 'durationMs' | 'cpuMs' | 'peakMemoryBytes'
 > {
   readonly output: string
 }
 
-export const withoutProcess = (outcome: RunResult['outcome'], reason: string): RunResult => ({
+export const withoutProcess = (outcome: RunResult['outcome'], reason: Text): RunResult => ({
   outcome,
-  reason,
+  ...localize({ reason }),
   exitCode: null,
   durationMs: null,
   cpuMs: null,
@@ -71,18 +72,18 @@ export const withoutProcess = (outcome: RunResult['outcome'], reason: string): R
   output: '',
 })
 
-export const INTERRUPTED = 'It was interrupted.'
+export const INTERRUPTED = t`It was interrupted.`
 type Stop = 'timeout' | 'memory' | 'output' | 'interrupted'
 
-function reasonOf(stop: Stop | null, report: Report | null, output: string, { limits }: Execution): string | null {
-  if (stop === 'timeout') return `It did not end within ${formatExactly(limits.timeoutMs)}.`
-  if (stop === 'memory') return `It used more than ${formatSize(limits.memoryBytes)} of memory.`
-  if (stop === 'output') return `It printed more than ${formatSize(limits.outputBytes)}.`
+function reasonOf(stop: Stop | null, report: Report | null, output: string, { limits }: Execution): Text | null {
+  if (stop === 'timeout') return t`It did not end within ${formatExactly(limits.timeoutMs)}.`
+  if (stop === 'memory') return t`It used more than ${formatSize(limits.memoryBytes)} of memory.`
+  if (stop === 'output') return t`It printed more than ${formatSize(limits.outputBytes)}.`
   if (stop === 'interrupted') return INTERRUPTED
-  if (report === null) return 'Its supervisor ended, or the connection was lost, before it did.'
+  if (report === null) return t`Its supervisor ended, or the connection was lost, before it did.`
   if (report.exitCode === 0) return null
   const lastLine = output.trim().split('\n').at(-1)?.trim().slice(0, REASON_CHARACTERS_MAX) ?? ''
-  return lastLine === '' ? `It exited with ${report.exitCode}.` : oneLine(lastLine)
+  return lastLine === '' ? t`It exited with ${report.exitCode}.` : oneLine(lastLine)
 }
 
 /** Resolves once its processes are gone. Never rejects. */
@@ -135,7 +136,7 @@ export function execute({ input, output }: Shell, execution: Execution): Promise
         .slice(-OUTPUT_KEPT_BYTES)
       resolve({
         outcome: stop ?? (report?.exitCode === 0 ? 'ok' : 'failed'),
-        reason: reasonOf(stop, report, text, execution),
+        ...localize({ reason: reasonOf(stop, report, text, execution) }),
         exitCode: report?.exitCode ?? null,
         durationMs: Math.round(durationMs ?? performance.now() - startedAtMs),
         cpuMs: report?.cpuMs ?? null,

@@ -2,7 +2,7 @@
 import type { CloudEvent } from '#contract/functions'
 import type { RecordedEvent } from '#contract/history'
 import { TRIGGERS, type Trigger } from '#contract/triggers'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { derive, isWritableKind, soleLeaderOf, thresholdsFor } from '#core/observe'
 import { triggersOf, type Definition } from './definitions'
@@ -116,8 +116,8 @@ export function testEvent(
   if (eventId !== undefined)
     return fail(
       'not-found',
-      event ? `The event ${eventId} is of a kind that triggers no function.` : `There is no event ${eventId}.`,
-      'Give an id from `quorate function runs`, or from `quorate events --json`.',
+      event ? t`The event ${eventId} is of a kind that triggers no function.` : t`There is no event ${eventId}.`,
+      bySurface('Give an id from `quorate function runs`, or from `quorate events --json`.', ''),
     )
   const cluster = clusters.find(({ id }) => id === (clusterId ?? id)) ?? null
   const [leader, [first = 'http']] = [occurrences.leader(cluster?.id ?? null), triggers]

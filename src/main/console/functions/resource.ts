@@ -15,12 +15,13 @@ import {
   type NewFunction,
   type StoredFunction,
 } from '#contract/functions'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
 import { codeSchema } from '#contract/plans'
 import { commandSchema } from '#contract/receivers'
 import type { Spec } from '#contract/resources'
 import { TRIGGER_NAMES } from '#contract/triggers'
-import { formatExactly, nameKey } from '#core/base'
+import { formatExactly, nameKey, t, TextError } from '#core/base'
 import {
   checkKeys,
   clusterReference,
@@ -32,6 +33,7 @@ import {
   requireOneOf,
   secretIn,
   secretKeys,
+  textOrReferenceMessage,
   type KeyMistake,
   type Secret,
   type Source,
@@ -68,12 +70,12 @@ export function limitedTo(
 
 const size = ({ min, max }: { readonly min: number; readonly max: number }) =>
   v.pipe(
-    marked(v.union([v.string(), v.number()], 'Give a size, such as 64M.'), 'audited'),
+    marked(v.union([v.string(), v.number()], saying(t`Give a size, such as 64M.`)), 'audited'),
     converting((given: string | number) => {
       const bytes = parseSize(String(given)) ?? NaN
       return bytes >= min && bytes <= max
         ? bytes
-        : new Error(`Give a size from ${formatSize(min)} to ${formatSize(max)}.`)
+        : new TextError(t`Give a size from ${formatSize(min)} to ${formatSize(max)}.`)
     }),
   )
 
@@ -109,8 +111,7 @@ const envSchema = (source: Source) =>
             requireOneOf('valueFile', 'valueEnv'),
           ),
         ],
-        ({ issues = [] }) =>
-          issues.find(({ kind }) => kind !== 'schema')?.message ?? 'Give text, { valueFile } or { valueEnv }.',
+        textOrReferenceMessage,
       ),
     ),
     v.maxEntries(FUNCTION_LIMITS.variablesMax),
@@ -151,7 +152,7 @@ const entrySchema = (source: Source) =>
         marked(scheduleText, 'audited'),
         converting((pattern: string) => {
           const mistake = scheduleMistake(pattern)
-          return mistake === null ? pattern : new Error(mistake)
+          return mistake === null ? pattern : new TextError(mistake)
         }),
       ),
       "A cron schedule, in the server's time zone.",
@@ -188,7 +189,7 @@ function* findMistakes(entries: Readonly<Record<string, unknown>>): Iterable<Key
   if (mistake !== null) yield [mistake[0] in entries ? mistake[0] : null, mistake[1]]
   const remote = host !== undefined && isTexts(command) ? remoteMistake(command) : null
   if (remote !== null) yield ['command', remote]
-  if (sshConfig !== undefined && host === undefined) yield ['sshConfig', 'An SSH configuration needs a host.']
+  if (sshConfig !== undefined && host === undefined) yield ['sshConfig', t`An SSH configuration needs a host.`]
 }
 
 function toDefinition(

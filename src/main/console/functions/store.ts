@@ -10,6 +10,7 @@ import {
   type RunDetail,
 } from '#contract/functions'
 import type { Trigger } from '#contract/triggers'
+import { localize, TextError, textOf, type Text } from '#core/base'
 import { checkNativeModule, classifyDiskError } from '../clusters/history/database'
 import { INTERRUPTED, type RunResult } from './process'
 
@@ -40,7 +41,7 @@ CREATE TABLE IF NOT EXISTS leaders (
   clusterId TEXT NOT NULL, groupId TEXT NOT NULL, member TEXT NOT NULL, PRIMARY KEY (clusterId, groupId));`
 
 const RUN_COLUMNS = `r.id, r.owner AS function, clusterId, trigger, eventId, state AS eventState, attempt, isTest,
-  startedAtMs, outcome, reason, exitCode, durationMs, cpuMs, peakMemoryBytes`
+  startedAtMs, outcome, reason, localized, exitCode, durationMs, cpuMs, peakMemoryBytes`
 const RUNS = 'runs r JOIN deliveries d ON d.seq = r.delivery'
 const DELIVERY_COLUMNS =
   'seq, owner, clusterId, trigger, eventId, subject, atMs, depth, isTest, attempts, failures, dueMs'
@@ -77,15 +78,31 @@ export interface RunFilter {
 }
 
 export const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10)
-const toRun = <Run extends FunctionRun>(row: Run): Run => ({ ...row, isTest: Boolean(row.isTest) })
+
+/** `localized` is JSON. */
+type RunRow = Omit<FunctionRun, 'localized'> & { readonly localized: string | null }
+
+const toRun = ({ localized, ...row }: RunRow): FunctionRun => ({
+  ...row,
+  isTest: Boolean(row.isTest),
+  ...(localized !== null && { localized: JSON.parse(localized) as NonNullable<FunctionRun['localized']> }),
+})
+
+function reasonColumns(text: Text | null): Pick<RunRow, 'reason' | 'localized'> {
+  const { reason, localized } = localize({ reason: text })
+  return { reason, localized: localized ? JSON.stringify(localized) : null }
+}
 
 function open(file: string, nativeBinding: string | null): Database.Database {
   const loaded = checkNativeModule(nativeBinding)
-  if (!loaded.ok) throw new Error(loaded.error.message)
+  if (!loaded.ok) throw new TextError(textOf(loaded.error, 'message'))
   if (file !== ':memory:') closeSync(openSync(file, 'a', 0o600))
   const db = new Database(file, nativeBinding === null ? {} : { nativeBinding })
   try {
     db.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA foreign_keys = ON; ${SCHEMA}`)
+    // Earlier releases create the table without this column, and ignore it.
+    if (!db.prepare("SELECT 1 FROM pragma_table_info('runs') WHERE name = 'localized'").get())
+      db.exec('ALTER TABLE runs ADD COLUMN localized TEXT')
     return db
   } catch (error) {
     db.close()
@@ -124,7 +141,10 @@ export class Store {
 
   /** Records the runs that the last console left as interrupted, and returns the events that wait, oldest first. */
   recover(): Delivery[] {
-    this.#run("UPDATE runs SET outcome = 'interrupted', reason = ? WHERE outcome = 'running'", INTERRUPTED)
+    this.#run(
+      "UPDATE runs SET outcome = 'interrupted', reason = @reason, localized = @localized WHERE outcome = 'running'",
+      reasonColumns(INTERRUPTED),
+    )
     // An operation repeats its own steps.
     this.#run(`UPDATE deliveries SET state = iif(isTest OR trigger IN ('operation.before', 'operation.paused'), 'closed',
       iif(trigger = 'operation.after', 'failed', 'queued')) WHERE state = 'running'`)
@@ -207,7 +227,7 @@ export class Store {
   }
 
   /** Records why an event started no process. */
-  refuse(id: string, delivery: Delivery, reason: string): void {
+  refuse(id: string, delivery: Delivery, reason: Text): void {
     this.#insertRun(id, delivery, delivery.atMs, 'not-run', reason)
   }
 
@@ -216,9 +236,9 @@ export class Store {
     this.#db.transaction(() => {
       this.update(delivery, state)
       this.#run(
-        `UPDATE runs SET outcome = @outcome, reason = @reason, exitCode = @exitCode, durationMs = @durationMs,
-          cpuMs = @cpuMs, peakMemoryBytes = @peakMemoryBytes, output = @output WHERE id = @id`,
-        { ...result, id },
+        `UPDATE runs SET outcome = @outcome, reason = @reason, localized = @localized, exitCode = @exitCode,
+          durationMs = @durationMs, cpuMs = @cpuMs, peakMemoryBytes = @peakMemoryBytes, output = @output WHERE id = @id`,
+        { ...result, ...reasonColumns(textOf(result, 'reason')), id },
       )
       this.#run(
         `UPDATE usage SET failures = failures + ?, durationMs = durationMs + ?, cpuMs = cpuMs + ?, peak = max(peak, ?),
@@ -245,13 +265,19 @@ export class Store {
     const where = ['TRUE', ...conditions.filter((each) => typeof each === 'string')].join(' AND ')
     const values = { name, clusterId, limit, incident: JSON.stringify(incident ?? null) }
     const sql = `SELECT ${RUN_COLUMNS} FROM ${RUNS} WHERE ${where} ORDER BY r.rowid DESC LIMIT @limit`
-    return this.#all<FunctionRun>(sql, values).map(toRun)
+    return this.#all<RunRow>(sql, values).map(toRun)
   }
 
   run(id: string): RunDetail | undefined {
     const sql = `SELECT ${RUN_COLUMNS}, event AS input, output FROM ${RUNS} WHERE r.id = ?`
-    const [row] = this.#all<FunctionRun & { input: string; output: string }>(sql, id)
-    return row && { ...toRun(row), input: JSON.parse(row.input) as CloudEvent }
+    const [row] = this.#all<RunRow & { input: string; output: string }>(sql, id)
+    return row && { ...toRun(row), input: JSON.parse(row.input) as CloudEvent, output: row.output }
+  }
+
+  /** Whether the run was refused because functions kept triggering each other. */
+  isStoppedLoop(id: string): boolean {
+    const sql = `SELECT 1 FROM ${RUNS} WHERE r.id = ? AND outcome = 'not-run' AND depth >= ?`
+    return this.#all(sql, id, FUNCTION_LIMITS.chainMax).length > 0
   }
 
   /** Each day from `fromDay` on, newest first. With null, the totals of each function. */
@@ -282,16 +308,10 @@ export class Store {
     this.#db.close()
   }
 
-  #insertRun(
-    id: string,
-    { seq, owner, attempts }: Delivery,
-    atMs: number,
-    outcome: string,
-    reason: string | null,
-  ): void {
-    const sql =
-      'INSERT INTO runs (id, delivery, owner, attempt, startedAtMs, outcome, reason) VALUES (?, ?, ?, ?, ?, ?, ?)'
-    this.#run(sql, id, seq, owner, attempts, atMs, outcome, reason)
+  #insertRun(id: string, { seq, owner, attempts }: Delivery, atMs: number, outcome: string, reason: Text | null): void {
+    const sql = `INSERT INTO runs (id, delivery, owner, attempt, startedAtMs, outcome, reason, localized)
+      VALUES (?, ?, ?, ?, ?, ?, @reason, @localized)`
+    this.#run(sql, id, seq, owner, attempts, atMs, outcome, reasonColumns(reason))
   }
 
   #prune(owner: string): void {

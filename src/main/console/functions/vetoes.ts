@@ -8,8 +8,7 @@ import type { CommonErrorCode } from '#contract/define'
 import { FUNCTION_LIMITS, functionName, vetoTriggersOf, type MissingVeto } from '#contract/functions'
 import { VERB_IDS, type Explanation } from '#contract/plans'
 import { commandLine } from '#contract/receivers'
-import { fail, isSameName, nameKey, t, type Result } from '#core/base'
-import { text } from '../operations/verb'
+import { bySurface, fail, isSameName, joined, nameKey, t, type Result } from '#core/base'
 import type { Ha } from '../platform/ha'
 import { defineCollection, type Collection } from '../platform/resources'
 import type { Notices } from '../platform/system'
@@ -63,19 +62,11 @@ const forgetCommand = ({ name, server }: MissingVeto): string =>
 export function explainMissing(vetoes: readonly MissingVeto[]): Explanation {
   const commands = vetoes.map(forgetCommand).join('; ')
   return {
-    message: text(
-      vetoes
-        .map(
-          ({ name, server }) =>
-            `The function ${name} on the server ${server} may veto this operation, but here it is missing, disabled or different.`,
-        )
-        .join(' '),
-      vetoes
-        .map(
-          ({ name, server }) =>
-            `服务器 ${server} 上的函数 ${name} 可以否决此操作，但它在此服务器上缺失、已停用或定义不同。`,
-        )
-        .join(''),
+    message: joined(
+      ...vetoes.map(
+        ({ name, server }) =>
+          t`The function ${name} on the server ${server} may veto this operation, but here it is missing, disabled or different.`,
+      ),
     ),
     advice: t`Add the same function here, or remove it there. If that server is gone, an admin can run: ${commands}`,
   }
@@ -132,11 +123,11 @@ export class Vetoes {
     if (found.length === 0)
       return fail(
         'not-found',
-        `No other server named ${server} has a veto named ${name}.`,
-        '`quorate function list` names those that are missing here.',
+        t`No other server named ${server} has a veto named ${name}.`,
+        bySurface('`quorate function list` names those that are missing here.', ''),
       )
     if (this.#ports.ha.status()?.peers?.some((peer) => peer.name === server))
-      return fail('invalid-input', `The server ${server} is running.`, 'Remove or disable the function there.')
+      return fail('invalid-input', t`The server ${server} is running.`, t`Remove or disable the function there.`)
     return this.#ports.sharedVetoes.remove(...found)
   }
 

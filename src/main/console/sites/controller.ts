@@ -1,6 +1,6 @@
 /** Changes of sites, and the limit on what a signed-in admin can do with their tokens. */
 import { isDeepStrictEqual } from 'node:util'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import { isLocalUser } from '#wire/handlers'
 import type { Controller } from '../platform/resources'
 import { addressOf, type SiteEntry, type SiteSpec } from './resource'
@@ -8,8 +8,8 @@ import type { Sites } from './sites'
 
 const TOKEN_STAYS = fail(
   'forbidden',
-  "A site's stored token belongs to the user that runs this console, and does not follow a changed address.",
-  'Give a token with the change.',
+  t`A site's stored token belongs to the user that runs this console, and does not follow a changed address.`,
+  t`Give a token with the change.`,
 )
 
 export const siteController = (sites: Sites): Partial<Controller<SiteSpec, SiteEntry>> => ({

@@ -3,7 +3,7 @@ import type { ConsoleContract } from '#contract/console'
 import type { Spec } from '#contract/resources'
 import { fullNameOf, siteOf, type NewSite, type Site, type sitesContract } from '#contract/sites'
 import type { ClusterSummary } from '#contract/summaries'
-import { diff, fail, ok, type Result } from '#core/base'
+import { bySurface, diff, fail, ok, t, type Result } from '#core/base'
 import { isLocalUser, type CallContext, type Handlers } from '#wire/handlers'
 import { parseServerUrl } from '#main/remote/server-url'
 import { mergedHandlers } from './merged'
@@ -15,7 +15,7 @@ import { noSuchSite, type Sites } from './sites'
 export const ownsSites = isLocalUser
 
 const refuse = (): Result<never, 'forbidden'> =>
-  fail('forbidden', 'Sites belong to the user that runs a console.', 'Add the site in your own desktop app.')
+  fail('forbidden', t`Sites belong to the user that runs a console.`, t`Add the site in your own desktop app.`)
 
 /** For everybody else. */
 export const WITHOUT_SITES: Handlers<typeof sitesContract> = {
@@ -41,7 +41,7 @@ function siteHandlers(sites: Sites): Handlers<typeof sitesContract> {
     { caller, signal }: CallContext,
   ): Promise<Result<Site, 'forbidden'>> {
     if (tokenFile !== undefined && caller.channel !== 'terminal')
-      return fail('forbidden', 'Only the command line can name a token file.')
+      return fail('forbidden', t`Only the command line can name a token file.`)
     const url = parseServerUrl(given.url)
     if (!url.ok) return passOn(url)
     const same = sites.get(given.name)?.entry
@@ -100,8 +100,8 @@ function resourceHandlers(sites: Sites, own: Handlers<ConsoleContract>): Partial
       return site
         ? fail(
             'invalid-input',
-            `That belongs to the site ${site.name}, which keeps its own resources.`,
-            `Use its page, or add --server ${site.url}`,
+            t`That belongs to the site ${site.name}, which keeps its own resources.`,
+            bySurface(`Use its page, or add --server ${site.url}`, t`Use its page.`),
           )
         : result
     }

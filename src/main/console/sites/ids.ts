@@ -1,7 +1,7 @@
 /** Translates ids between a site's own and this console's, by the names of the fields that hold them. Pure. */
 import * as v from 'valibot'
 import { qualifiedId, siteOf } from '#contract/sites'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 
 /** `id` is translated too where it stands beside `clusterId`: in an alert, an incident, a plan or a silence. */
 const ID_FIELDS = new Set(['clusterId', 'alertId', 'alertIds', 'incidentId', 'partOf', 'silenceId'])
@@ -39,7 +39,7 @@ export function siteOfInput(input: unknown): Result<string | null, 'invalid-inpu
   for (const [key, value] of Object.entries({ ...top, ...(isPlain(filter) && filter) }))
     if (typeof value === 'string' && (ID_FIELDS.has(key) || TOP_ID_FIELDS.has(key))) sites.add(siteOf(value))
   const [site = null] = sites
-  return sites.size <= 1 ? ok(site) : fail('invalid-input', 'The clusters of one request must be at the same site.')
+  return sites.size <= 1 ? ok(site) : fail('invalid-input', t`The clusters of one request must be at the same site.`)
 }
 
 /** Returns the input with the site's own ids. "All clusters" becomes null, or is omitted if the schema says so. */

@@ -1,5 +1,5 @@
 /** The connection to one site. It reconnects with back-off, and carries calls and streams with qualified ids. */
-import { backoff, fail, ok, type Failure, type Result } from '#core/base'
+import { backoff, fail, mapText, ok, t, textOf, type Failure, type Result } from '#core/base'
 import type { KeyExchange } from '#core/observation'
 import type { Channel } from '#wire/channel'
 import { clientOver, outdatedServer, type CallOptions } from '#wire/client'
@@ -52,16 +52,17 @@ export interface LinkPorts {
   readonly nowMs: () => number
 }
 
-const LOST: Failure = { code: 'unreachable', message: 'The connection to the server was lost.' }
-const MALFORMED: Failure = {
-  code: 'bad-response',
-  message: 'The server sent a response that is malformed or too large.',
-  hint: 'Run the same version of Quorate on both sides.',
-}
+const LOST: Failure = fail('unreachable', t`The connection to the server was lost.`).error
+const MALFORMED: Failure = fail(
+  'bad-response',
+  t`The server sent a response that is malformed or too large.`,
+  t`Run the same version of Quorate on both sides.`,
+).error
 
-function bounded({ code, message, hint }: Failure): Failure {
+function bounded(failure: Failure): Failure {
   const cut = (text: string): string => text.slice(0, LIMITS.failureCharactersMax)
-  return { code: cut(code), message: cut(message), ...(hint !== undefined && { hint: cut(hint) }) }
+  const hint = textOf(failure, 'hint')
+  return fail(cut(failure.code), mapText(textOf(failure, 'message'), cut), hint && mapText(hint, cut)).error
 }
 
 function openSession(
@@ -160,8 +161,12 @@ export class Link {
   async call(name: string, input: unknown, options: CallOptions): Promise<Result<unknown>> {
     await this.start()
     if (this.#session !== null) return this.#session.call(name, input, options)
-    const { message, hint } = this.failure ?? LOST
-    return fail('site-not-connected', `Site ${this.#ports.site} is not connected. ${message}`, hint)
+    const failure = this.failure ?? LOST
+    return fail(
+      'site-not-connected',
+      t`Site ${this.#ports.site} is not connected. ${textOf(failure, 'message')}`,
+      textOf(failure, 'hint'),
+    )
   }
 
   /** The stream is opened on every connection, until it is closed or the server ends it. */

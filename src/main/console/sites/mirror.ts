@@ -8,7 +8,7 @@ import type { ConfiguredPrometheusSource } from '#contract/prometheus'
 import type { Silence } from '#contract/silences'
 import { qualifiedId, SITE_LIMITS, type Site } from '#contract/sites'
 import type { ClusterSummary } from '#contract/summaries'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { BoundedMap } from './bounded-map'
 import type { Session } from './link'
 import * as schemas from './schemas'
@@ -78,7 +78,7 @@ export class Mirror {
     if (!identity.ok) return identity
     const extent = await session.call('history.extent', { clusterId: null })
     const { atMs } = clock
-    if (atMs === undefined) return fail('bad-response', 'The server sent no summary of its clusters.')
+    if (atMs === undefined) return fail('bad-response', t`The server sent no summary of its clusters.`)
     const aheadMs = atMs - this.#nowMs()
     const fromMs =
       this.#hasSynchronized && seenUntilMs !== null ? seenUntilMs - LIMITS.overlapMs : atMs - LIMITS.incidentsForMs
@@ -122,7 +122,7 @@ export class Mirror {
         {},
         (payload) => take(v.parse(schema, payload, { abortEarly: true }) as Payload),
         (error) => {
-          if (isNeeded) session.end(error ?? { code: 'unreachable', message: 'The server ended the connection.' })
+          if (isNeeded) session.end(error ?? fail('unreachable', t`The server ended the connection.`).error)
         },
       )
     const andPublish =

@@ -1,7 +1,9 @@
 /** The kind `site`. An admin may set sites up, but only the user that runs the console reaches their clusters. */
 import * as v from 'valibot'
+import { issueText, saying } from '#contract/issues'
 import { marked } from '#contract/marks'
 import { SITE_LIMITS, siteAddressSchema, type SiteAddress } from '#contract/sites'
+import { t, TextError, textOf } from '#core/base'
 import {
   converting,
   filePath,
@@ -35,7 +37,7 @@ const serverUrl = v.pipe(
   marked(url, 'audited'),
   converting((text: string) => {
     const parsed = parseServerUrl(text)
-    return parsed.ok ? parsed.value.href : new Error(parsed.error.message)
+    return parsed.ok ? parsed.value.href : new TextError(textOf(parsed.error, 'message'))
   }),
 )
 
@@ -43,8 +45,8 @@ const authorities = v.pipe(
   marked(v.string(), 'address'),
   v.trim(),
   v.maxLength(SITE_LIMITS.caCharactersMax),
-  v.includes('-----BEGIN CERTIFICATE', 'It holds no PEM certificate.'),
-  v.excludes('PRIVATE KEY', 'It holds a private key. Give only certificates.'),
+  v.includes('-----BEGIN CERTIFICATE', saying(t`It holds no PEM certificate.`)),
+  v.excludes('PRIVATE KEY', saying(t`It holds a private key. Give only certificates.`)),
 )
 
 const authoritiesFile = (source: Source) =>
@@ -52,7 +54,7 @@ const authoritiesFile = (source: Source) =>
     marked(textFile(source), 'address'),
     converting(({ text }: { path: string; text: string }) => {
       const parsed = v.safeParse(authorities, text)
-      return parsed.success ? parsed.output : new Error(parsed.issues[0].message)
+      return parsed.success ? parsed.output : new TextError(issueText(parsed.issues[0]))
     }),
   )
 
@@ -66,7 +68,7 @@ const schema = (source: Source) =>
       ca: optional(authorities, 'The certificate authorities to trust, as PEM text.'),
       caFile: optional(authoritiesFile(source), 'A PEM file with the certificate authorities to trust.'),
       ...secretKeys(source, 'token', 'a token of that server', (token) =>
-        token.length > SITE_LIMITS.tokenCharactersMax ? 'This is too long for a token.' : null,
+        token.length > SITE_LIMITS.tokenCharactersMax ? t`This is too long for a token.` : null,
       ),
       ...enabledKey,
     }),

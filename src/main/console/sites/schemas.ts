@@ -14,7 +14,13 @@ const list = <Item extends v.GenericSchema>(item: Item, itemsMax: number) =>
 const number = v.pipe(v.number(), v.finite())
 const id = text(2_048)
 
-const plainMessage = v.object({ key: text(256), parameters: v.record(text(64), v.union([text(8_192), v.number()])) })
+const wording = v.object({ en: text(8_192), 'zh-CN': text(8_192) })
+const translations = v.object({ ...wording.entries, window: v.exactOptional(wording) })
+const plainMessage = v.object({
+  key: text(256),
+  parameters: v.record(text(64), v.union([text(8_192), v.number()])),
+  localized: v.exactOptional(v.record(text(64), translations)),
+})
 const message = v.object({ ...plainMessage.entries, rest: v.exactOptional(list(plainMessage, 64)) })
 const measured = v.union([number, v.object({ unknown: text(32) })])
 

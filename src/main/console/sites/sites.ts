@@ -8,7 +8,7 @@ import type { Log, SecretStore } from '#contract/ports'
 import type { Status } from '#contract/ranking'
 import { fullNameOf, SITE_LIMITS, statusWithoutLink, type Site, type SiteState } from '#contract/sites'
 import type { ClusterSummary } from '#contract/summaries'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { createTopic } from '#wire/topic'
 import { isEnabled, type Collection } from '../platform/resources'
@@ -32,9 +32,9 @@ const STATES: Readonly<Record<string, SiteState>> = {
   'upgrade-server': 'upgrade-server',
   'upgrade-client': 'upgrade-client',
 }
-const TOKEN_MISSING = fail('token-missing', 'The token is not stored, or cannot be read.', 'Enter it again.')
+const TOKEN_MISSING = fail('token-missing', t`The token is not stored, or cannot be read.`, t`Enter it again.`)
 export const noSuchSite = (name: string): Result<never, 'not-found'> =>
-  fail('not-found', `There is no site called ${name}.`, '`quorate site list` lists them.')
+  fail('not-found', t`There is no site called ${name}.`, bySurface('`quorate site list` lists them.', ''))
 
 function messagesOf({ what, sinceMs, untilMs }: Incident): readonly LocalizedMessage[] {
   const over = untilMs === null ? [] : [{ key: 'incident.over', parameters: { forMs: untilMs - sinceMs } }]
@@ -131,7 +131,11 @@ export class Sites {
     if (!site) return noSuchSite(name)
     return isEnabled(site.entry)
       ? ok(site)
-      : fail('site-not-connected', `Site ${name} is disabled.`, `Enable it with: quorate site enable ${name}`)
+      : fail(
+          'site-not-connected',
+          t`Site ${name} is disabled.`,
+          bySurface(`Enable it with: quorate site enable ${name}`, t`Enable it in Settings, under Sites.`),
+        )
   }
 
   describe({ entry, link, mirror }: OpenSite): Site {
@@ -213,13 +217,17 @@ export class Sites {
     if (current && current.name !== previous?.name && !collection.isDeclared(current))
       return fail(
         'name-taken',
-        `There is already a site called ${current.name}, at ${current.url}`,
-        'Choose another name, or remove it first.',
+        t`There is already a site called ${current.name}, at ${current.url}`,
+        t`Choose another name, or remove it first.`,
       )
     if (previous && previous.name !== entry.name)
-      return fail('invalid-input', `The site ${previous.name} cannot be renamed.`, 'Add another, and remove this one.')
+      return fail(
+        'invalid-input',
+        t`The site ${previous.name} cannot be renamed.`,
+        t`Add another, and remove this one.`,
+      )
     if (!current && this.#open.size >= SITE_LIMITS.sitesMax)
-      return fail('too-many', `A console has at most ${SITE_LIMITS.sitesMax} sites.`)
+      return fail('too-many', t`A console has at most ${SITE_LIMITS.sitesMax} sites.`)
     // What was remembered meanwhile does not make a change stale.
     return collection.refusal(entry, previous === this.get(entry.name)?.entry ? current : previous)
   }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import type { AuditEntry, AuditVerdict } from '#contract/audit'
-import { fail, ok, redactFields, type Result } from '#core/base'
+import { fail, ok, redactFields, t, type Result } from '#core/base'
 import { errorCode } from '../../platform/data-directory'
 import { EMPTY, follow, LINE_BYTES_MAX, logFile, NEWLINE, parseEntry, readHead, type Head } from './chain'
 
@@ -53,8 +53,8 @@ async function withLog<Value>(
     })
     return ok(await read(log))
   } catch (error) {
-    const message = `The audit log in ${directory} cannot be read (${errorCode(error)}).`
-    return fail('internal', message, 'Check who owns its files, and their permissions.')
+    const message = t`The audit log in ${directory} cannot be read (${errorCode(error)}).`
+    return fail('internal', message, t`Check who owns its files, and their permissions.`)
   } finally {
     await log?.close()
   }

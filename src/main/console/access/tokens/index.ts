@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { accessOf, type accessContract, type NewToken, type TokenInfo } from '#contract/access'
 import { hasAccess, type CommonErrorCode } from '#contract/define'
-import { fail, lookUpCluster, ok, type Result } from '#core/base'
+import { bySurface, fail, lookUpCluster, ok, t, type Result } from '#core/base'
 import type { Caller, Handlers } from '#wire/handlers'
 import type { Collection, Controller, Saved } from '../../platform/resources'
 import type { ExpiryClock } from '../../platform/time/clock'
@@ -15,7 +15,7 @@ const TOKEN_PREFIX = 'qrt_'
 /** Timers do not count the time that a machine sleeps, nor follow changes of its clock. */
 const EXPIRY_CHECK_MS_MAX = 10_000
 
-const IN_THE_PAST = fail('invalid-input', 'The token would expire in the past.', 'Choose a later time.')
+const IN_THE_PAST = fail('invalid-input', t`The token would expire in the past.`, t`Choose a later time.`)
 
 /** The hash of a disabled token gets a prefix, so that a server of an earlier release rejects it too. */
 function switched({ enabled: _enabled, ...token }: Token, enabled = true): Token {
@@ -58,13 +58,17 @@ export class Tokens {
       const withId = this.#tokens.get(name)
       const matching = withId ? [withId] : this.#tokens.all().filter((each) => each.name === name)
       if (matching.length === 0)
-        return fail('not-found', `There is no token with the name or id ${name}.`, 'List them: quorate token list')
+        return fail(
+          'not-found',
+          t`There is no token with the name or id ${name}.`,
+          bySurface('List them: quorate token list', ''),
+        )
       // Revoking only the others would suggest that this person has lost access.
       if (matching.some((each) => this.#tokens.isDeclared(each)))
         return fail(
           'declared',
-          `${name} is declared in the configuration file.`,
-          'Remove the user there, and reload. Revoke other tokens of that name by their ids.',
+          t`${name} is declared in the configuration file.`,
+          t`Remove the user there, and reload. Revoke other tokens of that name by their ids.`,
         )
       const removed = this.#tokens.remove(...matching)
       return removed.ok ? ok(this.#infosOf(matching)) : removed

@@ -11,7 +11,9 @@ import {
   type TokenInfo,
 } from '#contract/access'
 import { timeMs } from '#contract/fields'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
+import { t, type Text } from '#core/base'
 import {
   clusterReference,
   instant,
@@ -37,14 +39,14 @@ export interface TokenSpec extends NewToken, Pick<Token, 'enabled'> {
 export const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 /** A browser sends the token as a WebSocket subprotocol, which allows no other characters. */
-const whyUnusable = (token: string): string | null =>
+const whyUnusable = (token: string): Text | null =>
   /^[\w.~+-]{16,512}$/.test(token)
     ? null
-    : 'A token has 16 to 512 letters, digits or any of - _ . ~ +. Make one with: openssl rand -hex 32'
+    : t`A token has 16 to 512 letters, digits or any of - _ . ~ +. Make one with: openssl rand -hex 32`
 
 const userName = v.pipe(
   v.string(),
-  v.check((name) => USER_NAME.test(name), USER_NAME_RULE),
+  v.check((name) => USER_NAME.test(name), saying(USER_NAME_RULE)),
 )
 
 const keys = (source: Source) => ({
@@ -84,7 +86,7 @@ const users = (source: Source) =>
     v.maxLength(TOKENS_MAX),
     v.checkItems(
       (each, index, all) => all.findIndex(({ token }) => token === each.token) === index,
-      'Another user has the same token.',
+      saying(t`Another user has the same token.`),
     ),
   )
 

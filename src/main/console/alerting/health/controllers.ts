@@ -1,7 +1,7 @@
 /** What the calls on resources do with rules and silences. */
 import type { AlertRule } from '#contract/health'
 import type { Silence } from '#contract/silences'
-import { diff, fail, ok, type Result } from '#core/base'
+import { diff, fail, ok, t, type Result } from '#core/base'
 import type { Clusters, Controller } from '../../platform/resources'
 import type { Health } from './health'
 import type { RuleRegistry } from './rule-registry'
@@ -11,7 +11,7 @@ import type { SilenceSpec } from './silence-resource'
 /** An unknown name must not widen to all clusters. */
 function scopeOf(clusters: Clusters, name: string | null): Result<string | null> {
   const clusterId = name === null ? null : clusters.idOf(name)
-  return name !== null && clusterId === null ? fail('not-found', 'There is no such cluster.') : ok(clusterId)
+  return name !== null && clusterId === null ? fail('not-found', t`There is no such cluster.`) : ok(clusterId)
 }
 
 /** Its entries hold the effective values. `isOwn` is false for a cluster that only another server knows. */
@@ -47,10 +47,10 @@ export function ruleController(
       const [scope, name] = [scopeOf(clusters, cluster), ruleKey(cluster, code)]
       if (!scope.ok) return scope
       if (previous && previous.id !== ruleKey(scope.value, code))
-        return fail('invalid-input', 'A rule keeps its code and its cluster.', `Change the rule ${name} instead.`)
+        return fail('invalid-input', t`A rule keeps its code and its cluster.`, t`Change the rule ${name} instead.`)
       const current = rules.rulesFor(scope.value).get(code)
       if (!previous && current?.isChanged && !current.isDeclared)
-        return fail('name-taken', `The rule ${name} has been changed already.`, 'Change it again, or reset it first.')
+        return fail('name-taken', t`The rule ${name} has been changed already.`, t`Change it again, or reset it first.`)
       const saved = rules.put(scope.value, code, override)
       return saved.ok ? ok({ entry: entryOf(scope.value, saved.value) }) : saved
     },

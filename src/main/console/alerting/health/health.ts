@@ -10,7 +10,7 @@ import {
   type healthContract,
 } from '#contract/health'
 import { silenceEndMs, type Silence, type silencesContract } from '#contract/silences'
-import { diff, fail, filterByName, ok, type Result } from '#core/base'
+import { diff, fail, filterByName, ok, t, type Result } from '#core/base'
 import {
   DEFAULT_THRESHOLDS,
   sharedRule,
@@ -137,7 +137,7 @@ export class Health {
     'health.acknowledge': ({ alertId, note }, context?: CallContext) => {
       const found = this.open().find(({ id }) => id === alertId)
       if (found === undefined)
-        return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
+        return fail('not-found', t`There is no such open alert.`, t`It may have been resolved meanwhile.`)
       const alert = {
         ...found,
         acknowledged: { atMs: this.ports.nowMs(), note, ...(context && { by: context.caller.name }) },
@@ -402,13 +402,13 @@ export class Health {
     return clusterId === null
       ? fail(
           'invalid-input',
-          `No observed cluster has a member ${missing}.`,
-          'Check the spelling, or name its cluster.',
+          t`No observed cluster has a member ${missing}.`,
+          t`Check the spelling, or name its cluster.`,
         )
       : fail(
           'invalid-input',
-          `The cluster has no member ${missing}.`,
-          `There are: ${known.map(({ name }) => name).join(', ')}.`,
+          t`The cluster has no member ${missing}.`,
+          t`There are: ${known.map(({ name }) => name).join(', ')}.`,
         )
   }
 
@@ -461,7 +461,7 @@ export class Health {
   private rejectUnknownCluster(clusterId: string | null): Result<never, CommonErrorCode> | null {
     return clusterId === null || this.ports.isKnown(clusterId)
       ? null
-      : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+      : fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
   }
 
   private resolveMembers(clusterId: string, ids: readonly string[]): AlertMember[] {

@@ -7,7 +7,7 @@ import { declaredError } from '#contract/declared'
 import type { CommonErrorCode } from '#contract/define'
 import type { EngineRule } from '#contract/engines'
 import type { AlertRule, RuleSetName } from '#contract/health'
-import { diff, fail, ok, type Result } from '#core/base'
+import { diff, fail, ok, t, type Result } from '#core/base'
 import { sharedRule } from '#core/observe'
 import type { Collection } from '../../platform/resources'
 import {
@@ -42,8 +42,8 @@ function differences(before: AlertRule, after: AlertRule) {
 export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
   fail(
     'not-found',
-    `There is no rule called ${code}.`,
-    `There are: ${Array.from(rules, (each) => each.code).join(', ')}.`,
+    t`There is no rule called ${code}.`,
+    t`There are: ${Array.from(rules, (each) => each.code).join(', ')}.`,
   )
 
 /** A `clusterId` of null stands for all clusters. */
@@ -99,7 +99,7 @@ export class RuleRegistry {
   put(clusterId: string | null, code: string, override: Override): Result<AlertRule, CommonErrorCode> {
     const base = this.inherited(clusterId).find((each) => each.code === code)
     if (base === undefined) return noSuchRule(code, this.inherited(clusterId))
-    if (isDeclaredIn(this.entries, clusterId, code)) return declaredError(`The rule ${code}`, this.file)
+    if (isDeclaredIn(this.entries, clusterId, code)) return declaredError(t`The rule ${code}`, this.file)
     const rule = applyOverride(base, override)
     const fields = differences(base, rule)
     const entry = { id: ruleKey(clusterId, code), clusterId, code, ...Object.fromEntries(fields) }

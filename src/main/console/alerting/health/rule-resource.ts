@@ -1,9 +1,10 @@
 /** An alert rule, for all clusters or for one. Every rule exists already, so only its overrides are stored. */
 import * as v from 'valibot'
 import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '#contract/health'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
 import type { Spec } from '#contract/resources'
-import { formatExactly, UNIT_MS } from '#core/base'
+import { bySurface, formatExactly, joined, t, UNIT_MS } from '#core/base'
 import {
   checkKeys,
   clusterReference,
@@ -87,11 +88,10 @@ function writtenKeys({ enabled, notify, pendingForMs, resolveAfterMs, limit }: O
 export const exportRules = (entries: readonly RuleEntry[]): Spec =>
   Object.fromEntries(entries.flatMap((each) => (each.code === undefined ? [] : [[each.code, writtenKeys(each)]])))
 
-const ruleCode = v.picklist(
-  [...RULES.keys()],
-  ({ input }) =>
-    `There is no such rule.${suggestion(String(input), RULES.keys()) || ' `quorate config schema` lists them.'}`,
-)
+const ruleCode = v.picklist([...RULES.keys()], (issue) => {
+  const hint = suggestion(String(issue.input), RULES.keys()) ?? bySurface('`quorate config schema` lists them.', '')
+  return saying(joined(t`There is no such rule.`, hint))(issue)
+})
 const ruleTime = duration({ minMs: 0, maxMs: UNIT_MS.d })
 
 const overrideKeys = v.strictObject({
@@ -113,9 +113,9 @@ const toOverride = ({ pendingFor, resolveAfter, ...rest }: v.InferOutput<typeof 
 
 function* limitMistakes(code: string, given: unknown, above: readonly string[]): Iterable<KeyMistake> {
   const [limit, own] = [isMapping(given) ? given['limit'] : undefined, RULES.get(code)?.limit]
-  if (limit !== undefined && own === null) yield [[...above, 'limit'], 'This rule has no limit.']
+  if (limit !== undefined && own === null) yield [[...above, 'limit'], t`This rule has no limit.`]
   else if (own?.unit === 'share' && own.value <= 1 && Number(limit) > 1)
-    yield [[...above, 'limit'], 'Give a share from 0 to 1.']
+    yield [[...above, 'limit'], t`Give a share from 0 to 1.`]
 }
 
 export const rulesSection = v.pipe(
@@ -154,7 +154,7 @@ export const ruleResource = defineResource<RuleSpec, RuleEntry>({
         const rule = typeof given['name'] === 'string' ? RULES.get(given['name']) : undefined
         if (rule === undefined) return
         yield* limitMistakes(rule.code, given, [])
-        if ('unit' in given && given['unit'] !== rule.limit?.unit) yield ['unit', 'The unit cannot be changed.']
+        if ('unit' in given && given['unit'] !== rule.limit?.unit) yield ['unit', t`The unit cannot be changed.`]
       }),
       v.transform(({ name, cluster = null, unit: _unit, ...keys }) => ({
         code: name,

@@ -121,13 +121,16 @@ function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
   return dependentsByCluster(owner).flatMap(([, all]) => {
     if (all[0]?.host !== undefined) {
       const [{ name: cluster, kept }, records] = [all[0], all.map((each) => each.kept)]
-      const { key: firstKey, parameters } = kept.head.sentence
+      const { key: firstKey, parameters, localized } = kept.head.sentence
       // The card's own advice is for another cluster.
       const urgent = records.find(
         (each) => each.untilMs === null && (isOutage(each) || each.losses?.some(hasLostWrites)),
       )
       return [
-        incidentMessage('incident.dependent.host', { ...parameters, cluster, firstKey }),
+        {
+          ...incidentMessage('incident.dependent.host', { ...parameters, cluster, firstKey }),
+          ...(localized && { localized }),
+        },
         ...records.flatMap(describeWrites).filter((each) => each !== null),
         ...(urgent ? [{ key: adviceOf(urgent), parameters: {} }] : []),
       ]

@@ -4,6 +4,8 @@ import { incidentNoteSchema, INCIDENT_PART_KINDS, type IncidentPart } from '#con
 import { diagnosisSchema } from '#contract/diagnosis'
 import { writesOnHostSchema } from '#contract/lost-writes'
 import type { ConsoleMessageKey } from '#contract/console-messages'
+import { translationsSchema } from '#contract/texts'
+import { localize, type Text } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { INCIDENT_LIMITS } from './limits'
 
@@ -28,7 +30,11 @@ export type Family = (typeof FAMILIES)[number]
 
 const number = v.pipe(v.number(), v.finite())
 const texts = v.array(v.string())
-const sentence = v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), number])) })
+const sentence = v.object({
+  key: v.string(),
+  parameters: v.record(v.string(), v.union([v.string(), number])),
+  localized: v.exactOptional(v.record(v.string(), v.optional(translationsSchema))),
+})
 
 const flag = v.exactOptional(v.literal(true))
 const lostWrites = v.object({
@@ -164,8 +170,11 @@ export type IncidentDiagnosis = IncidentRecord['head']
 
 export const incidentMessage = (
   key: ConsoleMessageKey,
-  parameters: LocalizedMessage['parameters'] = {},
-): LocalizedMessage => ({ key, parameters })
+  values: Readonly<Record<string, Text | number>> = {},
+): LocalizedMessage => {
+  const { localized, ...parameters } = localize(values)
+  return { key, parameters, ...(localized && { localized }) }
+}
 
 export const createDraftRecord = (
   id: string,

@@ -12,7 +12,7 @@ import { isFiringUnsilenced, type AlertState } from '#contract/health'
 import type { Diagnosis } from '#contract/diagnosis'
 import type { WritesOnHost } from '#contract/lost-writes'
 import type { LoadSample } from '#contract/load'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, t, type Result } from '#core/base'
 import type { HealthIssue, LocalizedMessage } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import type { TrackedIncident } from './correlation'
@@ -53,8 +53,8 @@ export interface IncidentPorts {
 
 export const NO_INCIDENT = fail(
   'not-found',
-  'There is no incident with this id.',
-  '`quorate incidents` lists them. Old ones expire with the history.',
+  t`There is no incident with this id.`,
+  joined(bySurface('`quorate incidents` lists them.', ''), t`Old ones expire with the history.`),
 )
 
 /** Skips corrupt rows. */
@@ -189,13 +189,13 @@ export class Incidents {
     const note = { ...given, clusterId: record.clusterId }
     const notes = [...(record.notes ?? []), note]
     if (notes.length > NOTE_LIMITS.countMax)
-      return fail('too-large', `An incident has at most ${NOTE_LIMITS.countMax} notes.`)
+      return fail('too-large', t`An incident has at most ${NOTE_LIMITS.countMax} notes.`)
     this.ports.store?.save({ ...record, notes })
     if (this.loadRecord(id)?.notes?.length !== notes.length)
       return fail(
         'unavailable',
-        'The note was not saved: the history cannot be written.',
-        'Check the disk of the data directory.',
+        t`The note was not saved: the history cannot be written.`,
+        t`Check the disk of the data directory.`,
       )
     record.notes = notes
     const parent = this.recordOf(record.partOf)

@@ -2,6 +2,7 @@
 import type { AlertState } from '#contract/health'
 import type { IncidentChange } from '#contract/incidents'
 import type { ActiveFault, ManagedClusterState } from '#contract/managed'
+import { textOf } from '#core/base'
 import { FINDING_CODES, type ClusterMoment } from '#core/observation'
 import { sharedRule, type ClusterDerivation, type ClusterEvent, type LocalizedMessage } from '#core/observe'
 import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './incident-record'
@@ -163,7 +164,7 @@ function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: str
     isConfirmed,
     sentence: incidentMessage(`incident.${cause}`, {
       ...memberNameParameters(snapshot, [nodeId]),
-      ...(cause === 'ended' && { reason: observation?.reason ?? '' }),
+      ...(cause === 'ended' && { reason: (observation && textOf(observation, 'reason')) ?? '' }),
     }),
   })
   if (!symptom.isPresent) return symptom
@@ -301,7 +302,7 @@ export function extendDiagnosis(
   const parameters = { ...head.sentence.parameters, ...memberNameParameters(snapshot, nodeIds) }
   if (cause !== head.cause)
     return { ...head, nodeIds, sentence: incidentMessage('incident.gone', parameters), advice: 'advice.check-shared' }
-  if (head.cause !== 'silent') return { ...head, nodeIds, sentence: { key: head.sentence.key, parameters } }
+  if (head.cause !== 'silent') return { ...head, nodeIds, sentence: { ...head.sentence, parameters } }
   return {
     ...head,
     nodeIds,

@@ -18,7 +18,7 @@ function alertsFrom(texts: readonly unknown[]): AlertState[] {
         'phase' in value &&
         'clusterId' in value &&
         'issueKey' in value
-      return isValid ? [redactFields(value as AlertState, ['parameters'])] : []
+      return isValid ? [redactFields(value as AlertState, ['parameters', 'localized'])] : []
     } catch {
       return []
     }

@@ -4,7 +4,7 @@
 import { chmodSync, closeSync, existsSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
-import { fail, ok, type Result } from '#core/base'
+import { errorText, fail, ok, t, TextError, type Result } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { HISTORY_LIMITS } from './limits'
 import { salvage } from './salvage'
@@ -48,27 +48,23 @@ export function checkNativeModule(nativeBinding: string | null): Result<null, 'n
   if (nativeBinding === null && version < 10) {
     return fail(
       'no-database',
-      `The database module needs Node-API 10; this runtime has ${version}.`,
-      'Specify the path of a module built for this runtime.',
+      t`The database module needs Node-API 10; this runtime has ${version}.`,
+      t`Specify the path of a module built for this runtime.`,
     )
   }
   if (nativeBinding !== null && !existsSync(nativeBinding)) {
-    return fail('no-database', `There is no database module at ${nativeBinding}.`, 'Run the set-up again.')
+    return fail('no-database', t`There is no database module at ${nativeBinding}.`, t`Run the set-up again.`)
   }
   try {
     const options = nativeBinding === null ? {} : { nativeBinding }
     new Database(':memory:', options).close()
     return ok(null)
   } catch (error) {
-    return fail(
-      'no-database',
-      `The database module cannot be loaded: ${error instanceof Error ? error.message : String(error)}`,
-      'Run the set-up again.',
-    )
+    return fail('no-database', t`The database module cannot be loaded: ${errorText(error)}`, t`Run the set-up again.`)
   }
 }
 
-class ForeignDatabaseError extends Error {}
+class ForeignDatabaseError extends TextError {}
 
 /** Returns the device and inode of the file at this path, or null if it is missing or inaccessible. */
 export function fileIdentity(file: string): string | null {
@@ -92,9 +88,9 @@ function prepareFile(file: string): void {
 function verifyFileFormat(db: Sqlite): void {
   const owner = Number(db.pragma('application_id', { simple: true }))
   const tables = Number(db.prepare('SELECT count(*) FROM sqlite_schema').pluck().get())
-  if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0)) throw new ForeignDatabaseError('not a Quorate history')
+  if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0)) throw new ForeignDatabaseError(t`not a Quorate history`)
   const version = Number(db.pragma('user_version', { simple: true }))
-  if (version > MIGRATIONS.length) throw new Error(`a newer Quorate wrote it (version ${version})`)
+  if (version > MIGRATIONS.length) throw new TextError(t`a newer Quorate wrote it (version ${version})`)
 }
 
 function migrate(db: Sqlite): void {
@@ -185,8 +181,8 @@ export function openDatabase(
   } catch (error) {
     return fail(
       classifyDiskError(error) ?? 'unwritable',
-      `The history file cannot be opened: ${error instanceof Error ? error.message : String(error)}`,
-      'Check the data directory: its permissions, and the space left.',
+      t`The history file cannot be opened: ${errorText(error)}`,
+      t`Check the data directory: its permissions, and the space left.`,
     )
   }
 }

@@ -1,4 +1,6 @@
+import * as v from 'valibot'
 import { ANOMALY_EVENT_KIND, type EventFilter, type RecordedEvent } from '#contract/history'
+import { localizedSchema } from '#contract/texts'
 import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 
@@ -66,13 +68,18 @@ function parseMessage(text: string): RecordedEvent['sentence'] | null {
     if (typeof value !== 'object' || value === null || !('key' in value) || typeof value.key !== 'string') return null
     const parameters =
       'parameters' in value && typeof value.parameters === 'object' && value.parameters !== null ? value.parameters : {}
-    return { key: value.key, parameters: parameters as RecordedEvent['sentence']['parameters'] }
+    const localized = 'localized' in value && v.is(localizedSchema, value.localized) && value.localized
+    return {
+      key: value.key,
+      parameters: parameters as RecordedEvent['sentence']['parameters'],
+      ...(localized && { localized }),
+    }
   } catch {
     return null
   }
 }
 
-const redacted = <Message>(sentence: Message): Message => redactFields(sentence, ['parameters'])
+const redacted = <Message>(sentence: Message): Message => redactFields(sentence, ['parameters', 'localized'])
 
 const SEVERITIES = ['info', 'warning', 'critical'] as const
 

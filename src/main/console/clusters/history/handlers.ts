@@ -1,11 +1,11 @@
 /** Handlers of contract/history.ts. Without a history, queries fail with `unavailable`. */
 import type { historyContract } from '#contract/history'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { Names } from './export'
 import type { History } from './history'
 
-const unavailable = fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
+const unavailable = fail('unavailable', t`No history is being recorded.`, t`See the notices for the cause.`)
 
 export function historyHandlers(history: History | null, names: Names): Handlers<typeof historyContract> {
   return {

@@ -82,6 +82,6 @@ export class IncidentStore {
       .prepare(`SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`)
       .pluck()
       .all(parameters)
-      .map((text): unknown => redactFields(JSON.parse(String(text)), ['parameters', 'message']))
+      .map((text): unknown => redactFields(JSON.parse(String(text)), ['parameters', 'localized', 'message']))
   }
 }

@@ -31,6 +31,25 @@ test('events, alerts and incidents are redacted when they are read, and a search
   expect(events.list({ ...ALL_EVENTS, text: 'backup:ses' }, null, 9).events).toEqual([])
 })
 
+test('the translations of parameters are kept, and redacted as their English is', () => {
+  const db = new Database(':memory:')
+  db.exec(MIGRATIONS.join(''))
+  const { events, alerts, incidents } = new Stores(db)
+  const quoting = (reason) => ({
+    key: 'k',
+    parameters: { reason },
+    localized: { reason: { en: reason, 'zh-CN': `失败：${reason}` } },
+  })
+  const sentence = quoting(detail)
+  db.prepare(`INSERT INTO event VALUES (1, 1, 'c', 'n1', 'k', 'info', ?, '')`).run(JSON.stringify(sentence))
+  const record = { id: 'i', clusterId: 'c', sinceMs: 1, untilMs: null, resolvedAtMs: null, sentence }
+  alerts.save({ ...record, phase: 'firing', issueKey: 'k' }, 1)
+  incidents.save(record)
+
+  for (const read of [events.list(ALL_EVENTS, null, 9).events[0], alerts.open()[0], incidents.get('i')])
+    expect(read.sentence).toEqual(quoting('Incorrect integer value: ? for column v'))
+})
+
 test('observations are redacted when they are read', () => {
   const body = { ...bodyOf(observed('n1', 1)), readings: [{ rule: 'mariadb.sql-stopped', detail }] }
   expect(decodeRecords('c', 'n1', [{ atMs: 1, patch: toJson([body]) }])).toMatchObject([

@@ -2,7 +2,7 @@
  * The history writer mediates all disk access: it opens the file, retries after disk errors, replaces a corrupt file at
  * runtime, and buffers data in memory until it can be written. Disk errors never throw.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { Sample, LocalizedMessage } from '#core/observe'
 import { fileIdentity, openDatabase, quarantineFile, classifyDiskError, type DiskError } from './database'
@@ -29,7 +29,7 @@ export interface HistoryWriterOptions {
 
 type Write = (stores: Stores) => void
 
-export const UNAVAILABLE_HINT = 'Check the data directory: its permissions, and the space left.'
+export const UNAVAILABLE_HINT = t`Check the data directory: its permissions, and the space left.`
 
 const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
@@ -99,12 +99,12 @@ export class HistoryWriter {
   read<Value>(work: (stores: Stores) => Value): Result<Value, 'unavailable'> {
     if (!this.closed && this.stores === null && !this.isBackingOff()) this.open()
     if (this.closed || this.stores === null)
-      return fail('unavailable', 'The history cannot be read now.', UNAVAILABLE_HINT)
+      return fail('unavailable', t`The history cannot be read now.`, UNAVAILABLE_HINT)
     try {
       return ok(work(this.stores))
     } catch (error) {
       this.handleError(error)
-      return fail('unavailable', `The history could not be read: ${errorMessage(error)}`, UNAVAILABLE_HINT)
+      return fail('unavailable', t`The history could not be read: ${errorMessage(error)}`, UNAVAILABLE_HINT)
     }
   }
 

@@ -5,7 +5,7 @@
 import * as v from 'valibot'
 import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '#contract/fields'
 import { byLevel, domainName, type MemberPlacement, type placementContract } from '#contract/placement'
-import { diff, fail, filterByName, ok, type Result } from '#core/base'
+import { diff, fail, filterByName, ok, t, type Result } from '#core/base'
 import {
   DOMAIN_LEVELS,
   type DomainLevel,
@@ -82,7 +82,7 @@ export class Placements {
     'placement.set': async ({ clusterId, nodeId, ...changes }) => {
       await this.#ports.loaded()
       const ids = new Set(this.membersOf(clusterId).map(({ id }) => id))
-      if (!ids.has(nodeId)) return fail('not-found', 'There is no such member.')
+      if (!ids.has(nodeId)) return fail('not-found', t`There is no such member.`)
       const assigned = new Map([...this.assignedIn(clusterId)].filter(([id]) => ids.has(id)))
       const saved = this.assign(clusterId, assigned.set(nodeId, levelsOf({ ...assigned.get(nodeId), ...changes })))
       return saved.ok ? this.#list(clusterId) : saved
@@ -183,7 +183,7 @@ export class Placements {
   }
 
   #list(clusterId: string): Result<MemberPlacement[], 'not-found'> {
-    if (!this.#entries.has(clusterId)) return fail('not-found', 'There is no such cluster.')
+    if (!this.#entries.has(clusterId)) return fail('not-found', t`There is no such cluster.`)
     const assigned = this.assignedIn(clusterId)
     return ok(
       this.membersOf(clusterId).map((member) => {

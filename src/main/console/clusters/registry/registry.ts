@@ -1,4 +1,5 @@
-import { fail, isSameName, nameKey, ok, type Result } from '#core/base'
+import { failAs } from '#contract/failure'
+import { fail, isSameName, nameKey, ok, t, type Result } from '#core/base'
 import type { ClusterInfo } from '#contract/clusters'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import type { Collection } from '../../platform/resources'
@@ -71,12 +72,12 @@ export function createRegistry(
   const change = (id: string, edit: (stored: StoredCluster) => StoredCluster): Outcome =>
     clusters.update((all) => all.map((each) => (each.id === id ? edit(each) : each)))
   const set = (id: string, listing: Listing): Outcome<'not-found'> =>
-    find(id) ? change(id, (each) => withListing(each, listing)) : fail('not-found', 'There is no such cluster.')
+    find(id) ? change(id, (each) => withListing(each, listing)) : fail('not-found', t`There is no such cluster.`)
   /** Returns the detached clusters. The file may still list one that was attached again. */
   const detached = (): Detached[] => detachedDocument.get().filter(({ id }) => find(id) === undefined)
   const saveDetached = (all: Detached[]): Outcome => {
     const written = detachedDocument.set(all)
-    return written.ok ? written : fail('internal', written.error.message, written.error.hint)
+    return written.ok ? written : failAs('internal', written.error)
   }
   const unregister = (id: string): Outcome => {
     paused.delete(id)
@@ -156,7 +157,7 @@ export function createRegistry(
     set,
     rename: (id: string, name: string): Outcome<'not-found' | 'name-taken'> =>
       nameTaken(name, id)
-        ? fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
+        ? fail('name-taken', t`A cluster named ${name} already exists.`, t`Choose another name.`)
         : set(id, { name }),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
     /** Reorders the stored clusters. Omitted IDs follow the given ones, in their current order. */

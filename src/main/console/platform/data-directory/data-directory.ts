@@ -3,7 +3,7 @@ import { accessSync, chmodSync, constants, existsSync, mkdirSync, rmSync, statSy
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import type * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import { openDocument, type Document } from './document'
 import { errorCode, isDiskFull, writeFailure, type WriteCode } from './durable-files'
 import { checkFormat, CLUSTERS_FILE, FORMAT, HISTORY_FILE, MARKER_FILE } from './format'
@@ -51,8 +51,7 @@ type Opened = Result<DataDirectory, DataDirectoryCode>
 
 const PROBE_BYTES = 64 * 1024
 
-const refusal = ({ message, hint }: Omit<Failure, 'code'>): Result<never, WriteCode> =>
-  fail('write-failed', message, hint)
+const refusal = (message: Text, hint: Text): Result<never, WriteCode> => fail('write-failed', message, hint)
 
 export async function openDataDirectory(requested: string, options: DataDirectoryOptions): Promise<Opened> {
   const directory = path.resolve(requested)
@@ -64,8 +63,7 @@ export async function openDataDirectory(requested: string, options: DataDirector
       return opened.value.document(name, schema, fallback)
     } catch {
       const file = opened.value.file(name)
-      const set = () =>
-        refusal({ message: `${file} could not be read, so it is not replaced.`, hint: 'Mend it, and restart.' })
+      const set = () => refusal(t`${file} could not be read, so it is not replaced.`, t`Mend it, and restart.`)
       return { ...openDocument(file, schema, fallback, options.nowMs, { isReadOnly: true, text: '' }), set }
     }
   }
@@ -85,7 +83,8 @@ async function openDespiteFaults(directory: string, options: DataDirectoryOption
     if (existsSync(path.join(directory, 'sandboxes'))) return opened
     const copy = openReadOnly(directory, format.ok ? format.value : FORMAT, options)
     if (!copy.ok) return copy
-    const set = () => refusal({ ...opened.error, hint: `${opened.error.hint ?? ''} This takes a restart.` })
+    const set = () =>
+      refusal(textOf(opened.error, 'message'), joined(textOf(opened.error, 'hint'), t`This takes a restart.`))
     return ok({ ...copy.value, probe: set, document: (...args) => ({ ...copy.value.document(...args), set }) })
   } catch {
     return opened
@@ -110,8 +109,11 @@ function openUnlocked(directory: string, options: DataDirectoryOptions, cause: F
     isLocking = !locked.ok && locked.error.code !== 'not-usable'
     if (isClosed) close()
   }
-  const refuse = ({ code, message }: Failure) =>
-    refusal({ message, hint: code === 'not-usable' ? 'Make it writable.' : 'Stop that, and restart this server.' })
+  const refuse = (failure: Failure) =>
+    refusal(
+      textOf(failure, 'message'),
+      failure.code === 'not-usable' ? t`Make it writable.` : t`Stop that, and restart this server.`,
+    )
   return ok({
     path: directory,
     isReadOnly: false,
@@ -158,14 +160,17 @@ async function openStrictly(directory: string, options: DataDirectoryOptions): P
       return fail(
         'not-usable',
         isReadOnly
-          ? `The disk with ${tmpdir()} is full, so the history of the data directory cannot be copied there.`
-          : `The disk with the data directory ${directory} is full.`,
-        'Free some space and start again.',
+          ? t`The disk with ${tmpdir()} is full, so the history of the data directory cannot be copied there.`
+          : t`The disk with the data directory ${directory} is full.`,
+        t`Free some space and start again.`,
       )
     return fail(
       'not-usable',
-      `The data directory ${directory} cannot be used (${errorCode(error)}).`,
-      'Choose a directory that you own with --data, or correct its permissions.',
+      t`The data directory ${directory} cannot be used (${errorCode(error)}).`,
+      bySurface(
+        'Choose a directory that you own with --data, or correct its permissions.',
+        t`Correct its owner and its permissions.`,
+      ),
     )
   }
 }

@@ -1,7 +1,18 @@
 /** A small JSON file that is read once and replaced atomically: a crash leaves either the old or the new content. */
 import { readFileSync, renameSync } from 'node:fs'
 import type * as v from 'valibot'
-import { decodeText, fromJson, ok, parseExactJson, toJson, type Result } from '#core/base'
+import {
+  decodeText,
+  fromJson,
+  ok,
+  parseExactJson,
+  t,
+  TextError,
+  textOf,
+  toJson,
+  type Result,
+  type Text,
+} from '#core/base'
 import { errorCode, replaceFile, type WriteCode } from './durable-files'
 import { parseStored, type StoredContent } from './stored-content'
 
@@ -9,10 +20,10 @@ import { parseStored, type StoredContent } from './stored-content'
  * The file exists but cannot be read: it belongs to another user, is not a regular file, or was saved in an unknown
  * encoding. It must not be replaced.
  */
-export class UnreadableFile extends Error {
-  readonly hint: string
+export class UnreadableFile extends TextError {
+  readonly hint: Text
 
-  constructor(message: string, hint = 'Check who owns this file and its permissions.') {
+  constructor(message: Text, hint: Text = t`Check who owns this file and its permissions.`) {
     super(message)
     this.hint = hint
   }
@@ -77,7 +88,7 @@ function readBytes(file: string): Buffer | undefined {
     return readFileSync(file)
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined
-    throw new UnreadableFile(`${file} cannot be read (${errorCode(error)}).`)
+    throw new UnreadableFile(t`${file} cannot be read (${errorCode(error)}).`)
   }
 }
 
@@ -87,7 +98,8 @@ function readText(file: string): string | undefined {
   const text = decodeText(bytes, file)
   if (text.ok) return text.value
   // Intact JSON in a legacy encoding: loading it would replace its letters for good. Anything else is corrupt.
-  if (parseExactJson(bytes.toString()) !== undefined) throw new UnreadableFile(text.error.message, text.error.hint)
+  if (parseExactJson(bytes.toString()) !== undefined)
+    throw new UnreadableFile(textOf(text.error, 'message'), textOf(text.error, 'hint'))
   return ''
 }
 

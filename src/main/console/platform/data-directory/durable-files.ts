@@ -1,6 +1,6 @@
 /** File writes that survive a crash. */
 import fs from 'node:fs'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 
 export type WriteCode = 'no-space' | 'write-failed'
 
@@ -59,9 +59,9 @@ export function replaceFile(file: string, text: string): Result<null, WriteCode>
 
 export const writeFailure = (file: string, error: unknown): Result<never, WriteCode> =>
   isDiskFull(error)
-    ? fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
+    ? fail('no-space', t`The disk with ${file} is full.`, t`Free some space and try again.`)
     : fail(
         'write-failed',
-        `${file} could not be written (${errorCode(error)}).`,
-        'Check that the directory belongs to you and is not read-only.',
+        t`${file} could not be written (${errorCode(error)}).`,
+        t`Check that the directory belongs to you and is not read-only.`,
       )

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
-import { decodeText, fail, ok, type Result } from '#core/base'
+import { bySurface, decodeText, fail, ok, t, type Result, type Text } from '#core/base'
 import { historySchemaVersion } from './history-header'
 
 /** Increment it, and extend migration.ts, for any change that the previous release would misread. */
@@ -90,17 +90,17 @@ export function jsonFilesIn(directory: string, subdirectory: string, depth: numb
 }
 
 /** Describes the first file that a later release has written, or returns null. */
-function findNewerFile(directory: string): string | null {
+function findNewerFile(directory: string): Text | null {
   const schema = historySchemaVersion(path.join(directory, HISTORY_FILE)) ?? 0
   if (schema > HISTORY_SCHEMA_VERSION)
-    return `${HISTORY_FILE} has version ${schema}, and this release reads up to ${HISTORY_SCHEMA_VERSION}`
+    return t`${HISTORY_FILE} has version ${schema}, and this release reads up to ${HISTORY_SCHEMA_VERSION}`
   const nested = [...jsonFilesIn(directory, 'sandboxes', 2), ...jsonFilesIn(directory, 'sessions', 1)]
   for (const name of [...DOCUMENTS, LEGACY_RECORDS_FILE, ...nested]) {
     const content = readObject(path.join(directory, name))
     const version = content?.['version'] ?? content?.['format']
     const supported = FILE_VERSIONS[path.basename(name)] ?? 1
     if (typeof version === 'number' && version > supported)
-      return `${name} has version ${version}, and this release reads up to ${supported}`
+      return t`${name} has version ${version}, and this release reads up to ${supported}`
   }
   return null
 }
@@ -113,26 +113,26 @@ export function checkFormat(directory: string): Result<number | null, 'newer-for
   if (existsSync(directory) && !statSync(directory).isDirectory())
     return fail(
       'not-usable',
-      `The data directory ${path.resolve(directory)} cannot be used: it is a file.`,
-      'Give a directory with --data.',
+      t`The data directory ${path.resolve(directory)} cannot be used: it is a file.`,
+      bySurface('Give a directory with --data.', t`Move that file away.`),
     )
   const has = (name: string): boolean => existsSync(path.join(directory, name))
   const marked = has(MARKER_FILE) ? readObject(path.join(directory, MARKER_FILE))?.['format'] : null
   if (has(MARKER_FILE) && typeof marked !== 'number')
     return fail(
       'not-usable',
-      `The format of the data directory ${path.resolve(directory)} is unknown: ${MARKER_FILE} cannot be read. Nothing was changed.`,
-      `Check the permissions of ${MARKER_FILE}. If it is corrupt and no newer Quorate has used the directory, delete it.`,
+      t`The format of the data directory ${path.resolve(directory)} is unknown: ${MARKER_FILE} cannot be read. Nothing was changed.`,
+      t`Check the permissions of ${MARKER_FILE}. If it is corrupt and no newer Quorate has used the directory, delete it.`,
     )
   const newer =
     typeof marked === 'number' && marked > FORMAT
-      ? `it has format ${marked}, and this release reads up to ${FORMAT}`
+      ? t`it has format ${marked}, and this release reads up to ${FORMAT}`
       : findNewerFile(directory)
   if (newer !== null)
     return fail(
       'newer-format',
-      `The data directory ${path.resolve(directory)} was written by a newer Quorate: ${newer}. Nothing was changed.`,
-      'Upgrade Quorate, or choose another directory with --data.',
+      t`The data directory ${path.resolve(directory)} was written by a newer Quorate: ${newer}. Nothing was changed.`,
+      bySurface('Upgrade Quorate, or choose another directory with --data.', t`Upgrade Quorate.`),
     )
   // The content overrides the marker: a migration may have been interrupted, and releases of format 1 ignore it.
   if (has(LEGACY_RECORDS_FILE) || readObject(path.join(directory, CLUSTERS_FILE))?.['version'] === 1) return ok(1)

@@ -1,6 +1,7 @@
 /** This server's connection to etcd, its lease, and its bid for the election key. */
 import * as v from 'valibot'
 import type { HaRole, HaServer } from '#contract/ha'
+import { errorText, mapText, type Text } from '#core/base'
 import { sleep } from '../time/wait'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { Comparison, Store } from './ports'
@@ -53,7 +54,7 @@ export class Election {
   #lapse: NodeJS.Timeout | undefined
   /** The attempts that have failed in a row. */
   #failures: { readonly count: number; readonly sinceMs: number } | null = null
-  #whyIsolated: string | null = null
+  #whyIsolated: Text | null = null
 
   constructor(ports: ElectionPorts) {
     this.#ports = ports
@@ -71,7 +72,7 @@ export class Election {
     return this.#holder === this.#lease ? 'active' : 'standby'
   }
 
-  get whyIsolated(): string | null {
+  get whyIsolated(): Text | null {
     return this.#whyIsolated
   }
 
@@ -210,10 +211,12 @@ export class Election {
     const { count = 0, sinceMs = performance.now() } = this.#failures ?? {}
     this.#failures = { count: count + 1, sinceMs }
     if (count > this.#ports.endpoints.length && performance.now() - sinceMs >= ELECTION_TIMING.isolatedAfterMs)
-      this.#whyIsolated ??= `etcd: ${error instanceof Error ? error.message : String(error)}`
-        .replace(/[\p{C}\s]+/gu, ' ')
-        .trim()
-        .slice(0, REASON_CHARACTERS_MAX)
+      this.#whyIsolated ??= mapText(errorText(error), (wording) =>
+        `etcd: ${wording}`
+          .replace(/[\p{C}\s]+/gu, ' ')
+          .trim()
+          .slice(0, REASON_CHARACTERS_MAX),
+      )
     this.#ports.onChange()
   }
 }

@@ -6,6 +6,7 @@ import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '#contract/clusters'
 import type { HaRole, HaStatus, OpenSharedList } from '#contract/ha'
+import { localize, textOf, type Text } from '#core/base'
 import { createTopic } from '#wire/topic'
 import { waitUntil } from '../time/wait'
 import { withTimeoutOr } from '../time/with-timeout'
@@ -28,7 +29,7 @@ export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters' | 'serv
   readonly dataDirectory: string
   readonly version: string
   readonly notices: {
-    raise(id: string, severity: 'warning', key: string, parameters: Record<string, string>, dismissible: boolean): void
+    raise(id: string, severity: 'warning', key: string, parameters: Record<string, Text>, dismissible: boolean): void
     withdraw(id: string): void
   }
   readonly openStore: OpenStore
@@ -131,7 +132,14 @@ export class Ha {
 
   status(): HaStatus | null {
     const election = this.#election
-    return election && { name: this.#name, role: election.role, reason: election.whyIsolated, peers: election.peers }
+    return (
+      election && {
+        name: this.#name,
+        role: election.role,
+        ...localize({ reason: election.whyIsolated }),
+        peers: election.peers,
+      }
+    )
   }
 
   /** Subscribes to changes of the role and of the peers. Returns the unsubscribe function. */
@@ -190,7 +198,7 @@ export class Ha {
     if (isDeepStrictEqual(before, now)) return
     this.#published = now
     const { log, notices } = this.#ports
-    const { role, reason = null } = now.status ?? {}
+    const [role, reason] = [now.status?.role, now.status && textOf(now.status, 'reason')]
     if (role !== before.status?.role) {
       if (reason === null) notices.withdraw(NOTICE)
       else notices.raise(NOTICE, 'warning', NOTICE, { reason }, false)

@@ -1,4 +1,5 @@
 /** The local copy of the keys in etcd, which a watch keeps current. It outlasts connections. */
+import { t, TextError } from '#core/base'
 import { createTopic } from '#wire/topic'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { KeyValue, Store, Transaction } from './ports'
@@ -47,7 +48,7 @@ export class Replica {
     this.#connection = connection
     const follow = async (): Promise<never> => {
       for await (const events of store.watch(revision)) if (this.#connection === connection) this.#apply(events)
-      throw new Error('The watch has ended.')
+      throw new TextError(t`The watch has ended.`)
     }
     follow().catch(connection.fail)
     this.attached.publish()
@@ -65,7 +66,7 @@ export class Replica {
    */
   async transact(transaction: Transaction): Promise<boolean> {
     const connection = this.#connection
-    if (connection === null) throw new Error('There is no connection.')
+    if (connection === null) throw new TextError(t`There is no connection.`)
     try {
       const { succeeded, revision } = await connection.store.transact(transaction)
       if (succeeded || transaction.otherwise !== undefined) await this.#reach(revision)
@@ -83,7 +84,7 @@ export class Replica {
       unsubscribe = this.changes.subscribe(() => void (this.#revision >= revision && resolve(true)))
     })
     const isReached = await withTimeoutOr(reached, CATCH_UP_TIMEOUT_MS, false).finally(unsubscribe)
-    if (!isReached) throw new Error('The watch has stalled.')
+    if (!isReached) throw new TextError(t`The watch has stalled.`)
   }
 
   #apply(events: readonly KeyValue[]): void {

@@ -3,10 +3,11 @@ import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { hostname } from 'node:os'
 import type { ClusterInfo } from '#contract/clusters'
+import { failAs } from '#contract/failure'
 import type { HaStatus } from '#contract/ha'
 import { METRICS_PATH, type MetricsAccess, type metricsContract } from '#contract/metrics'
 import type { Settings } from '#contract/system'
-import { decodeText, fail, ok, type Failure, type Result } from '#core/base'
+import { decodeText, fail, ok, t, textOf, type Failure, type Result } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { createRequestGuard, listen, newToken, tokensEqual, type HttpListener } from '#main/listening'
 import { replaceFile, type DataDirectory } from '../data-directory'
@@ -127,7 +128,7 @@ export class MetricsEndpoint {
           NOTICE,
           'warning',
           NOTICE,
-          { address: `${desired.host}:${desired.port}`, reason: this.#failure.message },
+          { address: `${desired.host}:${desired.port}`, reason: textOf(this.#failure, 'message') },
           false,
         )
     })
@@ -143,15 +144,15 @@ export class MetricsEndpoint {
     if (!token.ok) return token.error
     const listening = await listen(host, port)
     if (listening instanceof Error) {
-      const hint = 'Choose another port.'
+      const hint = t`Choose another port.`
       if (listening.code !== 'EADDRINUSE')
-        return {
-          code: 'internal',
-          message: `Port ${port} cannot be opened (${listening.code ?? listening.message}).`,
-          hint,
-        }
+        return fail('internal', t`Port ${port} cannot be opened (${listening.code ?? listening.message}).`, hint).error
       const owner = await this.#ports.portOwner(port)
-      return { code: 'port-in-use', message: `Port ${port} is in use${owner === null ? '' : ` by ${owner}`}.`, hint }
+      return fail(
+        'port-in-use',
+        owner === null ? t`Port ${port} is in use.` : t`Port ${port} is in use by ${owner}.`,
+        hint,
+      ).error
     }
     const checkRequest = createRequestGuard(host, port)
     listening.onRequest((request, response) => {
@@ -167,7 +168,7 @@ export class MetricsEndpoint {
   #renew(): Result<string, 'internal'> {
     const token = newToken()
     const written = replaceFile(this.tokenFile, `${token}\n`)
-    if (!written.ok) return fail('internal', written.error.message, written.error.hint)
+    if (!written.ok) return failAs('internal', written.error)
     this.#token = token
     return ok(token)
   }

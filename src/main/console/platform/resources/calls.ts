@@ -5,7 +5,7 @@ import { call, visibleEntries, visibleItem, type InputOf, type Scope } from '#co
 import { fieldsOf, marked } from '#contract/marks'
 import type { SecretStore } from '#contract/ports'
 import type { ResourceItem, resourcesContract, SavedResource, Spec } from '#contract/resources'
-import { fail, isSameName, nameKey, ok, type Result } from '#core/base'
+import { bySurface, fail, isSameName, nameKey, ok, t, type Result } from '#core/base'
 import type { CallContext, Guard } from '#wire/handlers'
 import { suggestion } from '#main/config/fields'
 import { staleError } from './collection'
@@ -13,6 +13,7 @@ import { clusterOf, isEnabled, nameOf, type Controller, type Resource } from './
 import { Edit } from './edit'
 import type { Resources } from './resources'
 import { masked, replaceKeys, revisionOf, unsavedSecretsOf } from './spec'
+import { subjectOf } from './subject'
 
 export interface CallsPorts {
   readonly resources: Resources
@@ -84,7 +85,7 @@ export class ResourceCalls {
       const refusal = this.#whyUnchangeable(entry, target)
       if (refusal !== null) return refusal
       if (enabled !== undefined && !this.#resource.canDisable)
-        return fail('invalid-input', `A ${this.#resource.kind} cannot be disabled.`, 'Remove it instead.')
+        return fail('invalid-input', t`A ${this.#resource.kind} cannot be disabled.`, t`Remove it instead.`)
       if (changesMore || typeof enabled !== 'boolean' || !this.#controller.setEnabled)
         return !changesMore && 'enabled' in spec && enabled === undefined
           ? ok(this.#itemOf(entry))
@@ -149,7 +150,7 @@ export class ResourceCalls {
   }
 
   #whyUnchangeable(entry: object, { revision }: Target): Result<never> | null {
-    const subject = `The ${this.#resource.kind} ${nameOf(this.#resource, entry)}`
+    const subject = subjectOf(this.#resource.kind, nameOf(this.#resource, entry))
     if (this.#controller.isDeclared(entry)) return declaredError(subject, this.#ports.resources.configFile)
     return revision === undefined || revision === revisionOf(this.#specOf(entry)) ? null : staleError(subject)
   }
@@ -163,13 +164,13 @@ export class ResourceCalls {
     const named = withId.length > 0 ? withId : all.filter((each) => isSameName(nameOf(resource, each), name))
     if (named.length > 1) {
       const ids = named.map((each) => resource.key(each)).join(', ')
-      return fail('invalid-input', `Several ${resource.plural} are named ${name}.`, `Give one of these ids: ${ids}`)
+      return fail('invalid-input', t`Several ${resource.plural} are named ${name}.`, t`Give one of these ids: ${ids}`)
     }
     const found = named[0] ?? this.#controller.implied?.(name)
     if (isVisible(found)) return ok(found)
     const names = all.map((each) => nameOf(resource, each))
-    const hint = suggestion(name, names).trim() || `List them: quorate resource list ${resource.plural}`
-    return fail('not-found', `There is no ${resource.kind} named ${name}.`, hint)
+    const hint = suggestion(name, names) ?? bySurface(`List them: quorate resource list ${resource.plural}`, '')
+    return fail('not-found', t`There is no ${resource.kind} named ${name}.`, hint)
   }
 
   #specOf(entry: object): Spec {

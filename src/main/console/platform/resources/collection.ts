@@ -2,12 +2,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import { declaredError } from '#contract/declared'
 import type { CommonErrorCode } from '#contract/define'
-import { fail, ok, type Result } from '#core/base'
+import { failAs } from '#contract/failure'
+import { fail, ok, t, type Result, type Text } from '#core/base'
 import { createTopic } from '#wire/topic'
 import { clusterOf, isEnabled, nameOf, type CollectionDefinition, type StoredList } from './define'
+import { subjectOf } from './subject'
 
-export const staleError = (what: string): Result<never, 'stale'> =>
-  fail('stale', `${what} has changed since it was read. Nothing was saved.`, 'Read it again, and repeat the change.')
+export const staleError = (what: Text): Result<never, 'stale'> =>
+  fail('stale', t`${what} has changed since it was read. Nothing was saved.`, t`Read it again, and repeat the change.`)
 
 type Origin = 'call' | 'file' | 'peer'
 
@@ -77,11 +79,15 @@ export class Collection<Entry extends object = object> {
   refusal(entry: Entry, previous?: Entry): Result<never, CommonErrorCode | 'name-taken' | 'stale'> | null {
     const key = this.#definition.key(entry)
     if (previous !== undefined && key !== this.#definition.key(previous))
-      return fail('invalid-input', `${this.#subject(previous)} cannot be renamed.`, 'Add another, and remove this one.')
+      return fail(
+        'invalid-input',
+        t`${this.#subject(previous)} cannot be renamed.`,
+        t`Add another, and remove this one.`,
+      )
     const refusal = this.#whyNotSet(entry)
     if (refusal !== null || isDeepStrictEqual(this.get(key), previous)) return refusal
     return previous === undefined
-      ? fail('name-taken', `${this.#subject(entry)} exists already.`, 'Choose another name, or change that one.')
+      ? fail('name-taken', t`${this.#subject(entry)} exists already.`, t`Choose another name, or change that one.`)
       : staleError(this.#subject(previous))
   }
 
@@ -131,15 +137,15 @@ export class Collection<Entry extends object = object> {
       this.update((stored) => stored.filter((each) => clusterOf(each) !== clusterId))
   }
 
-  #subject(entry: Entry): string {
-    return `The ${this.#definition.kind} ${nameOf(this.#definition, entry)}`
+  #subject(entry: Entry): Text {
+    return subjectOf(this.#definition.kind, nameOf(this.#definition, entry))
   }
 
   #whyNotSet(entry: Entry): Result<never, CommonErrorCode> | null {
     const { kind, countMax } = this.#definition
     if (this.isDeclared(entry)) return declaredError(this.#subject(entry), this.#file)
     return this.get(this.#definition.key(entry)) === undefined && this.#list.get().length >= countMax
-      ? fail('too-large', `There is no room for another ${kind}: the limit is ${countMax}.`, 'Remove one first.')
+      ? fail('too-large', t`There is no room for another ${kind}: the limit is ${countMax}.`, t`Remove one first.`)
       : null
   }
 
@@ -155,6 +161,6 @@ export class Collection<Entry extends object = object> {
     const saved = this.#list.set(entries)
     // Also after a failure: a shared change takes effect once it is queued.
     this.#changes.publish('call')
-    return saved.ok ? saved : fail('internal', saved.error.message, saved.error.hint)
+    return saved.ok ? saved : failAs('internal', saved.error)
   }
 }

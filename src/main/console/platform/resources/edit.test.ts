@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
+import { failureSchema } from '#contract/failure'
 import { marked } from '#contract/marks'
 import { STORED } from '#contract/resources'
 import { ANY_REQUEST, filePath, secretKeys } from '#main/config/fields'
@@ -40,6 +41,22 @@ it('refuses to remove a misspelt key, but not one that is merely unset', async (
   expect(await edit(SEALED, { pasword: null })).toBe('invalid-input')
   expect(await edit(SEALED, { second: { ulr: null } })).toBe('invalid-input')
   expect(await edit(SEALED, { note: null, passwordFile: null })).toMatchObject({ password: { value: 'hunter2' } })
+})
+
+it('tells a form which fields are wrong, in each language, and which secrets would move', async () => {
+  const formOf = async (patch) => {
+    const { error } = await new Edit(schema, SEALED, patch).parse({ access: 'admin', channel: 'terminal' }, false, {})
+    return v.parse(failureSchema, structuredClone(error)).form
+  }
+  const chinese = expect.stringMatching(/\p{Script=Han}/u)
+  expect((await formOf({ note: 1, second: { passwordEnv: 'UNSET' } })).mistakes).toEqual([
+    { path: 'note', text: { en: 'Give text: put the value in quotes.', 'zh-CN': chinese } },
+    {
+      path: 'second.passwordEnv',
+      text: { en: 'The environment variable UNSET is not set, or is empty.', 'zh-CN': chinese },
+    },
+  ])
+  expect(await formOf({ url: 'c' })).toEqual({ movingSecrets: ['password'] })
 })
 
 describe('a stored secret', () => {

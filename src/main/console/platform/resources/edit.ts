@@ -1,10 +1,11 @@
 /** Turns a requested change of a spec into a parsed one. These rules hold for every kind, by its fields' marks. */
 import type * as v from 'valibot'
+import { invalidFields, withForm } from '#contract/failure'
 import { fieldsOf, type Field } from '#contract/marks'
 import type { SecretStore } from '#contract/ports'
 import { commandLine } from '#contract/receivers'
 import { STORED, type Spec } from '#contract/resources'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, t, type Result } from '#core/base'
 import type { Caller } from '#wire/handlers'
 import { parseKeys } from '#main/config/parse'
 import { isMapping, isPlainKey, withKnownKeys } from '#main/config/keys'
@@ -17,6 +18,10 @@ type MayRead = (lines: string) => Promise<boolean>
 /** A longer prompt could hide a line below the screen. */
 const PROMPT_CHARACTERS_MAX = 1_000
 const MISTAKES_MAX = 10
+const KEEP_THEM = bySurface(
+  'To keep them, add --keep-secrets (over HTTP: keepSecrets).',
+  t`Or confirm that they are kept.`,
+)
 
 const labelOf = (path: readonly (string | number)[]): string =>
   path.map((key) => (typeof key === 'number' || isPlainKey(key) ? key : '…')).join('.')
@@ -72,18 +77,16 @@ export class Edit<Parsed> {
     const { output, findings } = parseKeys(this.#schema, spec.value)
     const mistakes = output === undefined ? findings : this.#unknownRemovals()
     if (output !== undefined && mistakes.length === 0) return ok(output)
-    const lines = mistakes
-      .slice(0, MISTAKES_MAX)
-      .map(({ path, message, hidesKey }) => (path.length === 0 || hidesKey ? message : `${labelOf(path)}: ${message}`))
-    return fail('invalid-input', lines.join('\n'), 'Correct that, and try again. Nothing was saved.')
+    return invalidFields(
+      mistakes.slice(0, MISTAKES_MAX).map(({ path, message, hidesKey }) => [hidesKey ? '' : labelOf(path), message]),
+      t`Correct that, and try again. Nothing was saved.`,
+    )
   }
 
   #unknownRemovals(): Finding[] {
     const findings: Finding[] = []
     withKnownKeys(this.#schema, withAbsentKeys(this.#after, this.#before, this.#patch), findings)
-    return findings.filter(
-      ({ path, message }) => message.startsWith('Unknown key') && valueAt(this.#patch, path.map(String)) === null,
-    )
+    return findings.filter(({ path, isUnknownKey }) => isUnknownKey && valueAt(this.#patch, path.map(String)) === null)
   }
 
   /** A page may be hostile, so the window names a secret's file only past a native prompt with files and addresses. */
@@ -113,8 +116,8 @@ export class Edit<Parsed> {
     if (channel === 'terminal' || refused.length === 0) return null
     return fail(
       'forbidden',
-      `${labelsOf(refused.slice(0, 1))} names a file, a variable or a command of the console's machine.`,
-      'Use the configuration file, or the command line on that machine.',
+      t`${labelsOf(refused.slice(0, 1))} names a file, a variable or a command of the console's machine.`,
+      t`Use the configuration file, or the command line on that machine.`,
     )
   }
 
@@ -130,11 +133,12 @@ export class Edit<Parsed> {
     const namesFile = moving.some(({ marks }) => marks.includes('local'))
     const mayKeep = access === 'admin' && !clusters && (channel === 'terminal' || !namesFile)
     if (moving.length === 0 || (keepsSecrets && mayKeep)) return null
-    return fail(
+    const refusal = fail(
       mayKeep ? 'secrets-would-move' : 'forbidden',
-      `With the change of ${labelsOf(addresses)}, someone else may get what is stored as ${labelsOf(moving)}.`,
-      `Give each secret again, or remove it.${mayKeep ? ' To keep them, add --keep-secrets (over HTTP: keepSecrets).' : ''}`,
+      t`With the change of ${labelsOf(addresses)}, someone else may get what is stored as ${labelsOf(moving)}.`,
+      joined(t`Give each secret again, or remove it.`, mayKeep ? KEEP_THEM : undefined),
     )
+    return withForm(refusal, { movingSecrets: moving.map(({ path }) => labelOf(path)) })
   }
 
   async #unsealed(secrets: SecretStore): Promise<Result<Spec>> {
@@ -144,7 +148,7 @@ export class Edit<Parsed> {
       if (value !== STORED || !(kept instanceof KeptSecret || marks.includes('secret'))) continue
       const secret = kept instanceof KeptSecret ? await kept.read(secrets) : null
       if (secret === null)
-        return fail('invalid-input', `${labelOf(path)}: It is not stored, or cannot be read.`, 'Give it again.')
+        return invalidFields([[labelOf(path), t`It is not stored, or cannot be read.`]], t`Give it again.`)
       values.set(path.join('\0'), secret)
     }
     return ok(

@@ -1,6 +1,6 @@
 /** Handlers of contract/resources.ts. */
 import type { resourcesContract } from '#contract/resources'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { CallContext, Handlers } from '#wire/handlers'
 import { ANY_REQUEST } from '#main/config/fields'
 import { ResourceCalls, type CallsPorts } from './calls'
@@ -28,10 +28,10 @@ export function resourceHandlers(ports: HandlerPorts): Handlers<typeof resources
     async (input: Input, context: CallContext): Promise<Result<Value>> => {
       const resource = kinds.find(({ kind }) => kind === input.kind)
       if (resource === undefined)
-        return fail('not-found', 'There is no such kind.', `Give one of ${kinds.map(({ kind }) => kind).join(', ')}.`)
+        return fail('not-found', t`There is no such kind.`, t`Give one of ${kinds.map(({ kind }) => kind).join(', ')}.`)
       const result = Promise.allSettled([ports.loaded(), changes && lastChanges.get(input.kind)]).then(() =>
         context.signal.aborted
-          ? fail('cancelled', 'The call was cancelled.')
+          ? fail('cancelled', t`The call was cancelled.`)
           : run(new ResourceCalls(resource, ports, context, input.directory), input),
       )
       if (changes) lastChanges.set(input.kind, result)

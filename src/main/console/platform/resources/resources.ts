@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { ClusterInfo } from '#contract/clusters'
 import type { OpenSharedList } from '#contract/ha'
 import type { Spec } from '#contract/resources'
-import { fail, isSameName, ok } from '#core/base'
+import { fail, isSameName, ok, t } from '#core/base'
 import type { Variables } from '#main/config/write'
 import type { OpenDocument } from '../data-directory'
 import { Collection } from './collection'
@@ -77,7 +77,7 @@ export class Resources {
       isDeclared: (entry) => this.of(resource).isDeclared(entry),
       put: (parsed, previous) => {
         const entry = resource.entryOf?.(parsed, this.clusters)
-        const saved = entry ? this.of(resource).put(entry, previous) : fail('not-found', 'There is no such cluster.')
+        const saved = entry ? this.of(resource).put(entry, previous) : fail('not-found', t`There is no such cluster.`)
         return saved.ok ? ok({ entry: saved.value }) : saved
       },
       remove: (entry) => this.of(resource).remove(entry),

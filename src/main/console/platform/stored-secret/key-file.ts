@@ -1,7 +1,7 @@
 /** The secret store of a console without a desktop: AES-256-GCM, under a key that the data directory does not hold. */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '#contract/ports'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result } from '#core/base'
 import { readTextFile } from '#main/text-file'
 
 const VARIABLE = 'QUORATE_SECRET_KEY_FILE'
@@ -33,7 +33,7 @@ async function readKeys(file: string): Promise<Result<Buffer[]>> {
   const lines = read.value.trim().split(/\s*\n\s*/)
   return lines.every((line) => line.length >= KEY_CHARACTERS_MIN)
     ? ok(lines.map((line) => Buffer.from(hkdfSync('sha256', line, '', 'quorate secrets', 32))))
-    : fail('invalid-input', `Each line of ${file} needs at least ${KEY_CHARACTERS_MIN} random characters.`)
+    : fail('invalid-input', t`Each line of ${file} needs at least ${KEY_CHARACTERS_MIN} random characters.`)
 }
 
 /** The file is read at each use. While it is unusable, only the stored secrets are lacking. Warns once. */
@@ -47,7 +47,7 @@ export function headlessSecretStore(warn: (text: string) => void, file = process
     return read.ok ? read.value : []
   }
   return {
-    whyUnusable: () => readKeys(file).then((read) => (read.ok ? null : read.error.message)),
+    whyUnusable: () => readKeys(file).then((read) => (read.ok ? null : textOf(read.error, 'message'))),
     seal: (text) => keys().then(([key]) => (key ? encrypt(key, text) : null)),
     unseal: async (sealed) => (await keys()).map((key) => decrypt(key, sealed)).find((text) => text !== null) ?? null,
   }

@@ -1,4 +1,5 @@
 /** Reports a data directory that cannot be written, and holds what pages depend on in memory until it can. */
+import { messageWithHint } from '#contract/failure'
 import { ok, type Result } from '#core/base'
 import { createTopic } from '#wire/topic'
 import type { DataDirectory, OpenDocument } from '../data-directory'
@@ -73,7 +74,6 @@ export class DiskWatch {
       return this.recovered.publish()
     }
     this.#checkIn(RETRY_MS)
-    const { message, hint = '' } = outcome.error
-    this.#notices.raise(NOTICE, 'critical', 'notice.disk-unwritable', { reason: `${message} ${hint}`.trim() }, false)
+    this.#notices.raise(NOTICE, 'critical', 'notice.disk-unwritable', { reason: messageWithHint(outcome.error) }, false)
   }
 }

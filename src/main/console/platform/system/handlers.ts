@@ -1,5 +1,5 @@
 /** Handlers of contract/system.ts. */
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import type { systemContract, SystemStatus } from '#contract/system'
 import type { Handlers } from '#wire/handlers'
 import { measureHandshakes } from '../handshakes'
@@ -26,7 +26,7 @@ export function systemHandlers({
     'system.handshakes': async () => ok(await measureHandshakes()),
     'system.status': () => ok(status()),
     'system.dismiss': ({ noticeId }) =>
-      notices.dismiss(noticeId) ? ok(null) : fail('not-found', 'There is no such notice that could be dismissed.'),
+      notices.dismiss(noticeId) ? ok(null) : fail('not-found', t`There is no such notice that could be dismissed.`),
     'system.settings': () => ok(settings.get()),
     'system.setSettings': (change) => settings.change(change),
     'system.watch': (_input, sink) => {

@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import type { Log } from '#contract/ports'
 import { isFault, type SystemNotice } from '#contract/system'
+import { localize, type Text } from '#core/base'
 import { renderMessage } from '#core/observe'
 import { createTopic } from '#wire/topic'
 
@@ -50,10 +51,11 @@ export function createNotices(nowMs: () => number, onChange: () => void, log?: L
       id: string,
       severity: SystemNotice['severity'],
       key: string,
-      parameters: SystemNotice['sentence']['parameters'] = {},
+      values: Readonly<Record<string, Text | number>> = {},
       dismissible: Dismissible = true,
     ): void => {
-      const [before, sentence] = [held.get(id), { key, parameters }]
+      const { localized, ...parameters } = localize(values)
+      const [before, sentence] = [held.get(id), { key, parameters, ...(localized && { localized }) }]
       const notice = {
         id,
         atMs: before?.notice.atMs ?? nowMs(),

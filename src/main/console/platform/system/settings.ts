@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Result } from '#core/base'
-import { fail, ok } from '#core/base'
+import { failAs } from '#contract/failure'
+import { t, type Result } from '#core/base'
+import { ok } from '#core/base'
 import { declaredError } from '#contract/declared'
 import type { Settings } from '#contract/system'
 import { postQuantumFailure, requirePostQuantum } from '#trust/key-exchange'
@@ -39,11 +40,11 @@ export function createSettings(document: SettingsDocument, onChange: (settings: 
       'internal' | 'declared' | 'post-quantum-unavailable'
     > => {
       const given = Object.entries(change).filter(([, value]) => value !== undefined)
-      if (given.some(([field]) => field in declared.values)) return declaredError('This setting', declared.file)
+      if (given.some(([field]) => field in declared.values)) return declaredError(t`This setting`, declared.file)
       const unmet = postQuantumFailure(change.requirePostQuantum === true)
       if (unmet !== null) return { ok: false, error: unmet }
       const written = document.set({ ...document.get(), ...(Object.fromEntries(given) as Partial<Settings>) })
-      return written.ok ? ok(update()) : fail('internal', written.error.message, written.error.hint)
+      return written.ok ? ok(update()) : failAs('internal', written.error)
     },
   }
 }

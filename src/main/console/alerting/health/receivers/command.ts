@@ -1,4 +1,5 @@
 /** Delivers a message to the standard input of a program. */
+import { joined, t } from '#core/base'
 import { IN_BACKGROUND, killTree, spawnProgram } from '#main/programs'
 import { codeOf, notDelivered, type Delivery } from './delivery'
 
@@ -19,8 +20,11 @@ export const runCommand = (
     child.on('error', failed)
     child.on('exit', () => setTimeout(() => child.stderr.destroy(), STDERR_DRAIN_MS).unref())
     child.on('close', (code, signal) => {
-      const reason = `The program exited with ${signal ?? `exit code ${code}`}. ${stderrTail.replace(/\p{C}+/gu, ' ')}`
-      done(code === 0 ? null : notDelivered(reason.trim()))
+      const exit = signal
+        ? t`The program exited with ${signal}.`
+        : t`The program exited with exit code ${String(code)}.`
+      const output = stderrTail.replace(/\p{C}+/gu, ' ').trimEnd()
+      done(code === 0 ? null : { ...notDelivered(joined(exit, output)), reasonWithoutOutput: exit })
     })
     child.stderr
       .setEncoding('utf8')
@@ -28,4 +32,4 @@ export const runCommand = (
     // A program need not read its input: its exit code decides.
     child.stdin.on('error', () => undefined).end(message)
     stop.addEventListener('abort', () => killTree(child))
-  }).catch((error: unknown) => notDelivered(`The program did not start (${codeOf(error)}).`))
+  }).catch((error: unknown) => notDelivered(t`The program did not start (${codeOf(error)}).`))

@@ -5,7 +5,7 @@ import * as v from 'valibot'
 import type { CommonErrorCode } from '#contract/define'
 import type { SecretStore } from '#contract/ports'
 import { commandLine, KIND_TRAITS, type Target } from '#contract/receivers'
-import { fail, isSameName, ok, type Result } from '#core/base'
+import { bySurface, fail, isSameName, ok, t, type Result } from '#core/base'
 import type { Caller } from '#wire/handlers'
 import type { ChangeContext, Clusters, Collection, Saved } from '#console/platform/resources'
 import { referencesOf } from './endpoint'
@@ -29,8 +29,11 @@ export interface ControllerPorts {
 
 type Code = CommonErrorCode | 'needs-consent'
 
-export const NO_SUCH_RECEIVER = fail('not-found', 'There is no such receiver.', 'It may have been removed.')
-const USE_TERMINAL = 'Use a terminal, with `quorate alerts receivers add` or `quorate receiver`.'
+export const NO_SUCH_RECEIVER = fail('not-found', t`There is no such receiver.`, t`It may have been removed.`)
+const USE_TERMINAL = bySurface(
+  'Use a terminal, with `quorate alerts receivers add` or `quorate receiver`.',
+  t`Allow it when the desktop app asks. On a server, only its command line or configuration file can set this.`,
+)
 
 export function createController(collection: Collection<Settings>, ports: ControllerPorts) {
   let isPrompting = false
@@ -48,11 +51,11 @@ export function createController(collection: Collection<Settings>, ports: Contro
     if (target.kind === 'command')
       return channel === 'window' && (await prompt(target.command))
         ? null
-        : fail('needs-consent', 'The command was not allowed.', USE_TERMINAL)
+        : fail('needs-consent', t`The command was not allowed.`, USE_TERMINAL)
     const known = before === undefined || before.kind === 'command' ? [] : referencesOf(before)
     return referencesOf(target).every((each) => known.some((other) => isDeepStrictEqual(each, other)))
       ? null
-      : fail('needs-consent', 'Only the local command line can name a file or a variable.', USE_TERMINAL)
+      : fail('needs-consent', t`Only the local command line can name a file or a variable.`, USE_TERMINAL)
   }
 
   /** The queue may have moved on while the change waited for consent or for the secret store. */
@@ -69,29 +72,29 @@ export function createController(collection: Collection<Settings>, ports: Contro
     previous?: Settings,
   ): Promise<Result<Settings, Code | 'name-taken'>> {
     if (previous && previous.target.kind !== target.kind)
-      return fail('invalid-input', 'The kind of a receiver cannot change.', 'Add another, and remove this one.')
+      return fail('invalid-input', t`The kind of a receiver cannot change.`, t`Add another, and remove this one.`)
     const refusal = await refusalOf(target, caller, previous?.target)
     if (refusal !== null) return refusal
     if (route.language === 'zh-CN' && (target.kind === 'webhook' || target.kind === 'command'))
-      return fail('invalid-input', 'Webhooks and commands get English.', 'Leave out the language.')
+      return fail('invalid-input', t`Webhooks and commands get English.`, t`Leave out the language.`)
     if (KIND_TRAITS[target.kind].gets === 'beats' && (clusterIds.length > 0 || route.severity !== undefined))
-      return fail('invalid-input', 'A heartbeat has no cluster and no severity.', 'Leave them out.')
+      return fail('invalid-input', t`A heartbeat has no cluster and no severity.`, t`Leave them out.`)
     const checked = await toStoredTarget(target, ports.secrets)
     if (!checked.ok) return checked
     if (clusterIds.some((id) => ports.cluster(id) === null))
-      return fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+      return fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
     const id = previous?.id ?? randomBytes(4).toString('hex')
     const keepsName = previous !== undefined && name === specNameOf(previous)
     const taken = collection.all().flatMap((each) => (each.id === id ? [] : [each.name, specNameOf(each)]))
     if (name !== undefined && !keepsName && taken.some((each) => isSameName(each, name)))
-      return fail('name-taken', `A receiver named ${name} exists.`, 'Choose another name, or remove that one.')
+      return fail('name-taken', t`A receiver named ${name} exists.`, t`Choose another name, or remove that one.`)
     const { destination } = checked.value
     const isUnnamed = name === undefined || (keepsName && previous.destination === undefined)
     const named = isUnnamed ? { name: destination } : { name, destination }
     const settings = withClusters({ id, ...route, ...named, target: checked.value.target, alerts: [] }, clusterIds)
     // What the next start could not read must not be stored.
     if (!v.safeParse(storedReceiverSchema, settings).success)
-      return fail('invalid-input', 'The user, the authority or the command is too long.', 'Shorten it.')
+      return fail('invalid-input', t`The user, the authority or the command is too long.`, t`Shorten it.`)
     return previous ? replace(settings) : collection.set(settings)
   }
 
@@ -102,7 +105,7 @@ export function createController(collection: Collection<Settings>, ports: Contro
   ): Promise<Result<Saved<Settings>>> {
     const changesHost = Object.keys(changes['headers'] ?? {}).some((name) => name.toLowerCase() === 'host')
     if (previous && changesHost && caller.channel !== 'terminal' && !('url' in changes))
-      return fail('invalid-input', 'The header Host decides who gets the secrets.', 'Give the url again with it.')
+      return fail('invalid-input', t`The header Host decides who gets the secrets.`, t`Give the url again with it.`)
     const clusterIds = new Set(clusters.map((name) => ports.clusters.idOf(name) ?? ''))
     const saved = await save(spec, [...clusterIds], caller, previous)
     return saved.ok ? ok({ entry: saved.value }) : saved

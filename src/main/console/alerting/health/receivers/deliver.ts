@@ -1,6 +1,7 @@
 /** One attempt to deliver notifications to a receiver of any kind, within a time limit. */
 import type { ReportLanguage } from '#contract/incidents'
 import type { SecretStore } from '#contract/ports'
+import { t, textOf } from '#core/base'
 import { runCommand } from './command'
 import { codeOf, DELIVERY_TIMEOUT_MS, notDelivered, timedOut, type Delivery } from './delivery'
 import { sendMail } from './email'
@@ -42,12 +43,13 @@ async function send(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {
   const { target, notifications, secrets } = attempt
   if (target.kind === 'command') return runCommand(target.command, notifications.map(toWebhookMessage).join(''), stop)
   const endpoint = await resolveEndpoint(target, secrets)
-  if (!endpoint.ok) return notDelivered(endpoint.error.message, endpoint.error.hint)
+  if (!endpoint.ok) return notDelivered(textOf(endpoint.error, 'message'), textOf(endpoint.error, 'hint'))
   const delivery = await sendTo(endpoint.value, attempt, stop)
   if (delivery === null) return null
   const { response = '', ...failure } = delivery
   const quoted = quote(response, endpoint.value)
-  return quoted === '' ? failure : { ...failure, reason: `${failure.reason} It says: "${quoted}"` }
+  if (quoted === '') return failure
+  return { ...failure, ...notDelivered(t`${textOf(failure, 'reason')} It says: "${quoted}"`, textOf(failure, 'hint')) }
 }
 
 export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {
@@ -67,7 +69,7 @@ export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> 
     if (stop.aborted) return cancel()
     stop.addEventListener('abort', cancel)
     send(attempt, cancellation.signal).then(done, (error: unknown) =>
-      done(notDelivered(`The receiver cannot be used (${codeOf(error)}).`)),
+      done(notDelivered(t`The receiver cannot be used (${codeOf(error)}).`)),
     )
   })
 }

@@ -1,10 +1,13 @@
 /** The result of one attempt. A failure never includes the URL, which may contain secrets. */
+import { bySurface, joined, localize, t, type Localized, type Text } from '#core/base'
 
 export const DELIVERY_TIMEOUT_MS = 10_000
 
-export interface DeliveryFailure {
+export interface DeliveryFailure extends Localized<'reason' | 'hint'> {
   readonly reason: string
   readonly hint: string
+  /** Set if the reason quotes a command's output, which may be secret. */
+  readonly reasonWithoutOutput?: Text
   /** Sending the same message again would not help. */
   readonly isRefusal?: true
   /** The receiver asks for this pause. */
@@ -18,12 +21,13 @@ export interface DeliveryFailure {
 /** Null if the message was delivered. */
 export type Delivery = DeliveryFailure | null
 
-export const notDelivered = (reason: string, hint = 'Check the receiver, then test it again.'): DeliveryFailure => ({
-  reason,
-  hint,
+export const notDelivered = (reason: Text, hint: Text = t`Check the receiver, then test it again.`): DeliveryFailure =>
+  localize({ reason, hint })
+export const refused = (reason: Text, hint: Text): DeliveryFailure => ({
+  ...notDelivered(reason, hint),
+  isRefusal: true,
 })
-export const refused = (reason: string, hint: string): DeliveryFailure => ({ reason, hint, isRefusal: true })
-export const timedOut = (ms: number): DeliveryFailure => notDelivered(`There was no response within ${ms / 1000} s.`)
+export const timedOut = (ms: number): DeliveryFailure => notDelivered(t`There was no response within ${ms / 1000} s.`)
 
 export const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
@@ -35,8 +39,14 @@ export function unreachable(error: unknown): DeliveryFailure {
   // Nodemailer replaces the code of a TLS error with its own.
   return UNTRUSTED.test(code.startsWith('E') && error instanceof Error ? `${code} ${error.message}` : code)
     ? notDelivered(
-        `The server's certificate is not trusted (${code}).`,
-        'Check its name and expiry. For a private authority, give its certificate: caFile, or --ca-file.',
+        t`The server's certificate is not trusted (${code}).`,
+        joined(
+          t`Check its name and expiry.`,
+          bySurface(
+            'For a private authority, give its certificate: caFile, or --ca-file.',
+            t`For a private authority, edit the receiver and give its certificate.`,
+          ),
+        ),
       )
-    : notDelivered(`The server is unreachable (${code}).`)
+    : notDelivered(t`The server is unreachable (${code}).`)
 }

@@ -2,6 +2,7 @@
 import { Socket } from 'node:net'
 import { unescape } from 'node:querystring'
 import { hostOf, isLoopbackHost } from '#contract/loopback'
+import { t } from '#core/base'
 import { withAuthorities } from '#main/outgoing'
 import { codeOf, notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
 import type { Endpoint } from './endpoint'
@@ -44,13 +45,15 @@ const NO_PASSWORD_LOGIN = /\b5\.7\.(30|139)\b/
 /** A 4xx reply to RCPT asks for a retry for that recipient (RFC 5321, 4.2.1). */
 function rejectionOf(errors: readonly SmtpError[]): DeliveryFailure {
   const isDeferred = ({ responseCode = 0 }: SmtpError): boolean => responseCode < 500
-  const parts = errors.map(
-    (each) =>
-      `${isDeferred(each) ? 'deferred' : 'refused'} the message with status ${each.responseCode ?? 0} for ${each.recipient ?? ''}`,
+  const parts = errors.map((each) =>
+    isDeferred(each)
+      ? t`deferred the message with status ${each.responseCode ?? 0} for ${each.recipient ?? ''}`
+      : t`refused the message with status ${each.responseCode ?? 0} for ${each.recipient ?? ''}`,
   )
+  const all = parts.reduce((earlier, part) => t`${earlier}, and ${part}`)
   const failure = errors.some(isDeferred) ? notDelivered : refused
   return {
-    ...failure(`The server ${parts.join(', and ')}.`, 'Check the sender and the recipients.'),
+    ...failure(t`The server ${all}.`, t`Check the sender and the recipients.`),
     response: errors[0]?.response ?? '',
   }
 }
@@ -60,14 +63,14 @@ function failureOf(error: SmtpError): DeliveryFailure {
   if (rejectedErrors.length > 0) return rejectionOf(rejectedErrors)
   if (responseCode === undefined) return unreachable(error)
   if (codeOf(error) === 'ETLS')
-    return notDelivered('The server offers no STARTTLS.', 'Use smtps://, or a port with STARTTLS, such as 587.')
-  if (responseCode < 500) return notDelivered(`The server deferred the message with status ${responseCode}.`)
+    return notDelivered(t`The server offers no STARTTLS.`, t`Use smtps://, or a port with STARTTLS, such as 587.`)
+  if (responseCode < 500) return notDelivered(t`The server deferred the message with status ${responseCode}.`)
   const loginHint = NO_PASSWORD_LOGIN.test(response)
-    ? 'The server may take no password logins. Send through a relay instead.'
-    : 'Check the user and the password.'
+    ? t`The server may take no password logins. Send through a relay instead.`
+    : t`Check the user and the password.`
   return codeOf(error) === 'EAUTH' || responseCode === 530
-    ? refused(`The server refused the login with status ${responseCode}.`, loginHint)
-    : refused(`The server refused the message with status ${responseCode}.`, 'Check the sender and the recipients.')
+    ? refused(t`The server refused the login with status ${responseCode}.`, loginHint)
+    : refused(t`The server refused the message with status ${responseCode}.`, t`Check the sender and the recipients.`)
 }
 
 export async function sendMail(endpoint: Endpoint, page: Page, stop: AbortSignal): Promise<Delivery> {

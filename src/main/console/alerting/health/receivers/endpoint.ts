@@ -2,7 +2,7 @@
 import path from 'node:path'
 import type { SecretStore } from '#contract/ports'
 import { KIND_TRAITS, type Service, type ServiceKind, type ValueOrReference } from '#contract/receivers'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, TextError, textOf, type Result, type Text } from '#core/base'
 import { readTextFile } from '#main/text-file'
 
 /** A service with its secrets in clear. */
@@ -27,11 +27,11 @@ const PLAIN_PARAMETERS = ['template', 'tpl', 'title', 'priority', 'prio', 'tags'
 export const isCredentialHeader = (name: string): boolean =>
   /auth|token|key|secret|passw|cookie|signature|credential/i.test(name)
 
-export const headerMistake = (value: string): string | null =>
-  /^[\t\x20-\x7e]*$/.test(value) ? null : 'The value of a header must be one line of ASCII.'
+export const headerMistake = (value: string): Text | null =>
+  /^[\t\x20-\x7e]*$/.test(value) ? null : t`The value of a header must be one line of ASCII.`
 
-export const caMistake = (text: string): string | null =>
-  /-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text) ? null : 'The authority must be a certificate in PEM.'
+export const caMistake = (text: string): Text | null =>
+  /-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text) ? null : t`The authority must be a certificate in PEM.`
 
 export function parseUrl(kind: ServiceKind, text: string): Checked<URL> {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : null
@@ -39,13 +39,13 @@ export function parseUrl(kind: ServiceKind, text: string): Checked<URL> {
   if (url === null || url.hostname === '' || ![secure, plain].includes(url.protocol))
     return fail(
       'invalid-input',
-      `This is not ${kind === 'email' ? 'the URL of an SMTP server' : 'a webhook URL'}.`,
-      `Begin it with ${secure}// or ${plain}//.`,
+      kind === 'email' ? t`This is not the URL of an SMTP server.` : t`This is not a webhook URL.`,
+      t`Begin it with ${secure}// or ${plain}//.`,
     )
   if (/^[^?]*[,;]https?:\/\/|\shttps?:\/\//i.test(text.trim()))
-    return fail('invalid-input', 'A webhook has one URL.', 'Add a receiver for each.')
+    return fail('invalid-input', t`A webhook has one URL.`, t`Add a receiver for each.`)
   if (kind === 'ntfy' && url.pathname === '/')
-    return fail('invalid-input', 'The URL has no topic.', 'Append it, as in https://ntfy.example/alerts.')
+    return fail('invalid-input', t`The URL has no topic.`, t`Append it, as in https://ntfy.example/alerts.`)
   return ok(url)
 }
 
@@ -53,18 +53,18 @@ export function parseUrl(kind: ServiceKind, text: string): Checked<URL> {
 export const destinationOf = ({ protocol, host }: URL): string => `${protocol}//${host}`
 
 /** Returns the first setting that is missing, or that the kind does not have. */
-export function settingsMistake({ kind, user, secret, headers, from, to = [], everyMs }: Service): string | null {
+export function settingsMistake({ kind, user, secret, headers, from, to = [], everyMs }: Service): Text | null {
   const takes = KIND_TRAITS[kind].secret
-  const mistakes: [boolean, string][] = [
-    [takes === null && secret !== undefined, `The kind ${kind} has no secret besides its URL.`],
-    [takes === 'routingKey' && secret === undefined, 'PagerDuty needs the routing key of an integration.'],
-    [user !== undefined && takes !== 'login' && takes !== 'password', `The kind ${kind} has no user.`],
-    [user !== undefined && secret === undefined, 'A user needs a password.'],
-    [takes === 'password' && secret !== undefined && user === undefined, 'A password needs a user.'],
-    [kind === 'email' && (from === undefined || to.length === 0), 'E-mail needs a sender and a recipient.'],
-    [kind === 'email' && headers !== undefined, 'E-mail has no HTTP headers.'],
-    [kind !== 'email' && (from !== undefined || to.length > 0), 'Only e-mail has a sender and recipients.'],
-    [kind !== 'heartbeat' && everyMs !== undefined, 'Only a heartbeat has an interval.'],
+  const mistakes: [boolean, Text][] = [
+    [takes === null && secret !== undefined, t`The kind ${kind} has no secret besides its URL.`],
+    [takes === 'routingKey' && secret === undefined, t`PagerDuty needs the routing key of an integration.`],
+    [user !== undefined && takes !== 'login' && takes !== 'password', t`The kind ${kind} has no user.`],
+    [user !== undefined && secret === undefined, t`A user needs a password.`],
+    [takes === 'password' && secret !== undefined && user === undefined, t`A password needs a user.`],
+    [kind === 'email' && (from === undefined || to.length === 0), t`E-mail needs a sender and a recipient.`],
+    [kind === 'email' && headers !== undefined, t`E-mail has no HTTP headers.`],
+    [kind !== 'email' && (from !== undefined || to.length > 0), t`Only e-mail has a sender and recipients.`],
+    [kind !== 'heartbeat' && everyMs !== undefined, t`Only a heartbeat has an interval.`],
   ]
   return mistakes.find(([applies]) => applies)?.[1] ?? null
 }
@@ -86,36 +86,43 @@ async function mapSecrets<Value>(
   }
 }
 
-class Unusable extends Error {}
+class Unusable extends TextError {}
+class Undecryptable extends Error {}
 
-function unusable(reason: string): never {
+function unusable(reason: Text): never {
   throw new Unusable(reason)
 }
 
 async function readFile(file: string): Promise<string> {
   if (/:\/\//.test(file) || !path.isAbsolute(file) || PER_PROCESS_PATH.test(file))
-    unusable('A reference must be the absolute path of a regular file.')
+    unusable(t`A reference must be the absolute path of a regular file.`)
   const read = await readTextFile(file, { bytesMax: FILE_BYTES_MAX, isRegular: true })
-  return read.ok ? read.value : unusable(read.error.message)
+  return read.ok ? read.value : unusable(textOf(read.error, 'message'))
 }
 
 async function readReference(reference: Exclude<ValueOrReference, string>): Promise<string> {
   if ('file' in reference) {
     const text = (await readFile(reference.file)).replace(/^\s*\n|\n\s*$/g, '')
-    return /^.+$/.test(text) ? text : unusable(`${reference.file} must have one line of text.`)
+    return /^.+$/.test(text) ? text : unusable(t`${reference.file} must have one line of text.`)
   }
   // Any other spelling may be the secret itself.
   const shown = /^[A-Z_][A-Z\d_]*$/.test(reference.env) ? ` ${reference.env}` : ''
   const value = Object.hasOwn(process.env, reference.env) ? process.env[reference.env] : undefined
   return value === undefined || value === ''
-    ? unusable(`The environment variable${shown} is not set for the console.`)
+    ? unusable(t`The environment variable${shown} is not set for the console.`)
     : value
 }
 
 /** Reads the references anew, so that a rotated secret needs no restart. */
-export async function resolveEndpoint(service: StoredService, store: SecretStore): Promise<Checked<Endpoint>> {
-  const unseal = async (sealed: string): Promise<string> =>
-    (await store.unseal(sealed).catch(() => null)) ?? unusable('The secret store cannot decrypt the address.')
+export async function resolveEndpoint(
+  service: StoredService,
+  store: SecretStore,
+): Promise<Result<Endpoint, 'invalid-input' | 'undecryptable'>> {
+  const unseal = async (sealed: string): Promise<string> => {
+    const value = await store.unseal(sealed).catch(() => null)
+    if (value === null) throw new Undecryptable()
+    return value
+  }
   try {
     const { url, secret, headers } = await mapSecrets(service, (given) =>
       typeof given !== 'string' ? readReference(given) : service.isSealed ? unseal(given) : Promise.resolve(given),
@@ -126,7 +133,8 @@ export async function resolveEndpoint(service: StoredService, store: SecretStore
     const parsed = parseUrl(service.kind, url)
     return parsed.ok ? ok({ ...service, url: parsed.value, secret, headers, ca }) : parsed
   } catch (error) {
-    if (error instanceof Unusable) return fail('invalid-input', error.message)
+    if (error instanceof Unusable) return fail('invalid-input', error.text)
+    if (error instanceof Undecryptable) return fail('undecryptable', t`The secret store cannot decrypt the address.`)
     throw error
   }
 }
@@ -155,8 +163,11 @@ export async function sealService(service: Service, store: SecretStore): Promise
   return holdsCredentials(service)
     ? fail(
         'invalid-input',
-        'These settings may hold a secret, and there is no secret store.',
-        'Give the secret in a file: `quorate alerts receivers add` takes --url-file, --secret-file and --header-file, and `quorate receiver` keys such as urlFile and tokenFile.',
+        t`These settings may hold a secret, and there is no secret store.`,
+        bySurface(
+          'Give the secret in a file: `quorate alerts receivers add` takes --url-file, --secret-file and --header-file, and `quorate receiver` keys such as urlFile and tokenFile.',
+          t`Unlock the system’s keyring, or keep the secret in a file. On a server, only its command line or configuration file can name one.`,
+        ),
       )
     : ok({ ...service, isSealed: false })
 }

@@ -1,6 +1,7 @@
 /** One HTTP request to a receiver. No redirect is followed, so the message and its credentials reach no other URL. */
 import type { IncomingMessage } from 'node:http'
 import { hostOf } from '#contract/loopback'
+import { t, type Text } from '#core/base'
 import { DeadlineError, ProxyError, readBody, send, TooLargeError } from '#main/outgoing'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import {
@@ -37,12 +38,12 @@ const BODY_BYTES_MAX = 64 * 1024
 const ERROR_BODY_TIMEOUT_MS = 1_000
 /** Client errors that pass: a proxy's login, timeout, too early, and too many requests. */
 const TRANSIENT_STATUSES = [407, 408, 425, 429]
-const HINTS: Readonly<Record<number, string>> = {
-  400: 'Check that the kind fits this service, and its key if it takes one.',
-  401: 'Check the credentials.',
-  403: 'Check the credentials, and what they allow.',
-  404: 'Check the URL. The service may have revoked it.',
-  410: 'The channel or integration no longer exists. Create a new one.',
+const HINTS: Readonly<Record<number, Text>> = {
+  400: t`Check that the kind fits this service, and its key if it takes one.`,
+  401: t`Check the credentials.`,
+  403: t`Check the credentials, and what they allow.`,
+  404: t`Check the URL. The service may have revoked it.`,
+  410: t`The channel or integration no longer exists. Create a new one.`,
 }
 
 /** A date is compared with the server's own clock, if the response has it. */
@@ -56,15 +57,15 @@ function retryAfterOf({ headers }: IncomingMessage, nowMs: number): Pick<Deliver
 
 function failureOf(response: IncomingMessage, nowMs: number): DeliveryFailure {
   const status = response.statusCode ?? 0
-  const reason = `The server responded with status ${status}.`
-  if (status >= 300 && status < 400) return notDelivered(reason, 'Quorate follows no redirect. Give the final URL.')
+  const reason = t`The server responded with status ${status}.`
+  if (status >= 300 && status < 400) return notDelivered(reason, t`Quorate follows no redirect. Give the final URL.`)
   const retryAfter = retryAfterOf(response, nowMs)
   if (status >= 400 && status < 500 && !TRANSIENT_STATUSES.includes(status) && retryAfter.retryAfterMs === undefined)
     return refused(
-      `The server refused the message with status ${status}.`,
-      HINTS[status] ?? 'Check the URL, and that the kind fits this service.',
+      t`The server refused the message with status ${status}.`,
+      HINTS[status] ?? t`Check the URL, and that the kind fits this service.`,
     )
-  return { ...notDelivered(reason, status === 429 ? 'The service limits the rate.' : undefined), ...retryAfter }
+  return { ...notDelivered(reason, status === 429 ? t`The service limits the rate.` : undefined), ...retryAfter }
 }
 
 async function deliveryOf(response: IncomingMessage, judge: HttpRequest['judge'], nowMs: number): Promise<Delivery> {
@@ -84,9 +85,9 @@ async function deliveryOf(response: IncomingMessage, judge: HttpRequest['judge']
 }
 
 function errorOf(error: unknown): DeliveryFailure {
-  if (error instanceof ProxyError) return notDelivered(`The proxy ${error.predicate}.`, error.hint)
+  if (error instanceof ProxyError) return notDelivered(t`The proxy ${error.predicate}.`, error.hint)
   if (error instanceof DeadlineError) return timedOut(DELIVERY_TIMEOUT_MS)
-  return error instanceof TooLargeError ? notDelivered('The response is too large.') : unreachable(error)
+  return error instanceof TooLargeError ? notDelivered(t`The response is too large.`) : unreachable(error)
 }
 
 export async function sendRequest(

@@ -1,5 +1,6 @@
 /** How each receiver last fared. A restart is no recovery, and `quorate doctor` reads it without a server. */
 import * as v from 'valibot'
+import { localizedSchema } from '#contract/texts'
 import { dateMs } from './message'
 
 export const DELIVERIES_FILE = 'deliveries.json'
@@ -9,7 +10,7 @@ export const lastDeliveriesSchema = v.array(
     id: v.string(),
     name: v.string(),
     deliveredAtMs: v.nullable(dateMs),
-    failure: v.nullable(v.object({ atMs: dateMs, reason: v.string(), hint: v.string() })),
+    failure: v.nullable(v.object({ atMs: dateMs, reason: v.string(), hint: v.string(), localized: localizedSchema })),
     /** The last attempt reached nobody. */
     isDown: v.boolean(),
   }),

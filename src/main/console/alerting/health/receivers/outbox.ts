@@ -3,8 +3,8 @@
  * delivered to it. Sends one message at a time.
  */
 import { SEVERITIES, type Receiver, type Severity } from '#contract/receivers'
-import { backoff } from '#core/base'
-import { notDelivered, type Delivery } from './delivery'
+import { backoff, localize, t, textOf } from '#core/base'
+import { notDelivered, type Delivery, type DeliveryFailure } from './delivery'
 import { toEntry, type Entry, type Outgoing, type StoredEntry } from './entry'
 import { fingerprintOf, severityOf, type Letter } from './message'
 import { Remainders } from './remainders'
@@ -27,8 +27,8 @@ export const OUTBOX_LIMITS = {
 } as const
 
 const QUEUE_FULL = notDelivered(
-  `Its queue is full with ${OUTBOX_LIMITS.entriesMax} open alerts, so further ones wait.`,
-  'Raise its severity, or divide the clusters among several receivers.',
+  t`Its queue is full with ${OUTBOX_LIMITS.entriesMax} open alerts, so further ones wait.`,
+  t`Raise its severity, or divide the clusters among several receivers.`,
 )
 
 /** An open alert or incident. */
@@ -90,7 +90,7 @@ export class Outbox {
   private testing: Promise<Delivery> | null = null
   private consecutiveFailures = 0
   private lastRepeat = { atMs: 0, pauseMs: 0 }
-  private failure: Receiver['failure']
+  private failure: (Receiver['failure'] & DeliveryFailure) | null
   private deliveredAtMs: number | null = null
   private toldCauses: readonly string[] = []
   private givenUp = 0
@@ -118,19 +118,26 @@ export class Outbox {
       .map(({ id, letter, heard, resolvedAtMs }) => ({ id, letter, heard: owed.has(id) ? null : heard, resolvedAtMs }))
   }
 
-  state(): Pick<Receiver, 'failure' | 'deliveredAtMs' | 'waiting' | 'givenUp'> {
+  /** A notice also reaches the log and other receivers, so it quotes no output of a command. */
+  state({ isForNotice = false } = {}): Pick<Receiver, 'failure' | 'deliveredAtMs' | 'waiting' | 'givenUp'> {
     const remainders = this.remainders.list()
     const waiting =
       [...this.entries.values()].filter((each) => this.isDue(each) && this.maySend(each)).length + remainders.length
     // That one message has arrived does not make up for another.
     const other = this.lost()[0]?.lostTo ?? remainders[0]?.failure ?? (this.isFull ? QUEUE_FULL : null)
-    const failure =
-      this.failure ?? (other && { atMs: this.failedAtMs, reason: other.reason, hint: other.hint, retryAtMs: null })
+    const failure = this.failure ?? (other && { ...other, atMs: this.failedAtMs, retryAtMs: null })
     return {
       waiting,
       givenUp: this.givenUp,
       deliveredAtMs: this.deliveredAtMs,
-      failure: failure && { ...failure, ...(waiting === 0 && { retryAtMs: null }) },
+      failure: failure && {
+        atMs: failure.atMs,
+        ...localize({
+          reason: (isForNotice && failure.reasonWithoutOutput) || textOf(failure, 'reason'),
+          hint: textOf(failure, 'hint'),
+        }),
+        retryAtMs: waiting === 0 ? null : failure.retryAtMs,
+      },
     }
   }
 
@@ -419,12 +426,7 @@ export class Outbox {
     if (failure === null && this.isDown) this.retryLostEnds()
     if (failure === null || outgoing[0]?.to === undefined) this.isDown = failure !== null && !failure.missed
     this.consecutiveFailures = !this.isDown || failure?.isRefusal ? 0 : this.consecutiveFailures + 1
-    this.failure = failure && {
-      atMs,
-      reason: failure.reason,
-      hint: failure.hint,
-      retryAtMs: this.failure?.retryAtMs ?? null,
-    }
+    this.failure = failure && { ...failure, atMs, retryAtMs: this.failure?.retryAtMs ?? null }
     if (failure === null) {
       this.deliveredAtMs = atMs
       this.probing.count = 0

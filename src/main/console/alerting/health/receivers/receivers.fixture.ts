@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
+import { english } from '#core/base'
 import { inMemoryCollections } from '../collections.fixture'
 import { Receivers, type ReceiversPorts } from './receivers'
 import { receiverResource } from './resource'
@@ -77,7 +78,7 @@ export function receiversOf(change: Partial<ReceiversPorts> = {}, files = new Ma
     evidence: { isJudged: () => true, wasAbandoned: () => false, unseenMembers: () => [] },
     hasPolledSince: () => true,
     mayRun: () => Promise.resolve(false),
-    onFailure: (_receiver, reason) => failures.push(reason),
+    onFailure: (_receiver, reason) => failures.push(reason && english(reason)),
     summaryOf: () => ({ key: 'writes.go-on', parameters: {} }),
     secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) },
     ...change,

@@ -1,9 +1,10 @@
 /** The receivers that the user has added or declared, each with its outbox. */
 import { isDeepStrictEqual } from 'node:util'
+import { failAs } from '#contract/failure'
 import type { AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
 import { commandLine, KIND_TRAITS, type Receiver, type receiversContract } from '#contract/receivers'
-import { fail, isSameName, ok } from '#core/base'
+import { fail, isSameName, localize, ok, t, textOf, type Text } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { MetricFamily } from '#console/platform/metrics/exposition'
 import { isEnabled, type Collection, type Resources } from '#console/platform/resources'
@@ -31,13 +32,13 @@ type FaultSeverity = 'warning' | 'critical'
 interface ActiveReceiver {
   settings: Settings
   readonly outbox: Outbox
-  reported: readonly [reason: string, severity: FaultSeverity] | null
+  reported: readonly [reason: Text, severity: FaultSeverity] | null
 }
 
 export interface ReceiversPorts extends DispatcherPorts, Omit<ControllerPorts, 'cluster' | 'clusters'> {
   readonly collections: Pick<Resources, 'of'>
   /** Called when a receiver starts to fail or fails for a different reason, and with null when it recovers. */
-  readonly onFailure: (receiver: Pick<Receiver, 'id' | 'name'>, reason: string | null, severity?: FaultSeverity) => void
+  readonly onFailure: (receiver: Pick<Receiver, 'id' | 'name'>, reason: Text | null, severity?: FaultSeverity) => void
   readonly deliveries?: { get(): readonly LastDelivery[]; set(all: LastDelivery[]): unknown }
 }
 
@@ -48,10 +49,6 @@ const forNotice = ({ id, name, target }: Settings): Pick<Receiver, 'id' | 'name'
   id,
   name: target.kind === 'command' && name === commandLine(target.command) ? (target.command[0] ?? '') : name,
 })
-
-/** A notice also reaches the log and other receivers, and a command's output may be secret. */
-const reasonForNotice = ({ target }: Settings, reason: string): string =>
-  target.kind === 'command' ? reason.replace(/\. .*/s, '.') : reason
 
 export class Receivers {
   readonly controller: ReturnType<typeof createController>
@@ -88,10 +85,7 @@ export class Receivers {
     'receivers.list': () => ok(this.list()),
     'receivers.add': async ({ clusterId, ...spec }, { caller }) => {
       const saved = await this.controller.save(spec, clusterId === null ? [] : [clusterId], caller)
-      if (!saved.ok) {
-        const { code, message, hint } = saved.error
-        return fail(code === 'name-taken' ? 'invalid-input' : code, message, hint)
-      }
+      if (!saved.ok) return failAs(saved.error.code === 'name-taken' ? 'invalid-input' : saved.error.code, saved.error)
       const added = this.list().find(({ id }) => id === saved.value.id)
       return added ? ok(added) : NO_SUCH_RECEIVER
     },
@@ -102,9 +96,9 @@ export class Receivers {
     'receivers.test': async ({ receiverId }) => {
       const found = this.find(receiverId)
       if (found === undefined) return NO_SUCH_RECEIVER
-      if (!isEnabled(found.settings)) return fail('not-delivered', 'The receiver is disabled.', 'Enable it first.')
+      if (!isEnabled(found.settings)) return fail('not-delivered', t`The receiver is disabled.`, t`Enable it first.`)
       const failure = await found.outbox.test(this.dispatcher.testMessage(found.settings))
-      if (failure !== null) return fail('not-delivered', failure.reason, failure.hint)
+      if (failure !== null) return fail('not-delivered', textOf(failure, 'reason'), textOf(failure, 'hint'))
       if (this.ticker !== undefined) void found.outbox.drain()
       return ok(null)
     },
@@ -182,14 +176,13 @@ export class Receivers {
       .map(({ settings, outbox }): LastDelivery => {
         const earlier = stored.find(({ id }) => id === settings.id)
         if (earlier && this.ticker === undefined && outbox.counts.delivered + outbox.counts.failed === 0) return earlier
-        const { deliveredAtMs, failure } = outbox.state()
+        const { deliveredAtMs, failure } = outbox.state({ isForNotice: true })
         return {
           ...forNotice(settings),
           deliveredAtMs: deliveredAtMs ?? earlier?.deliveredAtMs ?? null,
           failure: failure && {
             atMs: failure.atMs,
-            reason: reasonForNotice(settings, failure.reason),
-            hint: failure.hint,
+            ...localize({ reason: textOf(failure, 'reason'), hint: textOf(failure, 'hint') }),
           },
           isDown: outbox.isDown,
         }
@@ -278,13 +271,12 @@ export class Receivers {
   private report(): void {
     for (const receiver of this.all) {
       const { settings, outbox } = receiver
-      const { failure, waiting, givenUp } = outbox.state()
+      const { failure, waiting, givenUp } = outbox.state({ isForNotice: true })
       const isWarningHeard = this.pagers().some(
         (each) => each !== receiver && !each.outbox.isDown && each.settings.severity !== 'critical',
       )
       const severity = isWarningHeard || waiting + givenUp === 0 ? 'warning' : 'critical'
-      const fault =
-        failure && isEnabled(settings) ? ([reasonForNotice(settings, failure.reason), severity] as const) : null
+      const fault = failure && isEnabled(settings) ? ([textOf(failure, 'reason'), severity] as const) : null
       if (isDeepStrictEqual(fault, receiver.reported)) continue
       receiver.reported = fault
       this.ports.onFailure(forNotice(settings), fault?.[0] ?? null, severity)

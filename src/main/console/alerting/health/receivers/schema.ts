@@ -1,7 +1,9 @@
 /** The spec of a receiver, in the configuration file and in a request. */
 import path from 'node:path'
 import * as v from 'valibot'
+import { messageWithHint } from '#contract/failure'
 import { REPORT_LANGUAGES } from '#contract/incidents'
+import { issueText } from '#contract/issues'
 import { marked } from '#contract/marks'
 import {
   commandSchema,
@@ -18,6 +20,7 @@ import {
   type ServiceKind,
   type ValueOrReference,
 } from '#contract/receivers'
+import { bySurface, t, TextError, type Text } from '#core/base'
 import {
   checkKeys,
   clusterReference,
@@ -29,6 +32,7 @@ import {
   secretIn,
   secretKeys,
   textFile,
+  textOrReferenceMessage,
   type Secret,
   type Source,
 } from '#main/config/fields'
@@ -36,24 +40,24 @@ import { enabledKey } from '#console/platform/resources'
 import { caMistake, headerMistake, isCredentialHeader, parseUrl } from './endpoint'
 import type { ReceiverSpec } from './settings'
 
-function urlMistake(kind: ServiceKind, text: string): string | null {
+function urlMistake(kind: ServiceKind, text: string): Text | null {
   const parsed = parseUrl(kind, text)
-  return parsed.ok ? null : `${parsed.error.message} ${parsed.error.hint ?? ''}`
+  return parsed.ok ? null : messageWithHint(parsed.error)
 }
 
 /** Passes a text on, unless `mistakeOf` objects. */
-const checked = (mistakeOf: (text: string) => string | null) =>
+const checked = (mistakeOf: (text: string) => Text | null) =>
   converting((text: string) => {
     const mistake = mistakeOf(text)
-    return mistake === null ? text : new Error(mistake)
+    return mistake === null ? text : new TextError(mistake)
   })
 
 function connectionKeys(source: Source, kind: ServiceKind) {
   const { urlFile, urlEnv } = secretKeys(source, 'url', 'the address', (text) => urlMistake(kind, text))
-  const passwordMistake = (text: string): string | null =>
+  const passwordMistake = (text: string): Text | null =>
     source.isRequest || new URL(text).password === ''
       ? null
-      : 'A password does not belong in this file. Use urlFile or urlEnv.'
+      : t`A password does not belong in this file. Use urlFile or urlEnv.`
   return {
     url: optional(
       v.pipe(
@@ -77,7 +81,7 @@ function connectionKeys(source: Source, kind: ServiceKind) {
         marked(textFile(source), 'address'),
         converting(({ path: file, text }: { path: string; text: string }) => {
           const mistake = caMistake(text)
-          if (mistake !== null) return new Error(mistake)
+          if (mistake !== null) return new TextError(mistake)
           return source.isRequest ? { file } : text
         }),
       ),
@@ -103,14 +107,13 @@ const headersSchema = (source: Source) =>
             requireOneOf('valueFile', 'valueEnv'),
           ),
         ],
-        ({ issues = [] }) =>
-          issues.find(({ kind }) => kind !== 'schema')?.message ?? 'Give text, { valueFile } or { valueEnv }.',
+        textOrReferenceMessage,
       ),
     ),
     checkKeys((headers) =>
       Object.entries(headers).flatMap(([name, value]) =>
         !source.isRequest && isCredentialHeader(name) && typeof value !== 'object'
-          ? [[name, 'A secret does not belong in this file. Use { valueFile: FILE } or { valueEnv: NAME }.'] as const]
+          ? [[name, t`A secret does not belong in this file. Use { valueFile: FILE } or { valueEnv: NAME }.`] as const]
           : [],
       ),
     ),
@@ -135,15 +138,18 @@ const loginKeys = (source: Source) => ({
 function* findMistakes(
   kind: unknown,
   entries: Readonly<Record<string, unknown>>,
-): Iterable<readonly [string | null, string]> {
+): Iterable<readonly [string | null, Text]> {
   if (typeof kind !== 'string' || !Object.hasOwn(KIND_TRAITS, kind) || kind === 'command') return
   const keyOf = (name: string): string | undefined => [name, `${name}File`, `${name}Env`].find((key) => key in entries)
   const [password, token] = [keyOf('password'), keyOf('token')]
-  if (kind !== 'pagerduty' && !keyOf('url')) yield [null, 'One of url, urlFile, urlEnv is required.']
-  if (kind === 'pagerduty' && !keyOf('routingKey')) yield [null, 'One of routingKeyFile, routingKeyEnv is required.']
-  if ('user' in entries && !password) yield ['user', 'A user needs passwordFile or passwordEnv.']
-  if (password && !('user' in entries)) yield [password, 'A password needs a user.']
-  if (password && token) yield [token, 'Give a password or a token, not both.']
+  if (kind !== 'pagerduty' && !keyOf('url'))
+    yield [null, bySurface('One of url, urlFile, urlEnv is required.', t`The URL is required.`)]
+  if (kind === 'pagerduty' && !keyOf('routingKey'))
+    yield [null, bySurface('One of routingKeyFile, routingKeyEnv is required.', t`The routing key is required.`)]
+  if ('user' in entries && !password)
+    yield ['user', bySurface('A user needs passwordFile or passwordEnv.', t`A user needs a password.`)]
+  if (password && !('user' in entries)) yield [password, t`A password needs a user.`]
+  if (password && token) yield [token, t`Give a password or a token, not both.`]
 }
 
 /** The keys of any kind, as they are parsed. */
@@ -190,7 +196,7 @@ const recipients = v.pipe(v.array(mailAddress), v.minLength(1), v.maxLength(RECE
 
 function splitRecipients(text: string): string[] | Error {
   const parsed = v.safeParse(recipients, text.split(/,\s*/))
-  return parsed.success ? parsed.output : new Error(parsed.issues[0].message)
+  return parsed.success ? parsed.output : new TextError(issueText(parsed.issues[0]))
 }
 
 const heartbeatKeys = (source: Source) => ({

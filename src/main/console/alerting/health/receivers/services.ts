@@ -2,6 +2,7 @@
 import { createHmac } from 'node:crypto'
 import type { ReportLanguage } from '#contract/incidents'
 import { KIND_TRAITS, type ReceiverKind, type ServiceKind } from '#contract/receivers'
+import { t, type Text } from '#core/base'
 import { basicAuthorization } from '#main/outgoing'
 import { notDelivered, refused, type Delivery } from './delivery'
 import type { Endpoint } from './endpoint'
@@ -137,7 +138,7 @@ interface BotCodes {
   readonly fields: readonly string[]
   /** For each code that passes, the pause that it asks for. */
   readonly transient: Readonly<Record<number, number>>
-  readonly hints: Readonly<Record<number, string>>
+  readonly hints: Readonly<Record<number, Text>>
 }
 
 function codeIn(body: string, fields: readonly string[]): number | undefined {
@@ -154,13 +155,17 @@ const judgeBy =
   (body: string): Delivery => {
     const code = codeIn(body, fields)
     if (code === 0) return null
-    if (code === undefined) return notDelivered(`The response is not one of ${service}.`, 'Check the URL and the kind.')
+    if (code === undefined)
+      return notDelivered(t`The response is not one of ${service}.`, t`Check the URL and the kind.`)
     // Feishu's 9499 stands for a bad request too.
     const retryAfterMs = transient[code] ?? (/too many request|too fast|frequency limit/i.test(body) ? 0 : undefined)
-    const hint = hints[code] ?? 'Check the URL and the bot.'
+    const hint = hints[code] ?? t`Check the URL and the bot.`
     return retryAfterMs === undefined
-      ? { ...refused(`${service} refused the message with code ${code}.`, hint), response: body }
-      : { ...notDelivered(`${service} is busy, or limits the rate (code ${code}).`, 'Quorate retries.'), retryAfterMs }
+      ? { ...refused(t`${service} refused the message with code ${code}.`, hint), response: body }
+      : {
+          ...notDelivered(t`${service} is busy, or limits the rate (code ${code}).`, t`Quorate retries.`),
+          retryAfterMs,
+        }
   }
 
 /** A signature covers the time, which must be close to the service's. */
@@ -173,7 +178,7 @@ const judgeDingTalk = judgeBy({
   service: 'DingTalk',
   fields: ['errcode'],
   transient: { [-1]: 0, 130101: 60_000, 410100: 60_000 },
-  hints: { 310000: "Check the signing secret, this machine's clock, and the bot's keywords and allowed addresses." },
+  hints: { 310000: t`Check the signing secret, this machine's clock, and the bot's keywords and allowed addresses.` },
 })
 
 const dingtalk = single((page, { endpoint: { url, secret }, nowMs }) => {
@@ -197,9 +202,9 @@ const judgeFeishu = judgeBy({
   fields: ['code', 'StatusCode'],
   transient: { 11232: 0 },
   hints: {
-    19021: "Check the signing secret, and this machine's clock.",
-    19022: "Add this machine's address to those that the bot allows.",
-    19024: "Add Quorate to the bot's keywords.",
+    19021: t`Check the signing secret, and this machine's clock.`,
+    19022: t`Add this machine's address to those that the bot allows.`,
+    19024: t`Add Quorate to the bot's keywords.`,
   },
 })
 

@@ -1,5 +1,6 @@
 /** A receiver's settings: as they are stored, as the configuration file declares them, and as they are shown. */
 import * as v from 'valibot'
+import { failAs } from '#contract/failure'
 import type { SecretStore } from '#contract/ports'
 import {
   commandLine,
@@ -117,7 +118,7 @@ export async function toStoredTarget(
   const mistake = settingsMistake(target)
   if (mistake !== null) return fail('invalid-input', mistake)
   const endpoint = await resolveEndpoint({ ...target, isSealed: false }, secrets)
-  if (!endpoint.ok) return endpoint
+  if (!endpoint.ok) return failAs('invalid-input', endpoint.error)
   const { url } = endpoint.value
   const sealed = await sealService({ ...target, ...(typeof target.url === 'string' && { url: url.href }) }, secrets)
   return sealed.ok ? ok({ target: sealed.value, destination: destinationOf(url) }) : sealed
