@@ -2,7 +2,7 @@
  * The facts from which `core/progress/` judges whether work gets done, and its findings. A driver omits each fact that
  * its engine lacks, or that it could not read in this poll: an omitted fact is never good news.
  */
-import type { Localized } from '../base'
+import type { Localized, Text } from '../base'
 
 /** Why, as far as the engine reveals it. A reason explains a finding, and never makes one. */
 export interface ProgressReason {
@@ -12,8 +12,8 @@ export interface ProgressReason {
   readonly isClusterWide?: true
   /** The affected table, file or thread. */
   readonly subject?: string
-  /** In the engine's words, since it is not translated: a wait event, an error, a session. No statement's text. */
-  readonly detail?: string
+  /** A wait event, an error or a session. Never a statement's text. */
+  readonly detail?: Text
   /** A shorter patience, where this state is never normal for that long. Only with `rule`. */
   readonly afterMs?: number
 }
@@ -97,7 +97,7 @@ export interface RequestOutcome {
   /** As the engine's documentation calls it: a path, a command, a view. */
   readonly name: string
   /** Null if it succeeded. */
-  readonly error: string | null
+  readonly error: Text | null
   /**
    * `client`: it failed on the path that every client's request takes. `connect`: a new connection. `health`: the
    * engine's own check. Any other request counts only once it has succeeded.

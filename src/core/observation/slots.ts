@@ -1,5 +1,5 @@
 /** Every key belongs to one of 1,024 slots, and every slot to one group. */
-import { fail, ok, utf8Encode, type Result } from '../base'
+import { fail, ok, t, utf8Encode, type Result } from '../base'
 import type { Move, SlotRanges } from '.'
 
 export const SLOTS = 1024
@@ -63,8 +63,8 @@ export function parseSlots(text: string): Result<readonly number[], 'bad-slots'>
     if (!(first <= last && last < SLOTS)) {
       return fail(
         'bad-slots',
-        `"${range.slice(0, 40)}" is not a slot or a range of slots.`,
-        `Slots go from 0 to ${SLOTS - 1}. Write them as 0-41,300.`,
+        t`"${range.slice(0, 40)}" is not a slot or a range of slots.`,
+        t`Slots go from 0 to ${SLOTS - 1}. Write them as 0-41,300.`,
       )
     }
     isNamed.fill(1, first, last + 1)

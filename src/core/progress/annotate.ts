@@ -56,7 +56,7 @@ export function withProgress(
     ({ kind }) => (listed.set(kind, (listed.get(kind) ?? 0) + 1).get(kind) ?? 0) <= FINDINGS_MAX,
   )
   const readings = findings.flatMap(
-    ({ rule, isClusterWide, sinceMs, memberId, groupId, subject = groupId, detail }): Reading[] =>
+    ({ rule, isClusterWide, sinceMs, memberId, groupId, subject = groupId, detail, localized }): Reading[] =>
       rule === undefined
         ? []
         : [
@@ -67,6 +67,7 @@ export function withProgress(
               ...(isClusterWide && { about: null }),
               ...(subject !== undefined && { subject }),
               ...(detail !== undefined && { detail }),
+              ...(localized && { localized }),
             },
           ],
   )

@@ -1,4 +1,5 @@
 /** What the watches of this folder share. */
+import { localize, mapText } from '../base'
 import type { Finding, FindingKind, ProgressReason } from '../observation'
 
 export const PATIENCE_MS = {
@@ -51,7 +52,7 @@ export const findingOf = (
   ...(rule && { rule }),
   ...(rule && isClusterWide && { isClusterWide }),
   ...(subject && { subject: shortened(subject) }),
-  ...(detail && { detail: shortened(detail) }),
+  ...(detail && localize({ detail: mapText(detail, shortened) })),
   ...(count !== undefined && { count }),
 })
 

@@ -1,6 +1,7 @@
 /** What a driver supplies if its engine has backup tools to read. */
 import type { Backups, BackupTool } from '#contract/backups'
 import type { Finding } from '#contract/readiness'
+import type { Localized } from '#core/base'
 
 export interface Repository {
   readonly tool: BackupTool
@@ -19,7 +20,8 @@ export interface BackupsContext<Control> {
   onLeader<Value>(read: (control: Control, clientAddress: string | undefined) => Promise<Value>): Promise<Value>
 }
 
-export interface BackupsReading extends Pick<Backups, 'newest' | 'recoverableUntil' | 'findings' | 'unchecked'> {
+export interface BackupsReading
+  extends Pick<Backups, 'newest' | 'recoverableUntil' | 'findings' | 'unchecked'>, Localized<'error'> {
   /** Why the repository could not be read. */
   readonly error?: string
 }

@@ -1,4 +1,5 @@
 /** Connections to a member outside of polling: for operations, and for reads that are too costly for every poll. */
+import { t, TextError, textOf } from '#core/base'
 import type { Logins } from '../operations/ports'
 import type { Attachment } from './attach/attachment'
 import { untrustedHostError } from './connection/errors'
@@ -21,10 +22,10 @@ export function openControl(
   mayChange: boolean,
 ): MemberAccess & { readonly control: { close(): void } } {
   const endpoint = observed.expected.find(({ id }) => id === memberId)?.endpoint
-  if (operations === undefined || !endpoint) throw new Error('The member has no address for commands.')
+  if (operations === undefined || !endpoint) throw new TextError(t`The member has no address for commands.`)
   const monitoringAuth = target?.auth ?? null
   const config = observed.connectionConfigFor(endpoint, operator ?? monitoringAuth)
-  if (config === null) throw new Error(untrustedHostError(endpoint).message)
+  if (config === null) throw new TextError(textOf(untrustedHostError(endpoint), 'message'))
   const access = { ...config, dbAuth: target?.dbAuth, monitoringAuth, replication, mayChange, readsInBulk: true }
   const control = operations.openControl(endpoint, access)
   const close = control.close.bind(control)
@@ -53,7 +54,7 @@ export async function inspect<Control, Value>(
   )
   const done = new AbortController()
   return new Promise<Value>((resolve, reject) => {
-    signal.addEventListener('abort', () => reject(new Error('The member did not respond in time.')), {
+    signal.addEventListener('abort', () => reject(new TextError(t`The member did not respond in time.`)), {
       signal: done.signal,
     })
     read(control as Control, member).then(resolve, reject)

@@ -6,6 +6,7 @@
 import type { EngineDescription, ConnectionTestStep, Target } from '#contract/engines'
 import type { AuthorityCheck, RoleCheck } from '#contract/routes'
 import type { TimeoutGuidance } from '#contract/tuning'
+import type { Text } from '#core/base'
 import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
@@ -135,7 +136,7 @@ export interface MemberClient {
 /** What responded to the greeting. `silent` means no response, as from a port that speaks another protocol. */
 export type Greeting =
   | { readonly kind: 'expected' | 'expects-tls' | 'silent' }
-  | { readonly kind: 'http' | 'other'; readonly what: string }
+  | { readonly kind: 'http' | 'other'; readonly what: Text }
 
 export interface AddressParts {
   readonly scheme: string

@@ -5,7 +5,7 @@ import {
   type hostAccessContract,
   type ServiceProposal,
 } from '#contract/hosts'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf, createLocator, sshHostOf } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -53,10 +53,10 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
     clusterId: string,
   ): Promise<Result<readonly ExpectedMember[], 'not-found' | 'invalid-input'>> {
     await engines.loaded()
-    if (clusters.registry.get(clusterId) === null) return fail('not-found', 'There is no such cluster.')
+    if (clusters.registry.get(clusterId) === null) return fail('not-found', t`There is no such cluster.`)
     return engines.engineOf(clusterId)
       ? ok(clusters.placements.membersOf(clusterId))
-      : fail('invalid-input', 'A managed cluster needs no logins, host commands or manager.', 'Name an attached one.')
+      : fail('invalid-input', t`A managed cluster needs no logins, host commands or manager.`, t`Name an attached one.`)
   }
 
   async function reportedConfigFile(clusterId: string, nodeId: string): Promise<string | undefined> {
@@ -129,7 +129,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       const members = await membersOf(clusterId)
       if (!members.ok) return members
       if (!wanted.every(({ nodeId }) => members.value.some(({ id }) => id === nodeId)))
-        return fail('not-found', 'The cluster has no such member.', 'It may have been removed.')
+        return fail('not-found', t`The cluster has no such member.`, t`It may have been removed.`)
       hosts.prompts.clearRefusals()
       const detect = async ({ nodeId, ...host }: (typeof wanted)[number]): Promise<ServiceProposal> => {
         const saved = hosts.members.serviceOf(clusterId, nodeId)

@@ -5,7 +5,7 @@ import type { attachingContract } from '#contract/attaching'
 import type { ClusterInfo, ClusterView } from '#contract/clusters'
 import type { CommonErrorCode } from '#contract/define'
 import type { enginesContract, ConnectionErrorCode, PasswordFiles, Target } from '#contract/engines'
-import { fail, nameKey, ok, type Failure, type Result } from '#core/base'
+import { bySurface, fail, nameKey, ok, t, type Failure, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { CallContext, Handlers } from '#wire/handlers'
 import type { OperableCluster } from '../operations/ports'
@@ -24,7 +24,7 @@ import { Connector, type ChangeOptions, type Prepared } from './attach/connector
 import { passwordFilesOf, recordSchema, secretsOf, type EngineRecord } from './attach/stored-record'
 import { changesRecipients } from './attach/target-change'
 import { engineOf, KNOWN_ENGINES } from './driver-table'
-import { missingSecretError } from './connection/errors'
+import { failAs, missingSecretError } from './connection/errors'
 
 export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress, type Address } from './attach/address'
 export { withActualEngine } from './attach/actual-engine'
@@ -50,13 +50,13 @@ const GROUPED_MAX = 100
 const DETECTION_TIMEOUT_MS = 3_000
 type Refusal = Result<never, 'name-taken' | 'already-attached' | 'too-large' | 'not-found'>
 
-const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
+const failed = <Code extends string>(failure: Failure<Code>) => failAs(failure.code, failure)
 /** The disk write failed, and nothing was changed. */
-const saveFailed = ({ message, hint }: Failure) => fail('internal', message, hint)
+const saveFailed = (failure: Failure) => failAs('internal', failure)
 const notFound = (clusterId: string) =>
-  fail('not-found', `No attached cluster has the id ${clusterId}.`, 'It may have been detached.')
+  fail('not-found', t`No attached cluster has the id ${clusterId}.`, t`It may have been detached.`)
 export const nameTaken = (name: string) =>
-  fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
+  fail('name-taken', t`A cluster named ${name} already exists.`, t`Choose another name.`)
 
 /** A page must not make the console read a file of its choice. */
 const allowedFiles = (files: PasswordFiles | undefined, { caller }: CallContext): PasswordFiles =>
@@ -131,8 +131,11 @@ export class Engines {
         return before && changesRecipients(before, target) && this.#ports.hasOtherSecrets(clusterId)
           ? fail(
               'forbidden',
-              "With another address, tunnel or TLS setting, someone else may get the cluster's other stored logins.",
-              'Make that change with `quorate cluster set`, which asks about them.',
+              t`With another address, tunnel or TLS setting, someone else may get the cluster's other stored logins.`,
+              bySurface(
+                'Make that change with `quorate cluster set`, which asks about them.',
+                t`Make that change under All settings in the cluster’s Settings tab, which asks about them.`,
+              ),
             )
           : this.#reconnect(clusterId, withPassword, allowedFiles(passwordFiles, context))
       }),
@@ -143,13 +146,9 @@ export class Engines {
         target,
         record: { membership },
       } = attached
-      if (target === null) return failed(missingSecretError('password'))
+      if (target === null) return failed(missingSecretError(t`password`))
       if (membership.given.length >= MEMBERS_MAX)
-        return fail(
-          'too-large',
-          `The cluster already has ${String(MEMBERS_MAX)} addresses.`,
-          'Remove a member that is gone.',
-        )
+        return fail('too-large', t`The cluster already has ${MEMBERS_MAX} addresses.`, t`Remove a member that is gone.`)
       return this.#reconnect(
         clusterId,
         { ...target, endpoints: [...new Set([...membership.given, endpoint])] },
@@ -163,20 +162,20 @@ export class Engines {
       const { engine, observed } = attached
       const member = observed.expected.find(({ id }) => id === nodeId)
       if (member === undefined)
-        return fail('not-found', 'The cluster has no such member.', 'It may have been removed already.')
-      const hint = `Remove it with the tools of ${engine.name} first.`
+        return fail('not-found', t`The cluster has no such member.`, t`It may have been removed already.`)
+      const hint = t`Remove it with the tools of ${engine.name} first.`
       if (engine.forgetsMembers !== true)
-        return fail('still-a-member', `${engine.name} manages its own membership.`, hint)
+        return fail('still-a-member', t`${engine.name} manages its own membership.`, hint)
       if (observed.expected.length === 1)
-        return fail('still-a-member', `${member.name} is the last member.`, 'Detach the cluster instead.')
+        return fail('still-a-member', t`${member.name} is the last member.`, t`Detach the cluster instead.`)
       const blockingMember = observed.forget(nodeId)
       return blockingMember === null
         ? ok(null)
         : fail(
             'still-a-member',
             blockingMember === member.name
-              ? `${blockingMember} still responds.`
-              : `${blockingMember} still lists ${member.name} as a member.`,
+              ? t`${blockingMember} still responds.`
+              : t`${blockingMember} still lists ${member.name} as a member.`,
             hint,
           )
     },
@@ -306,7 +305,11 @@ export class Engines {
     )
     if (same === undefined) return isNew ? this.#whyNoRoom(info.name) : null
     const { name } = this.#listed(same)
-    return fail('already-attached', `This cluster is already attached, as ${name}.`, 'Open it in the list of clusters.')
+    return fail(
+      'already-attached',
+      t`This cluster is already attached, as ${name}.`,
+      t`Open it in the list of clusters.`,
+    )
   }
 
   /** Switches to a prepared connection if `save` succeeds, without yielding in between. Then it polls the members. */
@@ -445,8 +448,8 @@ export class Engines {
     if (this.#attached.size - this.#declared.size < STORED_CLUSTERS_MAX) return null
     return fail(
       'too-large',
-      `${String(STORED_CLUSTERS_MAX)} clusters are already attached.`,
-      'Detach one that is no longer needed, or declare the clusters in a configuration file.',
+      t`${STORED_CLUSTERS_MAX} clusters are already attached.`,
+      t`Detach one that is no longer needed, or declare the clusters in a configuration file.`,
     )
   }
 
@@ -465,7 +468,7 @@ export class Engines {
     const prepared = await this.prepareChange(clusterId, { ...target, engine }, files, options)
     const connected = prepared.ok ? await this.connect(prepared.value, this.#save) : prepared
     if (connected.ok) return ok(null)
-    const { code, message, hint } = connected.error
-    return fail(code === 'already-attached' || code === 'name-taken' ? 'different-clusters' : code, message, hint)
+    const { code } = connected.error
+    return failAs(code === 'already-attached' || code === 'name-taken' ? 'different-clusters' : code, connected.error)
   }
 }

@@ -1,5 +1,6 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
 import type { EngineMetric } from '#contract/engines'
+import { t, TextError } from '#core/base'
 import { createTopic } from '#wire/topic'
 import { consoleEvent } from '../clusters'
 import { annotated, type Annotator } from '../clusters/annotator'
@@ -192,10 +193,10 @@ export class EnginesModule implements Module {
     read: Inspection<Control, Value>,
   ): Promise<Value> {
     const attachment = this.engines.attachment(clusterId)
-    if (attachment === undefined) throw new Error('There is no such cluster.')
+    if (attachment === undefined) throw new TextError(t`There is no such cluster.`)
     const observations = this.#modules.clusters.live.lastPublishedView(clusterId)?.moment.observations
     if (observations?.some((each) => each.nodeId === nodeId && each.reachability === 'auth-failed'))
-      throw new Error('The member rejects the monitoring login.')
+      throw new TextError(t`The member rejects the monitoring login.`)
     return inspect(attachment, nodeId, signal, read)
   }
 

@@ -1,5 +1,6 @@
 /** Decides between an engine and its fork, which users name by the same scheme. */
 import type { Target } from '#contract/engines'
+import { TextError, textOf } from '#core/base'
 import { loadTls } from '../connection/tls'
 import { withTunnel } from '../connection/tunnel'
 import { engineOf } from '../driver-table'
@@ -30,7 +31,7 @@ export async function withActualEngine(
       const outcome = await member.poll(timeoutMs, []).finally(() => member.close())
       if (outcome.ok) return target
       if (outcome.connectionError.otherEngine === fork) return asFork(target, fork)
-      throw new Error(outcome.connectionError.message)
+      throw new TextError(textOf(outcome.connectionError, 'message'))
     }),
   )
   const actual = await Promise.any(verdicts).catch(() => target)

@@ -8,7 +8,7 @@ import {
   type EngineDescription,
   type TargetField,
 } from '#contract/engines'
-import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '#core/base'
+import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, t, type Failure, type Result } from '#core/base'
 import type { AddressParts, EngineSpec } from '../engine'
 
 export interface Address extends AddressParts {
@@ -131,18 +131,14 @@ export function parseAddress(typed: string, engines: readonly EngineSpec[]): Add
     hosts: hosts.length === 0 && engine?.defaultSocket !== undefined ? [engine.defaultSocket] : hosts,
     parameters: parseQuery(query),
     ...(HOST_AFTER_QUERY.test(query) && {
-      conflict: {
-        code: 'usage',
-        message: 'A host follows the parameters of the address.',
-        hint: 'List all hosts before the ?.',
-      },
+      conflict: fail('usage', t`A host follows the parameters of the address.`, t`List all hosts before the ?.`).error,
     }),
     ...(differing && {
-      conflict: {
-        code: 'usage',
-        message: `The addresses differ in their ${differing}.`,
-        hint: 'List the members of one cluster: they may differ only in host and port.',
-      },
+      conflict: fail(
+        'usage',
+        t`The addresses differ in their ${differing}.`,
+        t`List the members of one cluster: they may differ only in host and port.`,
+      ).error,
     }),
   }
 }
@@ -168,8 +164,8 @@ export function draftFromParameters(
       if (known === undefined)
         return fail(
           'usage',
-          `${engine.name} has no such ${name}.`,
-          `Specify one of ${Object.keys(tls.values).join(', ')}.`,
+          t`${engine.name} has no such ${name}.`,
+          t`Specify one of ${Object.keys(tls.values).join(', ')}.`,
         )
       security = known[1] ?? 'plain'
     } else if (field !== undefined) fields[field] = value

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '#contract/clusters'
 import type { Target } from '#contract/engines'
+import { localize, t, textOf, type Text } from '#core/base'
 import { isUnsaved } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
 import { Backlog } from '../polling/backlog'
@@ -67,14 +68,13 @@ export class Attachment {
     engine: Engine,
     info: ClusterInfo,
     record: EngineRecord,
-    message: string,
+    message: Text,
   ): Attachment {
     const withheld = {
       code: 'auth-failed',
       reachability: 'auth-failed',
       step: 'auth',
-      message,
-      hint: 'Restore it.',
+      ...localize({ message, hint: t`Restore it.` }),
     } as const
     return new Attachment(ports, engine, info, record, null, { tls: null, withheld })
   }
@@ -213,9 +213,12 @@ interface TlsState {
 
 async function loadTlsState(record: EngineRecord, secrets: PlaintextSecrets | null, nowMs: number): Promise<TlsState> {
   if (secrets === null)
-    return { tls: null, withheld: missingSecretError(record.password.kind === 'none' ? 'client key' : 'password') }
+    return { tls: null, withheld: missingSecretError(record.password.kind === 'none' ? t`client key` : t`password`) }
   const tls = await loadTls(withSecrets(record.target, secrets).tls, nowMs)
   if (tls.ok) return { tls: tls.value, withheld: null }
-  const { message, hint = 'Specify the certificates again.' } = tls.error
-  return { tls: null, withheld: { code: 'bad-certificate', reachability: 'auth-failed', step: 'tls', message, hint } }
+  const texts = localize({
+    message: textOf(tls.error, 'message'),
+    hint: textOf(tls.error, 'hint') ?? t`Specify the certificates again.`,
+  })
+  return { tls: null, withheld: { code: 'bad-certificate', reachability: 'auth-failed', step: 'tls', ...texts } }
 }

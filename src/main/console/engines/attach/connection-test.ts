@@ -8,7 +8,7 @@ import {
 } from '#contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import { SSH_ERROR_CODES } from '#contract/ssh-connection'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { ok, type Failure, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, Engine } from '../engine'
@@ -22,7 +22,7 @@ import { detectEngine } from './detect-engine'
 import { ENGINES } from '../driver-table'
 import { withTunnel } from '../connection/tunnel'
 import { testTransport, failedStep, membersStep } from '../connection/transport'
-import { noSocketFilesError, otherEngineError } from '../connection/errors'
+import { failAs, noSocketFilesError, otherEngineError } from '../connection/errors'
 
 interface EndpointReport {
   readonly endpoint: string
@@ -129,7 +129,7 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorC
   const first = ERROR_PRIORITY.map((code) => errors.find((each) => each.code === code)).find(
     (each) => each !== undefined,
   )
-  return first === undefined ? null : { code: first.code, message: first.message, hint: first.hint }
+  return first === undefined ? null : failAs(first.code, first).error
 }
 
 /** A report must fit into one message, even if each member has thousands of groups. */
@@ -174,7 +174,7 @@ export async function runConnectionTest(
   tunnels: Tunnels | null,
 ): Promise<Result<ConnectionTestResult, 'bad-certificate'>> {
   const tls = await loadTls(target.tls, nowMs())
-  if (!tls.ok) return fail(tls.error.code, tls.error.message, tls.error.hint)
+  if (!tls.ok) return tls
   const access = {
     tls: tls.value,
     auth: target.auth,

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import type { ClusterInfo } from '#contract/clusters'
 import type { ConnectionErrorCode, PasswordFiles, Target } from '#contract/engines'
-import { fail, ok, type Result } from '#core/base'
+import { ok, type Result } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { unknownEngineError } from '../connection/errors'
 import { engineOf } from '../driver-table'
@@ -52,10 +52,7 @@ export class Connector {
 
   async test(target: Target): Attempt<TestedTarget> {
     const engine = engineOf(target)
-    if (engine === null) {
-      const { code, message, hint } = unknownEngineError(target)
-      return fail(code, message, hint)
-    }
+    if (engine === null) return { ok: false, error: unknownEngineError(target) }
     const tested = await runConnectionTest(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports))
     return tested.ok ? ok({ engine, ...tested.value }) : tested
   }

@@ -1,8 +1,9 @@
 /** Handlers of the attaching contract: the steps before a target exists. */
 import type { attachingContract, DetectedEngine } from '#contract/attaching'
 import type { ConnectionErrorCode, Target } from '#contract/engines'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { isLocalUser, type Handlers } from '#wire/handlers'
+import { failAs } from '../connection/errors'
 import { withPort } from './address'
 import type { PendingSecrets } from './pending-secrets'
 import { loadTls } from '../connection/tls'
@@ -49,11 +50,11 @@ export async function detectEngineAtHost(
     return ok({ engine: found.engine?.id ?? null, endpoint: found.endpoint, isSecure: found.isSecure })
   const connectionError = results[0]?.connectionError
   return connectionError && (hasPort || connectionError.step !== 'tcp')
-    ? fail(connectionError.code, connectionError.message, connectionError.hint)
+    ? failAs(connectionError.code, connectionError)
     : fail(
         'unreachable',
-        `No engine responds at its default port on ${host}.`,
-        'Specify the port too, or a host to connect through.',
+        t`No engine responds at its default port on ${host}.`,
+        t`Specify the port too, or a host to connect through.`,
       )
 }
 
@@ -83,7 +84,7 @@ export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Ha
         (await parsers
           .find((each) => each.engine.id === engine)
           ?.locate?.(text, tunnelsTo(route, ports), isLocalUser(caller))) ??
-        fail('not-found', 'The text names no configuration store.', 'Specify the address of one member.')
+        fail('not-found', t`The text names no configuration store.`, t`Specify the address of one member.`)
       )
     },
     'engines.recognise': ({ endpoint, tls, ...route }) =>

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { DiscoveredEngine } from '#contract/attaching'
 import { givenEndpointSchema, type ConnectionErrorCode } from '#contract/engines'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { HostSignature } from './discovery'
 import type { Engine } from '../engine'
@@ -254,8 +254,8 @@ async function runScanScript(
   return after === undefined
     ? fail(
         'refused',
-        'The host did not list its processes and ports.',
-        'Check that your user has a shell there, or type the address.',
+        t`The host did not list its processes and ports.`,
+        t`Check that your user has a shell there, or type the address.`,
       )
     : ok(scriptOutput)
 }

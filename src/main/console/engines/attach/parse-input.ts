@@ -5,7 +5,7 @@
 import { homedir } from 'node:os'
 import { MASK, type TargetDraft } from '#contract/attaching'
 import { isSocketFile } from '#contract/engines'
-import { fail, ok, splitAddresses, type Failure, type Result } from '#core/base'
+import { fail, ok, splitAddresses, textOf, type Failure, type Result } from '#core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
 import type { Engine } from '../engine'
@@ -216,8 +216,8 @@ function draftFromSettings(
   engine: Engine | undefined,
 ): Result<TargetDraft, 'usage'> {
   const valuesOf = (wanted: string): string[] => settings.flatMap(([name, { text }]) => (name === wanted ? [text] : []))
-  const [invalid] = valuesOf('invalid')
-  if (invalid !== undefined) return fail('usage', invalid)
+  const invalid = settings.find(([name]) => name === 'invalid')?.[1]
+  if (invalid !== undefined) return fail('usage', textOf(invalid, 'text'))
   const unexpanded = settings
     .filter(([name, { text }]) => text.includes(UNEXPANDED) && name !== 'unused')
     .map(([name]) => name)

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Target } from '#contract/engines'
 import type { SecretStore } from '#contract/ports'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 
 interface Secrets {
   /** The values that the masks in the text replace. */
@@ -65,7 +65,7 @@ export class PendingSecrets {
     if (id === undefined || target.auth === null) return ok(target)
     const password = (await this.get(id))?.password ?? null
     return password === null
-      ? fail('auth-failed', 'The pasted password has expired.', 'Enter it again.')
+      ? fail('auth-failed', t`The pasted password has expired.`, t`Enter it again.`)
       : ok({ ...target, auth: { ...target.auth, password } })
   }
 }

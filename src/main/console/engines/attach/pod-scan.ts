@@ -4,8 +4,9 @@
  */
 import type { DiscoveredEngine } from '#contract/attaching'
 import type { ConnectionErrorCode } from '#contract/engines'
-import { fail, KUBERNETES_SCHEME, ok, present, type Result } from '#core/base'
+import { fail, joined, KUBERNETES_SCHEME, localize, ok, present, t, textOf, type Result, type Text } from '#core/base'
 import { hasEnded, stableHostOf, type Container, type Pod, type Scope } from '#main/kubernetes'
+import { messageWithHint } from '../connection/errors'
 import type { Engine } from '../engine'
 import { MEMBERS_MAX } from '../limits'
 import type { Tunnels } from '../ports'
@@ -108,7 +109,7 @@ interface Confirmation {
   readonly answers: boolean
   readonly isSecure: boolean
   /** Why no pod could be asked. */
-  readonly problem: string | null
+  readonly problem: Text | null
 }
 
 async function confirm({ engine, pods }: Candidate, tunnels: Tunnels): Promise<Confirmation> {
@@ -124,7 +125,7 @@ async function confirm({ engine, pods }: Candidate, tunnels: Tunnels): Promise<C
       if (found.engine !== null || (isSecure && portIndex === 0))
         return { portIndex, answers: found.engine !== null, isSecure, problem: null }
       if (connectionError?.reachability === 'tunnel-down')
-        return { portIndex: 0, answers: false, isSecure, problem: `${connectionError.message} ${connectionError.hint}` }
+        return { portIndex: 0, answers: false, isSecure, problem: messageWithHint(connectionError) }
     }
   return { portIndex: 0, answers: false, isSecure: false, problem: null }
 }
@@ -139,7 +140,7 @@ function findingOf(candidate: Candidate, confirmation: Confirmation, { cluster, 
   })
   const via = `${KUBERNETES_SCHEME}${context}/${namespace}`
   const endpoint = members.map((each) => each.endpoint).join(',')
-  const workload = { name, namespace, via, members, problem }
+  const workload = { name, namespace, via, members, ...localize({ problem }) }
   return [{ engine: engine.id, endpoint, answers, isSecure, hasProcess: true, file: null, workload }]
 }
 
@@ -153,10 +154,11 @@ export async function scanPods(
   const all = await cluster.listPods(namespace)
   const isRestricted = namespace === null && !all.ok && all.error.status === 403
   const pods = isRestricted ? await cluster.listPods(defaultNamespace) : all
-  const narrower = `With rights in one namespace only, name it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
+  const narrower = t`With rights in one namespace only, name it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
   if (!pods.ok) {
-    const { code, message, hint = '' } = isRestricted && pods.error.status === 403 ? all.error : pods.error
-    return { ok: false, error: { code, message, hint: isRestricted ? `${hint} ${narrower}` : hint } }
+    const failure = isRestricted && pods.error.status === 403 ? all.error : pods.error
+    const hint = joined(textOf(failure, 'hint'), isRestricted ? narrower : undefined)
+    return fail(failure.code, textOf(failure, 'message'), hint)
   }
   const candidates = findCandidates(pods.value, parsers)
   const queue = candidates.toSorted((a, b) => Number(a.isNamed) - Number(b.isNamed))
@@ -167,15 +169,14 @@ export async function scanPods(
       confirmations.set(next, await confirm(next, tunnels))
   }
   await Promise.all(Array.from({ length: LIMITS.parallel }, work))
-  const untried = { portIndex: 0, answers: false, isSecure: false, problem: 'There was no time to connect to it.' }
+  const untried = { portIndex: 0, answers: false, isSecure: false, problem: t`There was no time to connect to it.` }
   const findings = candidates.flatMap((each) => findingOf(each, confirmations.get(each) ?? untried, scope))
   // An empty list would say that the other namespaces have no engine either.
   if (isRestricted && findings.length === 0) {
-    const { code, message, hint = '' } = all.error
     return fail(
-      code,
-      `${message} Only namespace ${defaultNamespace} was searched, and has no engine.`,
-      `${hint} ${narrower}`,
+      all.error.code,
+      joined(textOf(all.error, 'message'), t`Only namespace ${defaultNamespace} was searched, and has no engine.`),
+      joined(textOf(all.error, 'hint'), narrower),
     )
   }
   // An image may have the name of a related engine. The one that responds is the one that runs.

@@ -2,9 +2,9 @@
  * Parses pasted shell text into values that retain their source offsets, so that passwords can be masked in place.
  * Nothing is ever executed.
  */
-import { lineAt } from '#core/base'
+import { lineAt, localize, t, type Localized, type Text } from '#core/base'
 
-export interface SourceText {
+export interface SourceText extends Localized<'text'> {
   readonly text: string
   /** The offset of each character in the pasted text. Empty for a value that does not come from it. */
   readonly at: readonly number[]
@@ -27,7 +27,7 @@ export const sourceTextAt = (text: string, start = 0): SourceText => ({
   text,
   at: Array.from({ length: text.length }, (_, index) => start + index),
 })
-export const syntheticText = (text: string): SourceText => ({ text, at: [] })
+export const syntheticText = (text: Text): SourceText => ({ ...localize({ text }), at: [] })
 export const sliceSource = ({ text, at }: SourceText, from: number, to?: number): SourceText => ({
   text: text.slice(from, to),
   at: at.slice(from, to),
@@ -220,7 +220,7 @@ function settingsFromArguments(tool: CliTool, words: SourceText[]): ParsedSettin
 /** An operand that looks like a member's address is reported, unless it stands where the tool takes one. */
 function operandSetting(name: string | undefined, word: SourceText): ParsedSetting {
   if (/^[–—]$/.test(word.text))
-    return ['invalid', syntheticText(`The dash "${word.text}" is not joined to the name of an option.`)]
+    return ['invalid', syntheticText(t`The dash "${word.text}" is not joined to the name of an option.`)]
   const [, address] = /^(?:\w+:\/\/(?:.*@)?|(?=[\w.-]+:\d{2,5},?$))([^/?,]+)/.exec(word.text) ?? []
   const isUnexpected = address !== undefined && (name === undefined || name === 'user')
   return isUnexpected ? ['ignored', syntheticText(address)] : [name ?? 'unused', word]

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isSocketFile, type ConnectionTestReport, type Target } from '#contract/engines'
 import { isLoopbackHost } from '#contract/loopback'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result, type Text } from '#core/base'
 import { canonicalEndpoint, canonicalHost, newMembership, type Membership } from '../polling/membership'
 import { identityOf } from './cluster-identity'
 import type { EngineRecord } from './stored-record'
@@ -20,15 +20,18 @@ export interface TargetChange {
 
 export const ANOTHER_CLUSTER = fail(
   'different-clusters',
-  'These endpoints belong to another cluster.',
-  'Attach it as a cluster of its own.',
+  t`These endpoints belong to another cluster.`,
+  t`Attach it as a cluster of its own.`,
 )
 
-const unconfirmed = (reason: string) =>
+const unconfirmed = (reason: Text) =>
   fail(
     'different-clusters',
-    `${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
-    'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster set`.',
+    t`${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
+    bySurface(
+      'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster set`.',
+      t`Attach another cluster on its own. If it is the same cluster, confirm that under All settings in its Settings tab.`,
+    ),
   )
 
 const isOnOwnHost = (endpoint: string): boolean => isSocketFile(endpoint) || isLoopbackHost(canonicalHost(endpoint))
@@ -54,7 +57,7 @@ export async function membershipAfter(change: TargetChange): Promise<Result<Memb
   const [{ membership }, known, given] = [before, knownAddresses(before), [...new Set(target.endpoints)]]
   if (membership.engineClusterId !== null && engineClusterId !== membership.engineClusterId) return ANOTHER_CLUSTER
   if (!isConfirmed && hasOtherRoute(before.target, target))
-    return unconfirmed('The tunnel or its configuration differs')
+    return unconfirmed(t`The tunnel or its configuration differs`)
   const checked = newEndpoints(before, target).map(async (endpoint) => {
     // Every host has the same loopback addresses.
     const isSameHost = before.target.endpoints.some(
@@ -65,7 +68,7 @@ export async function membershipAfter(change: TargetChange): Promise<Result<Memb
   })
   const strangers = (await Promise.all(checked)).flat()
   if (!isConfirmed && strangers.length > 0)
-    return unconfirmed(`No known member is found through ${strangers.join(', ')}`)
+    return unconfirmed(t`No known member is found through ${strangers.join(', ')}`)
   // The whole cluster has moved, and what answers at the old addresses is no longer part of it.
   if (given.every((each) => strangers.includes(each))) return ok({ ...newMembership(given), engineClusterId })
   const answeredAt = Object.entries(membership.answeredAt).filter(([endpoint]) => given.includes(endpoint))

@@ -6,7 +6,7 @@ import type { ClusterView } from '#contract/clusters'
 import { clusterId as clusterIdSchema } from '#contract/fields'
 import type { NewLogin } from '#contract/operation-settings'
 import type { SecretStore } from '#contract/ports'
-import { asSentence, fail, ok, type Result } from '#core/base'
+import { asSentence, bySurface, fail, joined, mapText, ok, t, TextError, textOf, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { derive } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -47,8 +47,8 @@ export interface CanaryPorts {
 
 const NO_CANARY = fail(
   'no-canary',
-  'This kind of cluster has no canary.',
-  '`quorate cluster canary --help` lists the engines that have one.',
+  t`This kind of cluster has no canary.`,
+  bySurface('`quorate cluster canary --help` lists the engines that have one.', ''),
 )
 
 export class Canaries {
@@ -112,8 +112,14 @@ export class Canaries {
     writer.close()
     return fail(
       'canary-failed',
-      `The canary cannot write: ${asSentence(result.error)}`,
-      `Check its login, and that it may write ${cluster.engine.canaryTarget}. docs/guide/privileges.md has the commands that set both up.`,
+      t`The canary cannot write: ${mapText(textOf(result, 'error'), asSentence)}`,
+      joined(
+        t`Check its login, and that it may write ${cluster.engine.canaryTarget}.`,
+        bySurface(
+          'docs/guide/privileges.md has the commands that set both up.',
+          t`The guide’s page on privileges has the commands that set both up.`,
+        ),
+      ),
     )
   }
 
@@ -146,12 +152,12 @@ export class Canaries {
     return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
       const attached = trial ?? this.#ports.attached(entry.clusterId)
       const password = await readSecret(this.#ports.secrets, entry)
-      if (password === null) throw new Error('Its password was not saved on this machine.')
+      if (password === null) throw new TextError(t`Its password was not saved on this machine.`)
       const auth = entry.user === null ? null : { user: entry.user, password }
       const openCanary = (await attached?.engine.driver())?.openCanary
       const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
       if (!openCanary || !access)
-        throw new Error(`The password is not sent to ${endpoint}: specify its address with the others.`)
+        throw new TextError(t`The password is not sent to ${endpoint}: specify its address with the others.`)
       try {
         const connection = await openCanary({ endpoint, clientAddress }, access)
         return {

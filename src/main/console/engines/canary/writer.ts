@@ -1,5 +1,5 @@
 /** The canary writes of one cluster: to one member, on one connection, one at a time. */
-import { redactMessage } from '#core/base'
+import { errorText, localize, mapText, redactMessage, t, TextError } from '#core/base'
 import type { CanaryResult, NodeObservation } from '#core/observation'
 import type { CanaryConnection } from '..'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
@@ -98,7 +98,7 @@ export class CanaryWriter {
       session.result = {
         outcome: 'failed',
         atMs: this.#nowMs(),
-        error: sanitizeError(error instanceof Error ? error.message : String(error)),
+        ...localize({ error: mapText(errorText(error), sanitizeError) }),
       }
     } finally {
       session.waitingSinceMs = null
@@ -115,6 +115,6 @@ export class CanaryWriter {
       },
       () => undefined,
     )
-    throw new Error('The login timed out.')
+    throw new TextError(t`The login timed out.`)
   }
 }

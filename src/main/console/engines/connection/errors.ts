@@ -8,6 +8,10 @@ import {
   type Target,
 } from '#contract/engines'
 import {
+  bySurface,
+  errorText,
+  fail,
+  joined,
   localize,
   mapText,
   redactMessage,
@@ -17,6 +21,7 @@ import {
   type Failure,
   type Localized,
   type Text,
+  type Translations,
 } from '#core/base'
 import type { Reachability } from '#core/observation'
 import { formatBytes } from '#core/observe'
@@ -60,6 +65,19 @@ export const connectionError = (
   ...localize({ message: mapText(message, (each) => redactMessage(each)), hint }),
 })
 
+/** Replaces the message or the hint, and keeps the translations of the other. */
+export const reworded = (
+  error: ConnectionError,
+  { message = textOf(error, 'message'), hint = textOf(error, 'hint') }: { message?: Text; hint?: Text },
+): ConnectionError => ({ ...error, ...localize({ message, hint }) })
+
+export const messageWithHint = (failure: Failure): Translations =>
+  joined(textOf(failure, 'message'), textOf(failure, 'hint'))
+
+/** Returns only the code and the texts of a failure. */
+export const failAs = <Code extends string>(code: Code, failure: Failure) =>
+  fail(code, textOf(failure, 'message'), textOf(failure, 'hint'))
+
 /** An exception that carries a `ConnectionError` out of a driver, through any library in between. */
 export class DriverError extends TextError {
   readonly connectionError: ConnectionError
@@ -75,8 +93,8 @@ export const timeoutError = (endpoint: string, step: ConnectionTestStep['step'],
     'unreachable',
     'timeout',
     step,
-    `${endpoint} did not respond within ${String(timeoutMs)} ms.`,
-    'The member may hang or be stopped, or a firewall drops the packets. Check the process and the route to it.',
+    t`${endpoint} did not respond within ${timeoutMs} ms.`,
+    t`The member may hang or be stopped, or a firewall drops the packets. Check the process and the route to it.`,
   )
 
 export const connectionRefusedError = (endpoint: string): ConnectionError =>
@@ -84,32 +102,35 @@ export const connectionRefusedError = (endpoint: string): ConnectionError =>
     'unreachable',
     'refused',
     'tcp',
-    `${endpoint} refuses connections.`,
-    'Nothing listens there. Check that the member runs, and that host and port are where it listens for clients.',
+    t`${endpoint} refuses connections.`,
+    t`Nothing listens there. Check that the member runs, and that host and port are where it listens for clients.`,
   )
 
-const TRY_SSH = 'Try the same host with `quorate ssh-debug`.'
+const TRY_SSH = bySurface('Try the same host with `quorate ssh-debug`.', t`Check the host on the Hosts page.`)
 
-export const fromRouteBreak = ({ host, code, message, hint = TRY_SSH }: RouteFailure): ConnectionError => ({
-  ...connectionError(code, 'tunnel-down', 'ssh', message, hint),
-  unreachedHost: host,
+export const fromRouteBreak = (failure: RouteFailure): ConnectionError => ({
+  ...connectionError(
+    failure.code,
+    'tunnel-down',
+    'ssh',
+    textOf(failure, 'message'),
+    textOf(failure, 'hint') ?? TRY_SSH,
+  ),
+  unreachedHost: failure.host,
 })
 
-const SOCKET_HINT = 'Check the path, that the member runs, and that the user may write to the file.'
+const SOCKET_HINT = t`Check the path, that the member runs, and that the user may write to the file.`
 
 /** Converts the failure of a tunnel. */
-export function fromTunnelFailure(
-  endpoint: string,
-  via: string,
-  { isBehindHost, code, message, hint = TRY_SSH, isRefused = /refused/i.test(message) }: TunnelFailure,
-): ConnectionError {
-  if (!isBehindHost) return fromRouteBreak({ host: via, code, message, hint })
+export function fromTunnelFailure(endpoint: string, via: string, failure: TunnelFailure): ConnectionError {
+  const { isBehindHost, message, isRefused = /refused/i.test(message) } = failure
+  if (!isBehindHost) return fromRouteBreak({ ...failure, host: via })
   return connectionError(
     'unreachable',
     isRefused ? 'refused' : 'timeout',
     'tcp',
-    `${endpoint} is unreachable from ${via}: ${message}`,
-    isSocketFile(endpoint) ? SOCKET_HINT : hint,
+    t`${endpoint} is unreachable from ${via}: ${textOf(failure, 'message')}`,
+    isSocketFile(endpoint) ? SOCKET_HINT : (textOf(failure, 'hint') ?? TRY_SSH),
   )
 }
 
@@ -119,8 +140,8 @@ function fromSocketFileError(file: string, { code = '', message }: NodeJS.ErrnoE
       'no-rights',
       'auth-failed',
       'tcp',
-      `This user may not open ${file}.`,
-      'Add the user to the group that owns the file.',
+      t`This user may not open ${file}.`,
+      t`Add the user to the group that owns the file.`,
     )
   // A server removes its socket file when it stops, and leaves it when it is killed.
   if (code === 'ENOENT' || code === 'ECONNREFUSED')
@@ -128,15 +149,15 @@ function fromSocketFileError(file: string, { code = '', message }: NodeJS.ErrnoE
       'unreachable',
       'refused',
       'tcp',
-      `${file} ${code === 'ENOENT' ? 'does not exist' : 'refuses connections'}.`,
-      'Check the path, and that the member runs.',
+      code === 'ENOENT' ? t`${file} does not exist.` : t`${file} refuses connections.`,
+      t`Check the path, and that the member runs.`,
     )
   // The backlog of a hung server is full.
   return connectionError(
     'unreachable',
     code === 'EAGAIN' ? 'timeout' : 'unknown',
     'tcp',
-    `The connection to ${file} failed: ${code || message}.`,
+    t`The connection to ${file} failed: ${code || message}.`,
     SOCKET_HINT,
   )
 }
@@ -155,8 +176,8 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'unknown',
         'dns',
-        `The name ${host} is unknown (${error.code}).`,
-        'Check the spelling, or specify the IP address.',
+        t`The name ${host} is unknown (${error.code}).`,
+        t`Check the spelling, or specify the IP address.`,
       )
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
@@ -165,18 +186,18 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'unknown',
         'tcp',
-        `There is no route to ${endpoint} (${error.code}).`,
+        t`There is no route to ${endpoint} (${error.code}).`,
         process.platform === 'darwin'
-          ? 'Check the address, the network and the VPN, and allow Quorate in System Settings > Privacy & Security > Local Network.'
-          : 'Check the address, the network and the VPN.',
+          ? t`Check the address, the network and the VPN, and allow Quorate in System Settings > Privacy & Security > Local Network.`
+          : t`Check the address, the network and the VPN.`,
       )
     case 'ETIMEDOUT':
       return connectionError(
         'unreachable',
         'timeout',
         'tcp',
-        `${endpoint} did not accept the connection.`,
-        'A firewall may drop the packets, or the host is down.',
+        t`${endpoint} did not accept the connection.`,
+        t`A firewall may drop the packets, or the host is down.`,
       )
     case undefined:
     default:
@@ -184,8 +205,8 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'unknown',
         'tcp',
-        `The connection to ${endpoint} failed: ${error.message}.`,
-        'Check that the member runs there and is reachable from this machine.',
+        t`The connection to ${endpoint} failed: ${errorText(error)}.`,
+        t`Check that the member runs there and is reachable from this machine.`,
       )
   }
 }
@@ -205,8 +226,8 @@ const UNKNOWN_ISSUER = [
 const PEER_ALERT =
   /alert[ _](certificate.(required|unknown|expired)|bad.certificate|unknown.ca|access.denied|decrypt.error)/i
 
-function serverCertificateError(endpoint: string, what: Text, hint: string): ConnectionError {
-  return connectionError('certificate-rejected', 'auth-failed', 'tls', t`The certificate of ${endpoint} ${what}.`, hint)
+function serverCertificateError(message: Text, hint: Text): ConnectionError {
+  return connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
 }
 
 /** Converts a TLS handshake error. `given` has the CA and the client certificate that were used. */
@@ -224,44 +245,45 @@ export function fromTlsError(
         'certificate-rejected',
         'unknown',
         'tls',
-        `The certificate of ${endpoint} ${code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet'}.`,
-        "Renew the member's certificate, and check the clocks of both machines.",
+        code === 'CERT_HAS_EXPIRED'
+          ? t`The certificate of ${endpoint} has expired.`
+          : t`The certificate of ${endpoint} is not valid yet.`,
+        t`Renew the member's certificate, and check the clocks of both machines.`,
       ),
       rejectsClients: true,
     }
   }
   if (SELF_SIGNED.includes(code) || (UNKNOWN_ISSUER.includes(code) && !given.ca)) {
     return serverCertificateError(
-      endpoint,
-      `is signed by an authority that was not provided${given.ca ? '' : ', and that the system does not trust'}`,
-      'Specify the CA file that the cluster was set up with, or the self-signed certificate itself.',
+      given.ca
+        ? t`The certificate of ${endpoint} is signed by an authority that was not provided.`
+        : t`The certificate of ${endpoint} is signed by an authority that was not provided, and that the system does not trust.`,
+      t`Specify the CA file that the cluster was set up with, or the self-signed certificate itself.`,
     )
   }
   if (UNKNOWN_ISSUER.includes(code)) {
     return serverCertificateError(
-      endpoint,
-      'was not issued by the provided CA',
-      'Check that the CA file belongs to this cluster.',
+      t`The certificate of ${endpoint} was not issued by the provided CA.`,
+      t`Check that the CA file belongs to this cluster.`,
     )
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return serverCertificateError(
-      endpoint,
-      'is for another name',
-      'Use a name in the certificate as the endpoint, or set it as the server name.',
+      t`The certificate of ${endpoint} is for another name.`,
+      t`Use a name in the certificate as the endpoint, or set it as the server name.`,
     )
   }
   if (PEER_ALERT.test(`${code} ${error.message}`)) {
-    const rejects = (message: string, hint: string): ConnectionError =>
+    const rejects = (message: Text, hint: Text): ConnectionError =>
       connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
     return given.certificate
       ? rejects(
-          `${endpoint} rejects the provided client certificate.`,
-          'Specify a certificate that the CA of the cluster issued for client authentication.',
+          t`${endpoint} rejects the provided client certificate.`,
+          t`Specify a certificate that the CA of the cluster issued for client authentication.`,
         )
       : rejects(
-          `${endpoint} requires a client certificate and none was provided.`,
-          'Specify a client certificate and its key.',
+          t`${endpoint} requires a client certificate and none was provided.`,
+          t`Specify a client certificate and its key.`,
         )
   }
   if (
@@ -277,8 +299,8 @@ export function fromTlsError(
     'tls-failed',
     'auth-failed',
     'tls',
-    `The TLS handshake with ${endpoint} failed: ${error.message}.`,
-    'Check that the port uses TLS for clients.',
+    t`The TLS handshake with ${endpoint} failed: ${errorText(error)}.`,
+    t`Check that the port uses TLS for clients.`,
   )
 }
 
@@ -290,8 +312,8 @@ export const tlsNotSupportedError = (
     'tls-failed',
     'auth-failed',
     'tls',
-    `${endpoint} does not use TLS.`,
-    `Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`,
+    t`${endpoint} does not use TLS.`,
+    t`Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`,
   )
 
 export const tlsRequiredError = (endpoint: string, engine: Pick<EngineDescription, 'id' | 'tls'>): ConnectionError =>
@@ -299,8 +321,8 @@ export const tlsRequiredError = (endpoint: string, engine: Pick<EngineDescriptio
     'tls-failed',
     'auth-failed',
     'tls',
-    `${endpoint} expects TLS.`,
-    `Attach it with TLS (${addressOf(engine, endpoint, true)}) and specify the CA of the cluster.`,
+    t`${endpoint} expects TLS.`,
+    t`Attach it with TLS (${addressOf(engine, endpoint, true)}) and specify the CA of the cluster.`,
   )
 
 export const wrongEngineError = (
@@ -314,8 +336,8 @@ export const wrongEngineError = (
     'status',
     t`${endpoint} responds, but it is not ${name}: ${what}.`,
     isSocketFile(endpoint)
-      ? 'Check the path of the socket file.'
-      : `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
+      ? t`Check the path of the socket file.`
+      : t`Check host and port. Clients reach ${name} at port ${defaultPort} unless it was changed.`,
   )
 
 export const otherEngineError = (
@@ -328,8 +350,8 @@ export const otherEngineError = (
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} responds, but it is not ${name}: it is ${other.name}.`,
-    `Specify the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
+    t`${endpoint} responds, but it is not ${name}: it is ${other.name}.`,
+    t`Specify the port of ${name} (usually ${defaultPort}), or use the address ${addressOf(other, endpoint, isSecure)}`,
   )
 
 export const noSocketFilesError = ({ name }: EngineDescription): ConnectionError =>
@@ -337,8 +359,8 @@ export const noSocketFilesError = ({ name }: EngineDescription): ConnectionError
     'wrong-engine',
     'unknown',
     'tcp',
-    `${name} cannot be observed at a socket file.`,
-    'Specify host:port.',
+    t`${name} cannot be observed at a socket file.`,
+    t`Specify host:port.`,
   )
 
 export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError => ({
@@ -347,15 +369,15 @@ export const authFailedError = (endpoint: string, auth: Target['auth']): Connect
         'auth-failed',
         'auth-failed',
         'auth',
-        `${endpoint} requires a user and a password.`,
-        'Specify the credentials of a monitoring user.',
+        t`${endpoint} requires a user and a password.`,
+        t`Specify the credentials of a monitoring user.`,
       )
     : connectionError(
         'auth-failed',
         'auth-failed',
         'auth',
-        `${endpoint} does not accept the user name or the password.`,
-        'Check both, then authenticate again.',
+        t`${endpoint} does not accept the user name or the password.`,
+        t`Check both, then authenticate again.`,
       )),
   needsPassword: true,
 })
@@ -365,18 +387,18 @@ export const untrustedHostError = (endpoint: string): ConnectionError =>
     'auth-failed',
     'auth-failed',
     'auth',
-    `${endpoint} requires a password, and none was sent: any client of the cluster could have announced this address.`,
-    'If it is a member, specify its address with the others.',
+    t`${endpoint} requires a password, and none was sent: any client of the cluster could have announced this address.`,
+    t`If it is a member, specify its address with the others.`,
   )
 
 /** `grant` is the command that grants the privilege. */
-export const missingPrivilegeError = (endpoint: string, privilege: Text, grant: string): ConnectionError =>
+export const missingPrivilegeError = (endpoint: string, privilege: Text, grant: Text): ConnectionError =>
   connectionError(
     'no-rights',
     'auth-failed',
     'auth',
     t`The user lacks ${privilege} at ${endpoint}.`,
-    `Grant it: ${grant}`,
+    t`Grant it: ${grant}`,
   )
 
 export const versionTooOldError = (
@@ -389,8 +411,8 @@ export const versionTooOldError = (
     'too-old',
     'unknown',
     'status',
-    `${endpoint} runs ${name} ${version}, which is too old.`,
-    `Quorate supports ${name} ${oldest} and later.`,
+    t`${endpoint} runs ${name} ${version}, which is too old.`,
+    t`Quorate supports ${name} ${oldest} and later.`,
   )
 
 export const badResponseError = (endpoint: string, { name }: EngineDescription, reason: Text): ConnectionError =>
@@ -399,7 +421,7 @@ export const badResponseError = (endpoint: string, { name }: EngineDescription, 
     'unknown',
     'status',
     t`The response of ${endpoint} cannot be read: ${reason}.`,
-    `Check that ${name} runs there, and read its log.`,
+    t`Check that ${name} runs there, and read its log.`,
   )
 
 export const responseTooLargeError = (endpoint: string, bytesMax: number): ConnectionError =>
@@ -407,8 +429,8 @@ export const responseTooLargeError = (endpoint: string, bytesMax: number): Conne
     'bad-answer',
     'unknown',
     'status',
-    `The response of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
-    'Check what runs at that port.',
+    t`The response of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
+    t`Check what runs at that port.`,
   )
 
 export const missingSecretError = (what: Text): ConnectionError => ({
@@ -417,7 +439,7 @@ export const missingSecretError = (what: Text): ConnectionError => ({
     'auth-failed',
     'auth',
     t`The ${what} was not saved on this machine.`,
-    'Enter it again to resume observing.',
+    t`Enter it again to resume observing.`,
   ),
   lacksSecret: true,
 })
@@ -427,14 +449,15 @@ export const notRelayedError = (name: string): ConnectionError => ({
     'unreachable',
     'unknown',
     'dns',
-    `${name} is known only through other members, and none reports on it now.`,
-    'To poll it, add its address.',
+    t`${name} is known only through other members, and none reports on it now.`,
+    t`To poll it, add its address.`,
   ),
   isUnpolled: true,
 })
 
-export const unknownEngineError = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ConnectionErrorCode> => ({
-  code: 'wrong-engine',
-  message: `This version of Quorate does not support the engine ${engine}.`,
-  hint: 'Update Quorate, or choose another engine.',
-})
+export const unknownEngineError = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ConnectionErrorCode> =>
+  fail(
+    'wrong-engine',
+    t`This version of Quorate does not support the engine ${engine}.`,
+    t`Update Quorate, or choose another engine.`,
+  ).error

@@ -3,6 +3,7 @@ import type { Agent, ClientRequest, IncomingMessage } from 'node:http'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { isSocketFile } from '#contract/engines'
+import type { Text } from '#core/base'
 import { resetOnDestroy } from '#main/ssh/reset'
 import { abortError, DeadlineError, directAgent, exchange, readBody, TooLargeError } from '#main/outgoing'
 import type { ConnectionConfig } from '../engine'
@@ -39,7 +40,7 @@ export interface HttpClientOptions {
   /** Matches `METHOD /path` of the requests that change nothing. Default: every GET. */
   readonly reads?: RegExp
   /** Receives the outcome of each `tryGet`, with the path before its query. `error` is null on success. */
-  readonly onOptional?: (path: string, error: string | null) => void
+  readonly onOptional?: (path: string, error: Text | null) => void
 }
 
 /** A slow request delays no other while fewer than this many are in flight. */
@@ -148,7 +149,7 @@ export class HttpClient {
   async tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
     const backoff = backoffIn(this.#backoffs, path)
     if (timeoutMs <= 0 || backoff.isWaiting) return null
-    const report = (error: string | null): void => this.#options.onOptional?.(path.replace(/\?.*/, ''), error)
+    const report = (error: Text | null): void => this.#options.onOptional?.(path.replace(/\?.*/, ''), error)
     try {
       const response = await backoff.track(() => this.get(path, timeoutMs), timeoutMs / 2)
       report(response.status < 400 ? null : `status ${response.status}`)

@@ -2,6 +2,7 @@
 import { createHash, createHmac, pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { Login } from '#contract/engines'
+import { t, TextError } from '#core/base'
 
 const SCRAM_HASHES = { 'SCRAM-SHA-512': 'sha512', 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-1': 'sha1' } as const
 export type ScramMechanism = keyof typeof SCRAM_HASHES
@@ -23,7 +24,7 @@ export async function runScram(
   const [, fullNonce = '', salt = '', count] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(challenge) ?? []
   const iterations = Number(count)
   if (!fullNonce.startsWith(nonce) || !(iterations >= ITERATIONS.min && iterations <= ITERATIONS.max))
-    throw new Error('its SCRAM challenge is invalid')
+    throw new TextError(t`its SCRAM challenge is invalid`)
   const keyBytes = createHash(hash).digest().length
   const salted = await promisify(pbkdf2)(password, Buffer.from(salt, 'base64'), iterations, keyBytes, hash)
   const final = `c=biws,r=${fullNonce}`
@@ -33,5 +34,5 @@ export async function runScram(
   const proof = Buffer.from(clientKey.map((byte, at) => byte ^ signature.readUInt8(at)))
   const [verifier] = (await exchange(`${final},p=${proof.toString('base64')}`)).split(',')
   if (verifier !== `v=${hmac(hmac(salted, 'Server Key'), transcript).toString('base64')}`)
-    throw new Error('it did not prove that it knows the password')
+    throw new TextError(t`it did not prove that it knows the password`)
 }

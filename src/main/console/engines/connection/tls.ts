@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
 import type { Target, Verification } from '#contract/engines'
-import { fail, ok, type Result } from '#core/base'
+import { english, fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { readTextFile } from '#main/text-file'
 import { withAuthorities } from '#main/outgoing'
 import { PEM_BYTES_MAX } from '../limits'
@@ -40,35 +40,35 @@ export const isPemText = (textOrPath: string): boolean => textOrPath.includes('-
 const unindented = (pem: string): string =>
   pem.replace(/^[^\S\r\n]+/gm, '').replace(/-----\uFEFF?-----BEGIN/g, '-----\n-----BEGIN')
 
-async function readPem(what: string, textOrPath: string): Promise<PemResult<string>> {
+async function readPem(what: Text, textOrPath: string): Promise<PemResult<string>> {
   if (isPemText(textOrPath)) return ok(unindented(textOrPath))
-  const name = `The ${what} file ${textOrPath}`
+  const name = t`The ${what} file ${textOrPath}`
   // Text around the PEM blocks may be in any encoding.
-  const text = await readTextFile(textOrPath, { bytesMax: PEM_BYTES_MAX, name, isLenient: true })
+  const text = await readTextFile(textOrPath, { bytesMax: PEM_BYTES_MAX, name: english(name), isLenient: true })
   if (!text.ok)
     return fail(
       'bad-certificate',
-      text.error.message,
-      text.error.hint ?? 'Specify the text of the PEM file, or a path that this user may read.',
+      textOf(text.error, 'message'),
+      textOf(text.error, 'hint') ?? t`Specify the text of the PEM file, or a path that this user may read.`,
     )
   if (isPemText(text.value)) return ok(unindented(text.value))
   return fail(
     'bad-certificate',
-    `${name} contains no PEM data.`,
+    t`${name} contains no PEM data.`,
     /\.jks$|(key|trust)store[^/]*$/i.test(textOrPath)
-      ? 'Convert a Java trust store with "keytool -list -rfc -keystore FILE > ca.pem", and a key store with "keytool -importkeystore" and "openssl pkcs12 -nodes".'
-      : 'Convert it with openssl; a PEM file begins with -----BEGIN.',
+      ? t`Convert a Java trust store with "keytool -list -rfc -keystore FILE > ca.pem", and a key store with "keytool -importkeystore" and "openssl pkcs12 -nodes".`
+      : t`Convert it with openssl; a PEM file begins with -----BEGIN.`,
   )
 }
 
-function parseCertificate(what: string, pem: string): PemResult<X509Certificate> {
+function parseCertificate(what: Text, pem: string): PemResult<X509Certificate> {
   try {
     return ok(new X509Certificate(pem))
   } catch {
     return fail(
       'bad-certificate',
-      `The ${what} is not a certificate in PEM form.`,
-      'It begins with -----BEGIN CERTIFICATE-----.',
+      t`The ${what} is not a certificate in PEM form.`,
+      t`It begins with -----BEGIN CERTIFICATE-----.`,
     )
   }
 }
@@ -79,14 +79,14 @@ function checkKeyPair(certificate: X509Certificate, keyPem: string): PemResult<u
   } catch {
     return fail(
       'bad-certificate',
-      'The key is not an unencrypted private key in PEM form.',
-      'Remove its passphrase with: openssl pkey -in key.pem -out plain.pem',
+      t`The key is not an unencrypted private key in PEM form.`,
+      t`Remove its passphrase with: openssl pkey -in key.pem -out plain.pem`,
     )
   }
   return fail(
     'bad-certificate',
-    'The key does not belong to the client certificate.',
-    'Specify a matching certificate and key.',
+    t`The key does not belong to the client certificate.`,
+    t`Specify a matching certificate and key.`,
   )
 }
 
@@ -96,8 +96,11 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
   // Like libpq's sslrootcert=system. Anyone can get a certificate from those CAs, so the host name is always verified.
   if (tls.ca === 'system') return loadTls({ ...tls, ca: null, verify: 'full' }, nowMs)
   if ((tls.certificate === null) !== (tls.key === null)) {
-    const [given, missing] = tls.key === null ? ['certificate', 'key'] : ['key', 'certificate']
-    return fail('bad-certificate', `A client ${given} was given without its ${missing}.`, 'Specify both, or neither.')
+    const message =
+      tls.key === null
+        ? t`A client certificate was given without its key.`
+        : t`A client key was given without its certificate.`
+    return fail('bad-certificate', message, t`Specify both, or neither.`)
   }
   const parts: { ca: string | null; certificate: string | null; key: string | null } = {
     ca: null,
@@ -106,8 +109,8 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
   }
   for (const [name, what] of [
     ['ca', 'CA'],
-    ['certificate', 'client certificate'],
-    ['key', 'client key'],
+    ['certificate', t`client certificate`],
+    ['key', t`client key`],
   ] as const) {
     const given = tls[name]
     if (given === null) continue
@@ -119,15 +122,15 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     // Node drops a damaged certificate of a bundle, and all that follow it, without an error.
     const bundle = parts.ca.match(/-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g) ?? [parts.ca]
     for (const [at, pem] of bundle.entries()) {
-      const ca = parseCertificate(at === 0 ? 'CA' : `CA's entry ${String(at + 1)}`, pem)
+      const ca = parseCertificate(at === 0 ? 'CA' : t`CA's entry ${at + 1}`, pem)
       if (!ca.ok) return ca
     }
   }
   if (parts.certificate !== null && parts.key !== null) {
-    const certificate = parseCertificate('client certificate', parts.certificate)
+    const certificate = parseCertificate(t`client certificate`, parts.certificate)
     if (!certificate.ok) return certificate
     if (Date.parse(certificate.value.validTo) < nowMs) {
-      return fail('bad-certificate', `The client certificate expired on ${certificate.value.validTo}.`, 'Renew it.')
+      return fail('bad-certificate', t`The client certificate expired on ${certificate.value.validTo}.`, t`Renew it.`)
     }
     const pair = checkKeyPair(certificate.value, parts.key)
     if (!pair.ok) return pair

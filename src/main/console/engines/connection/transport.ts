@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '#contract/console-messages'
 import { isSocketFile, type ConnectionTestStep } from '#contract/engines'
+import { localize, t, TextError, textOf } from '#core/base'
 import { renderMessage, type LocalizedMessage } from '#core/observe'
 import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
@@ -64,7 +65,7 @@ export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greet
       what: `an HTTP server (${server === undefined ? '' : `${server}, `}status ${line[1] ?? ''}${'path' in greeting ? ` for ${greeting.path}` : ''})`,
     }
   }
-  return { kind: 'other', what: `it sent ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}` }
+  return { kind: 'other', what: t`it sent ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}` }
 }
 
 type Outcome<Value> =
@@ -149,7 +150,7 @@ function handshake(
     })
     secure.on('error', failed)
     secure.once('close', () => {
-      failed(new Error('the member closed the connection'))
+      failed(new TextError(t`the member closed the connection`))
     })
   })
 }
@@ -246,13 +247,12 @@ export const passedStep = (
 })
 export const membersStep = (endpoint: string, names: readonly string[]): ConnectionTestStep =>
   passedStep(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
-export const failedStep = (endpoint: string, { step, code, message, hint }: ConnectionError): ConnectionTestStep => ({
+export const failedStep = (endpoint: string, error: ConnectionError): ConnectionTestStep => ({
   endpoint,
-  step,
+  step: error.step,
   ok: false,
-  code,
-  text: message,
-  hint,
+  code: error.code,
+  ...localize({ text: textOf(error, 'message'), hint: textOf(error, 'hint') }),
 })
 
 /** Never throws. Each step takes about `timeoutMs` at most. A tunnel has its own timeouts. */
@@ -323,7 +323,7 @@ export function diagnoseFailure(
   if (connectionError !== null) return connectionError
   if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngineError(endpoint, spec, greeting.what)
   if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {
-    return wrongEngineError(endpoint, spec, `it accepts connections but does not respond as ${spec.name} would`)
+    return wrongEngineError(endpoint, spec, t`it accepts connections but does not respond as ${spec.name} would`)
   }
   return failed
 }

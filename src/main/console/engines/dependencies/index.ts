@@ -6,7 +6,7 @@ import type { ClusterInfo } from '#contract/clusters'
 import type { CommonErrorCode } from '#contract/define'
 import type { dependenciesContract } from '#contract/dependencies'
 import { clusterId as clusterIdSchema } from '#contract/fields'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -54,8 +54,8 @@ export class Dependencies {
       if (this.#ports.attached(clusterId) === null)
         return fail(
           'not-found',
-          'There is no such attached cluster.',
-          'Only an attached cluster can depend on another.',
+          t`There is no such attached cluster.`,
+          t`Only an attached cluster can depend on another.`,
         )
       return this.set(clusterId, on)
     },
@@ -64,14 +64,14 @@ export class Dependencies {
   set(clusterId: string, on: string | null): Result<null, CommonErrorCode | 'circular-dependency'> {
     const { clusters, stored } = this.#ports
     if (on !== null && clusters.get(on) === null)
-      return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
+      return fail('not-found', t`There is no such cluster to depend on.`, t`It may have been detached.`)
     const chain = new Set(on === null ? [] : [on])
     for (const id of chain) chain.add(this.dependencyOf(id) ?? id)
     if (chain.has(clusterId))
       return fail(
         'circular-dependency',
-        'A cluster cannot depend on itself, directly or through others.',
-        'Choose another cluster.',
+        t`A cluster cannot depend on itself, directly or through others.`,
+        t`Choose another cluster.`,
       )
     return stored.assign(clusterId, on === null ? null : { clusterId, on })
   }

@@ -2,6 +2,7 @@
  * A query that is stuck in a SQL server keeps its session after the client has left. Repeating it in each new session
  * would use up `max_connections`, so a new session first asks whether the last one has ended.
  */
+import { t } from '#core/base'
 import { connectionError, DriverError } from '../connection/errors'
 import type { MemberConnection } from '../connection/member-connection'
 import type { ConnectionConfig } from '../engine'
@@ -32,8 +33,8 @@ export async function succeedSession(
         'unreachable',
         'unknown',
         'status',
-        `${endpoint} runs, but a status query hangs in its session ${pid}.`,
-        'Find what that session waits for. Polling resumes when it ends.',
+        t`${endpoint} runs, but a status query hangs in its session ${pid}.`,
+        t`Find what that session waits for. Polling resumes when it ends.`,
       ),
     )
   LAST_SESSIONS.set(access, session)

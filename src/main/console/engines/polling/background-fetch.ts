@@ -2,6 +2,7 @@
  * Fetches a resource that may be large or slow. It runs in the background, so that no poll waits for it. The longer a
  * fetch takes, the less often it runs.
  */
+import type { Text } from '#core/base'
 import { Backoff } from './backoff'
 import { nextPhase } from './phase'
 import { failureText, type Requests } from './requests'
@@ -63,7 +64,7 @@ export class BackgroundFetch<Value> {
   #startedAtMs = 0
   #lastDurationMs = Infinity
   #isForced = false
-  #report: (error: string | null) => void = () => undefined
+  #report: (error: Text | null) => void = () => undefined
 
   /** `idleMsMin` limits the load on the console if a member sends a large response quickly. */
   constructor(read: () => Promise<Value>, idleMsMin = () => 0) {

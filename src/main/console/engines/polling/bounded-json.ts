@@ -3,7 +3,7 @@
  * parsed or fails validation.
  */
 import * as v from 'valibot'
-import { parseExactJson } from '#core/base'
+import { parseExactJson, t, TextError } from '#core/base'
 
 /** How often each delimiter may occur. A response with 50,000 groups has about half as many. */
 const DELIMITER_LIMITS = [
@@ -27,9 +27,9 @@ export function parseBoundedJson(text: string): unknown {
       ([delimiter, countMax]) => text.length > countMax && occursMoreThan(text, delimiter, countMax),
     )
   )
-    throw new Error('it contains too many values')
+    throw new TextError(t`it contains too many values`)
   const value = parseExactJson(text, DIGITS_MAX)
-  if (value === undefined) throw new Error('it is not complete JSON')
+  if (value === undefined) throw new TextError(t`it is not complete JSON`)
   return value
 }
 

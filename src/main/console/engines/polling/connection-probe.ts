@@ -2,7 +2,7 @@
  * A session that stays open does not notice that new clients are turned away, by a limit or an expired certificate. So
  * a second connection is opened now and then, in the background.
  */
-import { backoff } from '#core/base'
+import { backoff, textOf } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { timeoutError, type ConnectionError } from '../connection/errors'
 import { MemberConnection } from '../connection/member-connection'
@@ -66,7 +66,7 @@ export class ConnectionProbe {
   }
 
   #record(standing: MemberConnection, failure: ConnectionError | null): void {
-    const error = failure === null || isOwnFailure(standing, failure) ? null : failure.message
+    const error = failure === null || isOwnFailure(standing, failure) ? null : textOf(failure, 'message')
     standing.requests.record({ name: 'new connection', kind: 'connect', error })
     this.#failures = failure === null ? 0 : this.#failures + 1
     this.#dueAtMs = performance.now() + this.#waitMs(failure, error === null)

@@ -1,7 +1,7 @@
 /** An externally run cluster. Each member is polled separately, and each observation is published as it arrives. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Target } from '#contract/engines'
-import { diff } from '#core/base'
+import { diff, joined, localize, t, textOf, type Text } from '#core/base'
 import {
   redactObservation,
   unreachableObservation,
@@ -442,17 +442,19 @@ export class ObservedCluster {
     if (target.endpoint === '') {
       const relayed = await this.#relayedResultFor(target)
       if (relayed !== undefined) return relayed
-      const unclaimed = this.#roster.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
+      const unclaimed: Text[] = this.#roster.targets.flatMap(({ memberId, endpoint }) =>
+        memberId === null ? [endpoint] : [],
+      )
       return {
         ok: false,
         connectionError: connectionError(
           'unreachable',
           'unknown',
           'dns',
-          `${target.name} announces no address for clients.`,
+          t`${target.name} announces no address for clients.`,
           unclaimed.length > 0
-            ? `It may be the one at ${unclaimed.join(' or ')}, where no member has responded.`
-            : 'It may be down, or may not have joined yet. If it has an address, specify that with the others.',
+            ? t`It may be the one at ${unclaimed.reduce((others, each) => t`${others} or ${each}`)}, where no member has responded.`
+            : t`It may be down, or may not have joined yet. If it has an address, specify that with the others.`,
         ),
       }
     }
@@ -487,23 +489,26 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: pathOf(this.#options.target) },
     }
     if (!outcome.ok) {
-      const { message, lacksSecret, isUnpolled, unreachedHost } = outcome.connectionError
+      const { lacksSecret, isUnpolled, unreachedHost } = outcome.connectionError
+      const message = textOf(outcome.connectionError, 'message')
       const { reachability, hint } =
         outcome.connectionError.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
           ? {
               reachability: 'unknown' as const,
-              hint: 'The other members report it as running. Open that port, specify its address, or connect through an SSH host.',
+              hint: t`The other members report it as running. Open that port, specify its address, or connect through an SSH host.`,
             }
-          : outcome.connectionError
+          : { reachability: outcome.connectionError.reachability, hint: textOf(outcome.connectionError, 'hint') }
       const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
       return {
-        ...unreachableObservation(about, reachability, `${message} ${hint}`),
+        ...unreachableObservation(about, reachability, joined(message, hint)),
         ...(clientAddress !== undefined && { clientAddress }),
         ...locationFromTags({ rack: this.#roster.known.find(({ id }) => id === target.nodeId)?.notes?.[RACK_NOTE] }),
         ...(lacksSecret && { lacksSecret }),
         ...(outcome.connectionError.isOtherCluster && { isOtherCluster: true }),
         ...(isUnpolled && { isUnpolled }),
-        ...(this.#rejectsClients(target.nodeId, outcome.connectionError) && { progress: { rejectsClients: message } }),
+        ...(this.#rejectsClients(target.nodeId, outcome.connectionError) && {
+          progress: localize({ rejectsClients: message }),
+        }),
         ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
@@ -514,8 +519,8 @@ export class ObservedCluster {
       this.#firstReports?.push({ endpoint: target.endpoint, clusterId, memberId, members: reported.members })
     const hasOtherId = own !== null && clusterId !== null && own !== clusterId
     if (hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)) {
-      const why = hasOtherId ? `${clusterId}, not ${own}` : 'it leads a group of its own'
-      const reason = `${target.endpoint} belongs to another cluster (${why}). Detach the cluster and attach it again if that is intended.`
+      const why = hasOtherId ? t`${clusterId}, not ${own}` : t`it leads a group of its own`
+      const reason = t`${target.endpoint} belongs to another cluster (${why}). Detach the cluster and attach it again if that is intended.`
       return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }
     }
     if (memberId === null) {
@@ -531,7 +536,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        `${target.endpoint} responds as ${memberId}, which was removed from the cluster.`,
+        t`${target.endpoint} responds as ${memberId}, which was removed from the cluster.`,
       )
     }
     this.#responseMetadata.set(memberId, reported)
@@ -551,7 +556,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        `${target.endpoint} responds as another member (${memberId}). Its advertised address may be wrong, or a proxy is in front of it.`,
+        t`${target.endpoint} responds as another member (${memberId}). Its advertised address may be wrong, or a proxy is in front of it.`,
       )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
@@ -569,10 +574,11 @@ export class ObservedCluster {
 
   #rejectedLogins({ certainHints = [] }: MemberResponse): Reading[] {
     return certainHints.flatMap((subject): Reading[] => {
-      const detail = this.#refusedHints.get(subject)?.reason
+      const refused = this.#refusedHints.get(subject)
+      const detail = refused && textOf(refused, 'reason')
       return detail === undefined
         ? []
-        : [{ rule: `${this.#options.engine.id}.login-rejected`, about: null, subject, detail }]
+        : [{ rule: `${this.#options.engine.id}.login-rejected`, about: null, subject, ...localize({ detail }) }]
     })
   }
 

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { english } from '#core/base'
 import {
   authFailedError,
   connectionRefusedError,
@@ -64,7 +65,7 @@ function polling({ read, probe }: { read?: Step; probe?: Step }, spec = TOY) {
       ],
       errors: results
         .flatMap((each) => (each.ok ? (each.response.progress?.requests ?? []) : []))
-        .map(({ error }) => error),
+        .map(({ error }) => error && english(error)),
     }
   }
 }

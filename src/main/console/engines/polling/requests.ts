@@ -1,4 +1,5 @@
 /** The optional requests to one member. A failure makes only that value unknown, and is kept as evidence. */
+import { errorText, mapText, t, TextError, type Text } from '#core/base'
 import type { RequestOutcome } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig } from '../engine'
@@ -19,13 +20,13 @@ interface OptionalRequest extends Pick<RequestOutcome, 'kind' | 'reason'> {
   readonly isFatal?: (error: unknown) => boolean
 }
 
-export const failureText = (error: unknown): string =>
-  error instanceof Error ? (error.name === 'AbortError' ? 'timed out' : error.message) : String(error)
+export const failureText = (error: unknown): Text =>
+  error instanceof Error && error.name === 'AbortError' ? t`timed out` : errorText(error)
 
 async function within<Value>(request: Promise<Value>, timeoutMs: number | undefined): Promise<Value> {
   if (timeoutMs === undefined) return request
   const response = await withTimeoutOr(Promise.all([request]), timeoutMs, null)
-  if (response === null) throw new Error('timed out')
+  if (response === null) throw new TextError(t`timed out`)
   return response[0]
 }
 
@@ -63,7 +64,10 @@ export class Requests {
 
   /** Replaces an earlier outcome of that name. */
   record({ error, ...outcome }: RequestOutcome): void {
-    this.#outcomes.set(outcome.name, { ...outcome, error: error === null ? null : this.#printable(error) })
+    this.#outcomes.set(outcome.name, {
+      ...outcome,
+      error: error === null ? null : mapText(error, (each) => this.#printable(each)),
+    })
   }
 
   /** Returns the outcomes since the last call. */
@@ -78,7 +82,7 @@ export class Requests {
       .reduce((text, secret) => text.replaceAll(secret, '***'), error)
       .slice(0, ERROR_CHARACTERS_MAX)
       .replace(/[\p{Cc}\s]+/gu, ' ')
-      .replace(/\.? ?$/, '')
+      .replace(/[.。]? ?$/, '')
   }
 }
 

@@ -5,6 +5,7 @@
 import * as v from 'valibot'
 import { endpointSchema, type EngineDescription } from '#contract/engines'
 import { nodeId } from '#contract/fields'
+import { t } from '#core/base'
 import type { MemberResponse, PollResult } from '../engine'
 import type { KnownMember } from './membership'
 import { memoized } from './text'
@@ -39,7 +40,7 @@ export function sanitizePollResult(endpoint: string, engine: EngineDescription, 
   if (!outcome.ok) return outcome
   const { clusterId, memberId, members } = outcome.response
   if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId)))
-    return { ok: false, connectionError: badResponseError(endpoint, engine, 'its id is empty or too long') }
+    return { ok: false, connectionError: badResponseError(endpoint, engine, t`its id is empty or too long`) }
   return {
     ok: true,
     response: {

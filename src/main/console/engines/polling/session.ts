@@ -4,6 +4,7 @@
  */
 import { isValiError } from 'valibot'
 import { isSocketFile } from '#contract/engines'
+import { errorText, mapText, t } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type {
   ConnectionConfig,
@@ -67,12 +68,13 @@ function toConnectionError(
   if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
     return fromTlsError(endpoint, error, access.tls, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
-    return badResponseError(endpoint, spec, 'the connection closed before the response was complete')
+    return badResponseError(endpoint, spec, t`the connection closed before the response was complete`)
   const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined
+  const reason = path === undefined ? errorText(error) : `${path}: ${error.message}`
   return badResponseError(
     endpoint,
     spec,
-    `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, REASON_CHARACTERS_MAX).replace(/\.$/, ''),
+    mapText(reason, (each) => each.slice(0, REASON_CHARACTERS_MAX).replace(/[.。]$/, '')),
   )
 }
 

@@ -1,7 +1,7 @@
 /** Client for the HTTP API of one Prometheus server. Its responses are as untrusted as those of a member. */
 import * as v from 'valibot'
 import type { PrometheusCode, PrometheusSource } from '#contract/prometheus'
-import { fail, ok, type Result } from '#core/base'
+import { errorText, fail, ok, t, type Result } from '#core/base'
 import {
   basicAuthorization,
   DeadlineError,
@@ -11,6 +11,7 @@ import {
   readBody,
   TooLargeError,
 } from '#main/outgoing'
+import { failAs } from '../connection/errors'
 import { loadTls } from '../connection/tls'
 import type { Tunnel, Tunnels } from '../ports'
 import { LIMITS } from './limits'
@@ -100,8 +101,8 @@ export class PrometheusClient {
         : null,
       this.#nowMs(),
     )
-    if (!tls.ok) return fail('prometheus-unreachable', tls.error.message, tls.error.hint)
-    if (this.#isClosed) return fail('prometheus-unreachable', `${host} is no longer queried.`)
+    if (!tls.ok) return failAs('prometheus-unreachable', tls.error)
+    if (this.#isClosed) return fail('prometheus-unreachable', t`${host} is no longer queried.`)
     try {
       return await (this.#origin ??= this.#open(tls.value?.ca ?? undefined)).request(
         `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
@@ -110,27 +111,27 @@ export class PrometheusClient {
           this.#parseResponse(response.statusCode ?? 0, String(await readBody(response, LIMITS.answerBytesMax))),
       )
     } catch (error) {
-      const { code = 'the connection ended' } = error as NodeJS.ErrnoException
+      const { code = '' } = error as NodeJS.ErrnoException
       const failure = this.#tunnel?.failure
-      if (failure) return fail('prometheus-unreachable', failure.message, failure.hint)
+      if (failure) return failAs('prometheus-unreachable', failure)
       if (error instanceof ProxyError)
-        return fail('prometheus-unreachable', `${host} cannot be reached: ${error.message}.`, error.hint)
+        return fail('prometheus-unreachable', t`${host} cannot be reached: ${errorText(error)}.`, error.hint)
       if (error instanceof TooLargeError)
-        return fail('prometheus-strange', `The response of ${host} is too large.`, 'Narrow the label selector.')
+        return fail('prometheus-strange', t`The response of ${host} is too large.`, t`Narrow the label selector.`)
       if (code === 'ERR_INVALID_CHAR')
-        return fail('prometheus-refused', 'The token contains characters that HTTP cannot carry.', 'Paste it again.')
+        return fail('prometheus-refused', t`The token contains characters that HTTP cannot carry.`, t`Paste it again.`)
       if (error instanceof DeadlineError)
         return fail(
           'prometheus-unreachable',
-          `${host} did not respond within ${seconds(LIMITS.queryTimeoutMs)} s.`,
-          'Choose a shorter time, or narrow the label selector.',
+          t`${host} did not respond within ${seconds(LIMITS.queryTimeoutMs)} s.`,
+          t`Choose a shorter time, or narrow the label selector.`,
         )
       return fail(
         'prometheus-unreachable',
-        `${host} cannot be reached (${code}).`,
+        t`${host} cannot be reached (${code || t`the connection ended`}).`,
         /CERT|SIGN|SSL|EPROTO/.test(code)
-          ? 'Check that it uses TLS, and specify the CA of its certificate.'
-          : 'Check the address, and whether Prometheus runs.',
+          ? t`Check that it uses TLS, and specify the CA of its certificate.`
+          : t`Check the address, and whether Prometheus runs.`,
       )
     }
   }
@@ -163,33 +164,33 @@ export class PrometheusClient {
     if (status === 401 || status === 403)
       return fail(
         'prometheus-refused',
-        `${host} refuses the login (status ${status}).`,
+        t`${host} refuses the login (status ${status}).`,
         /no org id/i.test(text)
-          ? 'Name the tenant, which is sent as X-Scope-OrgID.'
-          : 'Check the token, or the user and the password.',
+          ? t`Name the tenant, which is sent as X-Scope-OrgID.`
+          : t`Check the token, or the user and the password.`,
       )
     const parsed = v.safeParse(parsedSchema, text, { abortEarly: true })
     if (!parsed.success)
       return fail(
         'prometheus-strange',
-        `${host} does not respond as Prometheus does (status ${status}).`,
-        'Specify the address of its web page, with the path if it has one.',
+        t`${host} does not respond as Prometheus does (status ${status}).`,
+        t`Specify the address of its web page, with the path if it has one.`,
       )
     const shown = (said: string): string =>
       (this.#secret === '' ? said : said.replaceAll(this.#secret, '…')).slice(0, LIMITS.textCharactersMax)
     if (parsed.output.status === 'error')
       return fail(
         'prometheus-strange',
-        `${host} reports: ${shown(parsed.output.error)}`,
-        'Check the label selector, or choose a shorter time.',
+        t`${host} reports: ${shown(parsed.output.error)}`,
+        t`Check the label selector, or choose a shorter time.`,
       )
     // A sum over a part of the series would be a wrong value. Remarks on a query's style leave its result whole.
     const warning = parsed.output.warnings.find((each) => !each.startsWith('PromQL info'))
     if (warning !== undefined || parsed.output.isPartial)
       return fail(
         'prometheus-strange',
-        `The response of ${host} may be partial, and is not shown: ${shown(warning ?? 'a storage node is missing')}`,
-        'Check the stores that it queries.',
+        t`The response of ${host} may be partial, and is not shown: ${warning === undefined ? t`a storage node is missing` : shown(warning)}`,
+        t`Check the stores that it queries.`,
       )
     return ok(
       parsed.output.data.result.map(({ metric, values }) => ({

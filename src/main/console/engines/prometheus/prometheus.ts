@@ -11,7 +11,7 @@ import {
   type prometheusContract,
   type PrometheusSource,
 } from '#contract/prometheus'
-import { fail, ok } from '#core/base'
+import { bySurface, fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { tunnelsTo, type EnginesPorts } from '../ports'
 import { engineOf, ENGINES } from '../driver-table'
@@ -47,13 +47,19 @@ export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kuberne
 
 const NO_SECRET = fail(
   'prometheus-refused',
-  'Quorate holds no token or password for this server.',
-  'Enter it in the menu of the cluster, under Prometheus.',
+  t`Quorate holds no token or password for this server.`,
+  bySurface(
+    'Enter it in the menu of the cluster, under Prometheus.',
+    t`Enter it in the cluster’s Settings tab, under Older history.`,
+  ),
 )
 const NOT_EXPORTED = fail(
   'not-found',
-  'The members of this cluster export no metrics that Quorate supports.',
-  'See docs/reference/prometheus.md for the engines that do.',
+  t`The members of this cluster export no metrics that Quorate supports.`,
+  bySurface(
+    'See docs/reference/prometheus.md for the engines that do.',
+    t`The reference on Prometheus lists the engines that do.`,
+  ),
 )
 
 export class Prometheus {

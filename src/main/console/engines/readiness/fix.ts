@@ -5,11 +5,15 @@ import { t, type Translations } from '#core/base'
 export type Line = string | Translations
 export type Fix = Line | readonly Line[]
 
-export const note = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
-
 export const linesOf = (...fixes: readonly Fix[]): Line[] => fixes.flat()
 
 export const RESTART = t`then restart it`
+
+/** `isPresent`: the command line is known to have that setting. */
+export const onCommandLine = (flag: string, { isPresent = false } = {}): Translations =>
+  isPresent
+    ? t`on its command line, in place of the present value: ${flag}`
+    : t`on its command line, in place of any other value: ${flag}`
 
 /** Joins the fixes of several members, each under the names of those that it is for. */
 export function onEach<Named extends { readonly name: string }>(

@@ -1,6 +1,18 @@
 /** What was read from one member. Secrets are redacted as they are entered. */
 import { createHmac, randomBytes } from 'node:crypto'
-import { oneLine, redactMessage, redactSecrets, redactSetting, type Localized, type Translations } from '#core/base'
+import {
+  english,
+  errorText,
+  localize,
+  mapText,
+  oneLine,
+  redactMessage,
+  redactSecrets,
+  redactSetting,
+  type Localized,
+  type Text,
+  type Translations,
+} from '#core/base'
 
 export interface Setting {
   /** Empty if it is not set. */
@@ -31,8 +43,9 @@ const DENIED = /denied|NOPERM|not authorized|reject|password|pg_hba|permission/i
 
 export const identityOf = ({ value, digest }: Setting): string => digest ?? value
 
-export const reasonOf = (error: unknown): string =>
-  oneLine(redactMessage((error instanceof Error ? error.message : String(error)).slice(0, LIMITS.reason)))
+export const reasonTextOf = (error: unknown): Text =>
+  mapText(errorText(error), (each) => oneLine(redactMessage(each.slice(0, LIMITS.reason))))
+export const reasonOf = (error: unknown): string => english(reasonTextOf(error))
 
 /** A switch is no secret, whatever its name. */
 const shown = (name: string, raw: string): string =>
@@ -96,7 +109,7 @@ export class Sheet {
       if (denied === undefined) return await read()
       this.gaps.push(denied)
     } catch (error) {
-      this.gaps.push({ ...about, reason: reasonOf(error) })
+      this.gaps.push({ ...about, ...localize({ reason: reasonTextOf(error) }) })
     }
     return undefined
   }

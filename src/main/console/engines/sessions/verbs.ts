@@ -1,5 +1,5 @@
 /** The verbs `cancel` and `terminate`. Viewers can read plans, so no statement enters one. */
-import { t, type Translations } from '#core/base'
+import { bySurface, t, type Translations } from '#core/base'
 import type { Explanation, VerbDescription } from '#contract/plans'
 import { SESSION_VERBS, type SessionVerb } from '#contract/sessions'
 import { formatDuration } from '#core/observe'
@@ -12,7 +12,10 @@ const UNTIL_ENDED = { timeoutMs: 10_000, intervalMs: 200 }
 /** A pool hands its connections on, so a plan for a lasting transaction holds only for that one. */
 const LASTING_MS = 1_000
 
-const SET_OPERATOR = t`Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`
+const SET_OPERATOR = bySurface(
+  t`Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
+  t`Keep the monitoring login read-only. Enter a login with that privilege under Settings > Permissions and logins.`,
+)
 
 const DESCRIPTIONS: Readonly<Record<SessionVerb, Pick<VerbDescription, 'title' | 'description' | 'risk'>>> = {
   cancel: {

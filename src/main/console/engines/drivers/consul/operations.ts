@@ -27,7 +27,7 @@ const SWITCHOVER = switchoverVerb({
     return response.status !== 403 && parseBody(decisionsSchema, response)[0].Allow
   },
   async leads({ monitor }) {
-    const response = monitor.expectOk(await monitor.get('agent/self'), 'the privilege agent:read', AGENT_GRANT)
+    const response = monitor.expectOk(await monitor.get('agent/self'), t`the privilege agent:read`, AGENT_GRANT)
     return parseBody(selfSchema, response).stats.raft?.state === 'Leader'
   },
 })

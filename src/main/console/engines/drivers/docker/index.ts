@@ -2,6 +2,7 @@
  * The Docker driver: the managers of a Swarm. It sends GET requests for three paths, and never for `/swarm`, which
  * holds the join tokens. All but `/_ping` go to the leader, and hang for up to 20 s without one.
  */
+import { t, type Text } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import { connectionError, DriverError, wrongEngineError } from '../../connection/errors'
@@ -27,7 +28,7 @@ const REQUEST_TIMEOUT_MS = 25_000
 /** `/info` runs programs, and lists all nodes to count them. */
 const INFO_INTERVAL_MS = { usual: 10_000, inDoubt: 1_000 } as const
 
-const unusableError = (message: string, hint: string): DriverError =>
+const unusableError = (message: Text, hint: Text): DriverError =>
   new DriverError(connectionError('bad-answer', 'unknown', 'status', message, hint))
 
 /** Starts a request unless the last one is in flight. Resolves to null if it fails. */
@@ -105,8 +106,8 @@ class ManagerSession implements Session {
           'no-rights',
           'auth-failed',
           'auth',
-          `${this.#endpoint} refuses GET ${path}.`,
-          'Allow GET for /_ping, /info and /nodes in the proxy or the authorization plug-in.',
+          t`${this.#endpoint} refuses GET ${path}.`,
+          t`Allow GET for /_ping, /info and /nodes in the proxy or the authorization plug-in.`,
         ),
       )
     throw status === 404
@@ -155,8 +156,8 @@ class ManagerSession implements Session {
   #expectManager({ Swarm: swarm }: Info, known: readonly KnownMember[]): void {
     if (swarm.LocalNodeState === 'inactive')
       throw unusableError(
-        `${this.#endpoint} is not part of a swarm.`,
-        'Specify a manager. A single Docker host has nothing to replicate.',
+        t`${this.#endpoint} is not part of a swarm.`,
+        t`Specify a manager. A single Docker host has nothing to replicate.`,
       )
     const isManager =
       swarm.ControlAvailable ||
@@ -165,23 +166,23 @@ class ManagerSession implements Session {
     const manager = swarm.RemoteManagers[0]?.Addr.slice(0, 300).replace(/:\d+$/, '')
     if (swarm.LocalNodeState === 'active' && !isManager)
       throw unusableError(
-        `${this.#endpoint} is a worker, not a manager.`,
-        `Specify a manager${manager === undefined ? '' : `, such as the one on ${manager}`}.`,
+        t`${this.#endpoint} is a worker, not a manager.`,
+        manager === undefined ? t`Specify a manager.` : t`Specify a manager, such as the one on ${manager}.`,
       )
   }
 
   #unidentifiedError(listing: Listing): DriverError {
     if (listing === 'locked')
       return unusableError(
-        `${this.#endpoint} is locked.`,
-        'Run docker swarm unlock there, or specify another manager too.',
+        t`${this.#endpoint} is locked.`,
+        t`Run docker swarm unlock there, or specify another manager too.`,
       )
     return typeof listing === 'string'
       ? unusableError(
-          `${this.#endpoint} reaches no leader, and only the leader lists the managers.`,
-          'Try again after the election, or start a majority of the managers.',
+          t`${this.#endpoint} reaches no leader, and only the leader lists the managers.`,
+          t`Try again after the election, or start a majority of the managers.`,
         )
-      : unusableError(`${this.#endpoint} has not reported which manager it is.`, 'Its daemon is slow. Try again.')
+      : unusableError(t`${this.#endpoint} has not reported which manager it is.`, t`Its daemon is slow. Try again.`)
   }
 }
 

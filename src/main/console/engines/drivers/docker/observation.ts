@@ -1,4 +1,5 @@
 /** Maps the leader's list of managers to observations. Swarm reports neither terms nor log positions. Pure. */
+import { t } from '#core/base'
 import { unknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
 import { connectionError } from '../../connection/errors'
@@ -88,8 +89,8 @@ function relayedResult(
         'unreachable',
         'timeout',
         'status',
-        `The leader does not reach ${name} at ${address}.`,
-        'Check that its daemon runs and is unlocked, and the network between the managers.',
+        t`The leader does not reach ${name} at ${address}.`,
+        t`Check that its daemon runs and is unlocked, and the network between the managers.`,
       ),
     }
   const report = buildObservation({

@@ -12,7 +12,7 @@ import {
   type ServiceError,
 } from '@grpc/grpc-js'
 import * as v from 'valibot'
-import { fail, ok, type Result } from '#core/base'
+import { english, fail, ok, t, TextError, type Result, type Text } from '#core/base'
 import { resetOnDestroy } from '#main/ssh/reset'
 import { secureContextOf } from '#main/outgoing'
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
@@ -269,7 +269,7 @@ export class EtcdEndpoint {
     deadlineMs: number,
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
     // A poll may outlive its endpoint, and gRPC would throw.
-    if (this.#isClosed) return { ok: false, error: serviceError(Code.CANCELLED, 'the connection was closed') }
+    if (this.#isClosed) return { ok: false, error: serviceError(Code.CANCELLED, t`the connection was closed`) }
     const metadata = metadataOf(token)
     // With this header, a member without a leader fails the call immediately instead of waiting for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
@@ -293,7 +293,7 @@ export class EtcdEndpoint {
     const parsed = parse(schema, outcome.value)
     return parsed.ok
       ? parsed
-      : { ok: false, error: serviceError(Code.UNIMPLEMENTED, `the response is not etcd's: ${parsed.error.message}`) }
+      : { ok: false, error: serviceError(Code.UNIMPLEMENTED, t`the response is not etcd's: ${parsed.error.message}`) }
   }
 }
 
@@ -305,5 +305,5 @@ function parse<Schema extends v.GenericSchema>(
   return result.success ? ok(result.output) : fail('strange', result.issues[0].message)
 }
 
-const serviceError = (code: Code, details: string): ServiceError =>
-  Object.assign(new Error(details), { code, details, metadata: new Metadata() })
+const serviceError = (code: Code, details: Text): ServiceError =>
+  Object.assign(new TextError(details), { code, details: english(details), metadata: new Metadata() })

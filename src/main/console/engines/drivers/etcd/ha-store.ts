@@ -1,5 +1,6 @@
 /** The store, over the etcd driver's gRPC channel. */
 import * as v from 'valibot'
+import { t, TextError, textOf } from '#core/base'
 import { loadTls } from '../../connection/tls'
 import { EtcdEndpoint, isStaleToken, type CallOutcome } from './endpoint'
 import { classifyGrpcError } from './grpc-errors'
@@ -21,7 +22,7 @@ const STORE_BYTES_MAX = 256 * 1024 * 1024
 
 export const openEtcdStore: OpenStore = async (endpoint, settings) => {
   const tls = await loadTls(settings.tls, Date.now())
-  if (!tls.ok) throw new Error(tls.error.message)
+  if (!tls.ok) throw new TextError(textOf(tls.error, 'message'))
   return new EtcdStore(new EtcdEndpoint(endpoint, { tls: tls.value, tunnel: null, mayChange: true }), settings)
 }
 
@@ -51,7 +52,7 @@ class EtcdStore implements Store {
       revision ||= header.revision
       entries.push(...kvs.map((each) => this.#relative(each)))
       for (const { key, value } of kvs) bytes += key.length + value.length
-      if (bytes > STORE_BYTES_MAX) throw new Error(`The prefix ${this.#settings.prefix} holds more than 256 MB.`)
+      if (bytes > STORE_BYTES_MAX) throw new TextError(t`The prefix ${this.#settings.prefix} holds more than 256 MB.`)
       if (!more || kvs.length === 0) return { revision, entries }
     }
   }
@@ -60,7 +61,7 @@ class EtcdStore implements Store {
     const request = { create_request: { ...this.#range(''), start_revision: afterRevision + 1 } }
     for await (const message of this.#endpoint.stream(STORE_METHODS.watch, request, this.#token, this.#closed.signal)) {
       const { canceled, cancel_reason: reason, events } = v.parse(watchSchema, message)
-      if (canceled) throw new Error(`${this.#endpoint.endpoint} has ended the watch: ${reason || 'compacted'}.`)
+      if (canceled) throw new TextError(t`${this.#endpoint.endpoint} has ended the watch: ${reason || 'compacted'}.`)
       yield events.map(({ type, kv }) => this.#relative(type === 'PUT' ? kv : { ...kv, value: null }))
     }
   }
@@ -119,7 +120,9 @@ class EtcdStore implements Store {
 
   #valueOf<Value>(outcome: CallOutcome<Value>, timeoutMs = TIMEOUT_MS.usual): Value {
     if (outcome.ok) return outcome.value
-    throw new Error(classifyGrpcError(this.#endpoint.endpoint, outcome.error, 'status', timeoutMs).message)
+    throw new TextError(
+      textOf(classifyGrpcError(this.#endpoint.endpoint, outcome.error, 'status', timeoutMs), 'message'),
+    )
   }
 
   /** From a key to the end of the prefix. `0` follows the slash. */

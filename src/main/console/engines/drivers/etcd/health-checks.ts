@@ -1,5 +1,6 @@
 /** The linearizable reads at one member. Unlike Status, they pass through Raft. */
 import { status as Code } from '@grpc/grpc-js'
+import { t } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { Requests } from '../../polling/requests'
 import { isLeader } from './availability'
@@ -39,7 +40,7 @@ export class HealthChecks {
     this.#requests.record({
       name: '/health',
       kind: 'health',
-      error: page === null ? 'no response' : healthFailureOf(page),
+      error: page === null ? t`no response` : healthFailureOf(page),
     })
   }
 

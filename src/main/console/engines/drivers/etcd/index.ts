@@ -1,5 +1,6 @@
 /** The etcd v3 driver. */
 import type { ConnectionTestStep } from '#contract/engines'
+import { localize, t, type Text } from '#core/base'
 import type { ConnectionConfig, Driver, DriverTestResult, Greeting } from '../../engine'
 import { failedStep, diagnoseFailure, membersStep, passedStep as step } from '../../connection/transport'
 import { wrongEngineError, type ConnectionError } from '../../connection/errors'
@@ -30,9 +31,12 @@ async function testAuthentication(
     case 'rejected':
       return { step: failedStep(endpoint, state.connectionError), connectionError: state.connectionError }
     case 'none': {
-      const text = `${endpoint} issues no token, so the password was not checked.`
-      const hint = 'A login needs a quorum, and a learner accepts none. Polling continues without a token.'
-      return { step: { endpoint, step: 'auth', ok: false, code: 'unreachable', text, hint }, connectionError: null }
+      const text = t`${endpoint} issues no token, so the password was not checked.`
+      const hint = t`A login needs a quorum, and a learner accepts none. Polling continues without a token.`
+      return {
+        step: { endpoint, step: 'auth', ok: false, code: 'unreachable', ...localize({ text, hint }) },
+        connectionError: null,
+      }
     }
   }
 }
@@ -46,23 +50,22 @@ function statusStep(endpoint: string, response: EtcdResponse): ConnectionTestSte
 }
 
 function memberListStep(endpoint: string, response: EtcdResponse): ConnectionTestStep {
-  const failed = (text: string, hint: string): ConnectionTestStep => ({
+  const failed = (text: Text, hint: Text): ConnectionTestStep => ({
     endpoint,
     step: 'members',
     ok: false,
-    text,
-    hint,
+    ...localize({ text, hint }),
   })
   if (isGrpcProxy(response))
-    return failed('This is a gRPC proxy, which hides the members.', 'Specify the address of a member.')
+    return failed(t`This is a gRPC proxy, which hides the members.`, t`Specify the address of a member.`)
   if (response.members !== null)
     return membersStep(
       endpoint,
       response.members.map((each) => each.name || each.ID),
     )
   return failed(
-    'This member does not report its member list.',
-    'A learner never does, and a voter may need a token. Specify the addresses of the others.',
+    t`This member does not report its member list.`,
+    t`A learner never does, and a voter may need a token. Specify the addresses of the others.`,
   )
 }
 

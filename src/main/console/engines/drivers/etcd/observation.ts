@@ -1,4 +1,5 @@
 /** Converts one member's responses to an observation. Pure. */
+import { joined, localize, t, type Text } from '#core/base'
 import type {
   Alarm,
   GroupObservation,
@@ -35,10 +36,9 @@ function roleOf({ status, raft }: EtcdResponse): Measured<Role> {
   return raft.raftState === 'StateFollower' ? 'follower' : 'candidate'
 }
 
-const ALARM_TEXTS: Readonly<Record<string, string>> = {
-  NOSPACE:
-    'The database has reached its space quota; the cluster accepts no more writes. Compact, defragment every member, then disarm the alarm.',
-  CORRUPT: 'The data of this member differs from that of the others. Stop it and replace it.',
+const ALARM_TEXTS: Readonly<Record<string, Text>> = {
+  NOSPACE: t`The database has reached its space quota; the cluster accepts no more writes. Compact, defragment every member, then disarm the alarm.`,
+  CORRUPT: t`The data of this member differs from that of the others. Stop it and replace it.`,
 }
 
 /** Converts the errors of Status: alarms, and other conditions as plain messages. */
@@ -49,8 +49,8 @@ export function alarmsOf(errors: readonly string[], nameOf: (memberId: string) =
       const alarm = parseAlarm(text)
       if (alarm === null) return { code: 'ENGINE', text }
       const { code, memberId } = alarm
-      const raisedBy = memberId === null ? '' : ` Raised by ${nameOf(memberId)}.`
-      return { code, text: `${ALARM_TEXTS[code] ?? `etcd raised ${code}.`}${raisedBy}` }
+      const raisedBy = memberId === null ? '' : t`Raised by ${nameOf(memberId)}.`
+      return { code, ...localize({ text: joined(ALARM_TEXTS[code] ?? t`etcd raised ${code}.`, raisedBy) }) }
     })
 }
 

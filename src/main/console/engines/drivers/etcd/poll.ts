@@ -1,4 +1,5 @@
 /** Polls one etcd member at its own endpoint. */
+import { t } from '#core/base'
 import type { ConnectionConfig, PollResult, MemberClient } from '../../engine'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
@@ -7,7 +8,7 @@ import { timed } from '../../polling/observation-builders'
 import { ConnectionProbe } from '../../polling/connection-probe'
 import { MemberConnection } from '../../connection/member-connection'
 import { testTransport, diagnoseFailure } from '../../connection/transport'
-import type { ConnectionError } from '../../connection/errors'
+import { reworded, type ConnectionError } from '../../connection/errors'
 import type { EtcdResponse, StatusAuthFailure } from './response'
 import { HealthChecks } from './health-checks'
 import { PeerCertificate } from './peer-certificate'
@@ -237,7 +238,7 @@ export class EtcdMemberConnection implements MemberClient {
     const { openFiles = 0, openFilesMax = Infinity } = this.#scraper.latest.metrics ?? {}
     return openFiles + RESERVED_FILES < openFilesMax
       ? failure
-      : { ...failure, message: `process_open_fds ${openFiles}, process_max_fds ${openFilesMax}` }
+      : reworded(failure, { message: t`process_open_fds ${openFiles}, process_max_fds ${openFilesMax}` })
   }
 
   async #readAlarms(deadlineMs: number): Promise<void> {

@@ -1,7 +1,7 @@
 /** The readiness checks of etcd. It serves its command line; its environment and file are read on its host. */
 import * as v from 'valibot'
 import { commandLine } from '#contract/receivers'
-import { t } from '#core/base'
+import { asTranslations, t } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineReadiness } from '../../engine'
 import { parseBoundedJson } from '../../polling/bounded-json'
@@ -11,7 +11,6 @@ import {
   HARMS,
   named,
   NEEDS,
-  note,
   SAVED_FILES,
   type Check,
   type Fix,
@@ -71,7 +70,7 @@ function assign(name: string, value: string, it: Member): Fix {
   const forms = {
     flag: { place: t`its command line`, key: `--${name}`, line: commandLine([`--${name}=${value}`]) },
     environment: { place: t`its environment`, key: variable, line: `${variable}=${commandLine([value])}` },
-    file: { place: note(file, file), key: name, line: `${name}: ${yaml}` },
+    file: { place: asTranslations(file), key: name, line: `${name}: ${yaml}` },
   }
   const form = Object.entries(forms).find(([each]) => each === (origin === 'default' ? it.get('form') : origin))?.[1]
   if (form === undefined)

@@ -1,6 +1,6 @@
 /** The alerts of etcd's mixin that Quorate's shared rules do not cover, and the reasons why etcd rejects writes. */
 import type { EngineRule } from '#contract/engines'
-import { t } from '#core/base'
+import { bySurface, remedy, t } from '#core/base'
 import { knownOr, type Reading, type MemberMetrics } from '#core/observation'
 
 const SOURCE = 'etcd, contrib/mixin'
@@ -42,7 +42,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Database at its quota`,
     message: t`The database of {reporters} has reached its quota. The next write raises the alarm NOSPACE.`,
     cause: t`The data has grown, old revisions are not compacted, or the alarm was disarmed before a defragmentation.`,
-    advice: t`If no client needs past revisions, compact and defragment (quorate plan CLUSTER free-space). Otherwise check the free disk space, and raise --quota-backend-bytes.`,
+    advice: t`If no client needs past revisions, compact and defragment${bySurface(t` (quorate plan CLUSTER free-space)`, '')}. Otherwise check the free disk space, and raise --quota-backend-bytes.`,
   },
   {
     code: 'etcd.too-many-requests',
@@ -105,7 +105,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Member was never started`,
     message: t`The member {subject} was added and has never started.`,
     cause: t`Its process was not started after member add, or its peer URL is wrong. A voter counts toward the quorum from the moment it is added.`,
-    advice: t`Start it with --initial-cluster-state existing, or remove it with quorate plan CLUSTER remove MEMBER, which needs a quorum. Add new members as learners.`,
+    advice: t`Start it with --initial-cluster-state existing, or remove it ${remedy.using('plan', 'CLUSTER remove MEMBER')}, which needs a quorum. Add new members as learners.`,
   },
   {
     code: 'etcd.alarms-unknown',
@@ -178,7 +178,10 @@ export const RULES: readonly EngineRule[] = [
     title: t`Learner`,
     message: t`{name} is a learner, and does not vote.`,
     cause: t`It was added with --learner.`,
-    advice: t`To make it a voter, run quorate plan CLUSTER promote MEMBER once it has caught up.`,
+    advice: bySurface(
+      t`To make it a voter, run quorate plan CLUSTER promote MEMBER once it has caught up.`,
+      t`To make it a voter, promote it once it has caught up.`,
+    ),
   },
 ]
 

@@ -18,7 +18,10 @@ describe('who answers', () => {
     ],
     ['HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n', { kind: 'expects-tls' }],
     ['\x15\x03\x01\x00\x02\x02\x16', { kind: 'expects-tls' }],
-    ['SSH-2.0-OpenSSH_9.2\r\n', { kind: 'other', what: 'it sent "SSH-2.0-OpenSSH_9.2.."' }],
+    [
+      'SSH-2.0-OpenSSH_9.2\r\n',
+      { kind: 'other', what: expect.objectContaining({ en: 'it sent "SSH-2.0-OpenSSH_9.2.."' }) },
+    ],
     ['', { kind: 'silent' }],
   ])('%j', (bytes, greeting) => {
     expect(classifyGreeting(Buffer.from(bytes, 'latin1'), ETCD)).toEqual(greeting)

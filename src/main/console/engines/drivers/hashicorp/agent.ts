@@ -1,5 +1,6 @@
 /** The driver of Consul and Nomad, whose agents report the statistics of the same Raft library. */
 import * as v from 'valibot'
+import { t } from '#core/base'
 import type { GroupObservation, ProgressFacts, Role } from '#core/observation'
 import type { Driver, EngineSpec, MemberResponse } from '../../engine'
 import type { HttpResponse } from '../../connection/http-client'
@@ -154,7 +155,7 @@ class AgentSession implements Session {
   /** At the limit, a server often resets the connection without a reply. */
   #rethrow(error: unknown): never {
     throw error instanceof Error && 'code' in error && ['ECONNRESET', 'EPIPE'].includes(String(error.code))
-      ? limitError(`${this.#endpoint} closes new connections, as it does at its limit for one address.`, 'if-followed')
+      ? limitError(t`${this.#endpoint} closes new connections, as it does at its limit for one address.`, 'if-followed')
       : error
   }
 
@@ -167,15 +168,17 @@ class AgentSession implements Session {
     const request = await timed(() => this.#api.get('agent/self'))
     if (isLeaderless && isTokenRejected(request.value))
       throw unusableError(
-        `${this.#endpoint} has no leader, so it cannot verify the token.`,
-        'Wait for an election. If there is none, check that a majority of the servers run.',
+        t`${this.#endpoint} has no leader, so it cannot verify the token.`,
+        t`Wait for an election. If there is none, check that a majority of the servers run.`,
       )
-    const self = parseBody(selfSchema, this.#api.expectOk(request.value, 'the privilege agent:read', agentGrant))
+    const self = parseBody(selfSchema, this.#api.expectOk(request.value, t`the privilege agent:read`, agentGrant))
     const { raft } = self.stats
     if (raft === undefined)
       throw unusableError(
-        `${this.#endpoint} is a ${spec.name} client, not a server.`,
-        `Specify the address of a server${peers[0] === undefined ? '' : `, such as ${atSamePort(peers[0], this.#endpoint)}`}.`,
+        t`${this.#endpoint} is a ${spec.name} client, not a server.`,
+        peers[0] === undefined
+          ? t`Specify the address of a server.`
+          : t`Specify the address of a server, such as ${atSamePort(peers[0], this.#endpoint)}.`,
       )
     const autopilot = raft.state === 'Leader' ? await this.#readAutopilot() : []
     if (raft.state === 'Leader') await this.#check?.run()
@@ -217,8 +220,8 @@ class AgentSession implements Session {
       known.some(({ notes }) => peers.includes(notes?.[RAFT_ADDRESS] ?? ''))
     if (isMember) return peers
     throw unusableError(
-      `${this.#endpoint} lists no server of this cluster, so it was not sent the token.`,
-      'Let it join the cluster, or attach it separately.',
+      t`${this.#endpoint} lists no server of this cluster, so it was not sent the token.`,
+      t`Let it join the cluster, or attach it separately.`,
     )
   }
 

@@ -1,9 +1,11 @@
 /** The HTTP API of one server. Its callers send the token only after they have identified the server. */
 import * as v from 'valibot'
+import { bySurface, t, type Text } from '#core/base'
 import {
   connectionError,
   DriverError,
   missingPrivilegeError,
+  reworded,
   wrongEngineError,
   type ConnectionError,
 } from '../../connection/errors'
@@ -32,17 +34,17 @@ export const requestName = (path: string): string => `/v1/${path.replace(/\?.*/,
 
 export const isTokenRejected = ({ status, text }: HttpResponse): boolean => status !== 200 && BAD_TOKEN.test(text)
 
-const rejected = (message: string, hint: string): DriverError =>
+const rejected = (message: Text, hint: Text): DriverError =>
   new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
 
-export const limitError = (message: string, rejectsClients: true | 'if-followed'): DriverError =>
+export const limitError = (message: Text, rejectsClients: true | 'if-followed'): DriverError =>
   new DriverError({
     ...connectionError(
       'unreachable',
       'unknown',
       'status',
       message,
-      'Check which client holds the connections, before you raise http_max_conns_per_client.',
+      t`Check which client holds the connections, before you raise http_max_conns_per_client.`,
     ),
     rejectsClients,
   })
@@ -91,15 +93,18 @@ export class Api {
   async getWithoutToken(path: string): Promise<HttpResponse> {
     const response = await this.#anonymous.get(`/v1/${path}`, ABANDON_AFTER_MS)
     if (response.status !== 429 || !CONNECTION_LIMIT.test(response.text)) return response
-    throw limitError(`${this.#endpoint} accepts no more connections from the address that Quorate connects from.`, true)
+    throw limitError(
+      t`${this.#endpoint} accepts no more connections from the address that Quorate connects from.`,
+      true,
+    )
   }
 
   get(path: string, timeoutMs = ABANDON_AFTER_MS): Promise<HttpResponse> {
     if (this.#isMalformed)
       return Promise.reject(
         rejected(
-          `The token for ${this.#endpoint} has a space, or a character that is not ASCII.`,
-          'Copy it again, without quotes or a name.',
+          t`The token for ${this.#endpoint} has a space, or a character that is not ASCII.`,
+          t`Copy it again, without quotes or a name.`,
         ),
       )
     return this.#authorized.get(`/v1/${path}`, timeoutMs)
@@ -122,24 +127,28 @@ export class Api {
   }
 
   /** Throws unless the request succeeded. `grant` is the policy rule that allows `privilege`. */
-  expectOk(response: HttpResponse, privilege: string, grant: string): HttpResponse {
+  expectOk(response: HttpResponse, privilege: Text, grant: string): HttpResponse {
     if (response.status === 200) return response
     const [endpoint, { tokenVariable = '' }] = [this.#endpoint, this.#spec]
     if (isTokenRejected(response))
       throw rejected(
-        `${endpoint} does not accept the token.`,
-        'It has expired, was revoked, or belongs to another cluster. Create a new one, then authenticate again.',
+        t`${endpoint} does not accept the token.`,
+        t`It has expired, was revoked, or belongs to another cluster. Create a new one, then authenticate again.`,
       )
     if (response.status !== 403) throw new Error(this.describe(response))
     if (this.#token === '')
       throw rejected(
-        `${endpoint} requires a token.`,
-        `Specify a monitoring token: in the window, with --token-file, or in ${tokenVariable}.`,
+        t`${endpoint} requires a token.`,
+        bySurface(
+          `Specify a monitoring token: in the window, with --token-file, or in ${tokenVariable}.`,
+          t`Enter a monitoring token.`,
+        ),
       )
-    throw new DriverError({
-      ...missingPrivilegeError(endpoint, privilege, grant),
-      message: `The token lacks ${privilege} at ${endpoint}, or is not valid.`,
-    })
+    throw new DriverError(
+      reworded(missingPrivilegeError(endpoint, privilege, grant), {
+        message: t`The token lacks ${privilege} at ${endpoint}, or is not valid.`,
+      }),
+    )
   }
 
   /** For an endpoint that does not respond as this engine. */
@@ -157,8 +166,8 @@ export async function probeAt(spec: Product, fresh: MemberConnection, path: stri
 
 /** For a server of the right engine that cannot be observed. */
 export const unusableError = (
-  message: string,
-  hint: string,
+  message: Text,
+  hint: Text,
   marks: Pick<ConnectionError, 'isOtherCluster'> = {},
 ): DriverError => new DriverError({ ...connectionError('bad-answer', 'unknown', 'status', message, hint), ...marks })
 

@@ -1,6 +1,6 @@
 /** What the descriptions of Consul, Nomad and Vault have in common. */
 import { TOKEN_USER, type EngineMetric, type EngineRule } from '#contract/engines'
-import { t } from '#core/base'
+import { bySurface, t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 
@@ -64,7 +64,10 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     title: t`Server removed from Raft`,
     message: t`{subject} is no longer in the Raft configuration, and does not count toward the quorum.`,
     cause: t`It left, or autopilot or an operator removed it.`,
-    advice: t`Let it join again. If it is gone for good: quorate cluster forget CLUSTER MEMBER.`,
+    advice: bySurface(
+      t`Let it join again. If it is gone for good: quorate cluster forget CLUSTER MEMBER.`,
+      t`Let it join again. If it is gone for good, forget it in its member panel.`,
+    ),
   },
 ]
 

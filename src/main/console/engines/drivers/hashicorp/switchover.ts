@@ -1,5 +1,5 @@
 /** The verb `switchover` of Consul, Nomad and Vault: one request to the leader. Raft loses no acknowledged write. */
-import { remedy, t, type Translations } from '#core/base'
+import { bySurface, remedy, t, TextError, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { knownOr, type ClusterMoment } from '#core/observation'
@@ -106,7 +106,10 @@ function conditionsOf(
           ? null
           : {
               message: t`The operation needs ${transfer.privilege}.`,
-              advice: t`Enter such a token in the Settings tab, or with: quorate cluster operator CLUSTER --token-file FILE`,
+              advice: bySurface(
+                t`Enter such a token in the Settings tab, or with: quorate cluster operator CLUSTER --token-file FILE`,
+                t`Enter such a token under Settings > Permissions and logins.`,
+              ),
             },
     },
     bystandersCondition((context) => lagging(context, others), {
@@ -122,7 +125,7 @@ function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member
   const path = transfer.path(successors[0]?.id ?? '')
   const hasTakenOver = async (context: Context<Control>, { id }: Member): Promise<true> => {
     if (await transfer.leads(context.control(id))) return true
-    throw new Error('it does not lead')
+    throw new TextError(t`it does not lead`)
   }
   return [
     {

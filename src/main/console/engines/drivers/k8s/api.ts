@@ -1,7 +1,7 @@
 /** What the sessions of this driver share: clients on the member's route, and their errors. */
 import { connect } from 'node:net'
 import * as v from 'valibot'
-import { present } from '#core/base'
+import { present, textOf } from '#core/base'
 import { ApiClient, destinationOf, endpointOf, type Attempt, type Dial, type Login } from '#main/kubernetes'
 import { connectionError, DriverError, fromSocketError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -28,7 +28,8 @@ export function openClient(connection: MemberConnection, endpoint?: string): Api
 /** Returns the value, or throws the error of a poll. */
 export function unwrap<Value>(result: Attempt<Value>, endpoint: string): Value {
   if (result.ok) return result.value
-  const { code, message, hint = '', cause } = result.error
+  const { code, cause } = result.error
+  const [message, hint = ''] = [textOf(result.error, 'message'), textOf(result.error, 'hint')]
   if (cause !== undefined)
     throw new DriverError(connectionError(code, fromSocketError(endpoint, cause).reachability, 'tcp', message, hint))
   // Only the reason says what to do, and the summary shows it for this reachability.

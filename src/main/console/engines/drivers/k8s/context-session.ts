@@ -1,5 +1,5 @@
 /** The context's own address. It is polled only until it has named the API servers, which are the members. */
-import { splitAddresses } from '#core/base'
+import { splitAddresses, t, TextError, textOf } from '#core/base'
 import type { ApiClient } from '#main/kubernetes'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { withPort } from '../../attach/address'
@@ -26,8 +26,8 @@ function namedServers({ access }: MemberConnection): string[] {
       'bad-name',
       'unknown',
       'dns',
-      `${invalid} is not host:port.`,
-      'Write ?servers=HOST:PORT,HOST:PORT.',
+      t`${invalid} is not host:port.`,
+      t`Write ?servers=HOST:PORT,HOST:PORT.`,
     ),
   )
 }
@@ -78,7 +78,7 @@ export class ContextSession implements Session {
     const servers = announced.ok && isVerified ? announced.value.filter(isDialable) : []
     const probes = servers.map(async (each) => {
       const probe = await this.#open(each).send({ path: '/version', privilege: '', timeoutMs: PROBE_TIMEOUT_MS })
-      return probe.ok ? servers : Promise.reject(new Error(probe.error.message))
+      return probe.ok ? servers : Promise.reject(new TextError(textOf(probe.error, 'message')))
     })
     return Promise.any(probes).catch(() => [endpoint])
   }

@@ -1,6 +1,6 @@
 /** Reads the leader election leases, and judges them over time. */
 import * as v from 'valibot'
-import { ok } from '#core/base'
+import { english, ok, t, type Text } from '#core/base'
 import type { GroupFacts, Reading } from '#core/observation'
 import type { ApiClient, Attempt } from '#main/kubernetes'
 
@@ -67,10 +67,10 @@ export interface LeaseList {
   /** The server's clock. */
   readonly dateMs: number
   /** What the user lacks to see them all; null if nothing. */
-  readonly missingPrivilege: string | null
+  readonly missingPrivilege: Text | null
 }
 
-const ALL_LEASES = 'list leases of the whole cluster'
+const ALL_LEASES = t`list leases of the whole cluster`
 
 /** `isCached` accepts an answer from the server's cache, which may be arbitrarily old. */
 export async function listLeases(
@@ -83,7 +83,7 @@ export async function listLeases(
       {
         // The leases of nodes are heartbeats, and there may be thousands.
         path: `/apis/coordination.k8s.io/v1/${scope}leases?fieldSelector=metadata.namespace!%3Dkube-node-lease&limit=${LIMITS.leases}${isCached ? '&resourceVersion=0' : ''}`,
-        privilege: ALL_LEASES,
+        privilege: english(ALL_LEASES),
         timeoutMs: LIMITS.timeoutMs,
       },
       listSchema,

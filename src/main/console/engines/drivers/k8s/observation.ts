@@ -1,5 +1,5 @@
 /** Maps what an API server reports to an observation. Pure. */
-import { listFirstNames } from '#core/base'
+import { listFirstNames, localize, type Text } from '#core/base'
 import { unknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { compactMetricValues } from '../../polling/broker-metrics'
@@ -8,7 +8,7 @@ import type { LeaseReport } from './leases'
 
 export interface Readiness {
   /** Null if it is ready. */
-  readonly failure: string | null
+  readonly failure: Text | null
   readonly tookMs: number
 }
 
@@ -27,7 +27,7 @@ export interface ServerState extends Pick<
   /** Null if they could not be read consistently. */
   readonly leases: (LeaseReport & { readonly tookMs: number }) | null
   readonly isStale: boolean
-  readonly missingPrivileges: readonly string[]
+  readonly missingPrivileges: readonly Text[]
   readonly polledServers: number
 }
 
@@ -47,7 +47,7 @@ const groupOf = ({ failure }: Readiness): GroupObservation => ({
 export function observationOf(state: ServerState): MemberResponse['report'] {
   const { readiness, leases, isStale, missingPrivileges, polledServers, ...measured } = state
   const readings: (Reading | false)[] = [
-    typeof readiness?.failure === 'string' && { rule: 'k8s.not-ready', detail: readiness.failure },
+    !!readiness?.failure && { rule: 'k8s.not-ready', ...localize({ detail: readiness.failure }) },
     isStale && { rule: 'k8s.stale-cache' },
     ...(leases?.readings ?? []),
     leases !== null &&
@@ -56,7 +56,11 @@ export function observationOf(state: ServerState): MemberResponse['report'] {
         about: null,
         value: leases.runningServers,
       },
-    ...missingPrivileges.map((subject): Reading => ({ rule: 'k8s.missing-privilege', about: null, subject })),
+    ...missingPrivileges.map((subject): Reading => ({
+      rule: 'k8s.missing-privilege',
+      about: null,
+      ...localize({ subject }),
+    })),
   ]
   return buildObservation({
     ...measured,

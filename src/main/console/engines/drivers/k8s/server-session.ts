@@ -2,6 +2,7 @@
  * One API server. When it is cut off from its storage, readiness takes seconds to fail and reads hang, so both run in
  * the background, and only the version decides whether it responds.
  */
+import { english, t, textOf, type Text } from '#core/base'
 import type { MemberLocation } from '#core/observation'
 import type { ApiClient, Login } from '#main/kubernetes'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
@@ -22,20 +23,20 @@ const WAIT_MS = 400
 const READINESS_TIMEOUT_MS = 4_000
 const LEASES_EVERY_MS = 1_500
 const SERVERS_EVERY_MS = 20_000
-const READYZ = 'get the URL /readyz'
+const READYZ = t`get the URL /readyz`
 
 const trackers = new WeakMap<Login, LeaseTracker>()
 
 interface LeasesRead {
   readonly outcome: 'current' | 'stale' | 'unread'
   readonly tookMs: number
-  readonly missingPrivilege: string | null
+  readonly missingPrivilege: Text | null
 }
 
 interface Surroundings {
   readonly announced: readonly string[]
   readonly location: MemberLocation | undefined
-  readonly missingPrivilege: string | null
+  readonly missingPrivilege: Text | null
 }
 
 export class ServerSession implements Session {
@@ -125,9 +126,9 @@ export class ServerSession implements Session {
   }
 
   async #checkReadiness(): Promise<Readiness | null> {
-    const what = { path: '/readyz?verbose', privilege: READYZ, timeoutMs: READINESS_TIMEOUT_MS }
+    const what = { path: '/readyz?verbose', privilege: english(READYZ), timeoutMs: READINESS_TIMEOUT_MS }
     const { value: response, rttMs: tookMs } = await timed(() => this.#client.send(what))
-    if (!response.ok) return { failure: '/readyz does not respond', tookMs }
+    if (!response.ok) return { failure: t`/readyz does not respond`, tookMs }
     const { status, text } = response.value
     return status === 403 ? null : { failure: readinessFailure(status, text), tookMs }
   }
@@ -137,7 +138,7 @@ export class ServerSession implements Session {
     const { value: list, rttMs: tookMs } = await timed(() => listLeases(this.#client, namespace))
     // A server that is not ready has its own rule.
     if (list.ok || !this.#readiness?.failure)
-      this.#connection.requests.record({ name: 'list leases', error: list.ok ? null : list.error.message })
+      this.#connection.requests.record({ name: 'list leases', error: list.ok ? null : textOf(list.error, 'message') })
     if (!list.ok && tookMs >= LEASES_EVERY_MS) this.#leasesBackoff.recordTimeout(LEASES_EVERY_MS)
     if (list.ok) {
       this.#leasesBackoff.reset()
@@ -158,7 +159,7 @@ export class ServerSession implements Session {
     if (announced.ok || !this.#readiness?.failure)
       this.#connection.requests.record({
         name: 'get endpointslices',
-        error: announced.ok ? null : announced.error.message,
+        error: announced.ok ? null : textOf(announced.error, 'message'),
       })
     return {
       announced: announced.ok ? announced.value : [],

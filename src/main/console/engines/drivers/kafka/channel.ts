@@ -1,5 +1,6 @@
 /** Requests and responses on one socket. A node answers them one at a time, in order. */
 import type { Socket } from 'node:net'
+import { t, TextError } from '#core/base'
 import { DriverError, responseTooLargeError, tlsRequiredError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { assertMaySend } from '../../connection/read-only'
@@ -94,7 +95,7 @@ export class RequestChannel {
     assertMaySend(this.#connection.access, READS.has(name), name)
     if (this.#failure !== null) throw this.#failure
     const codec = this.codecOf(name)
-    if (codec === undefined) throw new Error(`it does not support ${name}`)
+    if (codec === undefined) throw new TextError(t`it does not support ${name}`)
     const id = (this.#lastId = (this.#lastId + 1) | 0)
     const safe = name === 'METADATA' ? { ...request, allowTopicAutoCreation: false } : request
     this.#socket.write(encodeRequest(codec, id, safe))
@@ -102,7 +103,7 @@ export class RequestChannel {
     return { body, decode: async () => (await decodeResponse(codec, body)) as ResponseOf<Name> }
   }
 
-  close(error: Error = Object.assign(new Error('the connection closed'), { code: 'ECONNRESET' })): void {
+  close(error: Error = Object.assign(new TextError(t`the connection closed`), { code: 'ECONNRESET' })): void {
     this.#failure ??= error
     this.#socket.destroy()
     for (const each of this.#pending.splice(0)) each.reject(error)
@@ -118,7 +119,7 @@ export class RequestChannel {
     for (this.#bytesNeeded = HEADER_BYTES; rest.length >= HEADER_BYTES; this.#bytesNeeded = HEADER_BYTES) {
       const size = (this.#bytesNeeded = rest.readUInt32BE() + 4)
       if (size < HEADER_BYTES || rest.readInt32BE(4) !== this.#pending[0]?.id)
-        return this.close(new Error('it matches no request'))
+        return this.close(new TextError(t`it matches no request`))
       if (size > BULK_RESPONSE_MAX.bytes)
         return this.close(new DriverError(responseTooLargeError(endpoint, BULK_RESPONSE_MAX.bytes)))
       if (rest.length < size) break

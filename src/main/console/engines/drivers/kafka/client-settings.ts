@@ -1,4 +1,5 @@
 /** Parses a client's settings: Java's properties with JAAS, librdkafka's, and commands of kcat and Kafka's tools. */
+import { english, t, type Text } from '#core/base'
 import {
   matchGroups,
   parseShellCommands,
@@ -99,7 +100,7 @@ function secretsIn(text: string, fromShell: readonly ParsedSetting[]): SourceTex
   ]
 }
 
-type Values = Readonly<Record<string, string | undefined | false>>
+type Values = Readonly<Record<string, Text | undefined | false>>
 
 function tlsOf(properties: ReadonlyMap<string, string>): Values {
   const [trustStore, keyStore] = ['truststore', 'keystore'].map((store) => {
@@ -109,18 +110,15 @@ function tlsOf(properties: ReadonlyMap<string, string>): Values {
   })
   if (trustStore?.isPem === false)
     return {
-      invalid:
-        'Quorate reads PEM files, not JKS or PKCS #12 trust stores. Run "keytool -list -rfc -keystore FILE > ca.pem", and replace ssl.truststore.location with ssl.ca.location=/path/to/ca.pem.',
+      invalid: t`Quorate reads PEM files, not JKS or PKCS #12 trust stores. Run "keytool -list -rfc -keystore FILE > ca.pem", and replace ssl.truststore.location with ssl.ca.location=/path/to/ca.pem.`,
     }
   if (keyStore?.isPem === false)
     return {
-      invalid:
-        'Quorate reads PEM files, not JKS or PKCS #12 key stores. Run "keytool -importkeystore -srckeystore FILE -destkeystore client.p12" and "openssl pkcs12 -in client.p12 -nodes -out client.pem", and set ssl.keystore.type=PEM and ssl.keystore.location=/path/to/client.pem.',
+      invalid: t`Quorate reads PEM files, not JKS or PKCS #12 key stores. Run "keytool -importkeystore -srckeystore FILE -destkeystore client.p12" and "openssl pkcs12 -in client.p12 -nodes -out client.pem", and set ssl.keystore.type=PEM and ssl.keystore.location=/path/to/client.pem.`,
     }
   if ([...properties.keys()].some((key) => /^ssl\.(\w+\.pem|truststore\.certificates|keystore\.key)$/.test(key)))
     return {
-      invalid:
-        'Quorate reads certificates and keys from files. Save them, and name them in ssl.ca.location, ssl.certificate.location and ssl.key.location.',
+      invalid: t`Quorate reads certificates and keys from files. Save them, and name them in ssl.ca.location, ssl.certificate.location and ssl.key.location.`,
     }
   const identification = 'ssl.endpoint.identification.algorithm'
   return {
@@ -139,8 +137,7 @@ function loginOf(properties: ReadonlyMap<string, string>, jaas: string): Values 
     properties.get('sasl.mechanism') ?? properties.get('sasl.mechanisms') ?? (module === 'Plain' ? 'PLAIN' : undefined)
   if (!/^(plain|scram(-sha-(256|512))?)$/i.test(mechanism ?? module ?? 'PLAIN'))
     return {
-      invalid:
-        'Quorate does not support this SASL mechanism. Use a listener with SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or client certificates.',
+      invalid: t`Quorate does not support this SASL mechanism. Use a listener with SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or client certificates.`,
     }
   const options = new Map(
     [...jaas.matchAll(new RegExp(JAAS_OPTION, 'g'))].map(([, name, value = '']) => [name, unquoted(value)]),
@@ -172,7 +169,7 @@ export function readClientSettings(pasted: string): ParsedSetting[] | null {
       host: servers?.replace(/\b\w+:\/\//g, ''),
       invalid:
         !/^(SASL_)?(PLAINTEXT|SSL)$/.test(protocol ?? 'SSL') &&
-        'Set security.protocol to PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.',
+        t`Set security.protocol to PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.`,
       // The file is not read, but may have been pasted too.
       ignored: protocol === undefined && properties.get('file'),
     },
@@ -184,7 +181,7 @@ export function readClientSettings(pasted: string): ParsedSetting[] | null {
     ...parts
       .flatMap((each) => Object.entries(each))
       .flatMap(([name, value]): ParsedSetting[] =>
-        value ? [[name, syntheticText(PLACEHOLDER.test(value) ? UNEXPANDED : value)]] : [],
+        value ? [[name, syntheticText(PLACEHOLDER.test(english(value)) ? UNEXPANDED : value)]] : [],
       ),
     ...secretsIn(pasted, fromShell).flatMap((each): ParsedSetting[] =>
       each.text.includes(UNEXPANDED) ? [] : [['secret', each]],

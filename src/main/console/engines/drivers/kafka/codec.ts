@@ -3,6 +3,7 @@ import { API, API_ERROR } from 'kafka-ts/dist/api/index.js'
 import type { Api } from 'kafka-ts/dist/utils/api.js'
 import { Decoder } from 'kafka-ts/dist/utils/decoder.js'
 import { Encoder } from 'kafka-ts/dist/utils/encoder.js'
+import { t, TextError } from '#core/base'
 
 export { API, API_ERROR }
 export type ApiName = keyof typeof API
@@ -33,7 +34,7 @@ export class BoundedDecoder extends Decoder {
 
   override readUVarInt(): number {
     const value = super.readUVarInt()
-    if (value < 0 || !this.canReadBytes(0)) throw new Error('it is incomplete')
+    if (value < 0 || !this.canReadBytes(0)) throw new TextError(t`it is incomplete`)
     return value
   }
 
@@ -54,7 +55,7 @@ export class BoundedDecoder extends Decoder {
   #repeat<Item>(length: number, read: (decoder: Decoder) => Item): Item[] {
     if (length <= 0) return []
     this.#elements += length
-    if (this.#elements > ELEMENTS_MAX || !this.canReadBytes(length)) throw new Error('a list in it is too long')
+    if (this.#elements > ELEMENTS_MAX || !this.canReadBytes(length)) throw new TextError(t`a list in it is too long`)
     const items = new Array<Item>(length)
     for (let at = 0; at < length; at++) items[at] = read(this)
     return items
@@ -79,6 +80,6 @@ export async function decodeResponse(codec: Codec, body: Buffer): Promise<unknow
   } catch (error) {
     // The library throws for the error of any one partition.
     if (error instanceof Error && 'response' in error) return error.response
-    throw error instanceof RangeError ? new Error('it is incomplete') : error
+    throw error instanceof RangeError ? new TextError(t`it is incomplete`) : error
   }
 }

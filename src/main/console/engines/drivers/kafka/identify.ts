@@ -1,4 +1,5 @@
 /** Finds out which broker responds at an endpoint. No request says so directly. */
+import { t } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { authFailedError, connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -28,8 +29,8 @@ export const unreachableAddressError = (address: string): ReturnType<typeof conn
     'unreachable',
     'unknown',
     'members',
-    `A running broker advertises ${address}, where Quorate cannot reach it.`,
-    'Connect through an SSH host in its network, specify an address for each broker, or correct advertised.listeners.',
+    t`A running broker advertises ${address}, where Quorate cannot reach it.`,
+    t`Connect through an SSH host in its network, specify an address for each broker, or correct advertised.listeners.`,
   )
 
 /** Returns the running brokers that advertise an address. */
@@ -94,8 +95,8 @@ export async function identify(client: KafkaClient, known: readonly KnownMember[
         'bad-answer',
         'unknown',
         'members',
-        `Several brokers advertise ${endpoint}, so clients cannot reach a particular one.`,
-        'Give each broker its own address in advertised.listeners. A load balancer can serve only as the bootstrap address.',
+        t`Several brokers advertise ${endpoint}, so clients cannot reach a particular one.`,
+        t`Give each broker its own address in advertised.listeners. A load balancer can serve only as the bootstrap address.`,
       ),
     )
   const likelyId =

@@ -1,6 +1,7 @@
 /** Opens a channel: negotiates versions, and logs in with SASL. */
 import type { Login } from '#contract/engines'
-import { authFailedError, connectionError, DriverError } from '../../connection/errors'
+import { t, type Text } from '#core/base'
+import { authFailedError, connectionError, DriverError, reworded } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { runScram } from '../../connection/scram'
 import type { RequestChannel } from './channel'
@@ -18,7 +19,7 @@ const LIFETIME_SHARE = 0.8
 /** What worked last, so that brokers log no further failed attempts. */
 const accepted = new WeakMap<Login, Mechanism>()
 
-const loginError = (message: string, hint: string): DriverError =>
+const loginError = (message: Text, hint: Text): DriverError =>
   new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
 
 export const controllerPortError = (endpoint: string): DriverError =>
@@ -27,8 +28,8 @@ export const controllerPortError = (endpoint: string): DriverError =>
       'wrong-engine',
       'unknown',
       'status',
-      `${endpoint} is the listener of a controller.`,
-      'Specify a broker, as in bootstrap.servers. Its port is usually 9092. Quorate finds the controllers from there.',
+      t`${endpoint} is the listener of a controller.`,
+      t`Specify a broker, as in bootstrap.servers. Its port is usually 9092. Quorate finds the controllers from there.`,
     ),
   )
 
@@ -53,8 +54,8 @@ async function negotiate(channel: RequestChannel, endpoint: string): Promise<Req
         'too-old',
         'unknown',
         'status',
-        `${endpoint} runs a Kafka older than 2.4.`,
-        'Upgrade it to 3.9 or later.',
+        t`${endpoint} runs a Kafka older than 2.4.`,
+        t`Upgrade it to 3.9 or later.`,
       ),
     )
   channel.versions = versions
@@ -68,10 +69,9 @@ export async function logIn(
 ): Promise<RequestChannel> {
   const { auth, options, tls } = access
   const given = options?.[MECHANISM_OPTION]?.toUpperCase() || undefined
-  const choice =
-    'Set sasl-mechanism to one that the listener offers. Quorate supports SCRAM-SHA-512, SCRAM-SHA-256 and PLAIN, or else a client certificate.'
+  const choice = t`Set sasl-mechanism to one that the listener offers. Quorate supports SCRAM-SHA-512, SCRAM-SHA-256 and PLAIN, or else a client certificate.`
   const candidates = MECHANISMS.filter((each) => each === (given ?? each))
-  if (candidates.length === 0) throw loginError('This SASL mechanism is not supported.', choice)
+  if (candidates.length === 0) throw loginError(t`This SASL mechanism is not supported.`, choice)
   if (auth === null) return negotiate(open(), endpoint)
   candidates.sort((a, b) => Number(b === accepted.get(auth)) - Number(a === accepted.get(auth)))
   let offered: readonly string[] | undefined
@@ -81,17 +81,18 @@ export async function logIn(
     // A password that is meant for SCRAM is not revealed, whatever a node offers.
     const isForScram = (accepted.get(auth) ?? 'PLAIN') !== 'PLAIN' || (wasRejected && tls === null)
     if (mechanism === 'PLAIN' && given === undefined && isForScram)
-      throw new DriverError({
-        ...authFailedError(endpoint, auth),
-        hint: 'Check both. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.',
-      })
+      throw new DriverError(
+        reworded(authFailedError(endpoint, auth), {
+          hint: t`Check both. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.`,
+        }),
+      )
     const channel = await negotiate(open(), endpoint)
     if (channel.codecOf('METADATA') === undefined) throw controllerPortError(endpoint)
     const { errorCode, mechanisms } = await channel.send('SASL_HANDSHAKE', { mechanism })
     if (errorCode === API_ERROR.ILLEGAL_SASL_STATE)
       throw loginError(
-        `${endpoint} does not use SASL.`,
-        'Leave out the user and the password, or specify the port of a SASL listener.',
+        t`${endpoint} does not use SASL.`,
+        t`Leave out the user and the password, or specify the port of a SASL listener.`,
       )
     offered = mechanisms
     if (errorCode !== 0) continue
@@ -106,7 +107,7 @@ export async function logIn(
   }
   if (wasRejected) throw new DriverError(authFailedError(endpoint, auth))
   throw loginError(
-    `${endpoint} offers only these SASL mechanisms: ${(offered ?? []).join(', ').slice(0, 200)}.`,
+    t`${endpoint} offers only these SASL mechanisms: ${(offered ?? []).join(', ').slice(0, 200)}.`,
     choice,
   )
 }

@@ -1,5 +1,5 @@
 /** The readiness checks of Kafka. Each broker gives its own settings, and one of them those of the topics. */
-import { listFirstNames, t } from '#core/base'
+import { listFirstNames, t, TextError } from '#core/base'
 import { commandLine } from '#contract/receivers'
 import type { EngineReadiness } from '../../engine'
 import {
@@ -217,7 +217,7 @@ async function readTopics(control: Control, sheet: Sheet, stored: readonly strin
     if (found.length > 0 || hidden === 0) sheet.note(fact, listed(found))
     sheet.note(`fixable ${fact}`, listed(found.filter(isFixable)))
   }
-  if (hidden > 0) throw new Error('ACLs hide some topics, or their settings.')
+  if (hidden > 0) throw new TextError(t`ACLs hide some topics, or their settings.`)
 }
 
 export const READINESS: EngineReadiness<Control> = {
@@ -253,7 +253,7 @@ export const READINESS: EngineReadiness<Control> = {
     const { brokers } = await control.send('METADATA', { topics: [] })
     await sheet.attempt({ ...ALL_SETTINGS, grant: acl('--operation DescribeConfigs --cluster') }, async () => {
       const configs = (await control.configs(RESOURCE.broker, [nodeId], null)).get(nodeId)
-      if (configs === undefined) throw new Error('The broker denied the request for its settings.')
+      if (configs === undefined) throw new TextError(t`The broker denied the request for its settings.`)
       for (const { name, value, isSensitive, configSource, readOnly } of configs) {
         const about = { origin: ORIGINS[configSource] ?? '', isStatic: readOnly }
         if (!isSensitive) sheet.set(name, value ?? '', about, value && MAY_HOLD_SECRET.test(name) ? '?' : undefined)

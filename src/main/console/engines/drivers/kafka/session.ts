@@ -1,3 +1,4 @@
+import { t, TextError } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
@@ -27,7 +28,7 @@ export class BrokerSession implements Session {
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const [client, startedAtMs] = [this.#client, performance.now()]
     // Another broker may respond on a new socket, so that takes a new session.
-    if (this.#identity !== undefined && client.isBroken) throw new Error('the connection closed')
+    if (this.#identity !== undefined && client.isBroken) throw new TextError(t`the connection closed`)
     const found = this.#identity ?? (await identify(client, known))
     const { id, clusterId } = found
     const { value, rttMs } = await timed(() => client.send('API_VERSIONS', SOFTWARE))

@@ -1,3 +1,4 @@
+import { t, TextError } from '#core/base'
 import { failureText } from '../../polling/requests'
 import type { KafkaClient } from './client'
 
@@ -32,7 +33,7 @@ export class Task {
     const nowMs = performance.now()
     if (this.running === null && nowMs - this.#startedAtMs >= (this.#hasFailed ? RETRY_MS : everyMs)) {
       this.#startedAtMs = nowMs
-      const timer = setTimeout(() => this.#client.disconnect(new Error('timed out')), ABORT_AFTER_MS).unref()
+      const timer = setTimeout(() => this.#client.disconnect(new TextError(t`timed out`)), ABORT_AFTER_MS).unref()
       this.running = read()
         .then(() => null, failureText)
         .then((error) => {

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
+import { t } from '#core/base'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
@@ -34,7 +35,7 @@ import { buildGaleraResponse, type NodeReports } from './galera'
 import { ManagerMarks } from '../mysql-family/managers'
 import { OptionalReads } from '../mysql-family/optional-reads'
 import { AGED_SECONDS, ProcessList } from '../mysql-family/process-list'
-import { buildReplicationResponse } from '../mysql-family/replication'
+import { buildReplicationResponse } from './replication'
 import { describeClient, isNearLimit, versionOf, type Evidence, type PollContext } from '../mysql-family/server'
 import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from '../mysql-family/topology'
 import { Waits, withHolders } from '../mysql-family/waits'
@@ -123,7 +124,7 @@ class MariadbSession implements Session {
       throw new DriverError(
         missingPrivilegeError(
           baseContext.endpoint,
-          'the privilege SLAVE MONITOR',
+          t`the privilege SLAVE MONITOR`,
           `GRANT SLAVE MONITOR ON *.* TO '${this.#connection.access.auth?.user ?? ''}';`,
         ),
       )
@@ -270,8 +271,8 @@ class MariadbSession implements Session {
           'bad-answer',
           'unknown',
           'status',
-          `${endpoint} has wsrep_on=OFF: its writes reach no other node, and it reports no state of Galera.`,
-          'Keep clients away from it. If it has accepted writes, it needs a full state transfer; else run SET GLOBAL wsrep_on = ON.',
+          t`${endpoint} has wsrep_on=OFF: its writes reach no other node, and it reports no state of Galera.`,
+          t`Keep clients away from it. If it has accepted writes, it needs a full state transfer; else run SET GLOBAL wsrep_on = ON.`,
         ),
       )
     }

@@ -14,7 +14,7 @@ import {
   SQL_FAILED,
 } from './responses.fixture'
 import { MARIADB } from './description'
-import { buildReplicationResponse } from '../mysql-family/replication'
+import { buildReplicationResponse } from './replication'
 import type { PollContext } from '../mysql-family/server'
 import { sharedReportsFor, type ServerReports } from '../mysql-family/topology'
 

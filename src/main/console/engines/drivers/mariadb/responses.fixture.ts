@@ -5,7 +5,7 @@ import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from
 import { unreachableObservation, type NodeObservation } from '#core/observation'
 import { ProgressTracker } from '#core/progress'
 import type { MemberResponse } from '../../engine'
-import { RULES } from '../mysql-family/rules'
+import { SPEC } from '../mysql-family/spec'
 import type { PollContext } from '../mysql-family/server'
 
 export const NOW = 1_798_224_234_013
@@ -166,7 +166,7 @@ export const pollContextAt = (n: number, idOf: (n: number) => string, knownCount
 
 type Responses = readonly (MemberResponse | string)[]
 
-const inWords = (sentence: LocalizedMessage): string => renderMessage(sentence, messagesOfRules(RULES, 'en'))
+const inWords = (sentence: LocalizedMessage): string => renderMessage(sentence, messagesOfRules(SPEC.rules, 'en'))
 
 /**
  * Returns what the console derives from the reports of db1, db2 and so on. A string is the ID of a member that is down.
@@ -198,7 +198,7 @@ export function deriveAfter(seconds: number, respond: (second: number) => Respon
   }))
   const derivation = derive({ clusterId: 'c', atMs: NOW, expected, observations }, NOW, {
     ...DEFAULT_THRESHOLDS,
-    engineRules: Object.fromEntries(RULES.map((rule) => [rule.code, rule])),
+    engineRules: Object.fromEntries(SPEC.rules.map((rule) => [rule.code, rule])),
   })
   return {
     ...derivation,

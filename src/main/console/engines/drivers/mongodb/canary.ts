@@ -1,5 +1,6 @@
 /** The canary's write: one upsert of one document, with the set's default write concern, as applications send it. */
 import * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { Driver } from '../../engine'
 import { Client, CODES, CommandError } from './client'
@@ -44,7 +45,7 @@ export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }
         if (WRITE_REJECTION_CODES.includes(error.serverCode)) return error.message
         if (error.serverCode !== CODES.unauthorized) throw error
         const target = `${CANARY.database}.${CANARY.collection}`
-        throw new Error(`It needs a login with the actions insert and update on ${target}.`, { cause: error })
+        throw new TextError(t`It needs a login with the actions insert and update on ${target}.`, { cause: error })
       }
     },
     close: () => connection.close(),

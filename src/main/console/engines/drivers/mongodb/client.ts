@@ -1,6 +1,7 @@
 /** Sends commands as OP_MSG on one socket of a member's connection. */
 import type { Socket } from 'node:net'
 import { deserialize, serialize, type Document } from 'bson'
+import { t, TextError } from '#core/base'
 import { DriverError, responseTooLargeError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { assertMaySend } from '../../connection/read-only'
@@ -79,7 +80,7 @@ export class Client {
         }
       })
       .on('error', (error) => this.#fail(error))
-      .on('close', () => this.#fail(new Error('the connection closed before the response was complete')))
+      .on('close', () => this.#fail(new TextError(t`the connection closed before the response was complete`)))
   }
 
   /** Throws a `CommandError` if the server rejects the command. */
@@ -101,7 +102,7 @@ export class Client {
       const [length, id] = [this.#received.readInt32LE(), this.#received.readInt32LE(AT.responseTo)]
       const request = this.#waiting.get(id)
       if (request === undefined || length <= AT.document || this.#received.readInt32LE(AT.opCode) !== OP_MSG)
-        throw new Error('it is not a reply in the MongoDB wire protocol')
+        throw new TextError(t`it is not a reply in the MongoDB wire protocol`)
       if (length > responseBytesMax) throw new DriverError(responseTooLargeError(endpoint, responseBytesMax))
       if (this.#received.length < length) return
       request.resolve(decodeMessage(this.#received.subarray(0, length)))

@@ -1,6 +1,7 @@
 /** What the optional action `inprog` adds: how long writes have waited, and for whom. No command's text is read. */
 import type { Document } from 'bson'
 import * as v from 'valibot'
+import { listed, t, type Text } from '#core/base'
 import type { Client } from './client'
 import { count, lenient, name } from './responses'
 
@@ -85,7 +86,7 @@ export interface Blocking {
   readonly table: Queue | null
   readonly row: Queue | null
   /** The exclusive lock and the oldest transaction. Empty if there is neither. */
-  readonly blockers: string
+  readonly blockers: Text
 }
 
 function queueOf(waiters: readonly Operation[], age: 'micros' | 'lockMicros'): Queue | null {
@@ -93,27 +94,31 @@ function queueOf(waiters: readonly Operation[], age: 'micros' | 'lockMicros'): Q
   return waiters.length === 0 ? null : { count: waiters.length, oldestMs, subject: waiters[0]?.ns ?? '' }
 }
 
-function labelOf({ desc, opid, appName, client, micros, transactionMicros, waitingForLock }: Operation): string {
+function labelOf({ desc, opid, appName, client, micros, transactionMicros, waitingForLock }: Operation): Text {
   if (desc === FSYNC_LOCK) return 'fsyncLock'
   const facts = [appName, client ?? desc, `${Math.round((transactionMicros ?? micros ?? 0) / 1_000_000)} s`]
   const who = `(${facts.filter(Boolean).join(', ')})`
   return transactionMicros === undefined
-    ? `opid ${opid ?? '?'} ${who} ${waitingForLock ? 'waits for' : 'holds'} an exclusive lock`
-    : `oldest open transaction ${who}`
+    ? waitingForLock
+      ? t`opid ${opid ?? '?'} ${who} waits for an exclusive lock`
+      : t`opid ${opid ?? '?'} ${who} holds an exclusive lock`
+    : t`oldest open transaction ${who}`
 }
 
 export async function readBlocking(client: Client): Promise<Blocking> {
   const operations = await aggregate(client, OPERATIONS, operationSchema)
   const ofClients = operations.filter((each) => each.client !== undefined && !each.isExclusive)
+  const blockers = [
+    operations.find((each) => each.isExclusive),
+    ofClients.find((each) => each.transactionMicros),
+  ].flatMap((each) => (each === undefined ? [] : labelOf(each)))
   return {
     table: queueOf(
       ofClients.filter((each) => each.waitingForLock && each.lockMicros),
       'lockMicros',
     ),
     row: queueOf(ofClients.filter(isRetrying), 'micros'),
-    blockers: [operations.find((each) => each.isExclusive), ofClients.find((each) => each.transactionMicros)]
-      .flatMap((each) => (each === undefined ? [] : labelOf(each)))
-      .join('; '),
+    blockers: blockers.length === 0 ? '' : listed(blockers, 'clauses'),
   }
 }
 

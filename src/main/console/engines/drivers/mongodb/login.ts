@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto'
 import { Binary, type Document } from 'bson'
 import * as v from 'valibot'
 import type { Login } from '#contract/engines'
-import { authFailedError, connectionError, DriverError } from '../../connection/errors'
+import { t, type Text } from '#core/base'
+import { authFailedError, connectionError, DriverError, reworded } from '../../connection/errors'
 import type { ConnectionConfig } from '../../engine'
 import { hasCode, type Client } from './client'
 import { runScram, type ScramMechanism } from '../../connection/scram'
@@ -17,7 +18,7 @@ const MECHANISM_UNAVAILABLE = 334
 const saslSchema = v.object({ conversationId: v.number(), done: v.boolean(), payload: v.instance(Binary) })
 const mechanismsSchema = v.object({ saslSupportedMechs: v.optional(v.array(v.string()), []) })
 
-const loginError = (message: string, hint: string): DriverError =>
+const loginError = (message: Text, hint: Text): DriverError =>
   new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
 
 /** In the order of precedence that MongoDB's own drivers use. */
@@ -64,7 +65,7 @@ export async function logIn(client: Client): Promise<void> {
   const { auth, options } = access
   const given = options?.['auth-mechanism']?.toUpperCase().replace(/^DEFAULT$/, '') || undefined
   if (given !== undefined && !v.is(v.picklist(MECHANISMS), given))
-    throw loginError(`The mechanism ${given} is not supported.`, `Use one of ${MECHANISMS.join(', ')}.`)
+    throw loginError(t`The mechanism ${given} is not supported.`, t`Use one of ${MECHANISMS.join(', ')}.`)
   const database = given === X509 || auth === null ? '$external' : await authSourceOf(options)
   try {
     if (given === X509) await client.command({ authenticate: 1, mechanism: X509, user: auth?.user }, database)
@@ -73,18 +74,19 @@ export async function logIn(client: Client): Promise<void> {
   } catch (error) {
     if (hasCode(error, MECHANISM_UNAVAILABLE))
       throw loginError(
-        `${endpoint} does not offer this authentication mechanism to the user.`,
-        'Leave authMechanism out, or check authenticationMechanisms of the server.',
+        t`${endpoint} does not offer this authentication mechanism to the user.`,
+        t`Leave authMechanism out, or check authenticationMechanisms of the server.`,
       )
     if (!hasCode(error, AUTHENTICATION_FAILED)) throw error
     if (given === X509)
       throw loginError(
-        `${endpoint} has no user for the client certificate.`,
-        "Specify a certificate, and create a user with the certificate's subject in $external.",
+        t`${endpoint} has no user for the client certificate.`,
+        t`Specify a certificate, and create a user with the certificate's subject in $external.`,
       )
-    throw new DriverError({
-      ...authFailedError(endpoint, auth),
-      hint: `Check both. If the user is not defined in the database ${database}, name its database with ?authSource=NAME.`,
-    })
+    throw new DriverError(
+      reworded(authFailedError(endpoint, auth), {
+        hint: t`Check both. If the user is not defined in the database ${database}, name its database with ?authSource=NAME.`,
+      }),
+    )
   }
 }

@@ -1,4 +1,5 @@
 /** The facts from which the core judges a member's progress. Pure. */
+import { t } from '#core/base'
 import type { ProgressFacts, ReplicaFacts } from '#core/observation'
 import { delaySecondsOf, positionOf } from './replication'
 import { STATE, type Hello, type MemberConfig, type Status } from './responses'
@@ -9,7 +10,7 @@ import { queuedWriters } from './writes'
 export function initialSyncOf({ topologyVersion }: Hello, sync?: Status['initialSyncStatus']): ReplicaFacts {
   const attempt = `${topologyVersion?.processId.toHexString() ?? ''} ${sync?.failedInitialSyncAttempts ?? 0}`
   // The rest of an error may quote a document.
-  const detail = /^\w+/.exec(sync?.initialSyncAttempts?.at(-1)?.status ?? '')?.[0] ?? 'initial sync'
+  const detail = /^\w+/.exec(sync?.initialSyncAttempts?.at(-1)?.status ?? '')?.[0] ?? t`initial sync`
   return { copy: { attempt, reason: { detail } } }
 }
 
@@ -17,7 +18,7 @@ function secondaryOf({ optimes, syncSourceHost }: Status, { server, blocking }: 
   const applied = positionOf(optimes.appliedOpTime)
   if (applied === undefined) return {}
   const lock = queuedWriters(server) > 0 ? 'it waits for a lock; check db.currentOp().fsyncLock' : ''
-  const reason = { detail: blocking?.blockers || lock || (syncSourceHost ? '' : 'no sync source') }
+  const reason = { detail: blocking?.blockers || lock || (syncSourceHost ? '' : t`no sync source`) }
   return {
     received: { position: positionOf(optimes.durableOpTime) ?? applied, reason },
     applied: { position: applied, reason },

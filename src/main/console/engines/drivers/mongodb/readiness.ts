@@ -10,6 +10,7 @@ import {
   listOf,
   named,
   NEEDS,
+  onCommandLine,
   type Check,
   type Fix,
   type Gap,
@@ -51,7 +52,7 @@ function assign(name: string, value: string, it: Member): Fix {
   const line = `setParameter.${name}: ${literal(value)}`
   return [
     `db.adminCommand({ setParameter: 1, ${JSON.stringify(name)}: ${literal(value)} })`,
-    file ? t`in ${file}: ${line}` : t`on its command line, in place of any other value: ${flag}`,
+    file ? t`in ${file}: ${line}` : onCommandLine(flag),
   ]
 }
 

@@ -1,5 +1,6 @@
 /** Polls one member of a replica set. */
 import * as v from 'valibot'
+import { t, type Text } from '#core/base'
 import {
   authFailedError,
   connectionError,
@@ -23,31 +24,31 @@ import { Sampler } from './sampler'
 /** By the settings of a member's client, which outlive its sessions: a stall or a rollback may break a connection. */
 const SAMPLERS = new WeakMap<ConnectionConfig, Sampler>()
 
-const notAMember = (message: string, hint: string): DriverError =>
+const notAMember = (message: Text, hint: Text): DriverError =>
   new DriverError(connectionError('wrong-engine', 'unknown', 'status', message, hint))
 
 function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pick<Identity, 'setName' | 'me'> {
   const { setName, me } = hello
   if (hello.msg === 'isdbgrid')
     throw notAMember(
-      `${endpoint} is a mongos router, not a member of a replica set.`,
-      'Attach each shard and the config servers separately. db.adminCommand("getShardMap") lists their addresses.',
+      t`${endpoint} is a mongos router, not a member of a replica set.`,
+      t`Attach each shard and the config servers separately. db.adminCommand("getShardMap") lists their addresses.`,
     )
   if (setName === undefined || me === undefined)
     throw hello.isreplicaset === true || setName !== undefined
       ? notAMember(
-          `${endpoint} has no replica set configuration that lists it.`,
-          'It may still be starting. Otherwise run rs.add() on the primary. If the set exists, rs.initiate() would start a second one.',
+          t`${endpoint} has no replica set configuration that lists it.`,
+          t`It may still be starting. Otherwise run rs.add() on the primary. If the set exists, rs.initiate() would start a second one.`,
         )
       : notAMember(
-          `${endpoint} is a standalone MongoDB server, not a member of a replica set.`,
-          'Specify a member of a replica set, or restart this server with --replSet NAME and run rs.initiate().',
+          t`${endpoint} is a standalone MongoDB server, not a member of a replica set.`,
+          t`Specify a member of a replica set, or restart this server with --replSet NAME and run rs.initiate().`,
         )
   const expected = access.options?.['replica-set'] ?? setName
   if (expected !== setName)
     throw notAMember(
-      `${endpoint} belongs to the replica set ${JSON.stringify(setName)}, not to ${JSON.stringify(expected)}.`,
-      'Check the host and replicaSet in the address.',
+      t`${endpoint} belongs to the replica set ${JSON.stringify(setName)}, not to ${JSON.stringify(expected)}.`,
+      t`Check the host and replicaSet in the address.`,
     )
   return { setName, me }
 }
@@ -136,7 +137,7 @@ export class MemberSession implements Session {
       throw new DriverError(
         /requires authentication/.test((error as Error).message)
           ? authFailedError(endpoint, access.auth)
-          : missingPrivilegeError(endpoint, `the action ${action}`, grant),
+          : missingPrivilegeError(endpoint, t`the action ${action}`, grant),
       )
     }
   }

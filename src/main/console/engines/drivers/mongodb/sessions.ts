@@ -2,7 +2,7 @@
 import { Binary, UUID } from 'bson'
 import * as v from 'valibot'
 import type { Session, SessionVerb } from '#contract/sessions'
-import { redactDocument, t } from '#core/base'
+import { redactDocument, t, TextError } from '#core/base'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,
@@ -178,7 +178,7 @@ export const SESSIONS: EngineSessions<MongoControl> = {
   async read({ control }, id) {
     const reply = await control.read(LIST).catch((error: unknown) => {
       if (!hasCode(error, CODES.unauthorized)) throw error
-      throw new Error('The monitoring login needs the action inprog to see other sessions.')
+      throw new TextError(t`The monitoring login needs the action inprog to see other sessions.`)
     })
     const sessions = sessionsOf(v.parse(listSchema, reply).cursor.firstBatch)
     return {

@@ -1,5 +1,6 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
+import { english } from '#core/base'
 import { recorded } from './recorded.fixture'
 import { serverStatusSchema, statusSchema } from './responses'
 import { WriteSampler, type WriteFacts } from './writes'
@@ -86,7 +87,7 @@ test.each<[string, Script, string[]]>([
   expect(
     play(script)
       .at(-1)
-      ?.waiting?.map(({ on, reason }) => `${on}: ${reason?.detail}`),
+      ?.waiting?.map(({ on, reason }) => `${on}: ${english(reason?.detail ?? '')}`),
   ).toEqual(expected.map((each) => expect.stringContaining(each)))
 })
 

@@ -2,6 +2,7 @@
  * The writes of a primary, from its successive samples: MongoDB neither counts acknowledged writes, nor dates a wait.
  * Pure.
  */
+import { listed, t, type Text } from '#core/base'
 import type { GroupFacts, WaitingWrites } from '#core/observation'
 import { PATIENCE_MS } from '#core/progress'
 import type { Blocking } from './current-operations'
@@ -91,7 +92,7 @@ function hasCommitted(earlier: Sample | undefined, before: Sample, now: Sample):
 
 function lockWaits(baseline: Sample | undefined, now: Sample): WaitingWrites[] {
   const { server, blocking } = now
-  const detail = blocking?.blockers ?? 'db.currentOp() shows the holder'
+  const detail = blocking?.blockers ?? t`db.currentOp() shows the holder`
   const isQueued = queuedWriters(server) > 0 && rise(tableWaits, baseline, now) > 0
   const isRetrying =
     mayConflict(server) &&
@@ -124,22 +125,25 @@ function admissionWait(baseline: Sample, now: Sample): WaitingWrites | null {
   const isFlowing =
     positionOf(appliedOpTime) !== positionOf(baseline.status.optimes.appliedOpTime) &&
     (appliedOpTime?.ts.counter ?? 0) > 2
-  const wait = (what: string, waiters: number): WaitingWrites => ({
+  const wait = (what: Text, waiters: number): WaitingWrites => ({
     on: 'commit',
     count: waiters,
     ...(silentMs > 0 && { oldestMs: silentMs }),
-    reason: { detail: [what, blocking?.blockers].filter(Boolean).join('; ') },
+    reason: { detail: blocking?.blockers ? listed([what, blocking.blockers], 'clauses') : what },
   })
   if (isFlowing) return null
   if (count === 0)
-    return silentMs > BATCH_MS && activeWriters(server) > 0 ? wait('the storage engine', activeWriters(server)) : null
+    return silentMs > BATCH_MS && activeWriters(server) > 0 ? wait(t`the storage engine`, activeWriters(server)) : null
   if (rise(globalWaits, baseline, now) > 0)
-    return wait(blocking ? 'the global lock' : 'the global lock; check db.currentOp().fsyncLock', count)
+    return wait(blocking ? t`the global lock` : t`the global lock; check db.currentOp().fsyncLock`, count)
   const isOnTable = rise(tableWaits, baseline, now) > 0
   const tickets = server?.queues?.execution.write ?? server?.wiredTiger?.concurrentTransactions?.write
   if ((tickets?.available ?? 1) <= 0)
-    return wait(`no write ticket is free${isOnTable ? ': their holders wait for a collection lock' : ''}`, count)
-  if (server?.flowControl?.isLagged) return wait('flow control', count)
+    return wait(
+      isOnTable ? t`no write ticket is free: their holders wait for a collection lock` : t`no write ticket is free`,
+      count,
+    )
+  if (server?.flowControl?.isLagged) return wait(t`flow control`, count)
   // Otherwise it may be a lone schema change, which holds up nobody yet.
   return silentMs > BATCH_MS && !isOnTable ? wait('globalLock.currentQueue', count) : null
 }
@@ -200,10 +204,10 @@ export class WriteSampler {
   /** Writes that are in the oplog, and wait for their write concern. */
   #confirmationWait(now: Sample, majorityMs: number): WaitingWrites | null {
     const waiters = ({ server }: Sample): number => server?.metrics?.repl.waiters?.replication ?? 0
-    const waits: [number, string][] = [
-      [this.#heldMs(now, 'journal'), 'the journal is not flushed'],
-      [majorityMs, 'the majority commit point stands still'],
-      [this.#spanMs(now, (each) => waiters(each) > 0 && rise(awaited, each, now) === 0), 'their write concern'],
+    const waits: [number, Text][] = [
+      [this.#heldMs(now, 'journal'), t`the journal is not flushed`],
+      [majorityMs, t`the majority commit point stands still`],
+      [this.#spanMs(now, (each) => waiters(each) > 0 && rise(awaited, each, now) === 0), t`their write concern`],
     ]
     const found = waits.find(([oldestMs]) => oldestMs >= BATCH_MS)
     return found

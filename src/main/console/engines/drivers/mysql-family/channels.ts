@@ -1,4 +1,5 @@
 /** The replication channels of a server, which may also be a Galera node. Pure. */
+import { localize } from '#core/base'
 import type { Reading } from '#core/observation'
 import { findMemberByAddress } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
@@ -50,20 +51,20 @@ export function channelReadings(source: CommonSource, name: string, context: Pol
       (sql !== 'No' || ioError !== '') && {
         rule: `${engineId}.io-stopped`,
         subject,
-        detail: ioError || `${stop} IO_THREAD`,
+        ...localize({ detail: ioError || `${stop} IO_THREAD` }),
       },
     sql === 'No' &&
       (io !== 'No' || sqlError !== '') && {
         rule: `${engineId}.sql-stopped`,
         subject,
-        detail: sqlError || `${stop} SQL_THREAD`,
+        ...localize({ detail: sqlError || `${stop} SQL_THREAD` }),
       },
     // The reading is about the source, so that a source that is down remains a single issue.
     io === 'Connecting' &&
       ioError !== '' && {
         rule: `${engineId}.source-unreachable`,
         subject,
-        detail: ioError,
+        ...localize({ detail: ioError }),
         ...(sourceId !== undefined && { about: sourceId }),
       },
     lagMs > 0 && { rule: `${engineId}.time-lag`, subject, value: lagMs },

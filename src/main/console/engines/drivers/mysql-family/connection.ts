@@ -2,14 +2,16 @@
 import type { Socket } from 'node:net'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '#contract/engines'
+import { joined, t, TextError, textOf, type Text } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
-  fromTlsError,
-  tlsRequiredError,
-  tlsNotSupportedError,
+  authFailedError,
   connectionError,
   DriverError,
-  authFailedError,
+  fromTlsError,
+  reworded,
+  tlsNotSupportedError,
+  tlsRequiredError,
   type ConnectionError,
 } from '../../connection/errors'
 import { identifyServer, MARIADB_DIALECT, otherServerError, type Dialect, type ServerIdentity } from './dialect'
@@ -26,7 +28,7 @@ export type MysqlError = Error & {
   readonly sqlState?: string | undefined
 }
 
-export const authError = (message: string, hint: string): ConnectionError =>
+export const authError = (message: Text, hint: Text): ConnectionError =>
   connectionError('auth-failed', 'auth-failed', 'auth', message, hint)
 
 /** Returns null if the error is not a rejection by the server. */
@@ -38,8 +40,8 @@ function classifyServerError(
   if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, spec)
   if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
     return authError(
-      `${endpoint} requires an authentication method that Quorate does not support.`,
-      `Specify a user that is ${identified}.`,
+      t`${endpoint} requires an authentication method that Quorate does not support.`,
+      t`Specify a user that is ${identified}.`,
     )
   }
   switch (errno) {
@@ -48,35 +50,40 @@ function classifyServerError(
       const failure = authFailedError(endpoint, access.auth)
       // The server returns the same error to a user that requires TLS.
       return access.tls === null && access.auth !== null
-        ? { ...failure, hint: `${failure.hint} If the user requires TLS, attach ${addressOf(spec, endpoint, true)}.` }
+        ? reworded(failure, {
+            hint: joined(
+              textOf(failure, 'hint'),
+              t`If the user requires TLS, attach ${addressOf(spec, endpoint, true)}.`,
+            ),
+          })
         : failure
     }
     case 3159:
       return tlsRequiredError(endpoint, spec)
     case 1129:
       return authError(
-        `${endpoint} has blocked this host after too many broken connections.`,
-        `Run ${flushHosts} there. Then look for port checks from this host, or raise max_connect_errors.`,
+        t`${endpoint} has blocked this host after too many broken connections.`,
+        t`Run ${flushHosts} there. Then look for port checks from this host, or raise max_connect_errors.`,
       )
     case 1130:
       return authError(
-        `${endpoint} has no user that may connect from this host.`,
-        'Create the monitoring user for this host.',
+        t`${endpoint} has no user that may connect from this host.`,
+        t`Create the monitoring user for this host.`,
       )
     case 3955:
     case 4150:
       return authError(
-        `${endpoint} has blocked the user after too many wrong passwords.`,
-        'Run FLUSH PRIVILEGES there, and check the password.',
+        t`${endpoint} has blocked the user after too many wrong passwords.`,
+        t`Run FLUSH PRIVILEGES there, and check the password.`,
       )
     case 3118:
     case 4151:
-      return authError(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
+      return authError(t`The user is locked at ${endpoint}.`, t`Run ALTER USER … ACCOUNT UNLOCK there.`)
     case 1820:
     case 1862:
       return authError(
-        `The password of the user has expired at ${endpoint}.`,
-        'Set a new one, then authenticate again.',
+        t`The password of the user has expired at ${endpoint}.`,
+        t`Set a new one, then authenticate again.`,
       )
     case 1040:
       return {
@@ -85,8 +92,8 @@ function classifyServerError(
           'unreachable',
           'unknown',
           'auth',
-          `${endpoint} runs, and has no free connection.`,
-          'Log in as an administrator, and end idle sessions or raise max_connections.',
+          t`${endpoint} runs, and has no free connection.`,
+          t`Log in as an administrator, and end idle sessions or raise max_connections.`,
         ),
       }
     case 3032:
@@ -94,8 +101,8 @@ function classifyServerError(
         'unreachable',
         'unknown',
         'auth',
-        `${endpoint} runs with offline_mode, and accepts only administrators.`,
-        'Read its error log. To end that, run SET GLOBAL offline_mode = OFF there.',
+        t`${endpoint} runs with offline_mode, and accepts only administrators.`,
+        t`Read its error log. To end that, run SET GLOBAL offline_mode = OFF there.`,
       )
     case 1203:
     case 1226:
@@ -105,8 +112,8 @@ function classifyServerError(
           'unreachable',
           'unknown',
           'auth',
-          `${endpoint} accepts no more connections or queries of this user.`,
-          'Raise the limits of the user, or max_user_connections.',
+          t`${endpoint} accepts no more connections or queries of this user.`,
+          t`Raise the limits of the user, or max_user_connections.`,
         ),
       }
     case undefined:
@@ -249,9 +256,9 @@ export class Client {
     internals.handlePacket = (packet) => {
       try {
         if ((this.#packets += 1) <= packetsMax) handle(packet)
-        else if (this.#failure === null) this.#fail(new Error('it sends too many packets'))
+        else if (this.#failure === null) this.#fail(new TextError(t`it sends too many packets`))
       } catch {
-        this.#fail(new Error('a packet is malformed'))
+        this.#fail(new TextError(t`a packet is malformed`))
       }
     }
   }

@@ -1,6 +1,7 @@
 /** MariaDB and MySQL share a protocol, and so the code of this folder that takes a `Dialect` or an `EngineId`. */
 import type { ConnectionOptions } from 'mysql2'
 import { addressOf } from '#contract/engines'
+import { t } from '#core/base'
 import { connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { EngineSpec } from '../../engine'
@@ -63,8 +64,8 @@ export function otherServerError({ endpoint, access }: MemberConnection, { id, v
       'wrong-engine',
       'unknown',
       'status',
-      `${endpoint} runs ${found} ${version}, not ${expected}.`,
-      `Attach it as ${address}.`,
+      t`${endpoint} runs ${found} ${version}, not ${expected}.`,
+      t`Attach it as ${address}.`,
     ),
     otherEngine: id,
   })

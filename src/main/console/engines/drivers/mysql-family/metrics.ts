@@ -1,8 +1,9 @@
 /** The charts of the Health page. The last three are Galera's. */
 import type { EngineMetric } from '#contract/engines'
 import { t } from '#core/base'
+import type { Terms } from './terms'
 
-export const METRICS: readonly EngineMetric[] = [
+export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
   {
     name: 'mariadb.queries',
     watchedAs: 'load',
@@ -62,7 +63,7 @@ export const METRICS: readonly EngineMetric[] = [
     whole: 'highest',
     rule: 'mariadb.time-lag',
     title: t`Replica lag`,
-    help: t`The age of the write that a replica applies, beyond its MASTER_DELAY (Seconds_Behind_Master).`,
+    help: t`The age of the write that a replica applies, beyond its ${terms.delay} (${terms.lag}).`,
   },
   {
     name: 'mariadb.flow-control',

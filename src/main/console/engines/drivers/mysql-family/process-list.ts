@@ -1,5 +1,6 @@
 /** What the threads of a server wait for. No query returns the text of a statement. */
 import * as v from 'valibot'
+import { t, type Text } from '#core/base'
 import type { OptionalReads } from './optional-reads'
 import { FIELDS, rows } from './responses'
 
@@ -77,8 +78,8 @@ export const clientsSchema = rows(v.object({ client: FIELDS.text, sessions: coun
 export const holderSchema = v.object({ id: digits, client: FIELDS.text, command: name, seconds: count })
 const transactionsSchema = rows(v.object({ ...holderSchema.entries, locks: count }))
 
-export const describeSession = ({ id, client, command, seconds }: v.InferOutput<typeof holderSchema>): string =>
-  `session ${id} (${client}, ${command}, ${seconds} s)`
+export const describeSession = ({ id, client, command, seconds }: v.InferOutput<typeof holderSchema>): Text =>
+  t`session ${id} (${client}, ${command}, ${seconds} s)`
 
 /** Each read creates a temporary table on disk, so a list in which nothing waits stands for this long. */
 const CALM_MS = 3_000
@@ -111,10 +112,10 @@ export class ProcessList {
   }
 
   /** It is the likeliest holder of a lock, and no more than that. */
-  async oldestTransaction(withRowLocks: boolean): Promise<string | null> {
+  async oldestTransaction(withRowLocks: boolean): Promise<Text | null> {
     const transactions = await this.#read('INNODB_TRX', transactionsSchema, PROCESS_QUERIES.oldestTransactions)
     const oldest = transactions?.find(({ locks }) => !withRowLocks || locks > 0)
-    return oldest === undefined ? null : `oldest transaction: ${describeSession(oldest)}`
+    return oldest === undefined ? null : t`oldest transaction: ${describeSession(oldest)}`
   }
 
   async #read<Output>(table: string, schema: v.GenericSchema<unknown, Output>, sql: string): Promise<Output | null> {

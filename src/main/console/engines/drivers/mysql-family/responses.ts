@@ -1,7 +1,7 @@
 /** The queries sent to a server, and the schemas of their results. Every value arrives as text. */
 import * as v from 'valibot'
 import { endpointSchema } from '#contract/engines'
-import { redactMessage } from '#core/base'
+import { mapText, redactMessage, t, type Text } from '#core/base'
 import { joinHostPort } from '../../polling/membership'
 
 const TEXT_CHARACTERS_MAX = 4_096
@@ -21,20 +21,22 @@ const flag = v.pipe(
 /**
  * Shortens the last error of a replication thread. It omits the statement and the row, which may contain secrets.
  */
-function briefError(full: string): string {
+function briefError(full: string): Text {
   const message = full
     .slice(0, TEXT_CHARACTERS_MAX)
     .replace(/^Worker \d+ failed executing transaction [^;]*; /, '')
     .replace(/\.? Default database: .*/s, '')
     .replace(/entry '.*' for key/s, "entry '…' for key")
-  const [, table, cause, code] = /event on table ([^;]+); (.*?), Error_code: (\d+)/s.exec(message) ?? []
+  const [, table, cause = '', code = ''] = /event on table ([^;]+); (.*?), Error_code: (\d+)/s.exec(message) ?? []
   const brief =
     table === undefined
       ? redactMessage(message, 'backslash')
-      : `error ${code} on table ${table} (${redactMessage(cause ?? '', 'backslash')})`
-  return brief.length > ERROR_CHARACTERS_MAX
-    ? `${brief.slice(0, ERROR_CHARACTERS_MAX - 1).replace(/\s+\S*$/, '')}…`
-    : brief.replace(/[.\s]+$/, '')
+      : t`error ${code} on table ${table} (${redactMessage(cause, 'backslash')})`
+  return mapText(brief, (each) =>
+    each.length > ERROR_CHARACTERS_MAX
+      ? `${each.slice(0, ERROR_CHARACTERS_MAX - 1).replace(/\s+\S*$/, '')}…`
+      : each.replace(/[.\s]+$/, ''),
+  )
 }
 const error = v.pipe(v.string(), v.transform(briefError))
 export const FIELDS = { text, name, digits, count, flag, error }

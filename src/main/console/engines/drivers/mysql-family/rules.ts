@@ -5,13 +5,14 @@
 import type { EngineRule } from '#contract/engines'
 import { t } from '#core/base'
 import { positionRegressionRule } from '../../polling/position-regression'
+import type { Terms } from './terms'
 
 const MIXIN = 'Prometheus, mysqld_exporter/mysqld-mixin'
 const QUORATE_SOURCE = 'Quorate'
 /** Shared by the rules for why a primary or a Galera node rejects or blocks writes. */
 const WRITE_REJECTION = { severity: 'critical', limit: null, pendingForMs: 2_000, source: QUORATE_SOURCE } as const
 
-export const RULES: readonly EngineRule[] = [
+export const rulesIn = (terms: Terms): readonly EngineRule[] => [
   {
     code: 'mariadb.replication-stopped',
     severity: 'warning',
@@ -20,8 +21,8 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     title: t`Replication is stopped`,
     message: t`Replication is stopped at {subject}.`,
-    cause: t`Somebody ran STOP SLAVE, or the server started with skip-slave-start.`,
-    advice: t`Run START SLAVE once the reason is gone. If the server is the new primary, check that it has applied its relay log before RESET SLAVE ALL, which deletes that.`,
+    cause: t`Somebody ran ${terms.stop}, or the server started with ${terms.skipStart}.`,
+    advice: t`Run ${terms.start} once the reason is gone. If the server is the new primary, check that it has applied its relay log before ${terms.reset}, which deletes that.`,
   },
   {
     code: 'mariadb.io-stopped',
@@ -43,7 +44,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`A replica applies nothing`,
     message: t`The SQL thread of {subject} has stopped: {detail}.`,
     cause: t`A write of the source does not fit the data of the replica, or somebody stopped the thread.`,
-    advice: t`After an error, its error log has the details. Repair the data before START SLAVE: a skipped write leaves the two different.`,
+    advice: t`After an error, its error log has the details. Repair the data before ${terms.start}: a skipped write leaves the two different.`,
   },
   {
     code: 'mariadb.source-unreachable',
@@ -80,7 +81,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`A replica applies old writes`,
     message: t`{subject} applies writes {valueMs} late; the limit is {limitMs}.`,
     cause: t`A large transaction, a table without a primary key, or more load than the replica can apply.`,
-    advice: t`Check what the replica runs in SHOW PROCESSLIST, and check slave_parallel_threads.`,
+    advice: t`Check what the replica runs in SHOW PROCESSLIST, and check ${terms.parallelism}.`,
   },
   {
     code: 'mariadb.asynchronous',
@@ -90,7 +91,7 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     title: t`Replication has become asynchronous`,
     message: t`{name} no longer waits for a replica: semi-synchronous replication has fallen back to asynchronous.`,
-    cause: t`No replica confirmed within rpl_semi_sync_master_timeout. Clients get no error.`,
+    cause: t`No replica confirmed within ${terms.semiSyncTimeout}. Clients get no error.`,
     advice: t`Bring a semi-synchronous replica back. Until it has caught up, a failover can lose acknowledged writes.`,
   },
   {
@@ -259,8 +260,8 @@ export const RULES: readonly EngineRule[] = [
     code: 'mariadb.semi-sync-wait',
     title: t`Commits wait for a replica`,
     message: t`Commits at {name} wait for a semi-synchronous replica, and none acknowledges them.`,
-    cause: t`The semi-synchronous replicas are down, hang or are isolated. Commits wait until rpl_semi_sync_master_timeout has passed.`,
-    advice: t`Bring one back. SET GLOBAL rpl_semi_sync_master_enabled = 0 ends the wait, but a failover can then lose writes.`,
+    cause: t`The semi-synchronous replicas are down, hang or are isolated. Commits wait until ${terms.semiSyncTimeout} has passed.`,
+    advice: t`Bring one back. SET GLOBAL ${terms.semiSyncEnabled} = 0 ends the wait, but a failover can then lose writes.`,
   },
   {
     ...WRITE_REJECTION,

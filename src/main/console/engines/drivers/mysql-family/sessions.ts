@@ -1,7 +1,7 @@
 /** The sessions of a MariaDB or MySQL server. Each grant beyond PROCESS makes their blockers more certain. */
 import * as v from 'valibot'
 import type { Session } from '#contract/sessions'
-import { redactStatement, t } from '#core/base'
+import { redactStatement, t, TextError } from '#core/base'
 import {
   SESSIONS_MAX,
   STATEMENT_CHARACTERS_MAX,
@@ -106,7 +106,7 @@ async function read(dialect: SessionDialect, control: SqlControl, only?: string)
   // Without PROCESS this fails, whereas the process list silently omits other users.
   const transactions = await query(QUERIES.transactions, (reply) => ignoreErrnos([ERRNO.denied], reply))
   if (transactions === null)
-    throw new Error(`The monitoring login sees other sessions only after GRANT PROCESS ON *.* TO ${account}.`)
+    throw new TextError(t`The monitoring login sees other sessions only after GRANT PROCESS ON *.* TO ${account}.`)
   // Both values refer to the start of the statement, so their difference is exact.
   const [server = {}] =
     (await query(`SELECT @@max_connections AS allowed, UNIX_TIMESTAMP() - VARIABLE_VALUE AS started

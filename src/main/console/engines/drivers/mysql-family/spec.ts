@@ -1,8 +1,9 @@
 /** What describes the engine without loading code. The connection needs it for its messages. */
 import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
-import { METRICS } from './metrics'
-import { RULES } from './rules'
+import { metricsIn } from './metrics'
+import { rulesIn } from './rules'
+import { MARIADB_TERMS } from './terms'
 
 export const CANARY_TABLE = 'quorate.canary'
 
@@ -45,14 +46,14 @@ export const SPEC: EngineSpec = {
   startsPlain: true,
   blocksHosts: true,
   forgetsMembers: true,
-  rules: RULES,
+  rules: rulesIn(MARIADB_TERMS),
   terms: {
     roles: { primary: t`Primary`, replica: t`Replica | Replicas` },
     position: t`GTID`,
     traffic: { metric: 'mariadb.queries', unit: t`queries/s` },
     keyMetrics: ['mariadb.queries', 'mariadb.replica-lag', 'mariadb.connections'],
   },
-  metrics: METRICS,
+  metrics: metricsIn(MARIADB_TERMS),
   canaryTarget: CANARY_TABLE,
   sharedRules: [
     'quorum-lost',

@@ -1,4 +1,5 @@
 /** Finds the writes that wait at one server, in its threads and its counters. Pure. */
+import { listed, type Text } from '#core/base'
 import type { ProgressReason, WaitingWrites } from '#core/observation'
 import type { EngineId } from './dialect'
 import { HiddenWaits, type Work } from './hidden-waits'
@@ -141,13 +142,13 @@ function tableQueue(clients: readonly Threads[], atSeconds: number, firstPollSec
 /** Adds to each lock queue the session at its head, as far as `holderOf` can tell. */
 export async function withHolders(
   waits: readonly WaitingWrites[],
-  holderOf: (isRowLock: boolean) => Promise<string | null>,
+  holderOf: (isRowLock: boolean) => Promise<Text | null>,
 ): Promise<WaitingWrites[]> {
   const named: WaitingWrites[] = []
   for (const wait of waits) {
     const holder = wait.on === 'commit' ? null : await holderOf(wait.on === 'row-lock')
-    const detail = [wait.reason?.detail, holder].filter(Boolean).join('; ')
-    named.push(holder === null ? wait : { ...wait, reason: { detail } })
+    const detail = holder && wait.reason?.detail ? listed([wait.reason.detail, holder], 'clauses') : holder
+    named.push(detail === null ? wait : { ...wait, reason: { detail } })
   }
   return named
 }

@@ -5,6 +5,14 @@ import type { PollContext } from './server'
 
 /** InnoDB accepts writes up to this level of `innodb_force_recovery`. */
 const RECOVERY_WRITABLE_MAX = 4
+/**
+ * A semi-synchronous timeout of this length means that the primary must never fall back to asynchronous replication.
+ */
+export const INDEFINITE_WAIT_MS = 3_600_000
+/**
+ * The default of `rpl_semi_sync_master_timeout`. A timeout up to this long is reported only while a commit is waiting.
+ */
+export const SHORT_WAIT_MS = 10_000
 
 export interface WriteEvidence {
   readonly group: Pick<GroupObservation, 'writesRefused'>

@@ -5,6 +5,7 @@
  */
 import { createHash, createPublicKey, randomBytes } from 'node:crypto'
 import { authPlugins, type AuthPlugin } from 'mysql2'
+import { t } from '#core/base'
 import { DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { authError } from '../mysql-family/connection'
@@ -29,9 +30,9 @@ function trustedKeysOf({ endpoint, access }: MemberConnection): readonly string[
   throw new DriverError(
     authError(
       given === '' || given === 'false'
-        ? `${endpoint} needs the password itself after each restart, and without TLS nothing proves who receives it.`
-        : `${PUBLIC_KEY} is neither "any" nor a list of SHA-256 hashes, so ${endpoint} did not get the password.`,
-      `Use TLS (?sslMode=verify-ca with its CA, or ?sslMode=required), or add ?${PUBLIC_KEY}=HASH with the sha256sum of each server's public_key.pem. ?${PUBLIC_KEY}=any trusts whoever responds.`,
+        ? t`${endpoint} needs the password itself after each restart, and without TLS nothing proves who receives it.`
+        : t`${PUBLIC_KEY} is neither "any" nor a list of SHA-256 hashes, so ${endpoint} did not get the password.`,
+      t`Use TLS (?sslMode=verify-ca with its CA, or ?sslMode=required), or add ?${PUBLIC_KEY}=HASH with the sha256sum of each server's public_key.pem. ?${PUBLIC_KEY}=any trusts whoever responds.`,
     ),
   )
 }
@@ -45,8 +46,8 @@ const guarded =
       if (trusted === null || trusted.some((each) => hashes.some((hash) => hash.startsWith(each)))) return
       throw new DriverError(
         authError(
-          `${connection.endpoint} has a public key that is not listed (${hashes[0]}), so it did not get the password.`,
-          `If that is the sha256sum of its public_key.pem, add it to ?${PUBLIC_KEY}=, after a comma.`,
+          t`${connection.endpoint} has a public key that is not listed (${hashes[0] ?? ''}), so it did not get the password.`,
+          t`If that is the sha256sum of its public_key.pem, add it to ?${PUBLIC_KEY}=, after a comma.`,
         ),
       )
     }

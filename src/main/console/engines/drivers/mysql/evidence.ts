@@ -1,5 +1,6 @@
 /** Reads what threads wait for and why, as far as the user's privileges reach. */
 import * as v from 'valibot'
+import { english, t, type Text } from '#core/base'
 import type { WaitingWrites } from '#core/observation'
 import type { OptionalReads } from '../mysql-family/optional-reads'
 import { AGED_SECONDS, clientsSchema, describeSession, holderSchema, ProcessList } from '../mysql-family/process-list'
@@ -119,7 +120,8 @@ export class EvidenceReader {
 
   /** The coordinator's message names neither the error nor the table. */
   async withWorkerErrors(channels: readonly Channel[]): Promise<readonly Channel[]> {
-    const isOfWorker = ({ Last_SQL_Error }: Channel): boolean => Last_SQL_Error.startsWith('Coordinator stopped')
+    const isOfWorker = ({ Last_SQL_Error }: Channel): boolean =>
+      english(Last_SQL_Error).startsWith('Coordinator stopped')
     if (!channels.some(isOfWorker)) return channels
     const workers = await this.#read('replication_applier_status_by_worker', workersSchema, EVIDENCE_QUERIES.workers)
     return channels.map((each) => {
@@ -145,16 +147,16 @@ export class EvidenceReader {
       async (isRowLock) =>
         (isRowLock ? null : await this.#tableHolder()) ??
         (await this.#processes.oldestTransaction(isRowLock)) ??
-        (this.#processes.isDenied ? 'GRANT PROCESS shows the oldest transaction' : null),
+        (this.#processes.isDenied ? t`GRANT PROCESS shows the oldest transaction` : null),
     )
   }
 
-  async #tableHolder(): Promise<string | null> {
+  async #tableHolder(): Promise<Text | null> {
     const holder = (await this.#read('metadata_locks', holdersSchema, EVIDENCE_QUERIES.holder))?.[0]
     if (holder === undefined) return null
     const program = (await this.#read('session_connect_attrs', programSchema, programSql(holder.id)))?.[0]?.name
     const client = [program, holder.client].filter(Boolean).join(', ')
-    return `${holder.object} is held by ${describeSession({ ...holder, client })}`
+    return t`${holder.object} is held by ${describeSession({ ...holder, client })}`
   }
 
   #read<Output>(table: string, schema: v.GenericSchema<unknown, Output>, sql: string): Promise<Output | null> {

@@ -2,6 +2,7 @@
  * Converts the responses of a Group Replication member to an observation. Pure. A change of primary does not change the
  * view, so a single-primary group has no epoch.
  */
+import { localize } from '#core/base'
 import type { GroupFacts, GroupObservation, Ineligibility, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
@@ -166,7 +167,7 @@ export function buildGroupResponse(
     (peers.some((each) => !includes(executed, ofGroup(each.executed))) ||
       ((queued ?? 0) > 0 && peers.every((each) => !each.isPrimary)))
   const applied = applierStep(server, context, { position: countOf(executed), isBehind })
-  const backlog = { value: queued ?? 0, detail: applied.reason?.detail ?? '' }
+  const backlog = { value: queued ?? 0, ...localize({ detail: applied.reason?.detail ?? '' }) }
   const rule = 'mysql.primary-backlog'
   const writes =
     !isPrimary || !isCurrent

@@ -1,4 +1,5 @@
 /** GTID sets, such as `UUID:1-53:60:tag:1,UUID2:1`. Pure. */
+import { t, TextError } from '#core/base'
 import type { Position } from '#core/observation'
 
 type Interval = readonly [first: bigint, last: bigint]
@@ -15,7 +16,7 @@ export function parseGtidSet(text: string): GtidSet {
   const set = new Map<string, Interval[]>()
   for (const entry of text.trim() === '' ? [] : text.toLowerCase().split(',')) {
     const [uuid = '', ...parts] = entry.trim().split(':')
-    if (!UUID.test(uuid) || parts.length === 0) throw new Error('a GTID set is malformed')
+    if (!UUID.test(uuid) || parts.length === 0) throw new TextError(t`a GTID set is malformed`)
     let source = uuid
     for (const part of parts) {
       const [, first, last = first] = /^(\d{1,19})(?:-(\d{1,19}))?$/.exec(part) ?? []
@@ -23,11 +24,11 @@ export function parseGtidSet(text: string): GtidSet {
         const intervals = set.get(source) ?? []
         const interval = [BigInt(first), BigInt(last)] as const
         if (interval[0] <= (intervals.at(-1)?.[1] ?? 0n) || interval[1] < interval[0])
-          throw new Error('a GTID set is out of order')
+          throw new TextError(t`a GTID set is out of order`)
         intervals.push(interval)
         set.set(source, intervals)
       } else if (/^[a-z_]\w{0,31}$/.test(part)) source = `${uuid}:${part}`
-      else throw new Error('a GTID set is malformed')
+      else throw new TextError(t`a GTID set is malformed`)
     }
   }
   return set

@@ -1,18 +1,15 @@
 /** The charts of the Health page. The last two are Group Replication's. */
 import type { EngineMetric } from '#contract/engines'
 import { t } from '#core/base'
-import { METRICS as MARIADB } from '../mysql-family/metrics'
-import { inOwnTerms, ownName } from './terms'
+import { metricsIn } from '../mysql-family/metrics'
+import { ownName, TERMS } from './terms'
 
 const SHARED = /\.(queries|connections|threads-running|slow-queries|row-lock-waits|replica-lag)$/
 
 export const METRICS: readonly EngineMetric[] = [
-  ...MARIADB.filter(({ name }) => SHARED.test(name)).map(({ name, rule, help, ...metric }) => ({
-    ...metric,
-    name: ownName(name),
-    ...(rule && { rule: ownName(rule) }),
-    help: inOwnTerms(help),
-  })),
+  ...metricsIn(TERMS)
+    .filter(({ name }) => SHARED.test(name))
+    .map(({ name, rule, ...metric }) => ({ ...metric, name: ownName(name), ...(rule && { rule: ownName(rule) }) })),
   {
     name: 'mysql.rows-changed',
     unit: 'rate',

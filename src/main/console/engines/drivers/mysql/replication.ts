@@ -8,11 +8,15 @@ import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/obser
 import { channelReadings, isIoRunning, isReplicating, lagMetric } from '../mysql-family/channels'
 import { sourceAddressOf, sourceIdOf } from '../mysql-family/channels'
 import { channelSteps, progressOf } from '../mysql-family/progress'
-import { INDEFINITE_WAIT_MS, SHORT_WAIT_MS } from '../mysql-family/replication'
 import { REPLICATION_FILTERS } from '../mysql-family/responses'
 import { buildServerObservation, versionOf, type PollContext } from '../mysql-family/server'
 import { currentReports, multiSourceReplicaOf, REPORT_TTL_MS, upstreamOf } from '../mysql-family/topology'
-import { innodbReadOnlyOption, writeEvidenceOf } from '../mysql-family/write-availability'
+import {
+  INDEFINITE_WAIT_MS,
+  innodbReadOnlyOption,
+  SHORT_WAIT_MS,
+  writeEvidenceOf,
+} from '../mysql-family/write-availability'
 import { describeSet, parseGtidSet, positionOf, subtract, UUID, withoutWriters, type GtidSet } from './gtid'
 import type { replicasSchema, ServerStatus, Status } from './responses'
 import { commitsOf, commonExtras, identityOf, nameOf, offlineRejection, reportedMember } from './server'

@@ -1,8 +1,8 @@
 /** The MySQL alerts that Quorate's shared rules do not cover. */
 import type { EngineRule } from '#contract/engines'
 import { t } from '#core/base'
-import { RULES as MARIADB } from '../mysql-family/rules'
-import { inOwnTerms, ownName } from './terms'
+import { rulesIn } from '../mysql-family/rules'
+import { ownName, TERMS } from './terms'
 
 const SHARED = [
   ...['replication-stopped', 'io-stopped', 'sql-stopped', 'time-lag', 'asynchronous', 'connections', 'went-back'],
@@ -14,14 +14,9 @@ const WARNING = { severity: 'warning', limit: null, source: 'Quorate' } as const
 const LAYOUT = { ...WARNING, severity: 'info', pendingForMs: 0, isLayout: true } as const
 
 export const RULES: readonly EngineRule[] = [
-  ...MARIADB.filter(({ code }) => SHARED.includes(code)).map((rule) => ({
-    ...rule,
-    code: ownName(rule.code),
-    title: inOwnTerms(rule.title),
-    message: inOwnTerms(rule.message),
-    cause: inOwnTerms(rule.cause),
-    advice: inOwnTerms(rule.advice),
-  })),
+  ...rulesIn(TERMS)
+    .filter(({ code }) => SHARED.includes(code))
+    .map((rule) => ({ ...rule, code: ownName(rule.code) })),
   {
     ...WARNING,
     code: 'mysql.source-unreachable',

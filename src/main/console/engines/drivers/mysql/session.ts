@@ -1,5 +1,6 @@
 /** Polls a server, and detects whether it is a member of a group. */
 import * as v from 'valibot'
+import { t, type Text } from '#core/base'
 import { connectionError, DriverError, missingPrivilegeError, versionTooOldError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'
@@ -70,7 +71,7 @@ export class MysqlSession implements Session {
       this.#reads.read('performance_schema.replication_connection_status', heartbeatsSchema, QUERIES.heartbeats)
     const channels = await this.#evidence.withWorkerErrors(
       (await readChannels(query, readHeartbeats)) ??
-        this.#lacks('the privilege REPLICATION CLIENT', 'REPLICATION CLIENT ON *.*'),
+        this.#lacks(t`the privilege REPLICATION CLIENT`, 'REPLICATION CLIENT ON *.*'),
     )
     const status: Status = { server, executed, channels }
     const group = server.group_replication_group_name === '' ? null : await this.#readGroup(query)
@@ -111,7 +112,7 @@ export class MysqlSession implements Session {
     // A primary would pass for a single server.
     const isBlind = evidence.threads === null && this.#reads.isDenied('performance_schema.threads')
     if (isReplication && isBlind && replicas === null && channels.length === 0 && known.length <= 1)
-      this.#lacks('a privilege to see replicas', `SELECT (${THREAD_COLUMNS}) ON performance_schema.threads`)
+      this.#lacks(t`a privilege to see replicas`, `SELECT (${THREAD_COLUMNS}) ON performance_schema.threads`)
     if (isReplication) await this.#marks.refresh(query, server.threads_connected)
     const response = isReplication
       ? buildReplicationResponse({ ...status, replicas, replicaHosts, isInGroup }, context, this.#reports)
@@ -150,14 +151,17 @@ export class MysqlSession implements Session {
     const server = v.parse(serverSchema, values)
     // Each of these would pass for a primary of its own.
     if (!/^(none)?$/i.test(server.wsrep_provider))
-      this.#unsupported('a Galera node of MySQL, as in Percona XtraDB Cluster', 'Quorate reads Galera only on MariaDB.')
+      this.#unsupported(
+        t`a Galera node of MySQL, as in Percona XtraDB Cluster`,
+        t`Quorate reads Galera only on MariaDB.`,
+      )
     if (server.aurora_version !== undefined && server.innodb_read_only === true)
-      this.#unsupported('a reader of Amazon Aurora', 'Attach only the cluster endpoint, which leads to the writer.')
+      this.#unsupported(t`a reader of Amazon Aurora`, t`Attach only the cluster endpoint, which leads to the writer.`)
     return server
   }
 
-  #unsupported(what: string, hint: string): never {
-    const message = `${this.#connection.endpoint} is ${what}, which is not supported.`
+  #unsupported(what: Text, hint: Text): never {
+    const message = t`${this.#connection.endpoint} is ${what}, which is not supported.`
     throw new DriverError(connectionError('bad-answer', 'unknown', 'status', message, hint))
   }
 
@@ -165,14 +169,14 @@ export class MysqlSession implements Session {
     return (
       (await readOptional(query, groupSchema, QUERIES.group)) ??
       this.#lacks(
-        'SELECT on the tables of Group Replication',
+        t`SELECT on the tables of Group Replication`,
         'SELECT ON performance_schema.replication_group_members',
         'SELECT ON performance_schema.replication_group_member_stats',
       )
     )
   }
 
-  #lacks(privilege: string, ...grants: readonly string[]): never {
+  #lacks(privilege: Text, ...grants: readonly string[]): never {
     const { endpoint, access } = this.#connection
     const statements = grants.map((grant) => `GRANT ${grant} TO '${access.auth?.user ?? ''}';`)
     throw new DriverError(missingPrivilegeError(endpoint, privilege, statements.join(' ')))

@@ -2,6 +2,7 @@
  * The NATS driver. VARZ is the liveness check of a server. JSZ grows with the streams and consumers, so it is read in
  * the background.
  */
+import { t } from '#core/base'
 import {
   unknown,
   type GroupObservation,
@@ -85,8 +86,8 @@ const jetStreamDisabledError = (endpoint: string) =>
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} runs NATS without JetStream.`,
-    'Specify a server that has JetStream. If this one had it, its log shows why it was disabled.',
+    t`${endpoint} runs NATS without JetStream.`,
+    t`Specify a server that has JetStream. If this one had it, its log shows why it was disabled.`,
   )
 
 /** State that outlives the sessions with one server. */

@@ -3,6 +3,7 @@
  * for anyone.
  */
 import * as v from 'valibot'
+import { joined, t, TextError } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseBoundedJson } from '../../polling/bounded-json'
 import { ABANDON_AFTER_MS } from '../../limits'
@@ -110,22 +111,23 @@ function systemAccountError(
   { endpoint, host, access }: MemberConnection,
   { auth_required: needsUser }: ServerInfo,
 ): ConnectionError {
-  const hint =
-    `Specify a user of the system account, or the monitoring port: nats://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_MONITORING_PORT}. ` +
-    `In the server's configuration, add the user with accounts { $SYS { users: [{ user: quorate, password: … }] } }, or open the port with http_port: ${DEFAULT_MONITORING_PORT}.`
+  const hint = joined(
+    t`Specify a user of the system account, or the monitoring port: nats://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_MONITORING_PORT}.`,
+    t`In the server's configuration, add the user with accounts { $SYS { users: [{ user: quorate, password: … }] } }, or open the port with http_port: ${DEFAULT_MONITORING_PORT}.`,
+  )
   if (access.auth !== null)
     return connectionError(
       'no-rights',
       'auth-failed',
       'auth',
-      `The user may not query the system account at ${endpoint}.`,
+      t`The user may not query the system account at ${endpoint}.`,
       hint,
     )
   return connectionError(
     needsUser === true ? 'auth-failed' : 'no-rights',
     'auth-failed',
     'auth',
-    `${endpoint} reports its state only to a user of the system account.`,
+    t`${endpoint} reports its state only to a user of the system account.`,
     hint,
   )
 }
@@ -136,7 +138,7 @@ const firstOfServer = (sources: readonly MonitoringSource[], serverId: string): 
     Promise.any(
       sources.map(async (source) => {
         if (v.parse(infoSchema, await source.request('VARZ')).server_id !== serverId)
-          throw new Error('another server responds')
+          throw new TextError(t`another server responds`)
         return source
       }),
     ).catch(() => null),

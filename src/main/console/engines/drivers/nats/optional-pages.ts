@@ -3,6 +3,7 @@
  * monitoring port, if it has one.
  */
 import type * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import { parseWithSchema } from '../../polling/bounded-json'
 import { mostFrequent } from '../../polling/broker-metrics'
@@ -78,7 +79,7 @@ export class OptionalPages {
         (await this.#requestAt(this.#source, page, query)) ??
         (await this.#requestAt(await this.#otherSource(), page, query))
       if (body === undefined)
-        throw new Error(`the login may not publish to $SYS.REQ.SERVER.*.${page}, or the server lacks it`)
+        throw new TextError(t`the login may not publish to $SYS.REQ.SERVER.*.${page}, or the server lacks it`)
       return parseWithSchema(schema, body)
     }
     return this.#connection.requests.optional(page, read, { timeoutMs: TIMEOUT_MS[page], slowMs: Infinity })

@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
   tlsRequiredError,
@@ -29,8 +30,8 @@ const connectionLimitError = (endpoint: string, isOfAccount: boolean): DriverErr
       'bad-answer',
       'unknown',
       'status',
-      `${endpoint} rejects new connections: max_connections is reached.`,
-      'Specify its monitoring port, where /connz lists the clients, or raise max_connections.',
+      t`${endpoint} rejects new connections: max_connections is reached.`,
+      t`Specify its monitoring port, where /connz lists the clients, or raise max_connections.`,
     ),
     // Either it is the system account's limit, or VARZ shows it.
     isOwnLimit: true,
@@ -118,7 +119,7 @@ export class ProtocolClient {
   }
 
   close(): void {
-    this.#fail(new Error('the connection is closed'))
+    this.#fail(new TextError(t`the connection is closed`))
   }
 
   #waitFor(key: string, subject = ''): Promise<string | null> {
@@ -150,7 +151,8 @@ export class ProtocolClient {
         this.#fail(error)
       })
       .on('close', () => {
-        if (socket === this.#socket) this.#fail(new Error('the connection closed before the response was complete'))
+        if (socket === this.#socket)
+          this.#fail(new TextError(t`the connection closed before the response was complete`))
       })
   }
 
@@ -202,6 +204,6 @@ export class ProtocolClient {
     else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control))
       this.#fail(new DriverError(authFailedError(endpoint, access.auth)))
     else if (control !== '+OK')
-      this.#fail(new Error(`it sent ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
+      this.#fail(new TextError(t`it sent ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
   }
 }

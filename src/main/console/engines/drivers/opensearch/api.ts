@@ -1,10 +1,12 @@
 /** The REST client of one node, and the meaning of its error responses. */
 import { TOKEN_USER } from '#contract/engines'
+import { t, type Text } from '#core/base'
 import {
   authFailedError,
   connectionError,
   DriverError,
   missingPrivilegeError,
+  reworded,
   type ConnectionError,
 } from '../../connection/errors'
 import type { HttpClient, HttpClientOptions, HttpResponse } from '../../connection/http-client'
@@ -31,8 +33,8 @@ export const hiddenStateError = (endpoint: string): ConnectionError =>
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} does not serve the cluster state.`,
-    'A serverless service has no nodes to observe. A proxy must pass /_cluster and /_nodes.',
+    t`${endpoint} does not serve the cluster state.`,
+    t`A serverless service has no nodes to observe. A proxy must pass /_cluster and /_nodes.`,
   )
 
 const transportPortError = (endpoint: string): ConnectionError =>
@@ -40,8 +42,8 @@ const transportPortError = (endpoint: string): ConnectionError =>
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} is the transport port, which only nodes use.`,
-    'Specify the HTTP port, which is 9200 unless http.port was changed.',
+    t`${endpoint} is the transport port, which only nodes use.`,
+    t`Specify the HTTP port, which is 9200 unless http.port was changed.`,
   )
 
 export class Api {
@@ -88,12 +90,12 @@ export class Api {
 
   #errorOf(path: string, { status, text }: HttpResponse): Error {
     const { endpoint, access } = this.#connection
-    const denied = (message: string, hint: string): DriverError =>
-      new DriverError({ ...authFailedError(endpoint, access.auth), message, hint })
+    const denied = (message: Text, hint: Text): DriverError =>
+      new DriverError(reworded(authFailedError(endpoint, access.auth), { message, hint }))
     if (text.includes('es:ESHttp'))
       return denied(
-        `${endpoint} accepts only requests that are signed for AWS.`,
-        "Allow the console's address in the access policy, or attach through a signing proxy.",
+        t`${endpoint} accepts only requests that are signed for AWS.`,
+        t`Allow the console's address in the access policy, or attach through a signing proxy.`,
       )
     if (
       /^\/_(cluster\/state|nodes)/.test(path) &&
@@ -103,8 +105,8 @@ export class Api {
     if (status === 401)
       return access.auth?.user === TOKEN_USER
         ? denied(
-            `${endpoint} does not accept the API key.`,
-            'Check that it has not expired. A password needs its user.',
+            t`${endpoint} does not accept the API key.`,
+            t`Check that it has not expired. A password needs its user.`,
           )
         : new DriverError(authFailedError(endpoint, access.auth))
     if (status === 403 && !text.includes('cluster_block_exception')) {

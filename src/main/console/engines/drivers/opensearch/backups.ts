@@ -1,8 +1,9 @@
 /** Snapshots count as backups, whether manual or created by a policy. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { localize, t } from '#core/base'
+import { DriverError } from '../../connection/errors'
 import { backupFinding, type BackupsReading, type EngineBackups } from '../../backups'
-import { reasonOf } from '../../readiness'
+import { reasonTextOf } from '../../readiness'
 import type { Api } from './api'
 import { byName, line, listOf, request } from './responses'
 
@@ -23,10 +24,13 @@ const snapshotsIn = (repository: string) =>
     v.object({ snapshots: listOf(v.object({ snapshot: line, state: line, start_time_in_millis: v.number() })) }),
   )
 
-function unread(error: unknown): Pick<BackupsReading, 'error' | 'unchecked'> {
-  const reason = reasonOf(error)
-  const grant = reason.includes(' lacks ') ? GRANT : null
-  return { error: reason, unchecked: [{ code: 'snapshots', members: [], title: t`Snapshots`, reason, grant }] }
+function unread(error: unknown): Pick<BackupsReading, 'error' | 'localized' | 'unchecked'> {
+  const reason = reasonTextOf(error)
+  const grant = error instanceof DriverError && error.connectionError.code === 'no-rights' ? GRANT : null
+  return {
+    ...localize({ error: reason }),
+    unchecked: [{ code: 'snapshots', members: [], title: t`Snapshots`, ...localize({ reason }), grant }],
+  }
 }
 
 async function readSnapshots(api: Api): Promise<BackupsReading> {

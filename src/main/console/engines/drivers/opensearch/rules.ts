@@ -113,7 +113,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Disk above a watermark`,
     message: t`The disk of {name} is {value} % full, beyond the watermark {detail}.`,
     cause: t`Beyond low a node gets no further replicas, beyond high its shards move away, and at flood_stage writes are blocked.`,
-    advice: t.context('opensearch')`Add disk space or nodes, or delete old indices.`,
+    advice: t`Add disk space or nodes, or delete old indices.`,
   },
   {
     ...OWN,

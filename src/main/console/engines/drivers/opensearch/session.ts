@@ -2,6 +2,7 @@
  * The session with one endpoint. The head of the node's own cluster state is the liveness check. All else is read in
  * the background, since it is large, or waits for other nodes.
  */
+import { t, TextError } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { connectionError, DriverError, notRelayedError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -70,7 +71,7 @@ export class NodeSession implements Session {
     const { kind, id, info, label } = identity
     // The next session finds out what is there now.
     if (kind === 'node' && Object.keys(stats?.value.value.nodes ?? {}).some((each) => each !== id))
-      throw new Error('several nodes respond at this address')
+      throw new TextError(t`several nodes respond at this address`)
     const firstReads = [this.#peers, this.#stats, this.#settings, this.#explanations].flatMap(({ isNew, inFlight }) =>
       isFirst && isNew && inFlight ? [inFlight] : [],
     )
@@ -133,7 +134,7 @@ export class NodeSession implements Session {
     if (identity.kind === 'entrance') await this.#peers.refresh()
     await withTimeoutOr(this.#refresh(identity, head), POLL_WAIT_MS, null)
     const state = this.#state.latest?.value
-    if (state === undefined) throw this.#state.failure ?? new Error('no cluster state')
+    if (state === undefined) throw this.#state.failure ?? new TextError(t`no cluster state`)
     for (const { failure, latest } of [this.#peers, this.#stats])
       if (latest === null && failure instanceof DriverError && failure.connectionError.code === 'no-rights')
         throw failure
@@ -196,7 +197,7 @@ const departed = (name: string): PollResult => ({
     'unreachable',
     'refused',
     'status',
-    `${name} has left the cluster.`,
-    'If it was replaced, remove it from the members.',
+    t`${name} has left the cluster.`,
+    t`If it was replaced, remove it from the members.`,
   ),
 })

@@ -2,6 +2,7 @@
  * Polls one member's REST API: its own status in every poll, and the DCS (distributed configuration store)
  * periodically.
  */
+import { t, TextError } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { isDialable } from '../../polling/sanitize'
 import type { MemberResponse } from '../../engine'
@@ -87,11 +88,11 @@ export class ApiSession implements Session {
       throw new DriverError(
         missingPrivilegeError(
           endpoint,
-          'permission to GET /patroni',
-          'let the proxy in front of Patroni pass GET /patroni, /cluster, /config and /history',
+          t`permission to GET /patroni`,
+          t`let the proxy in front of Patroni pass GET /patroni, /cluster, /config and /history`,
         ),
       )
-    if (status !== 200) throw new Error(`/patroni has the status ${status}`)
+    if (status !== 200) throw new TextError(t`/patroni has the status ${status}`)
     const own = parseMemberStatus(text)
     if (TOO_OLD.test(own.patroni.version))
       throw new DriverError(versionTooOldError(endpoint, PATRONI, own.patroni.version, '2.0'))

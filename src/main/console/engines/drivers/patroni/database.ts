@@ -1,6 +1,7 @@
 /** The connection to a member's PostgreSQL, which the PostgreSQL driver polls. */
 import { once } from 'node:events'
 import { targetOfDraft } from '#contract/attaching'
+import { mapText, t, TextError, textOf, type Text } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { ConnectionConfig, PollResult, CanaryConnection, Driver, MemberClient } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
@@ -9,7 +10,7 @@ import { loadTls } from '../../connection/tls'
 import { POSTGRES } from '../postgres/description'
 import { connectMember } from '../../connection/tunnel'
 import { splitEndpoint } from '../../connection/transport'
-import { fromTunnelFailure, connectionError, DriverError } from '../../connection/errors'
+import { connectionError, DriverError, fromTunnelFailure, reworded } from '../../connection/errors'
 import { storedDatabaseAddress } from './poll-result'
 
 /** PostgreSQL responds to this with one letter, before any login. */
@@ -28,14 +29,14 @@ export async function databaseAccess(
   auth: ConnectionConfig['auth'],
 ): Promise<Omit<ConnectionConfig, 'tunnel'>> {
   const { sslrootcert, sslmode = sslrootcert === undefined ? 'disable' : 'verify-full' } = options
-  const tlsError = (message: string, hint = ''): DriverError =>
+  const tlsError = (message: Text, hint: Text = ''): DriverError =>
     new DriverError(connectionError('bad-certificate', 'auth-failed', 'tls', message, hint))
   const verify = new Map(Object.entries(SSL_MODES)).get(sslmode)
   if (verify === undefined)
-    throw tlsError(`PostgreSQL has no sslmode ${sslmode}.`, `Specify one of ${Object.keys(SSL_MODES).join(', ')}.`)
+    throw tlsError(t`PostgreSQL has no sslmode ${sslmode}.`, t`Specify one of ${Object.keys(SSL_MODES).join(', ')}.`)
   const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
   const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
-  if (!tls.ok) throw tlsError(tls.error.message, tls.error.hint)
+  if (!tls.ok) throw tlsError(textOf(tls.error, 'message'), textOf(tls.error, 'hint'))
   return { tls: tls.value, auth, options, ...(onClosed && { onClosed }) }
 }
 
@@ -50,11 +51,13 @@ const toPostgresMembers = (known: readonly KnownMember[]): KnownMember[] =>
 /** Rewrites the postgres:// addresses in the PostgreSQL driver's hints to patroni://. */
 function withPatroniHints(outcome: PollResult): PollResult {
   if (outcome.ok) return outcome
-  const hint = outcome.connectionError.hint.replace(
-    /postgres:\/\/[^\s/?)]+\/?/g,
-    (written) => `patroni://…${written.endsWith('/') ? '?database=' : ''}`,
+  const hint = mapText(textOf(outcome.connectionError, 'hint'), (each) =>
+    each.replace(
+      /postgres:\/\/[^\s/?)），。]+\/?/g,
+      (written) => `patroni://…${written.endsWith('/') ? '?database=' : ''}`,
+    ),
   )
-  return { ok: false, connectionError: { ...outcome.connectionError, hint } }
+  return { ok: false, connectionError: reworded(outcome.connectionError, { hint }) }
 }
 
 export class DatabaseConnection {
@@ -125,7 +128,7 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
   { endpoint, clientAddress },
   access,
 ): Promise<CanaryConnection> => {
-  if (clientAddress === undefined) throw new Error(`${endpoint} reports no address for its PostgreSQL.`)
+  if (clientAddress === undefined) throw new TextError(t`${endpoint} reports no address for its PostgreSQL.`)
   const [postgres, login] = await Promise.all([driver(), databaseAccess(access, access.auth)])
   const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
   const canary = await postgres

@@ -6,6 +6,7 @@
  * DCS is not asked. Because it notices that only after a loop, a process also has just one `/cluster` in flight per
  * cluster, and after a timeout asks only members that have reached the DCS since.
  */
+import { t, TextError } from '#core/base'
 import type { HttpClient } from '../../connection/http-client'
 import { BACKOFF_MS_MAX, backoffIn, type Backoff } from '../../polling/backoff'
 import { CLOCK_RESOLUTION_MS, dcsAgeMs, type ApiPollResult } from './poll-result'
@@ -102,7 +103,7 @@ export class DcsReader {
   }
 
   async #getInTurn(path: string, seen: Sighting): Promise<string> {
-    if (this.#missesDcs(seen)) throw new Error(`${this.#endpoint} does not reach the store`)
+    if (this.#missesDcs(seen)) throw new TextError(t`${this.#endpoint} does not reach the store`)
     // A member that keeps timing out must not hold up the others.
     if (this.#backoffOf(path, seen).hasTimedOut) return this.#get(path, seen)
     const shared = sharedStateOf(seen)
@@ -118,12 +119,12 @@ export class DcsReader {
   async #get(path: string, seen: Sighting): Promise<string> {
     const [shared, backoff] = [sharedStateOf(seen), this.#backoffOf(path, seen)]
     if (backoff.isWaiting || reachedDcsAtMs(seen) < shared.timedOutAtMs)
-      throw new Error(`a read of the store has timed out, so ${this.#endpoint} is not asked yet`)
+      throw new TextError(t`a read of the store has timed out, so ${this.#endpoint} is not asked yet`)
     const isRetry = backoff.hasTimedOut
     try {
       return await backoff.track(async () => {
         const { status, text } = await this.#http.get(path, DCS_TIMEOUT_MS)
-        if (status !== 200) throw new Error(`${this.#endpoint} answers GET ${path} with the status ${status}`)
+        if (status !== 200) throw new TextError(t`${this.#endpoint} answers GET ${path} with the status ${status}`)
         return text
       })
     } finally {

@@ -5,7 +5,7 @@
 import * as v from 'valibot'
 import { isScalar, isSeq, parseDocument, visit, type Document, type YAMLError } from 'yaml'
 import { endpointSchema, type ConnectionErrorCode } from '#contract/engines'
-import { fail, lineAt, ok, type Result } from '#core/base'
+import { errorText, fail, joined, lineAt, ok, t, TextError, textOf, type Result, type Text } from '#core/base'
 import { parseAddress, withPort } from '../../attach/address'
 import type { EngineDiscovery } from '../../attach/discovery'
 import { HttpClient } from '../../connection/http-client'
@@ -22,7 +22,7 @@ const SECTION_LINE = new RegExp(`^\\s*(${SECTIONS.join('|')}):(\\s|$)`, 'm')
 const OTHER_STORES = ['consul', 'zookeeper', 'exhibitor', 'kubernetes', 'raft']
 const DCS_PORT = 2379
 const DCS_HOSTS_MAX = 3
-const MEMBER_ADDRESS_HINT = 'Or specify the address of one member’s REST API.'
+const MEMBER_ADDRESS_HINT = t`Or specify the address of one member’s REST API.`
 
 /** Returns the first value that is set; list items are joined with commas. */
 function firstValue(file: Document, ...paths: readonly string[]): string | undefined {
@@ -66,11 +66,10 @@ function dcsConfigOf(file: Document) {
 }
 
 /** The parser's own messages quote the text, which may hold a password. */
-function describeError(text: string, { code, pos }: YAMLError): string {
+function describeError(text: string, { code, pos }: YAMLError): Text {
   const tab = text.search(/^ *\t\s*?[^\s#]/m)
-  if (tab >= 0)
-    return `YAML allows no tabs for indentation, line ${String(lineAt(text, tab))}. Replace them with spaces.`
-  return `The text is not valid YAML, line ${String(lineAt(text, pos[0]))}: ${code.toLowerCase().replaceAll('_', ' ')}.`
+  if (tab >= 0) return t`YAML allows no tabs for indentation, line ${lineAt(text, tab)}. Replace them with spaces.`
+  return t`The text is not valid YAML, line ${lineAt(text, pos[0])}: ${code.toLowerCase().replaceAll('_', ' ')}.`
 }
 
 function readFile(text: string): ParsedSetting[] | null {
@@ -137,7 +136,7 @@ async function readPrefix(
       CONNECTION_TEST_TIMEOUT_MS,
       body && { body: JSON.stringify(body), headers: token === undefined ? {} : { authorization: token } },
     )
-    if (status !== 200) throw new Error(`it responds with status ${String(status)}`)
+    if (status !== 200) throw new TextError(t`it responds with status ${status}`)
     return text
   }
   if (hasApiV2)
@@ -173,16 +172,20 @@ async function locate(
   if (dcs === null || scope === undefined)
     return fail(
       'unreachable',
-      'The file does not name its cluster.',
-      `Add a line "scope: NAME". ${MEMBER_ADDRESS_HINT}`,
+      t`The file does not name its cluster.`,
+      joined(t`Add a line "scope: NAME".`, MEMBER_ADDRESS_HINT),
     )
   if (!mayReadFiles && (dcs.tls?.ca ?? dcs.tls?.certificate ?? dcs.tls?.key ?? null) !== null)
-    return fail('bad-certificate', 'A signed-in user cannot name certificate files of the server.', MEMBER_ADDRESS_HINT)
+    return fail(
+      'bad-certificate',
+      t`A signed-in user cannot name certificate files of the server.`,
+      MEMBER_ADDRESS_HINT,
+    )
   const tls = await loadTls(dcs.tls, Date.now())
   const ready = tls.ok ? await tunnels?.connectHost() : tls
   if (ready?.ok === false) return ready
   const prefix = `/${firstValue(file, 'namespace') ?? 'service'}/${scope}/members`.replace(/\/+/g, '/')
-  let reason = 'its address is not host:port'
+  let reason: Text = t`its address is not host:port`
   for (const host of dcs.hosts.filter((each) => v.is(endpointSchema, each))) {
     const found = await withTunnel(tunnels, host, (tunnel) => {
       const http = new HttpClient(
@@ -195,13 +198,17 @@ async function locate(
       )
       return readPrefix(http, dcs, prefix)
         .catch((error: unknown) =>
-          v.isValiError(error) ? 'its response cannot be read' : (tunnel?.failure?.message ?? (error as Error).message),
+          v.isValiError(error)
+            ? t`its response cannot be read`
+            : tunnel?.failure
+              ? textOf(tunnel.failure, 'message')
+              : errorText(error),
         )
         .finally(() => {
           http.close()
         })
     })
-    if (typeof found === 'string') reason = found
+    if (!Array.isArray(found)) reason = found
     else {
       const endpoints = found
         .map((each) => v.safeParse(jsonOf({ api_url: v.string() }), each))
@@ -211,15 +218,15 @@ async function locate(
         ? ok(usable)
         : fail(
             'unreachable',
-            `The store at ${host} has no members in ${prefix}.`,
-            `Check scope and namespace. ${MEMBER_ADDRESS_HINT}`,
+            t`The store at ${host} has no members in ${prefix}.`,
+            joined(t`Check scope and namespace.`, MEMBER_ADDRESS_HINT),
           )
     }
   }
   return fail(
     'unreachable',
-    `The store at ${dcs.hosts.join(', ')} was not read: ${reason}.`,
-    `Check its address and credentials in the text. ${MEMBER_ADDRESS_HINT}`,
+    t`The store at ${dcs.hosts.join(', ')} was not read: ${reason}.`,
+    joined(t`Check its address and credentials in the text.`, MEMBER_ADDRESS_HINT),
   )
 }
 

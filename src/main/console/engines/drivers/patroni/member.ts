@@ -1,4 +1,5 @@
 /** Polls one member: its REST API, and its PostgreSQL if there is a login or the API does not respond. */
+import { joined, t, TextError, textOf, type Text } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, MemberClient } from '../../engine'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
@@ -52,7 +53,7 @@ function connectPeer(endpoint: string, access: ConnectionConfig) {
     },
     poll: async (timeoutMs: number, known: readonly KnownMember[]): Promise<ApiPollResult> => {
       if (!(await member.poll(timeoutMs, known)).ok || latest === undefined)
-        throw new Error(`${endpoint} is not responding.`)
+        throw new TextError(t`${endpoint} is not responding.`)
       return latest
     },
   }
@@ -141,28 +142,28 @@ export class PatroniMember implements MemberClient {
       }
     }
     if (port === 'refused') this.#lastKnownRole = null
-    const unreachableOutcome = (reachability: 'unknown' | 'timeout', detail: string): PollResult => ({
+    const unreachableOutcome = (reachability: 'unknown' | 'timeout', detail: Text): PollResult => ({
       ok: false,
       connectionError: connectionError(
         'unreachable',
         reachability,
         failure.step,
-        `${failure.message} ${detail}`,
-        'Check the route from here to the member.',
+        joined(textOf(failure, 'message'), detail),
+        t`Check the route from here to the member.`,
       ),
     })
     // Only the database's own port proves that the database is down.
     if (failure.reachability === 'refused' && port === 'silent')
       return unreachableOutcome(
         isPaused ? 'unknown' : 'timeout',
-        'Its PostgreSQL cannot be reached, and may still run.',
+        t`Its PostgreSQL cannot be reached, and may still run.`,
       )
     const { ttl, loop_wait } = other?.settings ?? DEFAULT_SETTINGS
     const renewsKey =
       unresponsiveMs > 1_000 * (ttl + 2 * loop_wait) + ROLE_TTL_MS &&
       cluster?.members.some(({ name }) => name === self.name)
     return renewsKey
-      ? unreachableOutcome('unknown', 'The member still renews its key in the store.')
+      ? unreachableOutcome('unknown', t`The member still renews its key in the store.`)
       : { ok: false, connectionError: failure }
   }
 
@@ -225,8 +226,8 @@ export class PatroniMember implements MemberClient {
             'different-clusters',
             'unknown',
             'status',
-            `${address} belongs to another cluster.`,
-            'Check postgresql.connect_address.',
+            t`${address} belongs to another cluster.`,
+            t`Check postgresql.connect_address.`,
           ),
         }
       : outcome

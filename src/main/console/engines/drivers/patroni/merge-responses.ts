@@ -2,9 +2,10 @@
  * Merges the reports of Patroni and its PostgreSQL into one observation. PostgreSQL is authoritative for WAL and
  * writes, Patroni for failover. Pure.
  */
+import { localize } from '#core/base'
 import { isUnknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
-import type { ConnectionError } from '../../connection/errors'
+import { messageWithHint, type ConnectionError } from '../../connection/errors'
 import { PATRONI } from './description'
 import { STANDBY_CLUSTER } from './observation'
 import { withNotes, type ApiPollResult } from './poll-result'
@@ -54,16 +55,19 @@ function mergeGroups(patroni: GroupObservation, postgres: GroupObservation, mana
 /** The members remain visible through Patroni, so all login failures form one cluster-wide issue. */
 function loginFailureReading(
   { report: observation }: MemberResponse,
-  { reachability, message, hint, needsPassword }: ConnectionError,
+  error: ConnectionError,
   hasPassword: boolean,
 ): Reading | null {
+  const { reachability, message, needsPassword } = error
   // Patroni holds its own connection, and as a superuser it may use the reserved slots.
   if (observation.groups[0]?.role === 'primary' && /too many clients|connection slots/.test(message)) {
     return { rule: 'postgres.connections-exhausted', detail: 'max_connections' }
   }
   if (needsPassword && !hasPassword) return { rule: 'patroni.db-password', about: null }
   const shouldRespond = reachability === 'auth-failed' || observation.extras['databaseState'] === 'running'
-  return shouldRespond ? { rule: 'patroni.db-login', about: null, detail: `${message} ${hint}` } : null
+  return shouldRespond
+    ? { rule: 'patroni.db-login', about: null, ...localize({ detail: messageWithHint(error) }) }
+    : null
 }
 
 /** Patroni keeps a slot on the primary for a member that streams from another, and advances it itself. */

@@ -3,7 +3,7 @@
  * cluster.
  */
 import type { EngineRule } from '#contract/engines'
-import { t } from '#core/base'
+import { bySurface, t } from '#core/base'
 
 export const RULES: readonly EngineRule[] = [
   {
@@ -83,7 +83,10 @@ export const RULES: readonly EngineRule[] = [
     title: t`Database password is missing`,
     message: t`The database password is missing, so only Patroni is read, not PostgreSQL.`,
     cause: t`None was given, or this machine has no secret store and the console has restarted.`,
-    advice: t`Enter it again under the credentials of the cluster, or give it with --db-password-file.`,
+    advice: bySurface(
+      t`Enter it again under the credentials of the cluster, or give it with --db-password-file.`,
+      t`Enter it again under Edit connection.`,
+    ),
   },
   {
     code: 'patroni.unlocked',
@@ -195,7 +198,10 @@ export const RULES: readonly EngineRule[] = [
     title: t`Patroni is paused`,
     message: t`Patroni is paused: it promotes no standby and restarts nothing.`,
     cause: t`Somebody has paused it, with Quorate or patronictl.`,
-    advice: t`Resume Patroni when the maintenance is over: quorate plan CLUSTER resume.`,
+    advice: bySurface(
+      t`Resume Patroni when the maintenance is over: quorate plan CLUSTER resume.`,
+      t`Resume Patroni when the maintenance is over, from the Operate menu.`,
+    ),
   },
   {
     code: 'patroni.switchover',
@@ -219,7 +225,10 @@ export const RULES: readonly EngineRule[] = [
     title: t`Restart is pending`,
     message: t`{name} needs a restart for changed settings.`,
     cause: t`A setting was changed that PostgreSQL reads only when it starts.`,
-    advice: t`Restart the members: quorate plan CLUSTER restart --all. The plan names the settings, and the order that they need.`,
+    advice: bySurface(
+      t`Restart the members: quorate plan CLUSTER restart --all. The plan names the settings, and the order that they need.`,
+      t`Restart the members, from the Operate menu. The plan names the settings, and the order that they need.`,
+    ),
   },
   {
     code: 'patroni.standby-cluster',

@@ -1,5 +1,6 @@
 /** The canary's connection. It changes no setting, so that its commit behaves like an application's. */
 import pg from 'pg'
+import { t, TextError } from '#core/base'
 import type { ConnectionConfig, CanaryConnection } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { openPgConnection, redactedMessage, type PgConnection } from './connection'
@@ -33,7 +34,7 @@ export async function openCanary(
       } catch (error) {
         if (!(error instanceof pg.DatabaseError) || !WRITE_REJECTION_CODES.includes(error.code ?? '')) throw error
         if ((await client.query(IF_IN_RECOVERY))?.length !== 0)
-          throw new Error(`${endpoint} is a standby.`, { cause: error })
+          throw new TextError(t`${endpoint} is a standby.`, { cause: error })
         // A session retains the settings that its database and role had at login, so it would stay read-only.
         client.close()
         connection = null

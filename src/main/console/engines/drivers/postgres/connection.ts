@@ -3,15 +3,17 @@ import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import pg from 'pg'
 import { addressOf } from '#contract/engines'
+import { t, TextError, type Text } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
+  authFailedError,
   badResponseError,
-  missingPrivilegeError,
-  tlsRequiredError,
-  tlsNotSupportedError,
   connectionError,
   DriverError,
-  authFailedError,
+  missingPrivilegeError,
+  reworded,
+  tlsNotSupportedError,
+  tlsRequiredError,
   type ConnectionError,
 } from '../../connection/errors'
 import { SSL_REQUEST, ENGINE, DEFAULTS } from './constants'
@@ -72,7 +74,7 @@ const waitForEvent = <Value>(socket: Socket, event: 'data' | 'secureConnect'): P
       .once(event, resolve)
       .once('error', reject)
       .once('close', () => {
-        reject(new Error('the connection closed before the response was complete'))
+        reject(new TextError(t`the connection closed before the response was complete`))
       })
   })
 
@@ -86,7 +88,7 @@ async function openSocket(transport: MemberConnection): Promise<Socket> {
     throw new DriverError(
       response === 'N'
         ? tlsNotSupportedError(transport.endpoint, ENGINE)
-        : badResponseError(transport.endpoint, ENGINE, 'it neither accepts nor declines TLS'),
+        : badResponseError(transport.endpoint, ENGINE, t`it neither accepts nor declines TLS`),
     )
   const secure = transport.upgradeToTls(plain)
   await waitForEvent(secure, 'secureConnect')
@@ -105,8 +107,8 @@ const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError
     'auth-failed',
     'auth-failed',
     'auth',
-    `${endpoint} requests the password in clear text, and has not proved its identity.`,
-    `Use scram-sha-256 in pg_hba.conf, or ${addressOf(ENGINE, endpoint, true)}. To send it anyway, add cleartext=allow.`,
+    t`${endpoint} requests the password in clear text, and has not proved its identity.`,
+    t`Use scram-sha-256 in pg_hba.conf, or ${addressOf(ENGINE, endpoint, true)}. To send it anyway, add cleartext=allow.`,
   ),
   needsPassword: true,
 })
@@ -152,8 +154,8 @@ export async function openPgConnection(transport: MemberConnection): Promise<PgC
   client.connection.on('message', ({ name }: { readonly name: string }) => {
     // Each challenge takes up to 100,000 hash iterations, in the thread pool that also serves file reads and DNS
     // lookups.
-    if (name === 'authenticationSASLContinue' && (challenges += 1) > 1) throw new Error('it repeats its challenge')
-    if ((messages += 1) > MESSAGES_MAX) throw new Error('it sends too many messages')
+    if (name === 'authenticationSASLContinue' && (challenges += 1) > 1) throw new TextError(t`it repeats its challenge`)
+    if ((messages += 1) > MESSAGES_MAX) throw new TextError(t`it sends too many messages`)
   })
   await client.connect()
   return {
@@ -176,24 +178,23 @@ function authorizationError(transport: MemberConnection, serverMessage: string):
       'certificate-rejected',
       'auth-failed',
       'auth',
-      `${endpoint} reports: ${serverMessage}.`,
-      'Specify a client certificate that was issued to this user.',
+      t`${endpoint} reports: ${serverMessage}.`,
+      t`Specify a client certificate that was issued to this user.`,
     )
   if (!serverMessage.includes('pg_hba.conf')) return authFailedError(endpoint, access.auth)
   const entry = `host ${quoted(databaseOf(transport))} ${quoted(userOf(transport))} ADDRESS/32 scram-sha-256`
   // The server returns the same error whether it requires TLS or has no pg_hba.conf entry for this user at all.
   return access.tls === null
-    ? {
-        ...tlsRequiredError(endpoint, ENGINE),
-        message: `${endpoint} expects TLS, or does not admit this user: ${serverMessage}.`,
-        hint: `Attach it as ${addressOf(ENGINE, endpoint, true)}, or add to pg_hba.conf: ${entry}`,
-      }
+    ? reworded(tlsRequiredError(endpoint, ENGINE), {
+        message: t`${endpoint} expects TLS, or does not admit this user: ${serverMessage}.`,
+        hint: t`Attach it as ${addressOf(ENGINE, endpoint, true)}, or add to pg_hba.conf: ${entry}`,
+      })
     : connectionError(
         'no-rights',
         'auth-failed',
         'auth',
-        `${endpoint} does not admit this user: ${serverMessage}.`,
-        `Add to pg_hba.conf: ${entry}`,
+        t`${endpoint} does not admit this user: ${serverMessage}.`,
+        t`Add to pg_hba.conf: ${entry}`,
       )
 }
 
@@ -202,21 +203,21 @@ const unknownDatabaseError = (transport: MemberConnection): ConnectionError =>
     'auth-failed',
     'auth-failed',
     'auth',
-    `${transport.endpoint} has no database ${databaseOf(transport)}.`,
-    `Name any database that exists: ${addressOf(ENGINE, `${transport.endpoint}/NAME`, false)}`,
+    t`${transport.endpoint} has no database ${databaseOf(transport)}.`,
+    t`Name any database that exists: ${addressOf(ENGINE, `${transport.endpoint}/NAME`, false)}`,
   )
 
 /**
  * A pooler's failure is no evidence about the server behind it. As with a timeout, the other members decide whether
  * that server is down.
  */
-export const poolerError = (endpoint: string, serverMessage: string): ConnectionError =>
+export const poolerError = (endpoint: string, serverMessage: Text): ConnectionError =>
   connectionError(
     'unreachable',
     'timeout',
     'status',
-    `The server behind the pooler at ${endpoint} cannot be reached: ${serverMessage}.`,
-    'Check the pooler and its log, or specify the port of the server itself.',
+    t`The server behind the pooler at ${endpoint} cannot be reached: ${serverMessage}.`,
+    t`Check the pooler and its log, or specify the port of the server itself.`,
   )
 
 /** PgBouncer gives all its errors the code of a protocol violation. */
@@ -238,8 +239,8 @@ const tooManyConnectionsError = (endpoint: string, serverMessage: string, settin
     'unreachable',
     'unknown',
     'status',
-    `${endpoint} has no free connection: ${serverMessage}.`,
-    `End idle sessions, or raise ${setting}.`,
+    t`${endpoint} has no free connection: ${serverMessage}.`,
+    t`End idle sessions, or raise ${setting}.`,
   )
 
 /** True if the server is starting up, recovering from a crash, or shutting down. */
@@ -255,8 +256,8 @@ export const auroraError = (endpoint: string): ConnectionError =>
     'bad-answer',
     'unknown',
     'status',
-    `${endpoint} runs Amazon Aurora, which Quorate does not support: its replicas share storage, and stream no WAL.`,
-    'Watch it with CloudWatch, or with aurora_replica_status().',
+    t`${endpoint} runs Amazon Aurora, which Quorate does not support: its replicas share storage, and stream no WAL.`,
+    t`Watch it with CloudWatch, or with aurora_replica_status().`,
   )
 
 /** Names the object, since pg_monitor does not help where its privilege was revoked. */
@@ -292,7 +293,7 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
       return error.routine === 'CheckMyDatabase'
         ? missingPrivilegeError(
             endpoint,
-            'the privilege CONNECT',
+            t`the privilege CONNECT`,
             `GRANT CONNECT ON DATABASE ${quoted(databaseOf(transport))} TO ${quoted(userOf(transport))};`,
           )
         : revokedPrivilegeError(transport, serverMessage)
@@ -307,15 +308,15 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             'unreachable',
             'unknown',
             'status',
-            `${endpoint} is a standby that accepts no connections.`,
-            'Set hot_standby = on to observe it.',
+            t`${endpoint} is a standby that accepts no connections.`,
+            t`Set hot_standby = on to observe it.`,
           )
         : connectionError(
             'unreachable',
             'refused',
             'status',
-            `${endpoint} accepts no connections now: ${serverMessage}.`,
-            'Wait until it has started, and read its log.',
+            t`${endpoint} accepts no connections now: ${serverMessage}.`,
+            t`Wait until it has started, and read its log.`,
           )
     case '53300':
       return /for (role|database) "/.test(serverMessage)

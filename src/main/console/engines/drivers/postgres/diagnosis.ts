@@ -1,5 +1,6 @@
 /** The queries that are sent only while the status shows a symptom. */
 import * as v from 'valibot'
+import type { Text } from '#core/base'
 import type { Requests } from '../../polling/requests'
 import { isQueryError, type PgConnection } from './connection'
 import {
@@ -41,7 +42,7 @@ export interface Diagnosis {
   readonly locks?: Locks | null
   /** The client that holds the most connections. */
   readonly topClient?: string | undefined
-  readonly oldestSnapshot?: string | undefined
+  readonly oldestSnapshot?: Text | undefined
   readonly isDiskFull?: boolean
 }
 

@@ -1,4 +1,5 @@
 /** The PostgreSQL driver: one connection per server, and two queries per poll. */
+import { t } from '#core/base'
 import { unknown, type Measured } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { HINT_RETRY_MS } from '../../limits'
@@ -78,7 +79,7 @@ export function openSession(transport: MemberConnection): Session {
         const isPoolerDown =
           error.code === 'ECONNREFUSED' && noteOf(findMemberByAddress(known, transport.endpoint), 'pooler') !== ''
         const failure = isPoolerDown
-          ? poolerError(transport.endpoint, 'the pooler refuses connections')
+          ? poolerError(transport.endpoint, t`the pooler refuses connections`)
           : classifyServerError(transport, error)
         throw failure === null ? error : new DriverError(failure)
       }),

@@ -1,5 +1,6 @@
 /** Which writes wait for locks, and the session at the head of each queue. Pure. */
 import * as v from 'valibot'
+import { listed, t, type Text } from '#core/base'
 import type { WaitingWrites } from '#core/observation'
 import { json, ms, name, number, rows, rowsAsJson } from './queries'
 
@@ -68,22 +69,26 @@ export const OLDEST_SNAPSHOT_QUERY = `select coalesce((${json(`select pid, appli
   order by age(backend_xmin) desc, xact_start limit 1`)}), 'null')`
 export const oldestSnapshotSchema = v.nullable(holder)
 
-export function describeSession({ pid, application, user, state, sinceMs }: Holder, nowMs: number): string {
-  const age = sinceMs !== null && `transaction ${Math.max(0, Math.round((nowMs - sinceMs) / 1_000))} s old`
-  return `pid ${pid} (${[application, user && `user ${user}`, state, age].filter(Boolean).join(', ')})`
+export function describeSession({ pid, application, user, state, sinceMs }: Holder, nowMs: number): Text {
+  const age = sinceMs !== null && t`transaction ${Math.max(0, Math.round((nowMs - sinceMs) / 1_000))} s old`
+  const facts = [application, user && t`user ${user}`, state, age].flatMap((each) => each || [])
+  return t`pid ${pid} (${listed(facts, 'phrases')})`
 }
 
 /** Follows the blockers to one that waits for no lock itself. Null in a deadlock, or if it has ended. */
-export function headOf({ queues, holders, nowMs }: Locks, queue: Queue): { id: string; detail: string } | null {
+export function headOf({ queues, holders, nowMs }: Locks, queue: Queue): { id: string; detail: Text } | null {
   const queueOf = (pid: number): Queue | undefined => queues.find(({ pids }) => pids.includes(pid))
   const chain = new Set([queue])
   for (const each of chain) {
-    const via = each === queue || !each.isTable ? '' : `pid ${each.pids[0] ?? ''}, which waits for `
+    const blockedBy = (head: Text): Text =>
+      each === queue || !each.isTable
+        ? t`blocked by ${head}`
+        : t`blocked by pid ${each.pids[0] ?? ''}, which waits for ${head}`
     if (each.prepared !== null)
-      return { id: each.prepared, detail: `blocked by ${via}the prepared transaction '${each.prepared}'` }
+      return { id: each.prepared, detail: blockedBy(t`the prepared transaction '${each.prepared}'`) }
     const head = holders.find(({ pid }) => each.blockers.includes(pid) && queueOf(pid) === undefined)
     if (head !== undefined)
-      return { id: `${head.pid}@${head.sinceMs ?? ''}`, detail: `blocked by ${via}${describeSession(head, nowMs)}` }
+      return { id: `${head.pid}@${head.sinceMs ?? ''}`, detail: blockedBy(describeSession(head, nowMs)) }
     for (const pid of each.blockers) chain.add(queueOf(pid) ?? each)
   }
   return null

@@ -1,4 +1,5 @@
 /** The facts of progress in a server's status. Pure. */
+import { listed, t } from '#core/base'
 import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '#core/observation'
 import type { Diagnosis } from './diagnosis'
 import { headOf, lockWaitsOf } from './lock-queues'
@@ -57,9 +58,11 @@ function replayObstacle(
   if (!event) return {}
   if (!/^(Lock|BufferPin):|RecoveryConflict/.test(event)) return { reason: { detail: `startup process, ${event}` } }
   const queue = locks?.queues.find(({ isReplay }) => isReplay)
-  const blocker = locks && queue ? headOf(locks, queue)?.detail : oldestSnapshot && `oldest snapshot: ${oldestSnapshot}`
+  const blocker =
+    locks && queue ? headOf(locks, queue)?.detail : oldestSnapshot && t`oldest snapshot: ${oldestSnapshot}`
+  const facts = [event, queue?.relation, blocker].flatMap((each) => each || [])
   return {
-    reason: { rule: 'postgres.replay-conflict', detail: [event, queue?.relation, blocker].filter(Boolean).join(', ') },
+    reason: { rule: 'postgres.replay-conflict', detail: listed(facts, 'phrases') },
     ...(locks && queue?.sinceMs ? { stillForMs: locks.nowMs - queue.sinceMs } : {}),
   }
 }

@@ -1,6 +1,6 @@
 /** PostgreSQL itself publishes no alerts. Those of its Prometheus exporter are used where they exist. */
 import type { EngineRule } from '#contract/engines'
-import { t } from '#core/base'
+import { bySurface, t } from '#core/base'
 
 const MIXIN = 'postgres_exporter, postgres_mixin'
 const QUORATE_SOURCE = 'Quorate'
@@ -362,7 +362,7 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 10 * MINUTE_MS,
     source: MIXIN,
-    title: t.context('postgres')`Connections are running out`,
+    title: t`Connections are running out`,
     message: t`{value} of the connections of {name} are in use; the limit is {limit}.`,
     cause: t`Clients leave connections open, or queries pile up behind a lock.`,
     advice: t`Check pg_stat_activity. Use a pooler, or raise max_connections, on the standbys first.`,
@@ -399,7 +399,10 @@ export const RULES: readonly EngineRule[] = [
     title: t`Possible members were not contacted`,
     message: t`Further members may listen at {detail}. Quorate logs in there only if you add the address.`,
     cause: t`PostgreSQL does not report at which port a standby listens, and a password is not sent to a guessed address.`,
-    advice: t`Choose “Add a member’s address” in the cluster’s menu, or run quorate cluster add-address. quorate observe takes several: postgres://HOST:PORT,HOST:PORT.`,
+    advice: bySurface(
+      t`Choose “Add a member’s address” in the cluster’s menu, or run quorate cluster add-address. quorate observe takes several: postgres://HOST:PORT,HOST:PORT.`,
+      t`Choose “Add a member’s address” in the cluster’s Settings.`,
+    ),
   },
   {
     code: 'postgres.pooler',

@@ -1,7 +1,7 @@
 /** The backends and prepared transactions of a server, with their blockers. */
 import * as v from 'valibot'
 import type { Session } from '#contract/sessions'
-import { redactStatement, t } from '#core/base'
+import { redactStatement, t, TextError } from '#core/base'
 import {
   oldestTransactionFirst,
   SESSIONS_MAX,
@@ -207,7 +207,7 @@ export const SESSIONS: EngineSessions<PostgresControl> = {
       /0x[\da-f]{2}\b/.test(error.message) ? read('null') : Promise.reject(error),
     )
     if (reply.backends.some(({ type }) => type === null))
-      throw new Error('The monitoring login needs the role pg_monitor to see other sessions.')
+      throw new TextError(t`The monitoring login needs the role pg_monitor to see other sessions.`)
     await nameRelations(control, reply.queues)
     return {
       sessions: sessionsOf(reply).filter((each) => each.id === (id ?? each.id)),

@@ -1,16 +1,18 @@
 /** The management API client of one node, and the meaning of its error responses. */
+import { joined, t, TextError, textOf } from '#core/base'
 import type { HttpResponse, HttpClient } from '../../connection/http-client'
 import { parseWithSchema, parseBoundedJson } from '../../polling/bounded-json'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
-  missingPrivilegeError,
-  tlsRequiredError,
-  connectionRefusedError,
-  versionTooOldError,
-  connectionError,
-  DriverError,
-  wrongEngineError,
   authFailedError,
+  connectionError,
+  connectionRefusedError,
+  DriverError,
+  missingPrivilegeError,
+  reworded,
+  tlsRequiredError,
+  versionTooOldError,
+  wrongEngineError,
   type ConnectionError,
 } from '../../connection/errors'
 import { isVersionAtLeast } from '../../versions'
@@ -49,17 +51,18 @@ export class ManagementApi {
     this.#clients.set(name, client)
     const response = await client.get(PATHS[name] + pathSuffix, REQUEST_TIMEOUT_MS).catch((error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error
-      const { hint, ...failure } = connectionRefusedError(this.#connection.endpoint)
-      throw new DriverError({
-        ...failure,
-        hint: `${hint} A node also closes this port in maintenance mode, and before 4.3 when pause_minority pauses it.`,
-      })
+      const failure = connectionRefusedError(this.#connection.endpoint)
+      const hint = joined(
+        textOf(failure, 'hint'),
+        t`A node also closes this port in maintenance mode, and before 4.3 when pause_minority pauses it.`,
+      )
+      throw new DriverError(reworded(failure, { hint }))
     })
     // A failed health check returns 503.
     if (response.status === 200 || (PATHS[name].startsWith('/api/health/') && response.status === 503))
       return { ...response, reported: parseWithSchema(SCHEMAS[name], parseBoundedJson(response.text)) }
     throw response.status >= 500
-      ? new Error(`status ${response.status} for the ${name}`)
+      ? new TextError(t`status ${response.status} for the ${name}`)
       : new DriverError(this.#classifyResponse(response))
   }
 
@@ -83,7 +86,7 @@ export class ManagementApi {
     throw new DriverError(
       missingPrivilegeError(
         this.#connection.endpoint,
-        'a permission in any virtual host',
+        t`a permission in any virtual host`,
         `rabbitmqctl set_permissions -p / ${this.#shellSafeUser} '^$' '^$' '^$'`,
       ),
     )
@@ -98,7 +101,7 @@ export class ManagementApi {
   #missingTagError(): ConnectionError {
     return missingPrivilegeError(
       this.#connection.endpoint,
-      'the tag monitoring',
+      t`the tag monitoring`,
       `rabbitmqctl set_user_tags ${this.#shellSafeUser} monitoring`,
     )
   }
@@ -107,15 +110,15 @@ export class ManagementApi {
     const { endpoint, access } = this.#connection
     if (text.includes('HTTP request to an HTTPS server')) return tlsRequiredError(endpoint, RABBITMQ)
     if (status !== 401)
-      return wrongEngineError(endpoint, RABBITMQ, `an HTTP server without the management API (status ${status})`)
+      return wrongEngineError(endpoint, RABBITMQ, t`an HTTP server without the management API (status ${status})`)
     if (/Not (management|monitor) user/.test(text)) return this.#missingTagError()
     if (!text.includes('only log in via localhost')) return authFailedError(endpoint, access.auth)
     return connectionError(
       'auth-failed',
       'auth-failed',
       'auth',
-      `${endpoint} allows this user to log in only from localhost.`,
-      'Create a user with the tag monitoring, and use that one.',
+      t`${endpoint} allows this user to log in only from localhost.`,
+      t`Create a user with the tag monitoring, and use that one.`,
     )
   }
 }

@@ -211,7 +211,9 @@ test('a failing check of alarms is listed, and hides no alarm', async () => {
   const { untilTold } = await second({ alarms: [500, ''], nodes: [200, [{ ...node(RB2), disk_free_alarm: true }]] })
   await untilTold({
     progress: {
-      requests: expect.arrayContaining([{ name: PATHS.alarms, error: 'status 500 for the alarms' }]) as unknown,
+      requests: expect.arrayContaining([
+        { name: PATHS.alarms, error: expect.objectContaining({ en: 'status 500 for the alarms' }) },
+      ]) as unknown,
     },
     report: { readings: expect.arrayContaining([{ rule: 'rabbitmq.disk-alarm' }]) as unknown },
   })

@@ -2,7 +2,7 @@
  * The session with one node. A cheap request that it serves locally is the liveness check. Everything else is read in
  * the background, because one hung node stalls those requests on all nodes.
  */
-import { listFirstNames } from '#core/base'
+import { errorText, listFirstNames, localize, mapText, t, TextError } from '#core/base'
 import { unknown, type ProgressFacts, type Reading } from '#core/observation'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
@@ -140,7 +140,7 @@ export class NodeSession implements Session {
     await withTimeoutOr(this.#refresh(known), endMs - performance.now(), null)
     const overview = this.#overview.latest?.value
     if (overview === undefined && this.#overview.failure !== null) throw this.#overview.failure
-    if (overview !== undefined && overview.node !== this.#self) throw new Error('the node name keeps changing')
+    if (overview !== undefined && overview.node !== this.#self) throw new TextError(t`the node name keeps changing`)
     const [self, connection] = [this.#self, this.#connection]
     const basics = { rttMs: response.rttMs, version: overview?.rabbitmq_version ?? NOT_REPORTED }
     // Only the overview names the node, and it blocks while any node hangs.
@@ -304,10 +304,18 @@ export class NodeSession implements Session {
       latest === null
         ? performance.now() - this.#startedAtMs > STARTUP_TIMEOUT_MS.hung
         : this.#list.latestWithin(MAX_AGE_MS.large) === null
-    const reason = latest === null || isLate ? failure?.message.slice(0, DETAIL_CHARACTERS_MAX) : undefined
+    const reason =
+      failure && (latest === null || isLate)
+        ? mapText(errorText(failure), (each) => each.slice(0, DETAIL_CHARACTERS_MAX))
+        : undefined
     return [
       ...(isLate || reason !== undefined
-        ? [{ rule: 'rabbitmq.queues-unread' as const, detail: reason ?? 'its response has not arrived yet.' }]
+        ? [
+            {
+              rule: 'rabbitmq.queues-unread' as const,
+              ...localize({ detail: reason ?? t`its response has not arrived yet.` }),
+            },
+          ]
         : []),
       ...(hidden > 0 ? [{ rule: 'rabbitmq.queues-hidden' as const, about: null, value: hidden }] : []),
       ...(leftOut > 0
@@ -416,7 +424,7 @@ export class NodeSession implements Session {
     const listener =
       own.find(({ protocol }) => protocol === 'http/prometheus') ??
       own.find(({ protocol }) => protocol === 'https/prometheus')
-    if (own.length > 0 && listener === undefined) throw new Error('the plugin rabbitmq_prometheus is off')
+    if (own.length > 0 && listener === undefined) throw new TextError(t`the plugin rabbitmq_prometheus is off`)
     const options = {
       port: listener?.port ?? DEFAULT_PROMETHEUS_PORT,
       isPlain: listener?.protocol !== 'https/prometheus',
@@ -429,7 +437,7 @@ export class NodeSession implements Session {
       GAUGES_TIMEOUT_MS[this.#gauges.latest === null ? 'untried' : 'least'] +
       GAUGES_TIMEOUT_MS.forEachQueue * Math.min(QUEUES_MAX, this.#queueCount ?? 0)
     const resource = parseGauges((await this.#prometheusClient.reader.get(PATHS.gauges, timeoutMs)).text)
-    if (resource.node !== this.#self) throw new Error('another node responds at the Prometheus port')
+    if (resource.node !== this.#self) throw new TextError(t`another node responds at the Prometheus port`)
     return resource
   }
 }

@@ -2,12 +2,11 @@
  * A server that runs a long script replies to INFO with BUSY. It still replies to HELLO, which needs no permission.
  * Pure.
  */
-import * as v from 'valibot'
 import type { GroupObservation } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { findMemberByAddress } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation, type Timed } from '../../polling/observation-builders'
-import { parsePairs, requiredField } from './fields'
+import { parseList, parsePairs, requiredField } from './fields'
 import { VERSION, type PollContext } from './info'
 import { DATA_GROUP_ID, isSentinel, identifyMember } from './sentinel'
 
@@ -16,9 +15,7 @@ export function buildBusyResponse(
   { known, endpoint }: Pick<PollContext, 'known' | 'endpoint'>,
   { value, rttMs }: Timed<unknown>,
 ): MemberResponse | null {
-  const hello = parsePairs(
-    v.parse(v.array(v.unknown(), 'a list is missing'), value).map((each) => (typeof each === 'string' ? each : '')),
-  )
+  const hello = parsePairs(parseList(value).map((each) => (typeof each === 'string' ? each : '')))
   const isClusterNode = hello.get('mode') === 'cluster'
   const self = findMemberByAddress(known, endpoint) ?? identifyMember(known, endpoint)
   const groupId = isClusterNode ? self.notes?.['shard'] : DATA_GROUP_ID

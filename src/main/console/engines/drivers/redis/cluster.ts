@@ -1,4 +1,5 @@
 /** Builds the report of a Redis Cluster node from its CLUSTER NODES and CLUSTER INFO. Pure. */
+import { t, TextError } from '#core/base'
 import { knownOr, type Ineligibility, type LinkObservation, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { MEMBERS_MAX } from '../../limits'
@@ -49,7 +50,7 @@ function parseNodeLine(line: string, prefersNames: boolean): ClusterNode {
   const [id = '', address = '', flags = '', primaryId = '', ping, pong, epoch, link, ...slots] = line
     .trim()
     .split(' ', 2 * SLOTS)
-  if (!ID.test(id) || link === undefined) throw new Error('a line of CLUSTER NODES is malformed')
+  if (!ID.test(id) || link === undefined) throw new TextError(t`a line of CLUSTER NODES is malformed`)
   const [, ip, port, hostname] = /^([^@,]{0,253}):(\d+)(?:@\d+)?(?:,([^,]*))?/.exec(address) ?? []
   return {
     id,
@@ -236,7 +237,7 @@ export function buildClusterNodeResponse(
   } = context
   const listed = parseNodes(nodesText, prefersNames).sort((one, other) => (one.id < other.id ? -1 : 1))
   const myself = listed.find(({ flags }) => flags.includes('myself'))
-  if (myself === undefined) throw new Error('CLUSTER NODES does not name the node itself')
+  if (myself === undefined) throw new TextError(t`CLUSTER NODES does not name the node itself`)
   const shards = assignShards(listed, known)
   const stale = staleNodes(listed, shards)
   const nodes = listed.filter((node) => !stale.includes(node))

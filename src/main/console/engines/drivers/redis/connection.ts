@@ -1,5 +1,6 @@
 /** One connection, which pairs commands with their replies. It neither reconnects nor sends anything by itself. */
 import { once } from 'node:events'
+import { t, TextError } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import { assertMaySend } from '../../connection/read-only'
 import { encodeCommand, ReplyParser, type Reply } from './resp'
@@ -65,12 +66,12 @@ export async function openRedisConnection(
   const parser = new ReplyParser((reply) => {
     if (Array.isArray(reply) && reply[0] === 'pmessage') return onMessage(String(reply[3]))
     const next = pending.shift()
-    if (next === undefined) throw new Error('it sends an unsolicited reply')
+    if (next === undefined) throw new TextError(t`it sends an unsolicited reply`)
     if (reply instanceof Error) next.reject(new ErrorReply(next.command, reply.message))
     else next.resolve(reply)
   })
   let failure: Error | undefined
-  const whyClosed = (): Error => failure ?? new Error('the connection closed before the response was complete')
+  const whyClosed = (): Error => failure ?? new TextError(t`the connection closed before the response was complete`)
   const fail = (error: Error): void => {
     failure ??= error
     socket.destroy()

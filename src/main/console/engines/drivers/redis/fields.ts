@@ -3,6 +3,7 @@
  * as an invalid response.
  */
 import * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import { knownOr, type Measured } from '#core/observation'
 import { joinHostPort } from '../../polling/membership'
 import { memoized } from '../../polling/text'
@@ -17,7 +18,15 @@ const COUNTER = /^\d{1,20}$/
 /** The ID of a process, a sentinel, a cluster node or a replication history. */
 export const ID = /^[0-9a-f]{40}$/
 
-export const parseString = (reply: unknown): string => v.parse(v.string('a text is missing'), reply)
+export function parseString(reply: unknown): string {
+  if (typeof reply !== 'string') throw new TextError(t`a text is missing`)
+  return reply
+}
+
+export function parseList(reply: unknown): readonly unknown[] {
+  if (!Array.isArray(reply)) throw new TextError(t`a list is missing`)
+  return reply
+}
 
 /** Parses INFO and CLUSTER INFO or, with other separators, one of their values. */
 export function parseFields(text: string, delimiter: string | RegExp = /\r?\n/, separator = ':'): Fields {
@@ -85,7 +94,7 @@ export const parseInfo = (text: string): Fields =>
 
 /** Parses a flat array of alternating names and values. */
 export function parsePairs(reply: unknown): ReadonlyMap<string, string> {
-  const texts = v.parse(v.array(v.string('a text is missing'), 'a list is missing'), reply)
+  const texts = v.parse(v.array(v.string('a text is missing')), parseList(reply))
   return new Map(
     texts.flatMap((name, at) =>
       at % 2 === 0 ? [[name, texts[at + 1]?.slice(0, VALUE_CHARACTERS_MAX) ?? ''] as const] : [],
@@ -93,12 +102,11 @@ export function parsePairs(reply: unknown): ReadonlyMap<string, string> {
   )
 }
 
-export const parseRecords = (reply: unknown): Fields[] =>
-  v.parse(v.array(v.unknown(), 'a list is missing'), reply).map(parsePairs)
+export const parseRecords = (reply: unknown): Fields[] => parseList(reply).map(parsePairs)
 
 export function requiredField(fields: Fields, name: string, pattern: RegExp): string {
   const value = fields.get(name) ?? ''
-  if (!pattern.test(value)) throw new Error(`${name} is missing or malformed`)
+  if (!pattern.test(value)) throw new TextError(t`${name} is missing or malformed`)
   return value
 }
 

@@ -1,4 +1,5 @@
 /** Authentication, and the messages for Redis error replies. */
+import { t } from '#core/base'
 import type { ConnectionConfig } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
@@ -64,14 +65,14 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
   const [{ code }, aclRule] = [errorReply, aclRuleFor(errorReply.command)]
   if (code === 'NOAUTH') return authFailedError(endpoint, access.auth)
   if (code === 'NOPERM')
-    return missingPrivilegeError(endpoint, `the permission ${aclRule}`, aclGrantCommand(access, aclRule))
+    return missingPrivilegeError(endpoint, t`the permission ${aclRule}`, aclGrantCommand(access, aclRule))
   if (code === 'DENIED') {
     return connectionError(
       'auth-failed',
       'auth-failed',
       'auth',
-      `${endpoint} is in protected mode, and accepts only local clients.`,
-      'Set a password there, or reach it through its own host.',
+      t`${endpoint} is in protected mode, and accepts only local clients.`,
+      t`Set a password there, or reach it through its own host.`,
     )
   }
   const isFull = MAX_CLIENTS_ERROR.test(errorReply.message)
@@ -79,8 +80,8 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
     'bad-answer',
     'unknown',
     'status',
-    `${endpoint} responds with an error: ${redactedMessage(access, errorReply)}.`,
-    isFull ? 'Close idle connections, or raise maxclients.' : 'Wait if it is loading or busy; else read its log.',
+    t`${endpoint} responds with an error: ${redactedMessage(access, errorReply)}.`,
+    isFull ? t`Close idle connections, or raise maxclients.` : t`Wait if it is loading or busy; else read its log.`,
   )
   return isFull ? { ...error, rejectsClients: true } : error
 }

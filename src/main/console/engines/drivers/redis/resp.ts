@@ -1,4 +1,5 @@
 /** RESP2, the protocol of Redis. Pure. */
+import { t, TextError } from '#core/base'
 
 /** Limit on array items that a member has announced but not yet sent. */
 const PENDING_ITEMS_MAX = 20_000
@@ -49,7 +50,8 @@ export class ReplyParser {
   #readLine(chunk: Buffer, at: number): number {
     const end = chunk.indexOf(LINE_FEED, at) + 1 || chunk.length
     const line = (this.#line += chunk.toString('latin1', at, end))
-    if (line.length > LINE_BYTES_MAX || !HEADER.test(line)) throw new Error('it does not follow the protocol of Redis')
+    if (line.length > LINE_BYTES_MAX || !HEADER.test(line))
+      throw new TextError(t`it does not follow the protocol of Redis`)
     if (line.endsWith(CRLF)) {
       this.#line = ''
       this.#begin(line.charAt(0), line.slice(1, -CRLF.length))
@@ -67,8 +69,9 @@ export class ReplyParser {
     else if (number < 0) this.#add(null)
     else if (type === '$') this.#missingBytes = number + CRLF.length
     else if (number === 0) this.#add([])
-    else if ((this.#pendingItems += number) > PENDING_ITEMS_MAX) throw new Error('it announces too long a list')
-    else if (this.#arrays.push({ items: [], size: number }) > DEPTH_MAX) throw new Error('it nests lists too deeply')
+    else if ((this.#pendingItems += number) > PENDING_ITEMS_MAX) throw new TextError(t`it announces too long a list`)
+    else if (this.#arrays.push({ items: [], size: number }) > DEPTH_MAX)
+      throw new TextError(t`it nests lists too deeply`)
   }
 
   #add(value: Reply): void {

@@ -1,4 +1,5 @@
 /** One primary with its replicas, and the sentinels that may monitor it. Pure. */
+import { t } from '#core/base'
 import { isUnknown, knownOr, unknown, type GroupObservation, type Ineligibility, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { MEMBERS_MAX } from '../../limits'
@@ -198,13 +199,13 @@ export function selectPrimary(
     .map((each) => each.get('name'))
     .join(', ')
   const what =
-    chosen !== undefined ? 'several primaries' : name === undefined ? 'no primary' : `no primary called ${name}`
+    chosen !== undefined ? t`several primaries` : name === undefined ? t`no primary` : t`no primary called ${name}`
   const hint =
     primaries.length === 0
-      ? 'Add one with SENTINEL MONITOR.'
-      : `Add ?master=NAME to the address, with one of these: ${names}.`
+      ? t`Add one with SENTINEL MONITOR.`
+      : t`Add ?master=NAME to the address, with one of these: ${names}.`
   throw new DriverError(
-    connectionError('different-clusters', 'unknown', 'status', `The sentinel ${endpoint} monitors ${what}.`, hint),
+    connectionError('different-clusters', 'unknown', 'status', t`The sentinel ${endpoint} monitors ${what}.`, hint),
   )
 }
 

@@ -1,5 +1,6 @@
 /** The clients of a server. Redis has no locks, so no client is another's blocker. */
 import type { SessionVerb } from '#contract/sessions'
+import { t, TextError } from '#core/base'
 import { SESSIONS_MAX, type EngineSessions, type RawSession } from '../../sessions/driver'
 import { ErrorReply } from './connection'
 import { numericField, parseFields, parseString, type Fields } from './fields'
@@ -45,7 +46,7 @@ export const SESSIONS: EngineSessions<RedisControl> = {
     const info = await control.info()
     const list = await control.read('client', 'list').catch((error: unknown) => {
       if (!(error instanceof ErrorReply) || error.code !== 'NOPERM') throw error
-      throw new Error('The monitoring login needs the permission +client|list to see other sessions.')
+      throw new TextError(t`The monitoring login needs the permission +client|list to see other sessions.`)
     })
     return {
       sessions: parseString(list)

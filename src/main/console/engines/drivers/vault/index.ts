@@ -2,6 +2,7 @@
  * The Vault driver, for integrated storage. Role and log positions are each member's own report, and need no token. The
  * member list is the active node's, whoever is asked.
  */
+import { t } from '#core/base'
 import { unknown, type GroupObservation, type ProgressFacts, type Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { HttpResponse } from '../../connection/http-client'
@@ -210,16 +211,16 @@ class VaultSession implements Session {
   #expectMember({ initialized, sealed, cluster_id: clusterId }: Health, known: readonly KnownMember[]): void {
     const expected = known.find(({ notes }) => notes?.[CLUSTER_ID])?.notes?.[CLUSTER_ID]
     if (!initialized)
-      throw unusableError(`${this.#endpoint} is not initialized.`, 'Initialize it, or let it join the cluster.')
+      throw unusableError(t`${this.#endpoint} is not initialized.`, t`Initialize it, or let it join the cluster.`)
     if (sealed && known.length === 0)
       throw unusableError(
-        `${this.#endpoint} is sealed, and cannot list the members.`,
-        'Unseal it with vault operator unseal, or specify the address of an unsealed member too.',
+        t`${this.#endpoint} is sealed, and cannot list the members.`,
+        t`Unseal it with vault operator unseal, or specify the address of an unsealed member too.`,
       )
     if (!sealed && expected !== undefined && clusterId !== expected)
       throw unusableError(
-        `${this.#endpoint} belongs to another cluster, so it was not sent the token.`,
-        'Detach the cluster and attach it again if that is intended.',
+        t`${this.#endpoint} belongs to another cluster, so it was not sent the token.`,
+        t`Detach the cluster and attach it again if that is intended.`,
         { isOtherCluster: true },
       )
   }
@@ -235,8 +236,8 @@ class VaultSession implements Session {
     // A member that has just joined has no index yet.
     if (leader.raft_applied_index !== undefined || known.length > 0) return leader
     throw unusableError(
-      `${this.#endpoint} does not use integrated storage.`,
-      'Attach the cluster that holds its storage instead.',
+      t`${this.#endpoint} does not use integrated storage.`,
+      t`Attach the cluster that holds its storage instead.`,
     )
   }
 
@@ -262,8 +263,8 @@ class VaultSession implements Session {
     const response = hasLeader(health, leader) ? await this.#api.get(STATE_PATH) : null
     if (response === null || response.status === 307)
       throw unusableError(
-        `${this.#endpoint} reaches no active node, and only that lists the members.`,
-        'Unseal or start a majority of the members, then try again.',
+        t`${this.#endpoint} reaches no active node, and only that lists the members.`,
+        t`Unseal or start a majority of the members, then try again.`,
       )
     return response
   }
@@ -271,7 +272,7 @@ class VaultSession implements Session {
   #parseFirstList(response: HttpResponse): Promise<readonly VaultServer[]> {
     const grant = `path "${STATE_PATH}" { capabilities = ["read"] }`
     return this.#withApiAddresses(
-      parseBody(autopilotSchema, this.#api.expectOk(response, `read on ${STATE_PATH}`, grant)),
+      parseBody(autopilotSchema, this.#api.expectOk(response, t`read on ${STATE_PATH}`, grant)),
     )
   }
 
@@ -298,8 +299,8 @@ class VaultSession implements Session {
   #guessAddresses(members: readonly KnownMember[]): KnownMember[] {
     if (membersAtHost(members, this.#endpoint).length > 1)
       throw unusableError(
-        `Several members share the host of ${this.#endpoint}, and a standby does not report which one it is.`,
-        'Grant the token read on sys/ha-status, and use the api_addr of each member.',
+        t`Several members share the host of ${this.#endpoint}, and a standby does not report which one it is.`,
+        t`Grant the token read on sys/ha-status, and use the api_addr of each member.`,
       )
     return members.map((each) => ({ ...each, addresses: this.#addressesOf(each, members, null) }))
   }

@@ -2,6 +2,7 @@
  * Parses the responses to four-letter words. Pure. A response ends when its connection closes, so each parser checks
  * that the last line has arrived.
  */
+import { t, TextError } from '#core/base'
 import { joinHostPort } from '../../polling/membership'
 import { detached, matchingLines } from '../../polling/text'
 import { MEMBERS_MAX } from '../../limits'
@@ -57,15 +58,15 @@ export function parseSrvr(response: string): SrvrStatus {
   // Debian's build leaves `${mvngit.commit.id}` after the version number.
   const version = /^Zookeeper version: (\d{1,3}\.\d{1,3}\.\d{1,4})/.exec(response)?.[1]
   if (version === undefined)
-    throw new Error(
+    throw new TextError(
       response === ''
-        ? 'it is empty, as when this address has more than maxClientCnxns connections'
-        : 'it names no version of ZooKeeper',
+        ? t`it is empty, as when this address has more than maxClientCnxns connections`
+        : t`it names no version of ZooKeeper`,
     )
   const zxid = /^Zxid: (0x[0-9a-f]{1,16})\r?\n/m.exec(response)?.[1]
   const mode = MODES.find((each) => each === /^Mode: (\S+)\r?\n/m.exec(response)?.[1])
   if (zxid === undefined || mode === undefined || !/^Node count: \d+\r?\n/m.test(response))
-    throw new Error('it lacks the zxid, the mode or the count of znodes')
+    throw new TextError(t`it lacks the zxid, the mode or the count of znodes`)
   const metrics = parseNumbers(
     response.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'),
     /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/my,
@@ -86,7 +87,7 @@ const ANY_ADDRESS = /^(0\.0\.0\.0|\[[0:]+\])$/
 
 function parseServerLine(line: string, weights: ReadonlyMap<string, number>): Server {
   const [, id, host = '', quorumPort = '', type, clientHost = host, clientPort] = SERVER.exec(line) ?? []
-  if (id === undefined) throw new Error('a line of its configuration names no server')
+  if (id === undefined) throw new TextError(t`a line of its configuration names no server`)
   return {
     id,
     host,
@@ -102,8 +103,8 @@ function parseServerLine(line: string, weights: ReadonlyMap<string, number>): Se
 export function parseEnsemble(text: string): Ensemble {
   const lines = text.split(/\r?\n/).filter((line) => line.startsWith('server.'))
   const version = /^version=([0-9a-f]{1,16})\r?$/m.exec(text)?.[1]
-  if (version === undefined || lines.length === 0) throw new Error('its configuration is not complete')
-  if (lines.length > MEMBERS_MAX) throw new Error(`it names more than ${MEMBERS_MAX} servers`)
+  if (version === undefined || lines.length === 0) throw new TextError(t`its configuration is not complete`)
+  if (lines.length > MEMBERS_MAX) throw new TextError(t`it names more than ${MEMBERS_MAX} servers`)
   const weights = parseNumbers(text, /^weight\.(\d{1,19})=(\d{1,15})\r?$/gm)
   const servers = lines
     .map((line) => parseServerLine(line, weights))

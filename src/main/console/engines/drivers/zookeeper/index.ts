@@ -1,5 +1,6 @@
 /** The ZooKeeper driver. Polls one server with four-letter words, and opens a session if `conf` is not allowed. */
 import { setTimeout as delay } from 'node:timers/promises'
+import { t, TextError } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -76,7 +77,7 @@ class ServerSession implements Session {
     if (isNotServing(srvr)) return buildResponseWithoutConfiguration(context, null)
     if (isNotWhitelisted(srvr))
       throw new DriverError(
-        missingPrivilegeError(endpoint, 'the command srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
+        missingPrivilegeError(endpoint, t`the command srvr`, '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
       )
     const status = parseSrvr(srvr)
     if (TOO_OLD.test(status.version))
@@ -138,7 +139,7 @@ class ServerSession implements Session {
   #sendCommand(command: 'srvr' | 'conf' | 'mntr' | 'cons'): Promise<string> {
     const socket = this.#connection.openSocket()
     const chunks: Buffer[] = []
-    if (command !== 'srvr') socket.setTimeout(OPTIONAL_TIMEOUT_MS, () => socket.destroy(new Error('timed out')))
+    if (command !== 'srvr') socket.setTimeout(OPTIONAL_TIMEOUT_MS, () => socket.destroy(new TextError(t`timed out`)))
     socket.write(command)
     return new Promise((resolve, reject) => {
       socket
@@ -149,7 +150,7 @@ class ServerSession implements Session {
           socket.destroy()
         })
         .on('close', () => {
-          if (!socket.readableEnded) reject(new Error('the connection closed before the response was complete'))
+          if (!socket.readableEnded) reject(new TextError(t`the connection closed before the response was complete`))
         })
     })
   }

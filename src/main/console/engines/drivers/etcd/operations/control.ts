@@ -2,7 +2,7 @@
 import { status as Code, type ServiceError } from '@grpc/grpc-js'
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { remedy, t, TextError } from '#core/base'
 import { OperationError, type Context } from '#console/operations/verb'
 import type { ConnectionConfig } from '#console/engines/engine'
 import { EtcdEndpoint, isAuthDisabled, isStaleToken, type CallOutcome } from '../endpoint'
@@ -94,7 +94,7 @@ export class EtcdControl {
   }
 
   close(): void {
-    this.#closed.abort(new Error('the connection is closed'))
+    this.#closed.abort(new TextError(t`the connection is closed`))
     this.#channel.close()
   }
 
@@ -130,7 +130,7 @@ export class EtcdControl {
     if (details.includes('authentication failed'))
       return new Rejection(details, {
         message: t`${endpoint} rejects the login of ${String(user)}.`,
-        advice: t`Correct it with: quorate cluster operator`,
+        advice: t`Correct it ${remedy.with('cluster operator')}`,
       })
     if (DENIED.test(details)) return new Rejection(details, lacksRoot(user))
     if (!DECLINED.includes(code) && !DECLINED_CHANGE.test(details) && !details.includes('corrupt cluster'))
@@ -147,6 +147,6 @@ function lacksRoot(user: string | undefined): Explanation {
   const grant = `etcdctl user grant-role ${user !== undefined && /^[\w.@-]+$/.test(user) ? user : 'USER'} root`
   return {
     message: user === undefined ? t`Changes need a user with the role root.` : t`The user ${user} lacks the role root.`,
-    advice: t`Run: ${grant}. Or set another login for changes with: quorate cluster operator`,
+    advice: t`Run: ${grant}. Or set another login for changes ${remedy.with('cluster operator')}`,
   }
 }

@@ -1,7 +1,7 @@
 /** The members as a plan sees them, the questions that all verbs ask them, and the conditions that they share. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { present, t } from '#core/base'
+import { present, t, TextError } from '#core/base'
 import { isUnknown, type ExpectedMember } from '#core/observation'
 import { bystandersCondition, mayBystandersHang, noResponse } from '#console/operations/members'
 import { stalledLast } from '#console/operations/stalled-members'
@@ -71,7 +71,7 @@ export const findLeader = (context: EtcdContext, voters: readonly Member[]): Pro
       return control
     }),
   ).catch(({ errors }: AggregateError) => {
-    throw errors.find((error): error is Rejection => error instanceof Rejection) ?? new Error(LEADERLESS.message.en)
+    throw errors.find((error): error is Rejection => error instanceof Rejection) ?? new TextError(LEADERLESS.message)
   })
 
 /** Returns why a voter is not caught up, or null. Throws an OperationError if that is unknown. */

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import path from 'node:path'
 import type { Refusal } from '#contract/operations'
-import { t } from '#core/base'
+import { bySurface, t } from '#core/base'
 import { formatBytes } from '#core/observe'
 import type { Procedure, Verb } from '#console/operations/verb'
 import type { EtcdControl } from './control'
@@ -81,7 +81,13 @@ export const BACKUP: Verb<EtcdControl, Facts> = {
   }),
   plan(cluster, { member, file = '' }, { ranking, nonce }): Procedure<EtcdControl> | Refusal {
     if (!path.isAbsolute(file) || file.endsWith(path.sep) || file.includes('\0'))
-      return { code: 'bad-argument', message: t`--file needs the absolute path of a file on the console's machine.` }
+      return {
+        code: 'bad-argument',
+        message: bySurface(
+          t`--file needs the absolute path of a file on the console's machine.`,
+          t`Specify the absolute path of a file on the console's machine.`,
+        ),
+      }
     const leader = leaderOf(cluster)
     if (leader === undefined) return LEADERLESS
     // A follower spares the leader's disk and network.

@@ -5,7 +5,7 @@ import { access, copyFile, link, lstat, rm, stat, statfs } from 'node:fs/promise
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { bySurface, t } from '#core/base'
 import { formatBytes } from '#core/observe'
 import { OperationError } from '#console/operations/verb'
 
@@ -18,7 +18,7 @@ const isFileError = (error: unknown): boolean => error instanceof Error && 'sysc
 
 const taken = (file: string): Explanation => ({
   message: t`${file} exists, and a backup replaces no file.`,
-  advice: t`Choose another name with --file.`,
+  advice: bySurface(t`Choose another name with --file.`, t`Choose another name.`),
 })
 const unwritable = (file: string, error: unknown): Explanation => ({
   message: t`The console cannot write to ${path.dirname(file)} (${codeOf(error)}).`,

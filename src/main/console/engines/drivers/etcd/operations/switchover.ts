@@ -1,7 +1,7 @@
 /** The verb `switchover`, and the hand-over with which other verbs relieve the leader. Raft itself loses no write. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { present, remedy, t } from '#core/base'
+import { bySurface, present, remedy, t } from '#core/base'
 import {
   OperationError,
   type ClusterSnapshot,
@@ -136,7 +136,10 @@ export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
     if (request.to === leader.id)
       return noCandidate(
         t`${leader.name} is already the leader.`,
-        t`Choose a follower with ${remedy.flag('--to')}, or leave it out.`,
+        bySurface(
+          t`Choose a follower with ${remedy.flag('--to')}, or leave it out.`,
+          t`Choose a follower under “Hand over to”, or “Best candidate”.`,
+        ),
       )
     const followers = without(votersOf(cluster), leader)
     const chosen = cluster.moment.expected.find(({ id }) => id === request.to) ?? bestOf(followers, ranking)

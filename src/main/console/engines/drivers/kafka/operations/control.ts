@@ -1,5 +1,5 @@
 /** A broker's connection for operations and readiness. Each request has a deadline. */
-import { t } from '#core/base'
+import { errorText, mapText, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
@@ -10,7 +10,7 @@ const TIMEOUT_MS: Partial<Record<ApiName, number>> = { API_VERSIONS: 3_000, DESC
 export const REQUEST_TIMEOUT_MS = 10_000
 export const RESOURCE = { topic: 2, broker: 4 }
 
-export const GRANT_ADVICE = t`The login for changes needs Describe and DescribeConfigs on all topics, and Alter on the cluster. Set it with: quorate cluster operator`
+export const GRANT_ADVICE = t`The login for changes needs Describe and DescribeConfigs on all topics, and Alter on the cluster. Set it ${remedy.with('cluster operator')}`
 
 export type Config = ResponseOf<'DESCRIBE_CONFIGS'>['results'][number]['configs'][number]
 
@@ -19,7 +19,7 @@ function explain(error: unknown): unknown {
     (error instanceof KafkaError && error.errorCode === API_ERROR.CLUSTER_AUTHORIZATION_FAILED) ||
     (error instanceof DriverError && error.connectionError.reachability === 'auth-failed')
   if (!isDenied) return error
-  const reason = error.message.replace(/\.$/, '')
+  const reason = mapText(errorText(error), (each) => each.replace(/[.。]$/, ''))
   const message = t`Kafka denied the request: ${reason}.`
   return new OperationError({ message, advice: GRANT_ADVICE }, { hadNoEffect: true })
 }
@@ -36,7 +36,7 @@ export class Control {
   /** Throws an OperationError if the login or a right is the obstacle. */
   async send<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
     const client = name === 'DESCRIBE_QUORUM' ? this.#quorumClient : this.#client
-    const expire = (): void => client.disconnect(new Error('The member did not respond in time.'))
+    const expire = (): void => client.disconnect(new TextError(t`The member did not respond in time.`))
     const timer = setTimeout(expire, TIMEOUT_MS[name] ?? REQUEST_TIMEOUT_MS)
     try {
       return await client.send(name, request)

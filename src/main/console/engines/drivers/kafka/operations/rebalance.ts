@@ -1,5 +1,5 @@
 /** The verb `rebalance`: preferred leader elections, for one broker at a time. */
-import { listFirstNames, t } from '#core/base'
+import { listFirstNames, t, TextError } from '#core/base'
 import { observationOf } from '#console/operations/restart/readiness'
 import { memberName, OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Context, Step, Verb } from '#console/operations/verb'
@@ -26,7 +26,7 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
   const name = memberName(cluster, id)
   async function read(context: Context<Control>) {
     const state = await new Reader(context, cluster).state()
-    if (!state.serving.has(id)) throw new Error(`${name} does not respond.`)
+    if (!state.serving.has(id)) throw new TextError(t`${name} does not respond.`)
     return { source: state.source, partitions: electable(state, id) }
   }
   return {

@@ -2,14 +2,14 @@
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { asTranslations, errorText, t } from '#core/base'
 import { startVerb } from '#console/operations/repair/start'
 import { stopVerb } from '#console/operations/repair/stop'
 import { lacksCommands, restartVerb } from '#console/operations/restart'
 import { firstReason } from '#console/operations/restart/hand-over'
 import { catchUp, stopAndStart } from '#console/operations/restart/member-steps'
 import { responds } from '#console/operations/restart/readiness'
-import { memberName, OperationError, text } from '#console/operations/verb'
+import { memberName, OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Context, Procedure, Step, Verb, VerbRequest } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { READ_TIMEOUT_MS, stopConditions } from './conditions'
@@ -107,7 +107,7 @@ function planStops(
       )
       const whyNot = (): Promise<Explanation | null> =>
         firstReason(asked, context).catch((error: Error) =>
-          error instanceof OperationError ? error.explanation : { message: text(error.message, error.message) },
+          error instanceof OperationError ? error.explanation : { message: asTranslations(errorText(error)) },
         )
       return retry(whyNot, Boolean, { ...SETTLING, signal: context.signal })
     },

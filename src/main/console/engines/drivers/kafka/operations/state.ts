@@ -2,7 +2,7 @@
  * Reads the cluster for an operation. Polls do not suffice: metadata names dead and isolated nodes as in sync for
  * seconds, so each node has to show progress after the reading began.
  */
-import { joined, t } from '#core/base'
+import { joined, t, TextError } from '#core/base'
 import { OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
 import { retry, waitUntil } from '#console/platform/time/wait'
 import { API, KafkaError } from '../codec'
@@ -19,17 +19,22 @@ const ELECTION = { timeoutMs: 4_000, intervalMs: 500 }
 const MINIMUM = 'min.insync.replicas'
 const SET_ON_TOPIC = 1
 
+const NO_CONTROLLER = {
+  message: t`No active controller answers through the brokers.`,
+  advice: joined(
+    t`Without one, no leader can move.`,
+    t`Start the nodes that are down, or repair the network.`,
+    t`Brokers can take 30 s to find a new controller.`,
+  ),
+}
+
 /** It may pass by itself, so steps retry it. */
-export class Unreadable extends Error {
-  readonly explanation = {
-    message: t`No active controller answers through the brokers.`,
-    advice: joined(
-      t`Without one, no leader can move.`,
-      t`Start the nodes that are down, or repair the network.`,
-      t`Brokers can take 30 s to find a new controller.`,
-    ),
+export class Unreadable extends TextError {
+  readonly explanation = NO_CONTROLLER
+
+  constructor() {
+    super(NO_CONTROLLER.message)
   }
-  override readonly message = this.explanation.message.en
 }
 
 export function unlessDenied(error: unknown): null {

@@ -1,7 +1,7 @@
 /** MariaDB's side of the shared procedures. */
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { isUnknown } from '#core/observation'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
@@ -13,8 +13,8 @@ import {
   sequenceIn,
   sequencesByDomain,
   type Gtid,
-} from '../../mysql-family/gtid'
-import { containsGtid } from '../../mysql-family/promotion'
+} from '../gtid'
+import { containsGtid } from '../promotion'
 import {
   FIELDS,
   QUERIES,
@@ -100,7 +100,7 @@ export function positionOf(...lists: readonly string[]): Gtid[] {
   return latestPerDomain(
     lists.flatMap((list) => {
       const gtids = parseGtids(list)
-      if (isUnknown(gtids)) throw new Error('A GTID position is malformed, or has too many domains')
+      if (isUnknown(gtids)) throw new TextError(t`A GTID position is malformed, or has too many domains`)
       return gtids
     }),
   )

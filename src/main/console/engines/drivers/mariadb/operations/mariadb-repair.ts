@@ -1,12 +1,12 @@
 /** MariaDB's side of a repair. */
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { isUnknown } from '#core/observation'
 import type { Repair } from '#console/operations/repair/hook'
 import { foreignConfiguration, lastReports } from '#console/operations/repair/start-role'
 import type { ClusterSnapshot } from '#console/operations/verb'
-import { parseGtids } from '../../mysql-family/gtid'
+import { parseGtids } from '../gtid'
 import { FIELDS } from '../../mysql-family/responses'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
 import { quote } from '../../mysql-family/operations/control'
@@ -57,7 +57,7 @@ export const MARIADB_REPAIR: RepairDialect = {
   async readHeld(context, member, judged) {
     const { server } = await MARIADB_REPLICATION.readState(context, member)
     const [logged, replicated] = [parseGtids(server.gtid_binlog_state), positionOf(server.gtid_slave_pos)]
-    if (isUnknown(logged)) throw new Error('A GTID position is malformed, or has too many domains')
+    if (isUnknown(logged)) throw new TextError(t`A GTID position is malformed, or has too many domains`)
     const ranges = [...logged, ...replicated].map(({ domain, writer, sequence }): GtidRange => [
       `${domain}-${writer}`,
       1,

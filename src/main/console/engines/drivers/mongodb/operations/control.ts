@@ -3,7 +3,7 @@
  */
 import type { Document } from 'bson'
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { errorText, mapText, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { DriverError } from '#console/engines/connection/errors'
@@ -27,7 +27,7 @@ const privilegesSchema = v.object({
   }),
 })
 
-export const SET_LOGIN = t`Set the login for changes with: quorate cluster operator`
+export const SET_LOGIN = t`Set the login for changes ${remedy.with('cluster operator')}`
 
 type Purpose = 'monitoringAuth' | 'auth'
 
@@ -75,7 +75,8 @@ export class MongoControl {
     } catch (error) {
       const isLogin = error instanceof DriverError && error.connectionError.step === 'auth'
       if (!isLogin && !(error instanceof CommandError)) throw error
-      const [name, reason] = [Object.keys(command)[0] ?? '', error.message.slice(0, 300).replace(/\.$/, '')]
+      const name = Object.keys(command)[0] ?? ''
+      const reason = mapText(errorText(error), (each) => each.slice(0, 300).replace(/[.。]$/, ''))
       const message = t`${this.#endpoint} rejects ${name}: ${reason}.`
       throw new OperationError({ message, ...(isLogin && { advice: SET_LOGIN }) }, { hadNoEffect: true })
     }
@@ -93,7 +94,7 @@ export class MongoControl {
     try {
       const sent = login.then(() => client.command(command))
       const reply = await withTimeoutOr(sent, RESPONSE_TIMEOUT_MS + waitsMs, null)
-      if (reply === null) throw new Error('There was no response in time.')
+      if (reply === null) throw new TextError(t`There was no response in time.`)
       return reply
     } catch (error) {
       client.connection.close()
@@ -103,7 +104,7 @@ export class MongoControl {
   }
 
   #connect(purpose: Purpose) {
-    if (this.#isClosed) throw new Error('the connection is closed')
+    if (this.#isClosed) throw new TextError(t`the connection is closed`)
     const client = new Client(new MemberConnection(this.#endpoint, { ...this.#access, auth: this.#access[purpose] }))
     const session = { client, login: logIn(client) }
     this.#open.set(purpose, session)

@@ -78,7 +78,7 @@ export async function whyDenied(
     .join(' ')
   return {
     message: t`${account} lacks ${missing.join(', ')} on ${server.name}.`,
-    advice: t`Run on the primary: ${grants} Or set another login for changes with: quorate cluster operator`,
+    advice: t`Run on the primary: ${grants} Or set another login for changes ${remedy.with('cluster operator')}`,
   }
 }
 
@@ -137,8 +137,11 @@ export const replicationLogin = (
   async check(context) {
     const control = context.control(candidate.id)
     const login = demoted && control.replication
-    const command = `quorate cluster operator CLUSTER --replication-user ${login?.user ?? candidate.channel.Master_User} --replication-password-file FILE`
-    const advice = t`Set it with: ${command}`
+    const withCommand = remedy.with(
+      'cluster operator',
+      `CLUSTER --replication-user ${login?.user ?? candidate.channel.Master_User} --replication-password-file FILE`,
+    )
+    const advice = t`Set it ${withCommand}`
     if (demoted && !login) return { message: t`${demoted.name} needs a login to replicate with.`, advice }
     for (const user of new Set([
       ...(login ? [login.user] : []),

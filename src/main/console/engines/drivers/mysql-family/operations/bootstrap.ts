@@ -2,7 +2,7 @@
  * The verb `bootstrap`, as Galera and Group Replication share it. A crashed member shows its position only after a
  * recovery, which a plan may not run. So the run chooses the first member.
  */
-import { joined, present, remedy, t, type Translations } from '#core/base'
+import { asTranslations, errorText, joined, present, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
@@ -11,14 +11,7 @@ import { leftOutKey } from '#console/operations/repair/left-out'
 import { repairOf } from '#console/operations/repair/request'
 import type { Preparation } from '#console/operations/repair/start-role'
 import { mergeConditions } from '#console/operations/restart/hand-over'
-import {
-  memberName,
-  OperationError,
-  text,
-  type ClusterSnapshot,
-  type Verb,
-  type VerbRequest,
-} from '#console/operations/verb'
+import { memberName, OperationError, type ClusterSnapshot, type Verb, type VerbRequest } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { SqlContext, SqlControl } from './control'
 import type { SqlStep } from './dialect'
@@ -70,10 +63,10 @@ export function repairFor(cluster: ClusterSnapshot, { id }: Member): Repair {
 }
 
 export function needsBootstrap({ info }: ClusterSnapshot): Explanation {
-  const command = `quorate plan ${/^[\w.-]+$/.test(info.name) ? info.name : info.id} bootstrap`
+  const cluster = /^[\w.-]+$/.test(info.name) ? info.name : info.id
   return {
     message: t`No group runs that it could join.`,
-    advice: t`Restart the group from its most advanced member: ${command}`,
+    advice: t`Restart the group from its most advanced member${remedy.by('plan', cluster, 'bootstrap')}`,
   }
 }
 
@@ -117,7 +110,7 @@ function whyNotDown(cluster: ClusterSnapshot, [id]: readonly string[]): Explanat
 const reasonOf = (error: Error): Translations =>
   error instanceof OperationError
     ? joined(error.explanation.message, error.explanation.advice)
-    : text(error.message, error.message)
+    : asTranslations(errorText(error))
 
 const chosenIn = (context: SqlContext): string[] => context.recall(CHOSEN)?.split('\n') ?? []
 

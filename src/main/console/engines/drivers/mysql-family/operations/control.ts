@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { escape } from 'mysql2'
 import * as v from 'valibot'
 import type { Login } from '#contract/engines'
-import { t, type Translations } from '#core/base'
+import { remedy, t, TextError, type Translations } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
 import { OperationError, type Context } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
@@ -55,7 +55,7 @@ class Link {
 
   use<Value>(work: (session: OpenSession) => Promise<Value>): Promise<Value> {
     const result = this.#queue.then(async () => {
-      if (this.#isClosed) throw new Error('the connection is closed')
+      if (this.#isClosed) throw new TextError(t`the connection is closed`)
       this.#transport.resetByteCount()
       if (this.#session?.client.isOpen !== true) this.#session = await this.#logIn()
       return work(this.#session)
@@ -239,7 +239,8 @@ export class SqlControl {
   /** The server frees a named lock only after the last statement of its session has ended. */
   async #takeOver(context: SqlContext, session: OpenSession): Promise<void> {
     const { client, id, lockName } = session
-    if ((await queryValue(client, `GET_LOCK('${lockName}', 0)`)) !== '1') throw new Error('A named lock was refused')
+    if ((await queryValue(client, `GET_LOCK('${lockName}', 0)`)) !== '1')
+      throw new TextError(t`A named lock was refused`)
     const key = `session ${this.endpoint}`
     const holder = await queryValue(client, `IS_USED_LOCK('${OPERATION_LOCK}')`)
     const isOwn = holder !== null && holder === context.recall(key)
@@ -248,7 +249,7 @@ export class SqlControl {
     if (holder === null) context.remember(key, id)
     session.ownsServer = (await queryValue(client, `GET_LOCK('${OPERATION_LOCK}', 1)`)) === '1'
     if (session.ownsServer) return context.remember(key, id)
-    if (isOwn) throw new Error(`An earlier statement is still running on ${this.endpoint}`)
+    if (isOwn) throw new TextError(t`An earlier statement is still running on ${this.endpoint}`)
     throw new OperationError(
       {
         message: t`Another console is changing ${this.endpoint}.`,
@@ -262,7 +263,7 @@ export class SqlControl {
     const { endpoint, user } = this
     if (error instanceof DriverError && error.connectionError.reachability === 'auth-failed') {
       const message = t`${endpoint} rejects the login of ${user}.`
-      const advice = t`Create the user there, or correct the login with: quorate cluster operator`
+      const advice = t`Create the user there, or correct the login ${remedy.with('cluster operator')}`
       throw new OperationError({ message, advice }, { hadNoEffect })
     }
     const { errno = 0, sqlState, message: reply } = error as MysqlError

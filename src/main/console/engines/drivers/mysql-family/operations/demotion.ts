@@ -1,6 +1,6 @@
 /** The steps of a switchover on the old primary: stopping its writes, and making it a replica. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { isDown } from '#core/observation'
 import { namesOf } from '#console/operations/members'
 import { OperationError } from '#console/operations/verb'
@@ -83,7 +83,7 @@ async function assertMayResume(context: SqlContext, roles: Roles): Promise<void>
       t`The rollback had to wait for ${names}, which may have been promoted. If it still waits and none was, run SET GLOBAL read_only = 0 on ${name}.`,
     )
   context.remember(AWAITED, names)
-  throw new Error(`No response from ${names}`)
+  throw new TextError(t`No response from ${names}`)
 }
 
 export function setReadOnly(roles: Roles): SqlStep {

@@ -1,6 +1,6 @@
 /** Makes a running, read-only server a replica of the leader. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { remedy, t, TextError } from '#core/base'
 import type { Rejoin } from '#console/operations/repair/hook'
 import { useRejoin } from '#console/operations/repair/request'
 import { OperationError, type Condition } from '#console/operations/verb'
@@ -91,12 +91,15 @@ export async function whyDiverged(
 }
 
 export const hasReplicationLogin = ({ cluster, member: { name } }: Rejoin): Condition<SqlControl> => {
-  const command = 'quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE'
+  const withCommand = remedy.with(
+    'cluster operator',
+    'CLUSTER --replication-user USER --replication-password-file FILE',
+  )
   return {
     code: 'replication-login',
     text: t`${name} has a login to replicate with`,
     check: () =>
-      cluster.replicationUser === null ? { message: t`None is set.`, advice: t`Set it with: ${command}` } : null,
+      cluster.replicationUser === null ? { message: t`None is set.`, advice: t`Set it ${withCommand}` } : null,
   }
 }
 
@@ -147,7 +150,7 @@ export async function whyNotReplicating(
   const { sources } = await replication.readState(context, member)
   const failed = sources.find(({ Last_IO_Error }) => Last_IO_Error !== '')
   if (failed === undefined) return whyNotApplying(replication, member, sources)
-  if (failed.Slave_IO_Running !== 'No') throw new Error(failed.Last_IO_Error)
+  if (failed.Slave_IO_Running !== 'No') throw new TextError(failed.Last_IO_Error)
   return {
     message: t`${member.name} cannot replicate: ${failed.Last_IO_Error}`,
     advice: t`Remove the cause, or rejoin it with --rebuild.`,

@@ -1,9 +1,8 @@
 /** Work and data that an operation would discard. Each reader resolves to the warnings of the plan. */
 import * as v from 'valibot'
-import { t, type Translations } from '#core/base'
+import { listed, t, type Translations } from '#core/base'
 import { formatDuration } from '#core/observe'
 import { askOrNull } from '#console/operations/members'
-import { text } from '#console/operations/verb'
 import { FIELDS, rows, variableRowsSchema } from '../responses'
 import { holdsAny, IS_WRITING } from './accounts'
 import { READ_TIMEOUT_MS, type SqlContext, type SqlControl } from './control'
@@ -27,8 +26,9 @@ const MEMORY_TABLES = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM informa
 const TEMPORARY_TABLES =
   "SHOW GLOBAL STATUS WHERE Variable_name IN ('Slave_open_temp_tables', 'Replica_open_temp_tables')"
 
-export const shortList = (items: readonly string[]): string =>
-  [...items.slice(0, SHOWN_MAX), ...(items.length > SHOWN_MAX ? ['…'] : [])].join(', ')
+export const firstFew = <Item>(items: readonly Item[]): readonly (Item | string)[] =>
+  items.length > SHOWN_MAX ? [...items.slice(0, SHOWN_MAX), '…'] : items
+export const shortList = (items: readonly string[]): string => firstFew(items).join(', ')
 
 /** Resolves to null if the member is slow, or denies it. */
 export const readOrNull = <Value>(
@@ -48,13 +48,9 @@ export async function transactionWarnings(context: SqlContext, member: Member): 
       t`Open write transactions on ${name} could not be listed, and would be aborted. The check timed out, or needs GRANT PROCESS ON *.*.`,
     ]
   if (found.length === 0) return []
-  const list = (session: string): string =>
-    shortList(found.map(({ id, user, seconds }) => `${session} ${id} (${user}, ${formatDuration(seconds * 1_000)})`))
+  const sessions = found.map(({ id, user, seconds }) => t`session ${id} (${user}, ${formatDuration(seconds * 1_000)})`)
   return [
-    text(
-      `Long-running write transactions on ${name} will be aborted unless they end first: ${list('session')}.`,
-      `${name} 上长时间运行的写事务若未先结束，将被中止：${list('会话')}。`,
-    ),
+    t`Long-running write transactions on ${name} will be aborted unless they end first: ${listed(firstFew(sessions))}.`,
   ]
 }
 

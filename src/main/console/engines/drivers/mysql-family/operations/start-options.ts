@@ -1,5 +1,6 @@
 /** Reads on a member's host the options with which its server would start. */
 import path from 'node:path'
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { askOrNull } from '#console/operations/members'
 import type { ClusterSnapshot } from '#console/operations/verb'
@@ -126,7 +127,7 @@ export async function readLaunch(
   // The units of the packages pass no options.
   if (/\b(systemctl start (\S+\.socket )*(mariadb|mysqld?)(\.service)?|service (mariadb|mysqld?) start)$/.test(start))
     return { program: '', args: [], environment }
-  throw new Error('The command line of the server is unknown')
+  throw new TextError(t`The command line of the server is unknown`)
 }
 
 function filesOf(given: Options, { environment }: Launch): string[] {
@@ -142,7 +143,8 @@ function filesOf(given: Options, { environment }: Launch): string[] {
   ]
   return (only === undefined ? usual : [only]).flatMap((file) => {
     if (!file) return []
-    if (!file.startsWith('/') && !PWD.startsWith('/')) throw new Error('The directory of an option file is unknown')
+    if (!file.startsWith('/') && !PWD.startsWith('/'))
+      throw new TextError(t`The directory of an option file is unknown`)
     return path.posix.resolve(PWD, file)
   })
 }
@@ -177,7 +179,7 @@ export const runnerOf =
   (context: SqlContext, { id }: Member, preamble: string): Run =>
   async (script) => {
     const { exitCode, output } = await context.shell(id, `${preamble}\n${script}`)
-    if (exitCode !== 0 || output.length > OUTPUT_CHARACTERS_MAX) throw new Error('A file cannot be read')
+    if (exitCode !== 0 || output.length > OUTPUT_CHARACTERS_MAX) throw new TextError(t`A file cannot be read`)
     return output.split('\n').filter(Boolean)
   }
 

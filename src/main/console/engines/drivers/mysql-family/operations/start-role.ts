@@ -1,7 +1,7 @@
 /** Makes a member's role outlast a restart where the engine can, and warns where it will not. */
 import * as v from 'valibot'
-import { joined, t, type Translations } from '#core/base'
-import { OperationError, text } from '#console/operations/verb'
+import { bySurface, joined, t, type Translations } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import type { SqlContext } from './control'
 import type { ReplicationDialect } from './dialect'
 import type { StartMode } from './start-options'
@@ -66,10 +66,9 @@ export function whyStartsWritable(
   return joined(
     isReadOnly === null
       ? t`${name} may start writable: its start options could not be read on its host.`
-      : text(
-          `${name} would start writable: its start options have ${setting || `no ${readOnly}`}.`,
-          `${name} 启动后将可写：其启动选项中${setting ? `有 ${setting}` : `没有 ${readOnly}`}。`,
-        ),
+      : setting
+        ? t`${name} would start writable: its start options have ${setting}.`
+        : t`${name} would start writable: its start options have no ${readOnly}.`,
     ignores ? t`SET PERSIST does not help with --no-defaults or persisted_globals_load=OFF.` : undefined,
   )
 }
@@ -95,6 +94,6 @@ export function primaryWarnings(
   return [
     isReadOnly
       ? t`After a restart, ${name} is read-only and writes stop: its start options have ${setting}. Remove that, or run SET GLOBAL read_only = 0 then.`
-      : t`The start options of ${name} could not be read on its host (quorate cluster service). If they have ${readOnly}, writes stop after a restart.`,
+      : t`The start options of ${name} could not be read on its host${bySurface(t` (quorate cluster service)`, '')}. If they have ${readOnly}, writes stop after a restart.`,
   ]
 }

@@ -2,7 +2,7 @@
  * The verb `switchover`. A read-only setting stops applications and outlives the console. Where privileged users bypass
  * it, a global read lock stops them while the candidate applies the last write.
  */
-import { remedy, t, type Translations } from '#core/base'
+import { bySurface, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
@@ -85,7 +85,10 @@ function select(
 ): Roles | Refusal | null {
   const primary = selectPrimary(dialect, cluster, servers)
   if ('code' in primary) return primary
-  const chooseAnother = t`Choose a replica of it with ${remedy.flag('--to')}, or leave that out.`
+  const chooseAnother = bySurface(
+    t`Choose a replica of it with ${remedy.flag('--to')}, or leave that out.`,
+    t`Choose a replica of it under “Hand over to”, or “Best candidate”.`,
+  )
   if (to === primary.id) return noCandidate(t`${primary.name} is already the primary.`, chooseAnother)
   const direct = replicasOf(primary, servers, membersOf(cluster))
   const replicas = isRanked ? direct : bestFirst(dialect, direct)
@@ -190,7 +193,7 @@ function catchUp(roles: Roles): SqlStep {
   return {
     id: 'catch-up',
     memberId: candidate.id,
-    title: t.context('mysql-family')`Wait until ${candidate.name} has caught up`,
+    title: t`Wait until ${candidate.name} has caught up`,
     command: '',
     timeoutMs: 10_000,
     advice: LAGS,

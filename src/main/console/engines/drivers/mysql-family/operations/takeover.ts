@@ -1,8 +1,8 @@
 /** What switchover and failover share: promoting a replica, and making the others follow it. */
-import { t, type Translations } from '#core/base'
+import { t, TextError, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { bystandersCondition, namesOf, silentAmong } from '#console/operations/members'
-import { OperationError, text, type Condition } from '#console/operations/verb'
+import { OperationError, type Condition } from '#console/operations/verb'
 import { isReplicating } from '../channels'
 import type { SqlControl } from './control'
 import { needsLock, onReplica, setGlobal } from './dialect'
@@ -39,10 +39,10 @@ export function whyNotApplying(
   if (stopped === undefined) return null
   const error = stopped.Last_SQL_Error
   return {
-    message: text(
-      `The SQL thread of ${member.name} has stopped${error && `: ${error}`}.`,
-      `${member.name} 的 SQL 线程已停止${error && `：${error}`}。`,
-    ),
+    message:
+      error === ''
+        ? t`The SQL thread of ${member.name} has stopped.`
+        : t`The SQL thread of ${member.name} has stopped: ${error}.`,
     advice: t`Remove the cause, and run there: ${onReplica(dialect, 'START', stopped)}`,
   }
 }
@@ -59,7 +59,7 @@ export function isFollowing(
   if (!isSent || !isRepointed) return false
   const reason = channel.Last_SQL_Error === '' ? null : whyNotApplying(dialect, member, [channel])
   if (reason !== null) throw new OperationError(reason)
-  if (channel.Last_IO_Error !== '') throw new Error(channel.Last_IO_Error)
+  if (channel.Last_IO_Error !== '') throw new TextError(channel.Last_IO_Error)
   return false
 }
 

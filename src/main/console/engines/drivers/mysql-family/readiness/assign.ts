@@ -1,7 +1,16 @@
 /** Spells the change of a variable for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
-import { isShared, listOf, named, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import {
+  isShared,
+  listOf,
+  named,
+  onCommandLine,
+  RESTART,
+  type Fix,
+  type Line,
+  type Member,
+} from '#console/engines/readiness'
 import { quote } from '../operations/control'
 
 /** MySQL does not tell which variables need a restart. */
@@ -38,7 +47,7 @@ export function atStart(name: string, value: string, member: Member): Line {
   if (place === 'persisted') return `SET PERSIST_ONLY ${name} = ${literalOf(value)};`
   if (place === 'command line') {
     const flag = commandLine([name === 'log_bin' ? '--log-bin' : `--${optionOf(name)}=${value}`])
-    return t`on its command line, in place of the present value: ${flag}`
+    return onCommandLine(flag, { isPresent: true })
   }
   const option = name === 'log_bin' ? name : `${optionOf(name)} = ${literalOf(value)}`
   const line = place === 'file' ? option : `${option} # ${place}`

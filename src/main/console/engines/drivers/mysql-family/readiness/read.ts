@@ -1,6 +1,6 @@
 /** Reads the variables of a MariaDB or MySQL server, where they come from, and its accounts. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import type { ControlConfig } from '#console/engines/engine'
 import { named, SAVED_FILES, type MemberSource, type Sheet } from '#console/engines/readiness'
 import { quote, type SqlControl } from '../operations/control'
@@ -121,7 +121,7 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
     const tables = { code: 'tables', title: t`Storage engines of tables`, grant: grant('REFERENCES ON *.*') } as const
     await sheet.attempt(tables, async () => {
       if (!/(ALL PRIVILEGES|SELECT|REFERENCES)[^\n]* ON \*\.\*/.test((await read('SHOW GRANTS')).join('\n')))
-        throw new Error('The login does not see all tables.')
+        throw new TextError(t`The login does not see all tables.`)
       const name = "CONCAT('`', REPLACE(TABLE_SCHEMA, '`', '``'), '`.`', REPLACE(TABLE_NAME, '`', '``'), '`')"
       const unsafe = `TABLE_SCHEMA ${USER_SCHEMAS} AND ENGINE IN ('MyISAM', 'MEMORY')`
       sheet.note('unsafe tables', await list(`SELECT ${name} FROM information_schema.TABLES WHERE ${unsafe}`))

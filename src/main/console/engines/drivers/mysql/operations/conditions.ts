@@ -46,17 +46,20 @@ const semiSyncCarriesOver = ({ primary, candidate }: Roles<MysqlState>): Conditi
 
 /** Replicas keep their own logins. The old primary has none, and no server reveals a replica's password. */
 function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<SqlControl>[] {
-  const command = `quorate cluster operator CLUSTER --replication-user ${candidate.channel.Master_User} --replication-password-file FILE`
+  const withCommand = remedy.with(
+    'cluster operator',
+    `CLUSTER --replication-user ${candidate.channel.Master_User} --replication-password-file FILE`,
+  )
   return [
     {
       code: 'replication-login',
-      text: t.context('mysql')`${primary.name} has a login to replicate with`,
+      text: t`${primary.name} has a login to replicate with`,
       check(context) {
         const login = context.control(primary.id).replication
         if (login !== null && Buffer.byteLength(login.password) <= SOURCE_PASSWORD_BYTES_MAX) return null
         return {
           message: t`${primary.name} needs a login to replicate with, whose password has at most ${SOURCE_PASSWORD_BYTES_MAX} bytes.`,
-          advice: t`Set it with: ${command}`,
+          advice: t`Set it ${withCommand}`,
         }
       },
     },
@@ -71,7 +74,7 @@ function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<
           if (!(error instanceof DriverError)) throw error
           throw new OperationError({
             message: t`${candidate.name} rejects the replication login from the console's host.`,
-            advice: t`Correct it with: ${command} If the account is limited to the servers' hosts: ${remedy.waive(LOGIN_WORKS)}`,
+            advice: t`Correct it ${withCommand} If the account is limited to the servers' hosts: ${remedy.waive(LOGIN_WORKS)}`,
           })
         })
         return null

@@ -1,5 +1,6 @@
 /** What operations read of a server, and how they change its settings. */
 import * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import type { SqlContext } from '../../mysql-family/operations/control'
 import { wrongServerError, type Member } from '../../mysql-family/operations/state'
 import { setGlobal, type Settings } from '../../mysql-family/operations/dialect'
@@ -25,7 +26,7 @@ export const queryOn =
 export async function readState(context: SqlContext, member: Member): Promise<MysqlState> {
   const query = queryOn(context, member)
   const channels = await readChannels(query)
-  if (channels === null) throw new Error(`The monitoring user lacks REPLICATION CLIENT on ${member.name}`)
+  if (channels === null) throw new TextError(t`The monitoring user lacks REPLICATION CLIENT on ${member.name}`)
   const server = v.parse(settingsSchema, valuesOf(await query(QUERIES.variables)))
   if (server.server_uuid === member.id)
     return { server, sources: channels, executed: formatSet(await readExecuted(query)) }

@@ -111,7 +111,7 @@ export function explainRejection(
   const grant = `permissions: { publish: ["${subject}"], subscribe: ["_INBOX.>"] }`
   return {
     message: t`The user ${who} may not make the leader of ${id} step down.`,
-    advice: t`It needs a user of ${account === null ? t`the system account` : t`the account ${account}`} with ${grant}. Set it with: quorate cluster operator`,
+    advice: t`It needs a user of ${account === null ? t`the system account` : t`the account ${account}`} with ${grant}. Set it ${remedy.with('cluster operator')}`,
   }
 }
 

@@ -3,10 +3,9 @@
  * which may belong to another account.
  */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { errorText, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
-import { DriverError } from '#console/engines/connection/errors'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import type { ControlConfig } from '#console/engines/engine'
 import { parseBoundedJson, parseWithSchema } from '#console/engines/polling/bounded-json'
@@ -25,7 +24,7 @@ async function inTime<Value>(work: Promise<Value>): Promise<Value> {
     RESPONSE_TIMEOUT_MS,
     null,
   )
-  if (response === null) throw new Error('There was no response in time.')
+  if (response === null) throw new TextError(t`There was no response in time.`)
   return response.value
 }
 
@@ -105,9 +104,8 @@ export class NatsControl {
       await inTime(client.info.then((info) => client.upgradeToTls(info)).then(() => client.logIn()))
       return client
     } catch (error) {
-      const reason = error instanceof DriverError ? error.connectionError.message : (error as Error).message
-      const message = t`The login for changes fails. ${reason}`
-      const advice = t`Check that the client port can be reached, and set the login with: quorate cluster operator`
+      const message = t`The login for changes fails. ${errorText(error)}`
+      const advice = t`Check that the client port can be reached, and set the login ${remedy.with('cluster operator')}`
       throw new OperationError({ message, advice }, { hadNoEffect: true })
     }
   }
@@ -126,7 +124,7 @@ export class NatsControl {
   }
 
   #openReader(): Reader {
-    if (this.#isClosed) throw new Error('the connection is closed')
+    if (this.#isClosed) throw new TextError(t`the connection is closed`)
     const connection = new MemberConnection(this.#root.endpoint, { ...this.#access, auth: this.#access.monitoringAuth })
     return { connection, source: openMonitoringSource(connection) }
   }

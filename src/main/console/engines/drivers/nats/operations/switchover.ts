@@ -1,6 +1,6 @@
 /** The verb `switchover`: the leader of the meta group, a stream or a consumer steps down, and NATS elects another. */
 import type { Refusal } from '#contract/operations'
-import { listFirstNames, remedy, t } from '#core/base'
+import { bySurface, listFirstNames, remedy, t } from '#core/base'
 import { knownOr } from '#core/observation'
 import {
   memberName,
@@ -78,7 +78,7 @@ function withPreferred(cluster: ClusterSnapshot, group: Group, memberId: string)
     return {
       code: 'bad-argument',
       message: t`Before ${PREFERRED_MIN_VERSION}, NATS chooses the successor itself.`,
-      advice: t`Leave out --to.`,
+      advice: bySurface(t`Leave out --to.`, t`Choose “Best candidate”.`),
     }
   if (group.followers.includes(preferred)) return { ...group, preferred }
   return {

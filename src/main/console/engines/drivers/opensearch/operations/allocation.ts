@@ -1,6 +1,6 @@
 /** The steps that keep replicas in place while a node restarts. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { RECOVERS_KEY } from '#console/operations/progress'
 import type { ClusterSnapshot, Condition, Context, Step } from '#console/operations/verb'
 import type { Api } from '../api'
@@ -51,7 +51,7 @@ export function allocationSteps(cluster: ClusterSnapshot, { scope, value: before
   /** Another value is somebody else's, and stays. */
   async function putBack(context: Context<Api>): Promise<void> {
     if (await isLimited(context)) await put(context, before)
-    if (await isLimited(context)) throw new Error('Shard allocation is still limited.')
+    if (await isLimited(context)) throw new TextError(t`Shard allocation is still limited.`)
     context.remember(RECOVERS_KEY, '')
   }
 

@@ -1,5 +1,6 @@
 /** Finds the node to which a run sends its requests. The cluster manager changes during a rolling restart. */
-import { text, OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { asTranslations, t, TextError, textOf } from '#core/base'
+import { OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
 import type { Api } from '../api'
 import { BLOCK_IDS, type ClusterState } from '../cluster-state'
@@ -11,8 +12,8 @@ const TIMEOUT_MS = 2_000
 /** A denied request has had no effect, and repeating it does not help. */
 export function rethrow(error: unknown): never {
   if (!(error instanceof DriverError)) throw error
-  const { message, hint } = error.connectionError
-  throw new OperationError({ message: text(message, message), advice: text(hint, hint) }, { hadNoEffect: true })
+  const advice = asTranslations(textOf(error.connectionError, 'hint'))
+  throw new OperationError({ message: asTranslations(error.text), advice }, { hadNoEffect: true })
 }
 
 /** Resolves to the node with the newest cluster state, among those that have a cluster manager. */
@@ -30,11 +31,11 @@ export async function currentNode(
     .flatMap((each) => (each.status === 'fulfilled' && each.value.head.managerId !== null ? each.value : []))
     .sort((a, b) => b.head.version - a.head.version)
   const denial = results.filter((each) => each.status === 'rejected').find((each) => each.reason instanceof DriverError)
-  return newest ?? rethrow(denial?.reason ?? new Error('No node has a cluster manager.'))
+  return newest ?? rethrow(denial?.reason ?? new TextError(t`No node has a cluster manager.`))
 }
 
 export async function currentState(context: Context<Api>, cluster: ClusterSnapshot): Promise<ClusterState> {
   const { api, head } = await currentNode(context, cluster)
-  if (head.blocks?.global[BLOCK_IDS.notRecovered]) throw new Error('The cluster state is not recovered yet.')
+  if (head.blocks?.global[BLOCK_IDS.notRecovered]) throw new TextError(t`The cluster state is not recovered yet.`)
   return readClusterState(api, head.state_uuid)
 }

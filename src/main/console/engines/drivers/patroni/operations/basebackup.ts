@@ -1,5 +1,5 @@
 /** A base backup for a member of Patroni, with the replication login that its host has. No password leaves the host. */
-import { t, type Translations } from '#core/base'
+import { remedy, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import { readHost } from '#console/operations/repair/host'
@@ -7,6 +7,7 @@ import { rateOf } from '#console/operations/repair/replace-data'
 import { hostStep } from '#console/operations/repair/steps'
 import type { Step } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
+import { naming } from '#console/engines/naming'
 import { formatConninfo, withoutSecrets, type Conninfo } from '../../postgres/conninfo'
 import {
   backupScript,
@@ -15,7 +16,7 @@ import {
   rehearsalScript,
   type Sizes,
 } from '../../postgres/operations/repair/basebackup'
-import { naming, RESTORE_OWN, type OwnFiles } from '../../postgres/operations/repair/own-files'
+import { RESTORE_OWN, type OwnFiles } from '../../postgres/operations/repair/own-files'
 import { readOwn } from '../../postgres/operations/repair/source'
 import { databaseOf } from './casualties'
 import type { PatroniContext, PatroniControl } from './control'
@@ -116,4 +117,4 @@ export const replacedByPatroni = (own: OwnFiles | undefined, links: readonly str
     (list) => t`Patroni replaces these by the leader’s, or removes them: ${list}.`,
   )
 
-export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot try it first. For that, it needs the member’s host commands, and its patroni.yml: quorate cluster service … --config-file PATH`
+export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot try it first. For that, it needs the member’s host commands, and its patroni.yml${remedy.by('cluster service', '… --config-file PATH')}`

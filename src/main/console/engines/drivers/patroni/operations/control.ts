@@ -1,6 +1,6 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { bySurface, errorText, t, TextError } from '#core/base'
 import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import type { HttpClient } from '#console/engines/connection/http-client'
 import { MemberConnection } from '#console/engines/connection/member-connection'
@@ -65,32 +65,33 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
   let isClosed = false
   // A closed HTTP client would connect again.
   const client = (name: keyof typeof clients): HttpClient => {
-    if (isClosed) throw new Error('the connection is closed')
+    if (isClosed) throw new TextError(t`the connection is closed`)
     return clients[name]
   }
   const get: HttpClient['get'] = (path, timeoutMs) =>
     client('reads')
       .get(path, timeoutMs)
       .catch((cause: NodeJS.ErrnoException) => {
-        const why = cause.code === 'ABORT_ERR' ? 'timeout' : cause.message
-        throw new Error(`${endpoint} does not answer GET ${path} (${why})`, { cause })
+        const why = cause.code === 'ABORT_ERR' ? 'timeout' : errorText(cause)
+        throw new TextError(t`${endpoint} does not answer GET ${path} (${why})`, { cause })
       })
   const look = async (): Promise<Sighting> => {
     const { status, text: body, dateMs } = await get('/patroni', READ_TIMEOUT_MS)
-    if (status !== 200) throw new Error(`${endpoint} answers GET /patroni with the status ${status}`)
+    if (status !== 200) throw new TextError(t`${endpoint} answers GET /patroni with the status ${status}`)
     return { own: parseMemberStatus(body), dateMs, atMs: performance.now() }
   }
   const dcs = new DcsReader(endpoint, { get })
   const databases = new Set<PostgresControl>()
   const inDatabase: PatroniControl['inDatabase'] = async (address, work, login = 'dbAuth') => {
     const { dbAuth, tunnels, mayChange = false } = access
-    if (dbAuth === undefined) throw new Error('This needs a database login: add one to the connection of the cluster.')
-    if (address === undefined) throw new Error('The member reports no address of its database.')
+    if (dbAuth === undefined)
+      throw new TextError(t`This needs a database login: add one to the connection of the cluster.`)
+    if (address === undefined) throw new TextError(t`The member reports no address of its database.`)
     const [postgres, own] = await Promise.all([
       import('../../postgres/operations/control'),
       databaseAccess(access, access[login] ?? dbAuth),
     ])
-    if (isClosed) throw new Error('the connection is closed')
+    if (isClosed) throw new TextError(t`the connection is closed`)
     const tunnel = tunnels?.open(splitEndpoint(address)) ?? null
     const control = new postgres.PostgresControl(address, {
       ...own,
@@ -139,7 +140,10 @@ function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | 
   if (status === 401)
     return {
       message: t`${name} accepts changes only with the login of restapi.authentication (${reason || status}).`,
-      advice: t`Enter that login in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
+      advice: bySurface(
+        t`Enter that login in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
+        t`Enter that login under Settings > Permissions and logins.`,
+      ),
     }
   if (status !== 403 && status !== 405) return null
   return {
@@ -165,7 +169,7 @@ export async function ask<Value>({ name }: Member, read: () => Promise<Value>): 
   } catch (error) {
     if (error instanceof OperationError || !(error instanceof Error)) throw error
     throw new OperationError({
-      message: t`${name} cannot be checked: ${error.message}.`,
+      message: t`${name} cannot be checked: ${errorText(error)}.`,
       advice: t`Check Patroni on ${name}, and its connection to the store.`,
     })
   }

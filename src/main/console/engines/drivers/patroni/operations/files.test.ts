@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { text } from '#console/operations/verb'
+import { asTranslations } from '#core/base'
 import { planRescue } from './files'
 
 test('unreadable files of a former primary need a waiver, unless the plan states their loss', () => {
   const repair = { cluster: { moment: { observations: [] } }, member: { id: 'a', name: 'pg1' }, leader: { id: 'b' } }
-  const unreadable = { message: text('Permission denied.', '权限不足。') }
+  const unreadable = { message: asTranslations('Permission denied.') }
   expect(planRescue(repair, unreadable).conditions).toMatchObject([{ code: 'lost-writes-saved', canWaive: true }])
   expect(planRescue(repair, unreadable, true)).toMatchObject({
     conditions: [],

@@ -5,8 +5,8 @@ import type { Rejoin, Repair } from '#console/operations/repair/hook'
 import { directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { amountOf, provenCondition } from '#console/operations/repair/steps'
-import { joined, remedy, t } from '#core/base'
-import { OperationError, text, type Condition, type Step } from '#console/operations/verb'
+import { asTranslations, errorText, joined, remedy, t, TextError } from '#core/base'
+import { OperationError, type Condition, type Step } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { targetOf, type Identity } from '../../postgres/operations/repair/directory'
 import { examine, measureWal, saveWalStep, type WalToSave } from '../../postgres/operations/repair/lost-wal'
@@ -57,7 +57,7 @@ export async function locate(context: PatroniContext, repair: Rejoin): Promise<L
     const lines = await retry(() => control.history(), isPartial, { ...NEXT_CYCLE, signal: context.signal })
     const switches = lines.map(([each, at]) => ({ timeline: Number(each), at: String(at) }))
     if (!status.database_system_identifier || isPartial(lines))
-      throw new Error('it has not published the history of its timeline')
+      throw new TextError(t`it has not published the history of its timeline`)
     const major = Math.floor((status.server_version ?? 0) / 10_000)
     return {
       identity: {
@@ -85,7 +85,7 @@ export type Rescue = Files | Explanation | null
 export const inspectRescue = async (context: PatroniContext, { leader, ...repair }: Repair): Promise<Rescue> =>
   leader &&
   readFiles(context, { ...repair, leader }).catch((error: Error) =>
-    error instanceof OperationError ? error.explanation : { message: text(error.message, error.message) },
+    error instanceof OperationError ? error.explanation : { message: asTranslations(errorText(error)) },
   )
 
 /** False if it was last seen as a standby, or the cluster has never changed its primary. */

@@ -2,9 +2,9 @@
  * The hand-over that `switchover` and `restart` share. Patroni stops the primary and promotes the candidate on one
  * request, and finishes without the console. So every check comes before that request, the last one immediately.
  */
-import { t, type Translations } from '#core/base'
+import { remedy, t, TextError, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
-import { OperationError, text } from '#console/operations/verb'
+import { OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, VerbRequest } from '#console/operations/verb'
 import { retry, sleep } from '#console/platform/time/wait'
 import { casualtyWarnings } from '../../postgres/operations/casualties'
@@ -50,7 +50,7 @@ export function handOverConditions(
     text: t`The expected write pause is within its budget`,
     check: () => ({
       message: t`Patroni pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
-      advice: t`Plan it with a larger --max-pause.`,
+      advice: t`Plan it with a larger ${remedy.flag('--max-pause')}.`,
     }),
   }
   return [
@@ -69,7 +69,7 @@ async function whyPaused(context: PatroniContext, leader: Member): Promise<Expla
   if (!(await ask(leader, () => context.control(leader.id).status())).pause) return null
   return {
     message: t`Patroni is paused: if the hand-over failed, it would not bring back a primary.`,
-    advice: t`Resume it first: quorate plan CLUSTER resume`,
+    advice: t`Resume it first${remedy.by('plan', 'CLUSTER resume')}`,
   }
 }
 
@@ -115,12 +115,12 @@ async function hasHandedOver(context: PatroniContext, handOver: HandOver): Promi
   const status = asked && (await context.control(asked.id).status())
   if (holder === undefined || (status && !leads(status))) {
     await sleep(POLL_INTERVAL_MS, context.signal)
-    throw new Error('Patroni has not promoted a member yet')
+    throw new TextError(t`Patroni has not promoted a member yet`)
   }
   if (status && asked === successor) {
     if (canCommit(handOver.topology, status, cluster)) return true
     await sleep(POLL_INTERVAL_MS, context.signal)
-    throw new Error(`${successor.name} is the primary, but its commits wait for a synchronous standby`)
+    throw new TextError(t`${successor.name} is the primary, but its commits wait for a synchronous standby`)
   }
   if (status && isOnTimeline(leader, status)) return false
   throw new OperationError({
@@ -174,7 +174,7 @@ export function handOverSteps(handOver: HandOver): Step<PatroniControl>[] {
   const { topology, candidates } = handOver
   const { leader, standbys } = topology
   const only = candidates.length === 1 ? candidates[0] : null
-  const to = only ? text(only.name, only.name) : t`the synchronous standby`
+  const to = only ? only.name : t`the synchronous standby`
   const followers = allOf({ ...topology, standbys: standbys.filter(({ isStreaming }) => isStreaming) })
   return [
     {

@@ -2,7 +2,7 @@
  * What all verbs read from the members: who leads, and who streams. The DCS is never taken as evidence of streaming.
  */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { bystandersCondition } from '#console/operations/members'
 import { UNARCHIVED_BYTES_MAX } from '#core/observe'
 import { OperationError, type ClusterSnapshot, type Condition } from '#console/operations/verb'
@@ -82,7 +82,7 @@ export async function readStatuses(context: PatroniContext, members: readonly Me
 /** Reads the DCS through whichever member answers first. */
 export const readCluster = (context: PatroniContext, members: readonly Member[]): Promise<Cluster> =>
   Promise.any(members.map(async ({ id }) => context.control(id).cluster())).catch((cause: unknown) => {
-    throw new Error('no member can read the store', { cause })
+    throw new TextError(t`no member can read the store`, { cause })
   })
 
 export async function inspectTopology(
@@ -150,7 +150,7 @@ export async function remainingLag(
   allowed = 0n,
 ): Promise<bigint> {
   const position = walEndOf(leading)
-  if (position === null) throw new Error('the leader reports no WAL position')
+  if (position === null) throw new TextError(t`the leader reports no WAL position`)
   return retry(
     async () => position - allowed - ((await context.control(id).status()).xlog?.replayed_location ?? 0n),
     (lag) => lag > 0n,
@@ -198,7 +198,7 @@ export async function haveCaughtUp(
   ]
   const statuses = await readStatuses(context, [...new Map(asked.map((each) => [each.id, each])).values()])
   const leading = statuses.get(leader.id)
-  if (leading === undefined || !leads(leading)) throw new Error(`${leader.name} does not respond as the leader`)
+  if (leading === undefined || !leads(leading)) throw new TextError(t`${leader.name} does not respond as the leader`)
   if ((await Promise.all(standbys.map((each) => keepsUp(context, statuses, leading, each)))).includes(false))
     return false
   const mayConfirm = standbys.some((each) => {

@@ -1,6 +1,6 @@
 /** `pause` and `resume`: Patroni's maintenance mode. Both work without a leader. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, Verb } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
@@ -72,7 +72,7 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
   const patch = async (context: PatroniContext, wanted: boolean): Promise<void> => {
     const answer = await context.control(recipient.id).send(patchFor(wanted))
     if (answer.status >= 400 && answer.status < 500) throw rejection(recipient, answer)
-    if (answer.status !== 200) throw new Error(`${recipient.name} answers with the status ${answer.status}`)
+    if (answer.status !== 200) throw new TextError(t`${recipient.name} answers with the status ${answer.status}`)
   }
   return [
     {

@@ -26,7 +26,7 @@ import {
   stopStep,
   takesSpace,
 } from '#console/operations/repair/steps'
-import { joined, t } from '#core/base'
+import { joined, t, TextError } from '#core/base'
 import type { Condition, Step } from '#console/operations/verb'
 import { copySize, DATA_BYTES, isOwnLink, rewindSpace, type Sizes } from '../../postgres/operations/repair/basebackup'
 import { targetOf } from '../../postgres/operations/repair/directory'
@@ -219,7 +219,7 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
     )
     if (state === 'creating replica') reportCopied(context, Number(output) * 1_024, found.bytes)
     else if (replayed === before && !output.includes('pg_rewind'))
-      throw new Error(`${member.name} does not replicate. Patroni says: ${state}.`)
+      throw new TextError(t`${member.name} does not replicate. Patroni says: ${state}.`)
     return false
   }
   if (isStreaming && !request.rebuild) return { summary: summaryOf(repair, facts, null), steps: [], hasCaughtUp }

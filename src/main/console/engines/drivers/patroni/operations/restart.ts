@@ -1,5 +1,5 @@
 /** Restarts PostgreSQL through Patroni: the standbys one at a time, and the primary after a hand-over or in place. */
-import { joined, present, t } from '#core/base'
+import { joined, present, t, TextError } from '#core/base'
 import { stopAfter } from '#console/operations/restart/hand-over'
 import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from '#console/operations/restart/rolling'
 import type { ClusterSnapshot, Condition, Procedure, Step, Verb, VerbRequest } from '#console/operations/verb'
@@ -104,7 +104,7 @@ function inPlaceTurn(topology: Topology): Turn {
       const control = context.control(leader.id)
       if (streaming.length === 0 || canCommit(topology, await control.status(), await control.cluster())) return true
       await sleep(CATCH_UP.intervalMs, context.signal)
-      throw new Error(`the commits of ${leader.name} wait for a synchronous standby`)
+      throw new TextError(t`the commits of ${leader.name} wait for a synchronous standby`)
     },
   }
   const follow: Step<PatroniControl> = {

@@ -1,9 +1,9 @@
 /** The backups of a PostgreSQL cluster: its archiver, and the repository of pgBackRest or Barman. */
 import * as v from 'valibot'
 import type { Unchecked } from '#contract/readiness'
-import { t } from '#core/base'
+import { english, errorText, localize, t } from '#core/base'
 import type { BackupsReading, EngineBackups, Repository } from '#console/engines/backups'
-import { reasonOf } from '#console/engines/readiness'
+import { reasonTextOf } from '#console/engines/readiness'
 import type { PostgresControl } from '../operations/control'
 import { judgeArchiver, judgeRepository, type Primary } from './judge'
 import { readCatalogue } from './tools'
@@ -56,9 +56,9 @@ export const BACKUPS: EngineBackups<PostgresControl> = {
     const skipping =
       (code: string, title: Unchecked['title']) =>
       (error: unknown): null => {
-        const reason = reasonOf(error)
-        const grant = reason.includes('permission denied') ? 'GRANT pg_monitor TO quorate;' : null
-        unchecked.push({ code, members: [], title, reason, grant })
+        const reason = reasonTextOf(error)
+        const grant = english(reason).includes('permission denied') ? 'GRANT pg_monitor TO quorate;' : null
+        unchecked.push({ code, members: [], title, ...localize({ reason }), grant })
         return null
       }
     // First, so that the repository must hold whatever the primary has archived.
@@ -71,7 +71,10 @@ export const BACKUPS: EngineBackups<PostgresControl> = {
           .catch(skipping('archiver-stuck', t`WAL that waits for the archiver`))
       : null
     const read = repository
-      ? await readRepository(repository, primary, nowMs).catch(({ message }: Error) => ({ ...NOTHING, error: message }))
+      ? await readRepository(repository, primary, nowMs).catch((error: unknown) => ({
+          ...NOTHING,
+          ...localize({ error: errorText(error) }),
+        }))
       : NOTHING
     const until = read.recoverableUntil
     return {

@@ -1,5 +1,6 @@
 /** Reads the catalogues of pgBackRest and Barman. Both pass over a missing segment, so the files are listed. */
 import * as v from 'valibot'
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Repository } from '#console/engines/backups'
 import { timelineOf, type BaseBackup, type WalRange } from './wal'
@@ -71,7 +72,7 @@ async function readPgBackRest({ stanza = '', runAs = 'postgres', config, shell }
     .exec(await shell(`${tool} --output=json info`))?.[0]
     .replace(/("system-id":)(\d+)/g, '$1"$2"')
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), infoSchema), json)
-  if (!parsed.success) throw new Error('The output of pgbackrest info is not that of version 2.33 or later.')
+  if (!parsed.success) throw new TextError(t`The output of pgbackrest info is not that of version 2.33 or later.`)
   const [{ status, repo, db, archive, backup }] = parsed.output
   if (backup.length === 0 && status.code !== NO_BACKUPS)
     throw new Error([stanza, repo[0]?.status.message ?? status.message].join(': '))

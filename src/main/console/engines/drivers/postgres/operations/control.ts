@@ -1,10 +1,10 @@
 /** The connection for commands to one server. It reads with the monitoring login, and changes with the operator's. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { errorText, mapText, t, TextError, type Text } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
 import { OperationError } from '#console/operations/verb'
-import { DriverError } from '#console/engines/connection/errors'
+import { DriverError, messageWithHint } from '#console/engines/connection/errors'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import { assertMaySend } from '#console/engines/connection/read-only'
 import type { ConnectionConfig, ControlConfig } from '#console/engines/engine'
@@ -24,7 +24,7 @@ const backendSchema = v.pipe(v.string(), v.regex(/^\d{1,10}@\d{1,20}$/))
  */
 export type ServerState = 'primary' | 'standby' | 'unavailable' | 'rejecting' | 'silent' | 'down'
 
-class TimeoutError extends Error {}
+class TimeoutError extends TextError {}
 
 /** One login. It runs one query at a time, and is closed by a timeout. */
 class Session {
@@ -41,7 +41,7 @@ class Session {
   /** Null: no timeout. */
   async run<Value>(work: (client: PgConnection) => Promise<Value> | Value, timeoutMs: number | null): Promise<Value> {
     const expire = (): void => {
-      this.#timeout = new TimeoutError(`${this.transport.endpoint} does not respond.`)
+      this.#timeout = new TimeoutError(t`${this.transport.endpoint} does not respond.`)
       this.transport.close()
     }
     const timer = timeoutMs === null ? undefined : setTimeout(expire, timeoutMs)
@@ -61,11 +61,11 @@ class Session {
 }
 
 /** Converts a failed login or query to an error whose message says what to do, and holds no password. */
-function describe({ transport }: Session, error: unknown): Error {
+function describe({ transport }: Session, error: unknown): TextError {
   const known = error instanceof DriverError ? error.connectionError : classifyServerError(transport, error)
-  if (known !== null) return new Error(`${known.message} ${known.hint}`)
+  if (known !== null) return new TextError(messageWithHint(known))
   if (error instanceof TimeoutError) return error
-  return new Error(`The connection to ${transport.endpoint} failed: ${(error as Error).message}.`)
+  return new TextError(t`The connection to ${transport.endpoint} failed: ${errorText(error)}.`)
 }
 
 /** After a connection exception or an operator intervention, a command may have taken effect. */
@@ -151,16 +151,16 @@ export class PostgresControl {
     return this.#inSession(this.access.auth, async (session) => {
       const backend = await session
         .run((client) => queryJson(client, OWN_BACKEND, backendSchema), TIMEOUT_MS)
-        .catch((error: unknown) => Promise.reject(this.#rejection(describe(session, error).message, true)))
+        .catch((error: unknown) => Promise.reject(this.#rejection(describe(session, error).text, true)))
       for (const [at, statement] of statements.entries()) {
         try {
           const send = () => session.run((client) => client.query(withCatalogOnly(statement)), null)
           await this.tracker.send(backend, send, isRejection)
         } catch (error) {
-          const redacted = ({ message }: Error): string =>
+          const redacted = (message: string): string =>
             secrets.filter(Boolean).reduce((rest, secret) => rest.replaceAll(secret, '…'), message)
-          if (isRejection(error)) throw this.#rejection(`${redacted(error).slice(0, 300)}.`, at === 0)
-          throw new Error(redacted(describe(session, error)))
+          if (isRejection(error)) throw this.#rejection(`${redacted(error.message).slice(0, 300)}.`, at === 0)
+          throw new TextError(mapText(describe(session, error).text, redacted))
         }
       }
     })
@@ -181,14 +181,14 @@ export class PostgresControl {
     return isGone()
   }
 
-  #rejection(reason: string, hadNoEffect: boolean): OperationError {
+  #rejection(reason: Text, hadNoEffect: boolean): OperationError {
     const message = t`${this.#endpoint} did not run the command: ${reason}`
     const advice = t`Remove the cause, and try again.`
     return new OperationError({ message, advice }, { hadNoEffect })
   }
 
   #open(auth: ConnectionConfig['auth'], options = this.access.options): Session {
-    if (this.#isClosed) throw new Error(`The connection to ${this.#endpoint} is closed.`)
+    if (this.#isClosed) throw new TextError(t`The connection to ${this.#endpoint} is closed.`)
     const session = new Session(this.#endpoint, { ...this.access, auth, options })
     this.#sessions.add(session)
     return session

@@ -1,8 +1,8 @@
 /** The steps that turn the primary into a standby. SQL cannot do that, so they run on its host. */
 import { commandFailure } from '#console/operations/command-failure'
 import { runStart } from '#console/operations/restart/transition'
-import { joined, remedy, t } from '#core/base'
-import { OperationError, text } from '#console/operations/verb'
+import { joined, remedy, t, TextError } from '#core/base'
+import { OperationError } from '#console/operations/verb'
 import { retry, sleep, waitUntil } from '#console/platform/time/wait'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { timelineOf } from '../wal-positions'
@@ -85,22 +85,21 @@ async function assertNoOtherPrimary(context: PgContext, { old, successor, others
   const [primary, forked] = [others[states.indexOf('primary')], others[states.indexOf('forked')]]
   if (primary !== undefined || forked !== undefined)
     throw new OperationError({
-      message: text(
-        `${primary?.name ?? `The upstream of ${forked?.name}`} has been promoted, so ${old.name} must not become a primary again.`,
-        `${primary ? `${primary.name} ` : `${forked?.name} 的上游`}已被提升，因此 ${old.name} 不得再成为主库。`,
-      ),
+      message: primary
+        ? t`${primary.name} has been promoted, so ${old.name} must not become a primary again.`
+        : t`The upstream of ${forked?.name ?? ''} has been promoted, so ${old.name} must not become a primary again.`,
       advice: t`Rejoin ${old.name} as a standby of the new primary, with pg_rewind if it cannot follow.`,
     })
   if (states.includes('standby') || Date.now() - Number(context.recall(WITHDRAWN_AT)) < BLIND_ROLLBACK_MS) return
   if ((await context.control(old.id).state(ROLE_TIMEOUT_MS)) !== 'primary')
-    throw new Error(
-      `No response from ${namesOf(others)}. If none has been promoted, start ${old.name} without standby.signal.`,
+    throw new TextError(
+      t`No response from ${namesOf(others)}. If none has been promoted, start ${old.name} without standby.signal.`,
     )
 }
 
 /** A failed host command does not make a rollback unsafe, and a plain Error is retried. */
 const retried = (error: Error): Promise<never> =>
-  Promise.reject(error instanceof OperationError ? new Error(error.message) : error)
+  Promise.reject(error instanceof OperationError ? new TextError(error.explanation.message) : error)
 
 async function restorePrimary(context: PgContext, reversal: Reversal): Promise<void> {
   const { host } = reversal
@@ -255,7 +254,7 @@ export const startStandbyStep = ({ old, host, successor }: Demotion): PgStep => 
   async isDone(context) {
     const state = await context.control(old.id).state()
     if (state === 'standby' || state === 'down') return state === 'standby'
-    if (state !== 'primary') throw new Error(`${old.name} accepts no connections.`)
+    if (state !== 'primary') throw new TextError(t`${old.name} accepts no connections.`)
     throw new OperationError({
       message: t`${old.name} runs as a primary beside ${successor.name}.`,
       advice: t`Stop ${old.name} immediately, keep a copy of its data, and rejoin it with pg_rewind.`,

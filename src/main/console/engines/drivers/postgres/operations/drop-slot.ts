@@ -1,6 +1,6 @@
 /** Drops a replication slot that nothing is connected to, which releases the WAL that it retains. */
 import { t } from '#core/base'
-import { text, type ClusterSnapshot, type Verb } from '#console/operations/verb'
+import type { ClusterSnapshot, Verb } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { privilegesCondition, REPLICATION } from './privileges'
 import type { PgCondition } from './promotion-conditions'
@@ -39,10 +39,9 @@ export const DROP_SLOT: Verb<PostgresControl> = {
       const place = memberId === undefined ? null : named(cluster, memberId).name
       return {
         code: 'no-candidate',
-        message: text(
-          `No slot ${slot} was found on ${place ?? 'the members that respond'}.`,
-          `在${place ? ` ${place} ` : '有响应的成员'}上未找到复制槽 ${slot}。`,
-        ),
+        message: place
+          ? t`No slot ${slot} was found on ${place}.`
+          : t`No slot ${slot} was found on the members that respond.`,
         ...(names !== '' && { advice: t`Name one of: ${names}.` }),
       }
     }

@@ -1,10 +1,10 @@
 /** Replaces a primary that is lost. The writes that no standby has received are lost with it. */
-import { joined, remedy, t, type Translations } from '#core/base'
+import { errorText, bySurface, joined, remedy, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { isUnknown } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import { commandFailure } from '#console/operations/command-failure'
-import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { joinHostPort } from '#console/engines/polling/membership'
 import { addressesOf } from '../conninfo'
@@ -186,15 +186,9 @@ const fencedCondition = (host: Host | null): PgCondition => ({
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     // An empty script only logs in.
-    const reason =
-      host === null
-        ? ''
-        : await context.shell(host.id, '').then(
-            () => null,
-            ({ message }: Error) => message,
-          )
+    const reason = host === null ? '' : await context.shell(host.id, '').then(() => null, errorText)
     if (reason === null) return null
-    const message = text(`Quorate cannot stop the old primary. ${reason}`.trim(), `Quorate 无法停止旧主库。${reason}`)
+    const message = joined(t`Quorate cannot stop the old primary.`, reason)
     throw new OperationError({ message, advice: CONFIRM_FENCED })
   },
 })
@@ -303,7 +297,10 @@ function slotWarnings(
   return lost === '' ? [] : [t`These slots will be missing on ${name}: ${lost}.`]
 }
 
-const NO_DIRECTORY = t`Quorate cannot reach its data directory to prevent that: see --host and --pgdata of quorate cluster service.`
+const NO_DIRECTORY = bySurface(
+  t`Quorate cannot reach its data directory to prevent that: see --host and --pgdata of quorate cluster service.`,
+  t`Quorate cannot reach its data directory to prevent that: set its SSH host and data directory under Settings > Permissions and logins.`,
+)
 
 /** Null if the old primary's data directory is out of reach. */
 function fenceSteps(
@@ -411,10 +408,9 @@ export const FAILOVER: Verb<PostgresControl, Facts> = {
     const successor = standbys.find(({ id }) => id === chosen.id)
     const missing = allMembers(cluster).filter(({ id }) => !(id in servers) && id !== old?.id)
     return {
-      summary: text(
-        `Promote ${chosen.name} in place of ${old?.name ?? 'the lost primary'}.`,
-        `提升 ${chosen.name}，取代${old ? ` ${old.name}` : '已丢失的主库'}。`,
-      ),
+      summary: old
+        ? t`Promote ${chosen.name} in place of ${old.name}.`
+        : t`Promote ${chosen.name} in place of the lost primary.`,
       candidate: { memberId: chosen.id, why: to === undefined ? t`It has received the most WAL.` : null },
       undo: t`None, and a run that ends before the promotion leaves the old primary stopped. Afterwards, the verb rejoin saves its lost writes and makes it a standby.`,
       ...(successor === undefined

@@ -1,6 +1,6 @@
 /** The privileges of the operator's role. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { remedy, t } from '#core/base'
 import type { Condition } from '#console/operations/verb'
 import { quoted } from '../connection'
 import { json } from '../queries'
@@ -75,7 +75,7 @@ export function privilegesCondition(
       ]
       return {
         message: t`The role ${role} lacks ${names}.`,
-        advice: t`Set another login with quorate cluster operator, or run on the primary: ${grants}`,
+        advice: t`Set another login ${remedy.using('cluster operator')}, or run on the primary: ${grants}`,
       }
     },
   }

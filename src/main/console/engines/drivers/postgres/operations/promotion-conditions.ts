@@ -1,6 +1,6 @@
 /** What must hold before a standby is promoted, in a switchover and in a failover. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { remedy, t } from '#core/base'
 import { OperationError, type ClusterSnapshot, type Condition } from '#console/operations/verb'
 import { formatConninfo } from '../conninfo'
 import type { PostgresControl } from './control'
@@ -42,7 +42,7 @@ export function whyNoPromotion({ moment }: ClusterSnapshot): Explanation | null 
   if (moment.expected.length > 1) return null
   return {
     message: t`Only one member is known.`,
-    advice: t`Add the addresses of the others with quorate cluster add-address.`,
+    advice: t`Add the addresses of the others ${remedy.using('cluster add-address')}.`,
   }
 }
 

@@ -152,7 +152,7 @@ export function repointStep(follower: Follower, successor: Named): PgStep {
   return {
     id: `repoint-${id}`,
     memberId: id,
-    title: t.context('postgres')`Point ${name} at ${successor.name}`,
+    title: t`Point ${name} at ${successor.name}`,
     command: shown(statements(Object.fromEntries(secretKeywordsOf(follower).map((keyword) => [keyword, '…'])))),
     timeoutMs: QUICK_MS,
     advice: readLog(follower),

@@ -1,6 +1,6 @@
 /** What operations read from a server. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { errorText, t } from '#core/base'
 import { positionLabel, type NodeObservation } from '#core/observation'
 import { memberName, OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
@@ -164,9 +164,9 @@ async function queryServer(control: PostgresControl): Promise<Server> {
 
 /** For conditions: a member that cannot be read makes the status unknown, with this reason. */
 export const asking = <Value>({ name }: Named, reading: Promise<Value>): Promise<Value> =>
-  reading.catch(({ message }: Error) => {
+  reading.catch((error: unknown) => {
     throw new OperationError({
-      message: t`${name} cannot be checked. ${message}`,
+      message: t`${name} cannot be checked. ${errorText(error)}`,
       advice: t`Restore access to ${name}, and plan again.`,
     })
   })

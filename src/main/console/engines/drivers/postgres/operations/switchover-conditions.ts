@@ -2,7 +2,7 @@
 import pg from 'pg'
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { bySurface, remedy, t } from '#core/base'
 import { commandFailure } from '#console/operations/command-failure'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { shellQuote } from '#main/ssh/shell'
@@ -157,7 +157,10 @@ const hostReady = ({ old, host }: Demotion): PgCondition => ({
   command: `${host.preamble}\n${CHECK_DATA}`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
-    const advice = t`Set --host, --pgdata, --bin-dir and --run-as with quorate cluster service.`
+    const advice = bySurface(
+      t`Set --host, --pgdata, --bin-dir and --run-as with quorate cluster service.`,
+      t`Set the SSH host, both directories and the system user under Settings > Permissions and logins.`,
+    )
     const result = await asking(old, runWithPreamble(context, host, CHECK_DATA))
     if (result.exitCode !== 0) return { ...commandFailure(host, result), advice }
     const { systemId, state } = parseControlData(result.output)
@@ -183,7 +186,7 @@ function canReplicate({ old, host, successor }: Demotion): PgCondition {
       const wantsSecret = /no password supplied|password authentication|private key/.test(result.output)
       if (result.exitCode === 0 || (wantsSecret && secretKeywordsOf(old).length > 0)) return null
       if (result.exitCode !== PSQL_CONNECTION_FAILED) throw new OperationError(commandFailure(host, result))
-      const advice = t`Admit ${old.name} for replication in pg_hba.conf on ${successor.name}, or set the login with quorate cluster operator --replication-user.`
+      const advice = t`Admit ${old.name} for replication in pg_hba.conf on ${successor.name}, or set the login ${remedy.using('cluster operator', '--replication-user')}.`
       return { ...commandFailure(host, result), advice }
     },
   }
@@ -203,7 +206,7 @@ const replicationLogin = ({ old }: Demotion, user: string): PgCondition => ({
     if (!(await control.rejectsReplicationPassword())) return null
     return {
       message: t`${old.name} rejects the password of ${user}.`,
-      advice: t`Enter it again with quorate cluster operator.`,
+      advice: t`Enter it again ${remedy.using('cluster operator')}.`,
     }
   },
 })

@@ -3,11 +3,11 @@
  * shutdown checkpoint, before anything is promoted. So at most one server accepts writes, wherever the run is cut off.
  */
 import * as v from 'valibot'
-import { listed, present, t, type Translations } from '#core/base'
+import { joined, listed, present, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import { managerOf } from '#core/observation'
 import { managedBy } from '#console/operations/managers'
-import { text, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
+import type { ClusterSnapshot, Procedure, Verb } from '#console/operations/verb'
 import { ALTER_SYSTEM, alterSystemCondition, alterSystemStep } from './alter-system'
 import { casualtyWarnings, readCasualties, type Casualties } from './casualties'
 import type { PostgresControl } from './control'
@@ -128,10 +128,7 @@ function chooseCandidate(
   const reasons = standbys.flatMap((standby) => whyNotCandidate(cluster, standby, primary)?.message ?? [])
   return {
     code: 'no-candidate',
-    message: text(
-      ['No standby can be promoted.', ...reasons.map(({ en }) => en)].join(' '),
-      ['没有可以提升的备库。', ...reasons.map((reason) => reason['zh-CN'])].join(''),
-    ),
+    message: joined(t`No standby can be promoted.`, ...reasons),
     advice: t`Wait until a standby responds and streams from the primary.`,
   }
 }
@@ -179,7 +176,7 @@ const checkpointStep = (primary: Named): PgStep => ({
 const catchUpStep = ({ old, successor }: Demotion): PgStep => ({
   id: 'catch-up',
   memberId: successor.id,
-  title: t.context('postgres')`Wait until ${successor.name} has caught up`,
+  title: t`Wait until ${successor.name} has caught up`,
   command: '',
   advice: t`Check that ${successor.name} streams and replays, or choose another standby.`,
   async isDone(context) {
@@ -324,10 +321,13 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
     const manager = managerOf(cluster.moment.observations)
     if (manager !== null) return managedBy(manager)
     const { name } = named(cluster, primaryId)
-    const command = `quorate cluster service ${cluster.info.name} ${name} --host HOST --stop COMMAND --start COMMAND`
+    const withCommand = remedy.with(
+      'cluster service',
+      `${cluster.info.name} ${name} --host HOST --stop COMMAND --start COMMAND`,
+    )
     return {
       message: t`SQL cannot stop a primary, and ${name} has no host commands.`,
-      advice: t`Set them with: ${command}`,
+      advice: t`Set them ${withCommand}`,
     }
   },
   inspect,

@@ -1,7 +1,7 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
-import { named, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import { named, onCommandLine, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
 
 export const RELOAD = 'SELECT pg_reload_conf();'
 /** ALTER SYSTEM takes their elements one by one. */
@@ -40,7 +40,7 @@ export function assign(name: string, value: string, member: Member): Fix {
   if (value === '(disabled)') return t`The server hides ${name} while archive_mode is off.`
   if (origin === 'command line') {
     const flag = commandLine(['-c', `${name}=${value}`])
-    return [t`on its command line, in place of the present value: ${flag}`, RESTART]
+    return [onCommandLine(flag, { isPresent: true }), RESTART]
   }
   return [written(name, value, member), RELOAD, ...(isStatic && running !== value ? [RESTART] : [])]
 }

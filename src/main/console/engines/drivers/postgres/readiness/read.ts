@@ -1,6 +1,6 @@
 /** Reads a server's settings, its configuration files, and the objects that replication does not carry. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { localize, t, TextError } from '#core/base'
 import { SAVED_FILES, ALL_SETTINGS, type Gap, type Sheet } from '#console/engines/readiness'
 import { parseConninfo } from '../conninfo'
 import type { PostgresControl } from '../operations/control'
@@ -74,14 +74,14 @@ export async function readServer(control: PostgresControl, sheet: Sheet, isPrima
   async function readView(about: Pick<Gap, 'code' | 'title'>, view: string, source: string, query: string) {
     const grant = `GRANT SELECT ON ${view} TO ${facts['user']};\nGRANT EXECUTE ON FUNCTION ${source}() TO ${facts['user']};`
     return sheet.attempt({ ...about, grant }, () =>
-      facts[view] === 'true' ? read(query) : Promise.reject(new Error(`The login may not read ${view}.`)),
+      facts[view] === 'true' ? read(query) : Promise.reject(new TextError(t`The login may not read ${view}.`)),
     )
   }
   if (facts['sees_all'] !== 'true')
     sheet.gaps.push({
       code: 'hidden-settings',
       title: ALL_SETTINGS.title,
-      reason: 'Some settings are hidden from the login.',
+      ...localize({ reason: t`Some settings are hidden from the login.` }),
       grant: `GRANT pg_monitor TO ${facts['user']};`,
     })
 
@@ -134,7 +134,7 @@ export async function readServer(control: PostgresControl, sheet: Sheet, isPrima
       grant: isLeftOut ? null : `GRANT CONNECT ON DATABASE "${name.replaceAll('"', '""')}" TO ${facts['user']};`,
     }
     await sheet.attempt(about, async () => {
-      if (isLeftOut) throw new Error(`Only the first ${DATABASES_MAX} databases are read.`)
+      if (isLeftOut) throw new TextError(t`Only the first ${DATABASES_MAX} databases are read.`)
       const [found = {}] = await (name === facts['database'] ? read(CONTENTS) : control.readIn(name, CONTENTS, schema))
       if (found['unlogged']) unlogged.push(`${name}: ${found['unlogged']}`)
       extensions.push(...(found['extensions']?.split(', ') ?? []))

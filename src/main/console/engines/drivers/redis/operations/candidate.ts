@@ -1,5 +1,5 @@
 /** The primary and the replica of a switchover: their choice, their conditions, and the catching up. */
-import { remedy, t, type Translations } from '#core/base'
+import { remedy, t, TextError, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { askOrFail, askOrNull } from '#console/operations/members'
 import {
@@ -180,7 +180,7 @@ export async function inspectRoles(
       }
     })
     .sort((a, b) => a.rank.map((each, i) => (b.rank[i] ?? 0) - each).find(Boolean) ?? 0)
-  if (best === undefined) throw new Error('the primary has no replica')
+  if (best === undefined) throw new TextError(t`the primary has no replica`)
   const primary = describe(leader, primaryInfo)
   const why = best.isFit
     ? t`Of the replicas that can be promoted, it has the best replica-priority, and then the highest offset.`

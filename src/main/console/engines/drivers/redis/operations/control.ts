@@ -1,6 +1,6 @@
 /** The connections of an operation to one server: one for commands, and one that reads with the monitoring login. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { remedy, t, TextError } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
 import { OperationError, type Context } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
@@ -39,7 +39,7 @@ class Link {
   async open(): Promise<RedisConnection> {
     const previous = this.#connection
     const isOpen = await previous?.then((connection) => connection.isOpen()).catch(() => false)
-    if (this.#isClosed) throw new Error('the connection is closed')
+    if (this.#isClosed) throw new TextError(t`the connection is closed`)
     if (this.#connection === null || (this.#connection === previous && !isOpen))
       this.#connection = logIn(this.#transport)
     const connection = await this.#connection
@@ -136,7 +136,7 @@ export class RedisControl {
       (error) => error instanceof ErrorReply,
     )
     const reply = await withTimeoutOr(sent, COMMAND_TIMEOUT_MS, undefined)
-    if (reply === undefined) throw new Error(`${this.#endpoint} does not respond`)
+    if (reply === undefined) throw new TextError(t`${this.#endpoint} does not respond`)
     return reply
   }
 
@@ -184,7 +184,7 @@ export class RedisControl {
     if (isRejected)
       return {
         message: t`${this.#endpoint} rejects the login of ${this.#user}.`,
-        advice: t`Create the user there, or correct the login with: quorate cluster operator`,
+        advice: t`Create the user there, or correct the login ${remedy.with('cluster operator')}`,
       }
     if (!(error instanceof ErrorReply)) return null
     if (error.code === 'NOPERM') return this.#explainMissing(aclRuleFor(error.command))

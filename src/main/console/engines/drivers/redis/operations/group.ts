@@ -2,7 +2,7 @@
 import { remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import { isUnknown, type GroupObservation } from '#core/observation'
-import { memberName, text, type ClusterSnapshot, type VerbRequest } from '#console/operations/verb'
+import { memberName, type ClusterSnapshot, type VerbRequest } from '#console/operations/verb'
 import { DATA_GROUP_ID } from '../sentinel'
 
 export interface Member {
@@ -87,10 +87,7 @@ export function selectGroup(
     const name = memberName(cluster, to)
     return (
       matching.find(({ servers }) => servers.some(({ id }) => id === to)) ??
-      noCandidate(
-        text(`${name} holds no data of ${named ?? 'this cluster'}.`, `${name} 不持有${named ?? '此集群'}的数据。`),
-        t`Choose a replica: ${list}.`,
-      )
+      noCandidate(t`${name} holds no data of ${named ?? t`this cluster`}.`, t`Choose a replica: ${list}.`)
     )
   }
   const [only, another] = matching.length > 1 ? matching.filter(isLikely) : matching

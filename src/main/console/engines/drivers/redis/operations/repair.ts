@@ -19,7 +19,7 @@ import {
   type SaveSize,
 } from '#console/operations/repair/steps'
 import { responds } from '#console/operations/restart/readiness'
-import { joined, t } from '#core/base'
+import { joined, t, TextError } from '#core/base'
 import { OperationError, type Step } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { numericField, type Fields } from '../fields'
@@ -92,7 +92,7 @@ async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFac
   )
   const { host, port } = addressOf(cluster, leader.id)
   const source = [replicas[direct]?.get('master_host') ?? host, replicas[direct]?.get('master_port') ?? port] as const
-  if (!/^[\w.:-]+ \d+$/.test(source.join(' '))) throw new Error('the address of the primary is malformed')
+  if (!/^[\w.:-]+ \d+$/.test(source.join(' '))) throw new TextError(t`the address of the primary is malformed`)
   const known = {
     source,
     bytes: dataBytesOf(info),

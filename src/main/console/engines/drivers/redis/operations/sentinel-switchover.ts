@@ -4,7 +4,7 @@
  * promote the candidate by themselves.
  */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { remedy, t, TextError } from '#core/base'
 import { askOrNull, mayBystandersHang } from '#console/operations/members'
 import { OperationError, type Step, type VerbRequest } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
@@ -71,7 +71,7 @@ const POLL_INTERVAL_MS = 10
 /** The journal's key for a demotion that may be in the configuration file. */
 const SAVED = 'demotion-saved'
 
-const CONTINUE = t`Continue the operation instead: quorate operations continue`
+const CONTINUE = t`Continue the operation instead${remedy.by('operations', 'continue')}`
 
 interface Parties extends Roles {
   readonly sentinels: Sentinels
@@ -126,7 +126,7 @@ async function whyUndoIsUnsafe(context: RedisContext, parties: Parties): Promise
     readViews(context, sentinels),
     Promise.all([candidate, ...bystanders].map((each) => askOrNull(context, each, (control) => control.info()))),
   ])
-  if (views.length <= sentinels.all.length / 2) throw new Error('too few sentinels respond')
+  if (views.length <= sentinels.all.length / 2) throw new TextError(t`too few sentinels respond`)
   const isAboutToElect = ({ primary: seen, replicas }: SentinelView): boolean =>
     replicas.some(isElectable) &&
     (hasFlag(seen, 's_down') ||
@@ -195,7 +195,7 @@ function promote(parties: Parties): Step<RedisControl> {
       const view =
         (await askOrNull(context, lead, () => readLead(context, sentinels))) ??
         (await readViews(context, sentinels)).sort((a, b) => epochIn(b) - epochIn(a))[0]
-      if (view === undefined) throw new Error('No sentinel responds')
+      if (view === undefined) throw new TextError(t`No sentinel responds`)
       if (epochIn(view) === epoch) return false
       if (namesCandidate(view, parties) || isSwitchingPrimary(view.primary))
         return isPrimary(await context.control(candidate.id).info())

@@ -1,6 +1,6 @@
 /** What the sentinels know about a primary, and what must hold before they are asked to replace it. */
 import type { Explanation } from '#contract/plans'
-import { remedy, t } from '#core/base'
+import { remedy, t, TextError } from '#core/base'
 import { askOrFail, askOrNull } from '#console/operations/members'
 import { OperationError, type Condition } from '#console/operations/verb'
 import { errorReplyOf } from '../connection'
@@ -44,7 +44,7 @@ export async function readView(control: RedisControl, sentinel: Member, master: 
     control.read('sentinel', 'replicas', master),
   ])
   const primary = parseRecords(primaries).find((each) => each.get('name') === master)
-  if (primary === undefined) throw new Error(`${sentinel.name} does not monitor ${master}`)
+  if (primary === undefined) throw new TextError(t`${sentinel.name} does not monitor ${master}`)
   return { sentinel, primary, replicas: parseRecords(replicas), isTilted: info.get('sentinel_tilt') === '1' }
 }
 

@@ -1,6 +1,6 @@
 /** The verb `switchover`. Each of the three ways to run Redis has its own procedure. */
 import type { Refusal } from '#contract/operations'
-import { present, remedy, t } from '#core/base'
+import { bySurface, present, remedy, t } from '#core/base'
 import {
   OperationError,
   type ClusterSnapshot,
@@ -59,7 +59,10 @@ function select(
   if (request.to === primary.id)
     return noCandidate(
       t`${primary.name} is already the primary.`,
-      t`Choose a replica with ${remedy.flag('--to')}, or leave it out.`,
+      bySurface(
+        t`Choose a replica with ${remedy.flag('--to')}, or leave it out.`,
+        t`Choose a replica under “Hand over to”, or “Best candidate”.`,
+      ),
     )
   if (group.servers.length < 2) return noCandidate(t`${primary.name} has no replica.`, t`Add one first.`)
   return { group, primary }

@@ -1,7 +1,7 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
-import { linesOf, named, type Fix, type Member } from '#console/engines/readiness'
+import { linesOf, named, onCommandLine, type Fix, type Member } from '#console/engines/readiness'
 
 export const COPYABLE =
   named(`timeout tcp-keepalive notify-keyspace-events loglevel slowlog-* latency-monitor-threshold hz
@@ -29,7 +29,7 @@ function persist(name: string, value: string | undefined, it: Member): Fix {
   const place = it.sheet.facts.get(`place.${name}`) ?? (it.get('config_file') ? undefined : 'command line')
   if (place === 'command line') {
     const flag = commandLine([`--${name}`, ...(value === undefined ? [] : [value])])
-    return t`on its command line, in place of any other value: ${flag}`
+    return onCommandLine(flag)
   }
   if (place !== undefined) {
     const line = value === undefined ? name : `${name} ${name === 'save' && value ? value : quoted(value)}`

@@ -1,6 +1,6 @@
 /** Reads the settings of a server or a sentinel. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import type { EngineReadiness } from '#console/engines/engine'
 import { ALL_SETTINGS, SAVED_FILES } from '#console/engines/readiness'
 import { numericField, parseFields, parsePairs, parseRecords, parseString } from '../fields'
@@ -22,7 +22,7 @@ export const READINESS: EngineReadiness<RedisControl> = {
     if (modeOf(info) === 'sentinel') {
       const name = String(observation.extras['master'])
       const primary = parseRecords(await control.read('sentinel', 'masters')).find((each) => each.get('name') === name)
-      if (primary === undefined) throw new Error('The sentinel no longer monitors the primary.')
+      if (primary === undefined) throw new TextError(t`The sentinel no longer monitors the primary.`)
       for (const key of OF_SENTINEL.split(' ')) sheet.set(`sentinel.${key}`, primary.get(key) ?? '')
       sheet.note('master', name)
       return sheet.note('known sentinels', numericField(primary, 'num-other-sentinels') + 1)

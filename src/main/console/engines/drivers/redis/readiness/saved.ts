@@ -1,4 +1,5 @@
 /** Compares a server's running settings with its configuration file. */
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { named, type Sheet } from '#console/engines/readiness'
 
@@ -54,7 +55,7 @@ export async function compareWithFile({ file, running, start, hasRun, onHost }: 
   const renamed: string[] = []
   let files = 0
   async function load(path: string): Promise<void> {
-    if (++files > FILES_MAX || !path.startsWith('/')) throw new Error('A file on the host cannot be read.')
+    if (++files > FILES_MAX || !path.startsWith('/')) throw new TextError(t`A file on the host cannot be read.`)
     const quoted = shellQuote(path)
     const content = await onHost(`as_reader ${quoted} sed -n '/^[[:space:]]*[A-Za-z]/p' ${quoted}`)
     for (const line of content.split('\n')) {

@@ -2,9 +2,10 @@
 import * as v from 'valibot'
 import { t, type Translations } from '#core/base'
 import { lastReports } from '#console/operations/repair/start-role'
+import { naming } from '#console/engines/naming'
 import { REPLICATION_FILTERS, rows } from '../../responses'
 import { quote, type SqlContext, type SqlControl } from '../control'
-import { readOrNull, shortList } from '../hazards'
+import { firstFew, readOrNull } from '../hazards'
 import { memberIn } from '../installation'
 import { queryColumn, respondsIn, stateOrNull } from '../state'
 import { USERS_OWN, type Copier, type Rebuild } from './copier'
@@ -72,34 +73,35 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
   const events = await onMember((control) => dialect.replication.readEvents(control, true))
   const memoryTables = (await onLeader(MEMORY_TABLES)) ?? []
   const user = target.cluster.replicationUser
-  const naming = (items: readonly string[], sentence: (list: string) => Translations): Translations[] =>
-    items.length === 0 ? [] : [sentence(shortList(items))]
 
   const warnings = [
     t`${name} gets the databases, accounts, passwords, events and installed plugins of ${leader.name}, in place of its own. Settings and replication filters that were made only at run time must be set again.`,
-    ...naming(databases, (list) => t`Only ${name} has these databases, which it loses: ${list}.`),
-    ...naming(accounts, (list) => t`These accounts of ${name} are missing or different on ${leader.name}: ${list}.`),
-    ...naming(plugins, (list) => t`${name} loses these plugins, unless its options load them: ${list}.`),
+    ...naming(firstFew(databases), (list) => t`Only ${name} has these databases, which it loses: ${list}.`),
     ...naming(
-      events,
+      firstFew(accounts),
+      (list) => t`These accounts of ${name} are missing or different on ${leader.name}: ${list}.`,
+    ),
+    ...naming(firstFew(plugins), (list) => t`${name} loses these plugins, unless its options load them: ${list}.`),
+    ...naming(
+      firstFew(events),
       (list) => t`These events are enabled on ${name}, and may be disabled or missing afterwards: ${list}.`,
     ),
     ...naming(
-      filters,
+      firstFew(filters),
       (list) =>
         t`The copy also holds what the replication filters of ${name} leave out. Set them again, unless its options have them: ${list}.`,
     ),
     ...naming(
-      files.left,
+      firstFew(files.left),
       (list) => t`These files in its data directory are too large or unreadable, and are not carried over: ${list}.`,
     ),
-    ...naming(memoryTables, (list) => t`These MEMORY tables arrive empty: ${list}.`),
+    ...naming(firstFew(memoryTables), (list) => t`These MEMORY tables arrive empty: ${list}.`),
     ...naming(
-      channel && channel.Master_User !== user ? [channel.Master_User] : [],
+      firstFew(channel && channel.Master_User !== user ? [channel.Master_User] : []),
       (own) => t`${name} will replicate as ${String(user)}, and no longer as ${own}.`,
     ),
     ...naming(
-      channel?.Connection_name ? [channel.Connection_name] : [],
+      firstFew(channel?.Connection_name ? [channel.Connection_name] : []),
       (own) => t`Its replication channel ${own} may become the default one, without the options for that name.`,
     ),
     ...(delaySeconds === null ? [t`A replication delay of ${name} must be set again.`] : []),

@@ -77,7 +77,7 @@ export function summaryOf(
       ? t`${name} is rebuilt from ${leader.name}.`
       : mustRewind(evidence)
         ? t`${name} is rewound in place, because it diverged from ${leader.name} at ${at}.`
-        : t.context('postgres')`${name} has not diverged, and follows ${leader.name} as it is.`,
+        : t`${name} has not diverged, and follows ${leader.name} as it is.`,
     copy ?? t`Its data takes ${size}, and ${free} are free.`,
     amount && t`What only it has, ${amount}, is saved first in ${found.saved} on ${host}.`,
   )

@@ -3,6 +3,7 @@ import { t, type Translations } from '#core/base'
 import type { Target } from '#console/operations/repair/hook'
 import { fieldsOf, namesOf, readHost } from '#console/operations/repair/host'
 import type { Condition, Context } from '#console/operations/verb'
+import { naming } from '#console/engines/naming'
 
 const OWN_FOLDERS = String.raw`-name 'log*' -o -name '*_log' -o -name '*.d' -o -name 'conf*' -o -name ssl -o -name tls -o -name 'cert*'`
 const NO_DATA = `! -name base ! -name global ! -name 'pg_*'`
@@ -108,10 +109,6 @@ export const keepsOwnCondition = <Control>({ member: { name } }: Target, own?: O
     }
   },
 })
-
-/** One sentence about `names`, or none. */
-export const naming = (names: readonly string[] = [], sentence: (list: string) => Translations): Translations[] =>
-  names.length === 0 ? [] : [sentence(names.join(', '))]
 
 export const rewindRemoves = (own?: OwnFiles): Translations[] =>
   naming(own?.oldData, (list) => t`A rewind removes the old data of earlier copies: ${list}.`)

@@ -1,6 +1,6 @@
 /** The steps that make a stopped server a standby of the leader. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Target } from '#console/operations/repair/hook'
 import { addressOf } from '#console/operations/repair/address'
@@ -85,5 +85,5 @@ export async function hasCaughtUp(
   const status = await readStatus(control)
   if (isThere && status.receiver?.isStreaming && Number(timelineOf(status)) === timeline) return true
   if ((await readPosition(control, stage)) > before) return false
-  throw new Error(`${member.name} replays nothing from ${leader.name}.`)
+  throw new TextError(t`${member.name} replays nothing from ${leader.name}.`)
 }

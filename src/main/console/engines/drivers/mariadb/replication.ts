@@ -6,8 +6,20 @@ import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
 import type { DataPosition } from '../../polling/position-regression'
-import { resolveReportedEndpoint, serverDisplayName, type ReplicationStatus, type ReplicationSource } from './responses'
-import { sourceAddressOf, channelReadings, lagMetric, isIoRunning, isReplicating, sourceIdOf } from './channels'
+import {
+  resolveReportedEndpoint,
+  serverDisplayName,
+  type ReplicationStatus,
+  type ReplicationSource,
+} from '../mysql-family/responses'
+import {
+  sourceAddressOf,
+  channelReadings,
+  lagMetric,
+  isIoRunning,
+  isReplicating,
+  sourceIdOf,
+} from '../mysql-family/channels'
 import {
   sequencesByDomain,
   latestPerDomain,
@@ -19,9 +31,9 @@ import {
   writerEpoch,
   type Gtids,
 } from './gtid'
-import { channelSteps, progressOf } from './progress'
+import { channelSteps, progressOf } from '../mysql-family/progress'
 import { forkPointOf, dataGapOf, ineligibilityOf, successorOf } from './promotion'
-import { buildServerObservation, versionOf, type PollContext } from './server'
+import { buildServerObservation, versionOf, type PollContext } from '../mysql-family/server'
 import {
   currentReports,
   multiSourceReplicaOf,
@@ -29,17 +41,13 @@ import {
   upstreamOf,
   type ServerReport,
   type ServerReports,
-} from './topology'
-import { galeraWriteRejection, writeEvidenceOf } from './write-availability'
-
-/**
- * A semi-synchronous timeout of this length means that the primary must never fall back to asynchronous replication.
- */
-export const INDEFINITE_WAIT_MS = 3_600_000
-/**
- * The default of `rpl_semi_sync_master_timeout`. A timeout up to this long is reported only while a commit is waiting.
- */
-export const SHORT_WAIT_MS = 10_000
+} from '../mysql-family/topology'
+import {
+  galeraWriteRejection,
+  INDEFINITE_WAIT_MS,
+  SHORT_WAIT_MS,
+  writeEvidenceOf,
+} from '../mysql-family/write-availability'
 
 /** Returns the channel that determines the replication topology. */
 const mainChannel = (sources: readonly ReplicationSource[]): ReplicationSource | undefined =>

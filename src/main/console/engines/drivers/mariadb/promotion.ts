@@ -1,9 +1,9 @@
 /** Determines why a replica should not be promoted, and where a promoted one forked. Pure. */
 import { isUnknown, type GroupObservation, type Ineligibility } from '#core/observation'
-import { REPLICATION_FILTERS, type ReplicationStatus } from './responses'
+import { REPLICATION_FILTERS, type ReplicationStatus } from '../mysql-family/responses'
 import { latestPerDomain, parseGtids, parseGtidsOrEmpty, gtidPosition, sequenceIn, type Gtid } from './gtid'
-import { upstreamOf, type ServerReport, type ServerReports } from './topology'
-import { innodbReadOnlyOption } from './write-availability'
+import { upstreamOf, type ServerReport, type ServerReports } from '../mysql-family/topology'
+import { innodbReadOnlyOption } from '../mysql-family/write-availability'
 
 type Reason = Omit<Ineligibility, 'memberId'>
 
