@@ -107,10 +107,10 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
       {
         file: REPLICA,
         text: `merge(
-        { context: this.applied, versions: own.versions },
-        { context: vector, versions: other.versions },
+        { context: this.applied, versions: local.versions },
+        { context: vector, versions: remote.versions },
       )`,
-        instead: 'other',
+        instead: 'remote',
       },
     ],
   },
@@ -118,7 +118,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     id: 'multi/position-not-awaited',
     what: 'A member answers before it has reached the position of the session.',
     violates: 'Read your writes.',
-    edits: [{ file: inFolder('client-requests'), text: 'coversAll(replica.applied, after)', instead: 'true' }],
+    edits: [{ file: inFolder('client-requests'), text: 'coversAll(replica.applied, required)', instead: 'true' }],
   },
 ]
 

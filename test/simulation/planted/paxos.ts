@@ -6,7 +6,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/promise-not-persisted',
     protocol: 'paxos',
-    what: 'An acceptor answers a prepare without writing the promise down.',
+    what: 'An acceptor responds to a prepare without persisting the promise.',
     violates: 'Promise: after a restart it accepts below what it had promised, and two values are chosen.',
     edits: [
       {
@@ -24,7 +24,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/members-in-force-not-written',
     protocol: 'paxos',
-    what: 'That a change of members is in force is written only with whatever comes next.',
+    what: 'The activation of a membership change is persisted only with the next write.',
     violates: 'Progress: after a restart, members that have left are asked for promises.',
     profile: 'membership',
     edits: [
@@ -45,7 +45,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/accepts-below-promise',
     protocol: 'paxos',
-    what: 'An acceptor takes an accept of a ballot below the one it has promised.',
+    what: 'An acceptor accepts a value in a ballot below its promise.',
     violates: 'Promise: nothing is accepted below the promised ballot.',
     edits: [
       {
@@ -62,7 +62,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/own-promise-not-heeded',
     protocol: 'paxos',
-    what: 'A proposer that has promised a later ballot to another one goes on in its own, and accepts its own values there.',
+    what: 'A proposer keeps accepting its own values in its ballot after promising a higher one.',
     violates: 'Promise: nothing is accepted below the promised ballot.',
     edits: [
       {
@@ -75,8 +75,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/timeout-stays',
     protocol: 'paxos',
-    what: 'A proposer that no quorum promised in time waits no longer the next time.',
-    violates: 'Progress where messages take nearly as long as it waits.',
+    what: 'A proposer does not back off after phase 1 times out.',
+    violates: 'Progress when message delays approach the timeout.',
     profile: 'timeouts',
     edits: [
       {
@@ -139,7 +139,7 @@ export const PLANTED_PAXOS_BUGS = [
     id: 'paxos/counts-other-ballots',
     protocol: 'paxos',
     what: 'A proposer counts what acceptors reported in phase 1, accepted in earlier ballots, as accepted in its own.',
-    violates: 'Consistency: a slot is taken for chosen that no quorum has accepted in one ballot.',
+    violates: 'Consistency: a slot counts as chosen although no quorum accepted it in one ballot.',
     edits: [
       {
         file: 'src/managed/core/paxos/proposer-state.ts',
@@ -162,7 +162,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/chosen-in-any-ballot',
     protocol: 'paxos',
-    what: 'A learner takes what it has accepted in any ballot for chosen once the leader says that the slot is.',
+    what: 'When the leader reports a slot as chosen, a learner uses its own value from any ballot.',
     violates: 'Executed prefix: equal on all members.',
     edits: [
       {
@@ -175,15 +175,15 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/learned-ballot-not-promised',
     protocol: 'paxos',
-    what: 'A member records a chosen value in a later ballot than it has promised, and goes on in its own if it leads.',
+    what: 'A member learns a value from a higher ballot without promising that ballot or stepping down.',
     violates:
-      'Promise; executed prefix: it tells in its ballot that the slot is chosen, and others take what it proposed there for the choice.',
+      'Promise; executed prefix: it announces the slot as chosen in its old ballot, so followers apply its losing proposal.',
     edits: [{ file: 'src/managed/core/paxos/learner.ts', text: 'ballot <= state.promised', instead: 'true' }],
   },
   {
     id: 'paxos/phase-one-kept-after-preemption',
     protocol: 'paxos',
-    what: 'A preempted leader goes on in a higher ballot without a new phase 1.',
+    what: 'A preempted leader continues in a higher ballot without a new phase 1.',
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
       {
@@ -202,8 +202,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/snapshot-forgets-promise',
     protocol: 'paxos',
-    what: 'The record that goes with a snapshot does not hold the promised ballot.',
-    violates: 'Promise: forgotten once the records before the snapshot are given back.',
+    what: 'The hard state that is rewritten with a snapshot omits the promised ballot.',
+    violates: 'Promise: lost once the records before the snapshot are freed.',
     edits: [
       {
         file: 'src/managed/core/paxos/paxos.ts',
@@ -215,8 +215,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/trimmed-past-the-snapshot',
     protocol: 'paxos',
-    what: 'The log is trimmed up to what is applied, not up to what the snapshot holds.',
-    violates: 'Trimming: only what a durable snapshot holds is forgotten.',
+    what: 'The log is trimmed up to the applied index instead of the snapshot index.',
+    violates: 'Trimming: only slots that a durable snapshot covers are discarded.',
     edits: [
       {
         file: 'src/managed/core/paxos/paxos.ts',
@@ -228,8 +228,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/alpha-ignored',
     protocol: 'paxos',
-    what: 'A change of members is in force in the slot after it, although later slots are already proposed.',
-    violates: 'Configuration: that of a slot is decided by the slots that lie alpha before it.',
+    what: 'A membership change takes effect in the next slot, although later slots are already proposed.',
+    violates: 'Configuration: the slots up to i - alpha determine the configuration of slot i.',
     edits: [
       {
         file: 'src/managed/core/paxos/reconfiguration.ts',
@@ -241,7 +241,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/pending-members-not-in-snapshot',
     protocol: 'paxos',
-    what: 'A snapshot does not hold a change of members that is chosen and not yet in force.',
+    what: 'A snapshot omits a membership change that is chosen but not yet in effect.',
     violates: 'Configuration: a restored member does not know the members of the slots that follow.',
     edits: [
       {
@@ -254,7 +254,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/accept-answered-before-durable',
     protocol: 'paxos',
-    what: 'An acceptor answers an accept before the value is durable.',
+    what: 'An acceptor acknowledges an accept before the value is durable.',
     violates: 'Consistency: a chosen value is lost with a crash, and another is chosen.',
     edits: [
       {
@@ -280,7 +280,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/prepare-sent-before-durable',
     protocol: 'paxos',
-    what: 'A proposer asks for promises before its own is durable.',
+    what: 'A proposer sends prepares before its own promise is durable.',
     violates: 'Ballots: after a crash it uses the same ballot again.',
     edits: [
       {
@@ -301,21 +301,21 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/settled-by-slot',
     protocol: 'paxos',
-    what: 'A proposal is settled by whatever value its slot gets.',
+    what: 'A proposal is reported as successful whichever value is chosen in its slot.',
     violates: 'Linearizability: a client is told that its write took effect, and it did not.',
     edits: [{ file: 'src/managed/core/paxos/proposals.ts', text: 'placed.ballot === origin', instead: 'true' }],
   },
   {
     id: 'paxos/read-without-quorum',
     protocol: 'paxos',
-    what: 'A leader answers reads without asking a quorum whether its ballot still stands.',
+    what: 'A leader serves reads without confirming its ballot with a quorum.',
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
     edits: [{ file: 'src/managed/core/paxos/read-service.ts', text: 'hasLease(state, proposer)', instead: 'true' }],
   },
   {
     id: 'paxos/read-before-recovered',
     protocol: 'paxos',
-    what: 'A new leader answers reads before the values that phase 1 found are chosen.',
+    what: 'A new leader serves reads before the values that phase 1 found are chosen.',
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
     edits: [
       {
@@ -328,7 +328,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/lease-kept-after-preemption',
     protocol: 'paxos',
-    what: 'A leader that was preempted goes on to answer reads by the lease that it had.',
+    what: 'A preempted leader keeps serving reads from its old lease.',
     violates: 'Linearizable reads, with leases.',
     edits: [
       {
@@ -349,8 +349,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/lease-from-answer',
     protocol: 'paxos',
-    what: 'A lease begins when an acceptor has answered, not when it was asked.',
-    violates: 'Leases: two leaders at once may answer reads, where answers take as long as a lease allows for.',
+    what: 'A lease starts when an acceptor has responded, not when the request was sent.',
+    violates: 'Leases: two leaders may serve reads at once, when response delays use up the margin of the lease.',
     profile: 'leases',
     edits: [
       {
@@ -376,7 +376,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/lease-granted-without-promise',
     protocol: 'paxos',
-    what: 'An acceptor grants a lease before its promise to the leader is durable, and does not know of it after a restart.',
+    what: 'An acceptor grants a lease before its promise is durable, and forgets the lease in a restart.',
     violates: 'Leases: two leaders at once may answer reads.',
     edits: [
       {
@@ -390,7 +390,7 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/lease-kept-after-handover',
     protocol: 'paxos',
-    what: 'A leader that has asked another to take over goes on to answer reads by its lease.',
+    what: 'A leader keeps using its lease after sending take-over.',
     violates: 'Leases: acceptors release them for the successor.',
     edits: [
       {
@@ -412,8 +412,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/counted-by-newest-members',
     protocol: 'paxos',
-    what: 'A proposer counts who has accepted by the newest configuration, not by that of the slot.',
-    violates: 'Learning; consistency: a value is taken for chosen that no quorum of its slot has accepted.',
+    what: 'A proposer counts acceptances in the newest configuration instead of that of the slot.',
+    violates: 'Learning; consistency: a value counts as chosen although no quorum of its slot accepted it.',
     edits: [
       {
         file: 'src/managed/core/paxos/proposer.ts',
@@ -430,8 +430,8 @@ export const PLANTED_PAXOS_BUGS = [
   {
     id: 'paxos/uncommitted-bytes-kept',
     protocol: 'paxos',
-    what: 'A proposal that lost its slot to another one is counted as uncommitted for ever.',
-    violates: 'Progress: the leader takes nothing any more.',
+    what: 'A proposal that lost its slot counts towards the uncommitted-bytes limit forever.',
+    violates: 'Progress: the leader stops accepting proposals.',
     profile: 'options',
     edits: [
       {

@@ -23,7 +23,7 @@ export const PLANTED_PBFT_BUGS = [
     id: 'pbft/votes-of-old-views-counted',
     protocol: 'pbft',
     what: 'Prepares and commits are not bound to the view: those of earlier views still count.',
-    violates: 'Certificates: a correct replica is counted for what it did not say in this view.',
+    violates: 'Certificates: they include a vote that a correct replica did not send in this view.',
     edits: [{ file: 'src/managed/core/pbft/slot.ts', text: 'this.#votes = []', run: '' }],
   },
   {
@@ -74,7 +74,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/new-view-by-fewer',
     protocol: 'pbft',
-    what: 'A new-view counts with less than a quorum of view changes.',
+    what: 'A new-view is accepted with less than a quorum of view changes.',
     violates: 'Certificates; Prepared Certificates Survive View Changes.',
     edits: [
       { file: 'src/managed/core/pbft/view-entry.ts', text: 'senders.size < state.group.quorum.size', instead: 'false' },
@@ -83,14 +83,14 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/stated-checkpoint-not-checked',
     protocol: 'pbft',
-    what: 'The checkpoint that a view change states is taken without its certificate.',
+    what: 'The checkpoint in a view change is accepted without verifying its certificate.',
     violates: 'Stable Checkpoints: a quorum holds the state.',
     edits: [{ file: 'src/managed/core/pbft/view-entry.ts', text: '!isStable(state, stable)', instead: 'false' }],
   },
   {
     id: 'pbft/commit-by-f-plus-one',
     protocol: 'pbft',
-    what: 'f + 1 commits are taken for a quorum.',
+    what: 'f + 1 commits count as a quorum.',
     violates: 'Certificates; Agreement after a view change.',
     edits: [
       {
@@ -108,7 +108,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/checkpoint-stable-on-own-word',
     protocol: 'pbft',
-    what: 'A replica takes its own checkpoint for stable and forgets what others still need.',
+    what: 'A replica treats its own checkpoint as stable, and discards entries that others still need.',
     violates: 'Stable Checkpoints: a quorum holds the state.',
     edits: [
       {
@@ -122,14 +122,14 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/checkpoint-before-durable',
     protocol: 'pbft',
-    what: 'Who asks is told of a checkpoint before the snapshot of it is on disk.',
+    what: 'A checkpoint is sent to a lagging replica before its snapshot is durable.',
     violates: 'Stable Checkpoints: after a crash the state that was vouched for is gone.',
     edits: [{ file: 'src/managed/core/pbft/checkpoints.ts', text: 'index > state.durableSnapshot', instead: 'false' }],
   },
   {
     id: 'pbft/future-watermark-accepted',
     protocol: 'pbft',
-    what: 'Sequence numbers above the high watermark are given out and accepted.',
+    what: 'Sequence numbers above the high watermark are assigned and accepted.',
     violates: 'Watermarks.',
     edits: [{ file: 'src/managed/core/pbft/ordering.ts', text: 'sequence <= state.highWatermark', instead: 'true' }],
   },
@@ -143,7 +143,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/request-window-not-checkpointed',
     protocol: 'pbft',
-    what: 'The requests that were executed last are no part of the checkpointed state.',
+    what: 'Checkpoints omit the ids of recently executed requests.',
     violates: 'One Execution per Request, after a state transfer or a restart; Stable Checkpoints (digests differ).',
     edits: [
       {
@@ -188,9 +188,9 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/leaves-alone',
     protocol: 'pbft',
-    what: 'A replica that gives up on a view leaves it, without waiting for others who do.',
+    what: 'A replica leaves a view as soon as it suspects the primary, without waiting for other suspicions.',
     violates:
-      'Convergence: after a cut it stands alone in the next view, where the others have no reason to follow it.',
+      'Convergence: after a partition it is alone in the next view, where the others have no reason to follow it.',
     edits: [
       { file: 'src/managed/core/pbft/timers.ts', text: '!isQuorumConnected(state)', instead: 'false' },
       {
@@ -203,7 +203,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/starved-request-not-noticed',
     protocol: 'pbft',
-    what: 'A replica is content with its primary as long as anything is executed.',
+    what: 'A replica never suspects the primary as long as any request is executed.',
     violates: 'Progress of a client that the primary starves.',
     profile: 'cunning',
     edits: [{ file: 'src/managed/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' }],
@@ -215,13 +215,13 @@ export const PLANTED_PBFT_BUGS = [
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
     profile: 'cunning',
     edits: [
-      { file: 'src/managed/core/pbft/view-entry.ts', text: 'found.message.view !== message.view', instead: 'false' },
+      { file: 'src/managed/core/pbft/view-entry.ts', text: 'decoded.message.view !== message.view', instead: 'false' },
     ],
   },
   {
     id: 'pbft/timeout-not-doubled',
     protocol: 'pbft',
-    what: 'The view-change timeout is short and stays what it is.',
+    what: 'The view-change timeout is short, and never grows.',
     violates: 'Progress once the network is slower than the timeout.',
     edits: [
       {
@@ -234,8 +234,8 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/timeout-stays',
     protocol: 'pbft',
-    what: 'The view-change timeout is right for a usual network, and is never doubled.',
-    violates: 'Progress where messages take as long as that.',
+    what: 'The view-change timeout suits a typical network, but is never doubled.',
+    violates: 'Progress when message delays reach the timeout.',
     profile: 'timeouts',
     edits: [
       {
@@ -249,7 +249,7 @@ export const PLANTED_PBFT_BUGS = [
     id: 'pbft/signature-not-checked',
     protocol: 'pbft',
     what: 'Signatures are not verified.',
-    violates: 'Certificates: a correct replica is counted for what it never said.',
+    violates: 'Certificates: they include a vote that a correct replica never sent.',
     edits: [
       {
         file: 'src/managed/core/pbft/group.ts',
@@ -261,8 +261,8 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/sender-not-compared',
     protocol: 'pbft',
-    what: 'The sender that the transport names is not compared with the one that signed.',
-    violates: 'Certificates: statements are taken from other hands.',
+    what: 'The sender that the transport reports is not compared with the signer.',
+    violates: 'Certificates: messages are accepted from replicas that did not sign them.',
     edits: [
       {
         file: 'src/managed/core/pbft/machine.ts',
@@ -292,9 +292,9 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/markers-foreseeable',
     protocol: 'pbft',
-    what: 'The marks of reads come from a small generator, whose state one mark gives away.',
+    what: 'Read markers come from a weak random generator, whose state one marker reveals.',
     violates:
-      'Linearizability: a liar has the next mark ordered early, and a replica that is behind answers from the past.',
+      'Linearizability: a Byzantine replica gets the next marker ordered early, and a lagging one serves a stale read.',
     edits: [
       {
         file: 'src/managed/sim/protocols/pbft.ts',
@@ -306,7 +306,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/request-not-authenticated',
     protocol: 'pbft',
-    what: 'Requests are not checked to be of a client.',
+    what: 'Client signatures on requests are not verified.',
     violates: 'Validity.',
     edits: [
       {
@@ -329,12 +329,12 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/fetched-entries-not-checked',
     protocol: 'pbft',
-    what: 'Committed batches that were fetched are taken without their certificates.',
+    what: 'Fetched batches are accepted without verifying their commit certificates.',
     violates: 'Agreement; Certificates.',
     edits: [
       {
         file: 'src/managed/core/pbft/catch-up.ts',
-        text: '!isBound || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null',
+        text: '!matchesDigest || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null',
         instead: 'false',
       },
     ],
@@ -342,7 +342,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/prepare-before-durable',
     protocol: 'pbft',
-    what: 'A prepare leaves before the pre-prepare that it answers is on disk.',
+    what: 'A prepare is sent before its pre-prepare is durable.',
     violates: 'No Contradiction across a crash.',
     edits: [
       {
@@ -355,7 +355,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/pre-prepare-before-durable',
     protocol: 'pbft',
-    what: 'A pre-prepare leaves before it is on the disk of its primary.',
+    what: 'A primary sends a pre-prepare before it is durable.',
     violates: 'Certificates: after a crash the primary may give the number to another batch.',
     edits: [
       {
@@ -368,8 +368,8 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/view-change-before-durable',
     protocol: 'pbft',
-    what: 'A view change leaves before it is on disk.',
-    violates: 'Certificates: after a crash the replica speaks in the view that it left.',
+    what: 'A view change is sent before it is durable.',
+    violates: 'Certificates: after a crash the replica votes in the view that it left.',
     edits: [
       {
         file: 'src/managed/core/pbft/suspicions.ts',
@@ -394,8 +394,8 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/new-view-before-durable',
     protocol: 'pbft',
-    what: 'Who asks is sent the new-view before it is on the disk of its primary.',
-    violates: 'No Contradiction: after a crash the primary can open the same view with another content.',
+    what: 'A primary sends its new-view to a lagging replica before it is durable.',
+    violates: 'No Contradiction: after a crash the primary can send a different new-view for the same view.',
     edits: [
       {
         file: 'src/managed/core/pbft/catch-up.ts',
@@ -407,9 +407,8 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/released-before-stable-is-durable',
     protocol: 'pbft',
-    what: 'Records are given back when a checkpoint is stable, before its certificate is on disk.',
-    violates:
-      'Garbage Collection: after a crash a replica would know neither the checkpoint nor what it said before it.',
+    what: 'Records are freed when a checkpoint is stable, before its certificate is durable.',
+    violates: 'Garbage Collection: after a crash a replica would know neither the checkpoint nor its earlier votes.',
     edits: [
       {
         file: 'src/managed/core/pbft/machine.ts',
@@ -425,8 +424,8 @@ export const PLANTED_TENTATIVE_BUGS = [
   {
     id: 'pbft/tentative-reply-by-f-plus-one',
     protocol: 'pbft',
-    what: 'A client takes a result that f + 1 replicas have executed tentatively.',
-    violates: 'Accepted Tentative Results Are Kept: what it was told may be undone by a view change.',
+    what: 'A client accepts a result that only f + 1 replicas have executed tentatively.',
+    violates: 'Accepted Tentative Results Are Kept: a view change may roll the result back.',
     edits: [
       {
         file: 'src/managed/core/pbft/reply-quorum.ts',
@@ -438,7 +437,7 @@ export const PLANTED_TENTATIVE_BUGS = [
   {
     id: 'pbft/tentative-not-rolled-back',
     protocol: 'pbft',
-    what: 'A view change leaves the state as the tentative execution made it.',
+    what: 'A view change does not roll back the tentative execution.',
     violates: 'State Machine Safety; Exactly-Once.',
     edits: [
       {
@@ -451,7 +450,7 @@ export const PLANTED_TENTATIVE_BUGS = [
   {
     id: 'pbft/checkpoint-of-tentative-state',
     protocol: 'pbft',
-    what: 'A checkpoint is taken behind the tentative execution of what follows it.',
+    what: 'A checkpoint is taken after the next batch has been executed tentatively.',
     violates: 'Stable Checkpoints: replicas vouch for different states.',
     edits: [
       {
@@ -475,7 +474,7 @@ export const PLANTED_TENTATIVE_BUGS = [
   {
     id: 'pbft/tentative-above-uncommitted',
     protocol: 'pbft',
-    what: 'A batch is executed tentatively although the one below it is not committed.',
+    what: 'A batch is executed tentatively although the previous one is not committed.',
     violates: 'Accepted Tentative Results Are Kept; Linearizability.',
     edits: [
       {
@@ -489,7 +488,7 @@ export const PLANTED_TENTATIVE_BUGS = [
   {
     id: 'pbft/tentative-before-durable',
     protocol: 'pbft',
-    what: 'A batch is executed tentatively, and clients are told, before its prepared certificate is on disk.',
+    what: 'Tentative replies are sent before the prepared certificate is durable.',
     violates: 'Accepted Tentative Results Are Kept, after several crashes at once.',
     edits: [{ file: 'src/managed/core/pbft/tentative.ts', text: '!slot.commits.has(state.me)', instead: 'false' }],
   },

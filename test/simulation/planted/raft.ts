@@ -37,7 +37,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/term-not-persisted',
     protocol: 'raft',
-    what: 'A term in which no vote was given is not written.',
+    what: 'A new term is persisted only if the member votes in it.',
     violates: 'Monotonic Term over a restart.',
     edits: [
       {
@@ -56,7 +56,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/own-vote-before-durable',
     protocol: 'raft',
-    what: 'A candidate asks for votes and counts its own before that is on disk.',
+    what: 'A candidate requests votes, and counts its own, before its vote is durable.',
     violates: 'Leader Is Durable; Election Safety after a crash.',
     edits: [
       {
@@ -89,7 +89,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/leader-counts-itself-before-durable',
     protocol: 'raft',
-    what: 'A leader counts its own log as durable when it is sent to the disk.',
+    what: 'A leader counts its own entries as durable as soon as their write starts.',
     violates: 'CommittedIsDurable.',
     edits: [
       {
@@ -102,8 +102,8 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/truncate-on-any-append',
     protocol: 'raft',
-    what: 'A follower cuts its log behind every append, not only where entries differ.',
-    violates: 'QuorumLogInv: a late append takes acknowledged entries away.',
+    what: 'A follower truncates its log after every append, not only on a conflict.',
+    violates: 'QuorumLogInv: a delayed append removes acknowledged entries.',
     edits: [
       {
         file: 'src/managed/core/raft/log.ts',
@@ -115,7 +115,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/previous-term-not-checked',
     protocol: 'raft',
-    what: 'A follower looks only at the index of the entry before, not at its term.',
+    what: 'A follower checks only the index of the previous entry, not its term.',
     violates: 'Log Matching.',
     edits: [
       {
@@ -128,7 +128,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/commit-beyond-new-entries',
     protocol: 'raft',
-    what: 'A follower takes the commit index of the leader for its own log before the two are known to agree.',
+    what: 'A follower adopts the commit index of the leader before their logs are known to match.',
     violates: 'LogInv, State Machine Safety.',
     edits: [
       {
@@ -141,7 +141,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/heartbeat-commits-unmatched',
     protocol: 'raft',
-    what: 'A heartbeat carries the commit index to followers whose log is not known to agree.',
+    what: 'A heartbeat carries the commit index to followers whose logs are not known to match.',
     violates: 'LogInv, State Machine Safety.',
     edits: [
       {
@@ -155,7 +155,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/commit-goes-back',
     protocol: 'raft',
-    what: 'A late heartbeat takes the commit index of a follower back.',
+    what: 'A delayed heartbeat lowers the commit index of a follower.',
     violates: 'Monotonic Commit, Snapshot <= Applied <= Commit <= Last.',
     edits: [
       {
@@ -168,7 +168,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/match-goes-back',
     protocol: 'raft',
-    what: 'A late acknowledgement takes the match index of a follower back.',
+    what: 'A delayed acknowledgement lowers the match index of a follower.',
     violates: 'Monotonic Match, Next Above Match.',
     edits: [
       {
@@ -181,7 +181,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/rejection-taken-for-acknowledgement',
     protocol: 'raft',
-    what: 'A leader takes the index that a follower refused for one that it holds.',
+    what: 'A leader treats a rejected index as acknowledged.',
     violates: 'Acknowledged Is Durable, QuorumLogInv, CommittedIsDurable.',
     edits: [
       {
@@ -207,7 +207,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/votes-twice',
     protocol: 'raft',
-    what: 'A follower votes for whoever asks, although it has voted in this term.',
+    what: 'A follower grants every vote request, even after voting in this term.',
     violates: 'Election Safety.',
     edits: [
       {
@@ -233,7 +233,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/new-leader-drops-tail',
     protocol: 'raft',
-    what: 'A new leader throws away what it does not know to be committed.',
+    what: 'A new leader discards the entries that it does not know to be committed.',
     violates: 'Leader Append-Only, Leader Completeness, QuorumLogInv.',
     edits: [
       {
@@ -246,7 +246,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/write-completion-for-all',
     protocol: 'raft',
-    what: 'A completed write is believed for the whole log, with what was appended since.',
+    what: 'A completed write marks the whole log as durable, including entries appended since.',
     violates: 'CommittedIsDurable after a crash.',
     edits: [
       {
@@ -272,21 +272,21 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/read-without-quorum',
     protocol: 'raft',
-    what: 'A leader answers reads without asking whether it still leads.',
+    what: 'A leader serves reads without confirming its leadership.',
     violates: 'Read Index; linearizability: stale reads during a partition.',
     edits: [{ file: 'src/managed/core/raft/reads.ts', text: 'hasLease(state)', instead: 'true' }],
   },
   {
     id: 'raft/read-before-own-commit',
     protocol: 'raft',
-    what: 'A new leader answers reads before it has committed an entry of its own term.',
+    what: 'A new leader serves reads before it has committed an entry of its own term.',
     violates: 'Read Index; linearizability: stale reads after an election.',
     edits: [{ file: 'src/managed/core/raft/reads.ts', text: '!hasCommittedInTerm(state)', instead: 'false' }],
   },
   {
     id: 'raft/lease-ignores-drift',
     protocol: 'raft',
-    what: 'A lease lasts three election timeouts. Groups with reads by lease.',
+    what: 'A lease lasts three election timeouts. Needs lease reads.',
     violates: 'Leader Lease, Read Index; linearizability: stale reads during a partition.',
     edits: [
       {
@@ -299,8 +299,8 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/lease-by-equal-clocks',
     protocol: 'raft',
-    what: 'A lease allows for the counting in ticks, and for no clocks that run at different speeds. Groups with reads by lease.',
-    violates: 'Leader Lease: where the clock of the leader is the slowest.',
+    what: 'A lease allows for tick rounding, but not for clock drift. Needs lease reads.',
+    violates: 'Leader Lease: when the leader has the slowest clock.',
     profile: 'leases',
     edits: [
       {
@@ -313,24 +313,24 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/lease-from-answer',
     protocol: 'raft',
-    what: 'A lease begins when a quorum has answered, not when it was asked. Groups with reads by lease.',
-    violates: 'Leader Lease: where answers take as long as a lease allows for.',
+    what: 'A lease starts when a quorum has responded, not when the heartbeat was sent. Needs lease reads.',
+    violates: 'Leader Lease: when response delays use up the margin of the lease.',
     profile: 'leases',
     edits: [{ file: 'src/managed/core/raft/reads.ts', text: 'round.startedAtTick', instead: 'state.ticks' }],
   },
   {
     id: 'raft/promise-forgotten-by-restart',
     protocol: 'raft',
-    what: 'A member that starts again helps at once to depose the leader that it has just answered. Groups with reads by lease.',
-    violates: 'Leader Lease: where one member does not hear the leader, and another one restarts quickly.',
+    what: 'A restarted member votes immediately, despite the lease that it just acknowledged. Needs lease reads.',
+    violates: 'Leader Lease: when one member is cut off from the leader, and another restarts quickly.',
     profile: 'leases',
     edits: [{ file: 'src/managed/core/raft/state.ts', text: 'recovered.hardState.term > 0', instead: 'false' }],
   },
   {
     id: 'raft/lease-not-honoured',
     protocol: 'raft',
-    what: 'A member that hears a leader helps to depose it all the same. Groups with reads by lease.',
-    violates: 'Leader Lease; linearizability: stale reads where some hear the leader and some do not.',
+    what: 'A member votes for a candidate while it still hears from the leader. Needs lease reads.',
+    violates: 'Leader Lease; linearizability: stale reads during a partial partition.',
     edits: [
       {
         file: 'src/managed/core/raft/election.ts',
@@ -342,14 +342,14 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/lease-survives-transfer',
     protocol: 'raft',
-    what: 'A leader goes on to answer by lease after it told another to stand. Groups with reads by lease.',
-    violates: 'Leader Lease, Read Index; linearizability: stale reads after a hand-over.',
+    what: 'A leader keeps using its lease after sending TimeoutNow. Needs lease reads.',
+    violates: 'Leader Lease, Read Index; linearizability: stale reads after a leadership transfer.',
     edits: [{ file: 'src/managed/core/raft/transfer.ts', text: 'state.lease.revoke()', run: '' }],
   },
   {
     id: 'raft/follower-read-from-own-commit',
     protocol: 'raft',
-    what: 'A follower reads at its own commit index. Groups with follower reads.',
+    what: 'A follower reads at its own commit index. Needs follower reads.',
     violates: 'Read Index; linearizability: stale reads.',
     edits: [
       {
@@ -362,7 +362,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/follower-read-before-applied',
     protocol: 'raft',
-    what: 'A follower answers before it has applied the index that the leader named. Groups with follower reads.',
+    what: 'A follower serves a read before it has applied the read index. Needs follower reads.',
     violates: 'Read Index; linearizability: stale reads.',
     edits: [
       {
@@ -395,28 +395,28 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/configuration-not-rolled-back',
     protocol: 'raft',
-    what: 'A configuration stays in force after its entry was cut off.',
+    what: 'A configuration stays in effect after its entry is truncated.',
     violates: 'Configurations Match the Log; Leader Completeness by disjoint majorities.',
     edits: [{ file: 'src/managed/core/raft/log.ts', text: 'this.configurations.truncate(from)', run: '' }],
   },
   {
     id: 'raft/first-of-several-configurations',
     protocol: 'raft',
-    what: 'A follower that is sent several changes of members at once takes over the first of them only.',
+    what: 'A follower adopts only the first of several configurations in one append.',
     violates: 'Configurations Match the Log.',
     profile: 'membership',
     edits: [
       {
         file: 'src/managed/core/raft/log.ts',
-        text: 'for (const entry of fresh) this.append(entry)',
-        run: "for (const entry of fresh) this.append(entry); this.configurations.truncate((fresh.find(({ kind }) => kind === 'configuration')?.index ?? Infinity) + 1)",
+        text: 'for (const entry of newEntries) this.append(entry)',
+        run: "for (const entry of newEntries) this.append(entry); this.configurations.truncate((newEntries.find(({ kind }) => kind === 'configuration')?.index ?? Infinity) + 1)",
       },
     ],
   },
   {
     id: 'raft/joint-counts-incoming-only',
     protocol: 'raft',
-    what: 'A joint configuration asks the incoming majority only.',
+    what: 'A joint configuration requires only a majority of C_new.',
     violates: 'CommittedIsDurable, QuorumLogInv, Leader Completeness during a joint change.',
     edits: [
       {
@@ -429,7 +429,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/removed-node-campaigns',
     protocol: 'raft',
-    what: 'A member that was removed goes on to stand for election, and is heard in spite of the lease.',
+    what: 'A removed member keeps campaigning, and voters respond despite the lease.',
     violates: 'Bound of elections; Leader Holds Data.',
     edits: [
       { file: 'src/managed/core/raft/election.ts', text: "self?.kind === 'voter'", instead: 'true' },
@@ -443,14 +443,14 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/removed-leader-stays',
     protocol: 'raft',
-    what: 'A leader that was removed goes on to lead when that is committed.',
+    what: 'A leader keeps leading after its removal is committed.',
     violates: 'Removed Leader Steps Down.',
     edits: [{ file: 'src/managed/core/raft/membership.ts', text: '!state.quorum.has(state.id)', instead: 'false' }],
   },
   {
     id: 'raft/witness-campaigns',
     protocol: 'raft',
-    what: 'A witness stands for election. Groups with a witness.',
+    what: 'A witness campaigns. Needs a witness.',
     violates: 'Leader Holds Data; the data of entries is lost.',
     edits: [
       {
@@ -463,14 +463,14 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/witness-answers-reads',
     protocol: 'raft',
-    what: 'A witness that is asked to read answers from a state that it never kept. Groups with a witness and follower reads.',
+    what: 'A witness serves reads although it stores no state. Needs a witness and follower reads.',
     violates: 'Linearizability.',
     edits: [{ file: 'src/managed/core/raft/machine.ts', text: 'return this.#isStateless', run: 'return false' }],
   },
   {
     id: 'raft/transfer-without-election',
     protocol: 'raft',
-    what: 'Who is told to stand takes the office at once, in the same term.',
+    what: 'The receiver of TimeoutNow becomes leader immediately, in the same term.',
     violates: 'Election Safety.',
     edits: [
       {
@@ -483,7 +483,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/transfer-before-level',
     protocol: 'raft',
-    what: 'Who is to take over is told to stand before its log is level, and is voted for because the leader said so.',
+    what: 'A transfer target gets TimeoutNow before it has caught up, and voters skip the log comparison.',
     violates: 'Leader Completeness.',
     edits: [
       {
@@ -501,7 +501,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/snapshot-without-configuration',
     protocol: 'raft',
-    what: 'A snapshot holds the members that the group was created with.',
+    what: 'A snapshot records the initial configuration instead of the current one.',
     violates: 'Configurations Match the Log; disjoint majorities after a change of members.',
     edits: [
       {
@@ -520,20 +520,20 @@ export const PLANTED_RAFT_BUGS = [
     id: 'raft/snapshot-of-wrong-term',
     protocol: 'raft',
     what: 'A snapshot names the current term in place of the term of its last entry.',
-    violates: 'Log Matching: what follows the snapshot follows another entry than elsewhere.',
+    violates: 'Log Matching: the entry after the snapshot has a different predecessor than on other members.',
     edits: [{ file: 'src/managed/core/raft/raft.ts', text: 'log.term(index)', instead: 'this.#state.term' }],
   },
   {
     id: 'raft/compaction-beyond-snapshot',
     protocol: 'raft',
-    what: 'All that was written before a snapshot is given back, entries behind its index among it.',
+    what: 'All records written before a snapshot are freed, including entries after its index.',
     violates: 'Crash Recovery: a restart finds entries missing.',
     edits: [{ file: 'src/managed/core/raft/machine.ts', text: 'this.#locations.oldest()', instead: 'null' }],
   },
   {
     id: 'raft/install-keeps-conflicting-tail',
     protocol: 'raft',
-    what: 'A member keeps the tail of its log behind a snapshot that it conflicts with.',
+    what: 'A member retains the entries after a snapshot that conflicts with its log.',
     violates: 'Log Matching, LogInv.',
     edits: [
       {
@@ -546,7 +546,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/new-begin-not-heeded',
     protocol: 'raft',
-    what: 'A member that starts again does not heed that its log began anew behind a received snapshot.',
+    what: 'Recovery ignores that a received snapshot reset the log.',
     violates: 'Crash Recovery: entries are missing; Log Matching.',
     edits: [
       { file: 'src/managed/core/raft/recovery.ts', text: 'this.#replayBase(record)', instead: 'ok()' },
@@ -560,7 +560,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/snapshot-acknowledged-before-durable',
     protocol: 'raft',
-    what: 'A follower acknowledges a snapshot when it has all of it, before it is on disk.',
+    what: 'A follower acknowledges a fully received snapshot before it is durable.',
     violates: 'Acknowledged Is Durable; after a crash the follower is never sent what it lost.',
     edits: [
       {
@@ -586,8 +586,8 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/no-pre-vote',
     protocol: 'raft',
-    what: 'A member stands for election without asking first whether it could win.',
-    violates: 'Pre-Vote Before Term; one that comes back from a partition deposes the leader.',
+    what: 'A member starts an election without a pre-vote.',
+    violates: 'Pre-Vote Before Term; a member that returns from a partition deposes the leader.',
     edits: [
       {
         file: 'src/managed/core/raft/election.ts',
@@ -599,14 +599,14 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/no-check-quorum',
     protocol: 'raft',
-    what: 'A leader that hears of no quorum goes on to lead.',
+    what: 'A leader keeps leading without contact with a quorum.',
     violates: 'Progress with one-way partitions: followers trust a leader that hears no one.',
     edits: [{ file: 'src/managed/core/raft/raft.ts', text: 'checkQuorum(state)', run: '' }],
   },
   {
     id: 'raft/commit-stops-early',
     protocol: 'raft',
-    what: 'A leader commits only where one entry at a time becomes safe.',
+    what: 'A leader advances the commit index only if it would advance by exactly one.',
     violates: 'Progress: nothing is committed after a batch.',
     edits: [
       {
@@ -619,8 +619,8 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/uncommitted-bytes-kept',
     protocol: 'raft',
-    what: 'What is committed is counted as uncommitted for ever.',
-    violates: 'Progress: the leader takes nothing any more.',
+    what: 'Committed entries count towards the uncommitted-bytes limit forever.',
+    violates: 'Progress: the leader stops accepting proposals.',
     profile: 'options',
     edits: [
       {
@@ -633,8 +633,8 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/lower-priority-waits-without-end',
     protocol: 'raft',
-    what: 'A member stands the later the higher the highest priority is, without a limit.',
-    violates: 'Progress: while the preferred member is away, nobody stands.',
+    what: 'The election delay of a low-priority member has no upper limit.',
+    violates: 'Progress: no member campaigns while the preferred one is down.',
     profile: 'options',
     edits: [
       {

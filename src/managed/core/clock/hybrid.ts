@@ -35,6 +35,7 @@ export class HybridClock {
     return stamp <= this.last
   }
 
+  /** Issues a timestamp higher than all earlier ones. */
   next(wallMs: number): number {
     this.last = Math.max(this.last + 1, Math.floor(Math.min(wallMs, WALL_MS_MAX)) * STAMPS_PER_MS)
     return this.last

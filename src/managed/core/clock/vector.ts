@@ -28,6 +28,7 @@ export const memberOf = (writer: string): string =>
   writer.includes('+') ? writer.slice(0, writer.indexOf('+')) : writer
 
 export const numberOf = (vector: Vector, writer: string): number => vector.get(writer) ?? 0
+/** True if the vector includes the write with this dot. */
 export const covers = (vector: Vector, { writer, number }: Dot): boolean => numberOf(vector, writer) >= number
 
 export function coversAll(vector: Vector, other: Vector): boolean {

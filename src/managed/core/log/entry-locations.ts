@@ -8,8 +8,8 @@ import { entryBytes, type Entry, type LogReader } from './entry'
 import { ENTRIES_RECORD, readEntries } from './entry-codec'
 
 /**
- * How a record affects the map: `entries` start at `index`; `base` resets the log to start after `index`; null has no
- * effect.
+ * What a record does to the log: `entries` appends entries starting at `index`, and `base` resets the log to start
+ * after `index`, as when a snapshot is installed. Null for any other record.
  */
 export type RecordMark = { readonly kind: 'entries' | 'base'; readonly index: number } | null
 
@@ -97,16 +97,17 @@ export class EntryLocations implements LogReader {
       }
       if (end >= to) break
     }
-    assert(found[0]?.index === from, 'an entry that left memory is in storage')
+    assert(found[0]?.index === from, 'an evicted entry is in storage')
     return found
   }
 
   #decode(at: number): readonly Entry[] {
     const record = this.#storage.read(this.#locations[at] as number)
-    assert(record.type === ENTRIES_RECORD, 'a location of entries holds entries')
+    assert(record.type === ENTRIES_RECORD, 'the record at an entry location has the entries type')
     return present(readWhole(record.payload, readEntries), 'a record that was written can be read')
   }
 
+  /** Returns the array position of the record that holds entry `index`. */
   #recordOf(index: number): number {
     let low = this.#head
     let high = this.#firstIndexes.length

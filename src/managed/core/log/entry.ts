@@ -1,6 +1,6 @@
 /** An entry of a replicated log. `term` is the Raft term, or the configuration epoch, in which it was appended. */
 
-/** `stripped` is a command as a witness stores it: index and term, without the data. */
+/** `stripped` is a command without its data, as stored by a witness (a member that votes but has no state machine). */
 export type EntryKind = 'command' | 'no-op' | 'configuration' | 'stripped'
 
 export interface Entry {

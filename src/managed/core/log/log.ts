@@ -39,6 +39,7 @@ export class EntryLog {
   replacedFrom = 0
   readonly #reader: LogReader
   readonly #windowBytesMax: number
+  /** The first entry of each run of entries with the same term, in log order. */
   #termRuns: EntryId[]
   #window: Entry[] = []
   /** Position in #window of the entry with index #windowFirst. */
@@ -137,8 +138,8 @@ export class EntryLog {
     const first = Math.min(index, this.persisted) - trailing + 1
     if (first <= this.firstIndex) return
     this.firstIndex = first
-    const keep = this.#runOf(first - 1)
-    if (keep > 0) this.#termRuns.splice(0, keep)
+    const firstRetainedRun = this.#runOf(first - 1)
+    if (firstRetainedRun > 0) this.#termRuns.splice(0, firstRetainedRun)
     while (this.#windowFirst < first) this.#evictOne()
     this.#trimWindow()
   }
@@ -162,6 +163,7 @@ export class EntryLog {
     this.persisted = base.index
   }
 
+  /** Raises the commit index. Returns false if it was already that high. */
   commitTo(index: number): boolean {
     if (index <= this.committed) return false
     assert(index <= this.lastIndex, 'only entries of this log are committed')

@@ -3,6 +3,8 @@
  * `drain` calls) share a numbered round. A round is confirmed once a quorum has acknowledged a heartbeat with that
  * number or a higher one. Its reads may then be served by any member that has applied the commit index recorded at the
  * start of the round.
+ *
+ * A _token_ is the number that identifies a pending local request.
  */
 import type { Quorum } from '#core/quorum'
 
@@ -14,6 +16,7 @@ export interface Requester {
 
 export interface Round {
   readonly number: number
+  /** The read index: the commit index when the round started. */
   readonly index: number
   readonly startedAtTick: number
   readonly tokens: readonly number[]
@@ -36,6 +39,7 @@ export class ReadRounds {
     return this.#waiting
   }
 
+  /** True if reads have arrived that belong to no round yet. */
   get hasCollected(): boolean {
     return this.#tokens.length > 0 || this.#requesters.length > 0
   }
@@ -56,6 +60,7 @@ export class ReadRounds {
     this.#waiting++
   }
 
+  /** Starts a round for the reads collected so far. */
   begin(commitIndex: number, tick: number): void {
     this.newest++
     this.#rounds.push({ number: this.newest, index: commitIndex, startedAtTick: tick, ...this.#collected })
@@ -94,6 +99,7 @@ export class ReadRounds {
     return this.#rounds.length === 0 ? [] : this.takeUpTo(quorum.committed(acked))
   }
 
+  /** Removes and returns the rounds numbered `upTo` or lower. */
   takeUpTo(upTo: number): readonly Round[] {
     let count = 0
     while (count < this.#rounds.length && (this.#rounds[count] as Round).number <= upTo) count++

@@ -1,6 +1,9 @@
 /**
  * The follower's side of follower reads (Ongaro's thesis, section 6.4). The reads of one turn share a request for the
  * leader's read index, and are served locally once that index is applied.
+ *
+ * A _turn_ is one batch of inputs, after which their effects are executed. A _token_ is the number that identifies a
+ * pending local request.
  */
 import type { Random } from '#core/base'
 
@@ -14,6 +17,7 @@ interface Batch {
 const FIRST_ID_MAX = 2 ** 45
 
 export class RemoteReads {
+  /** Tokens of the reads that are in no batch yet. */
   #collected: number[] = []
   readonly #inFlight = new Map<number, Batch>()
   readonly #random: Random
@@ -66,6 +70,7 @@ export class RemoteReads {
     }
   }
 
+  /** Abandons all reads, and appends their tokens to `into`. */
   drop(into: number[]): void {
     if (this.#waiting === 0) return
     for (const batch of this.#inFlight.values()) into.push(...batch.tokens)

@@ -2,6 +2,8 @@
  * Adapts a leaderless protocol (`LeaderlessMachine`) to `ProtocolMachine`, so that the driver can run it. The adapter
  * numbers the protocol's records, which gives snapshots an index, and withholds all messages and replies until the
  * records written before them are durable.
+ *
+ * The _driver_ is the runtime that feeds a machine its inputs and performs its disk and network I/O.
  */
 import { ByteReader, ByteWriter, fail, ok, present } from '#core/base'
 import type { Alarm, GroupObservation, ReportedMember } from '#core/observation'
@@ -33,7 +35,7 @@ const NO_CONTROL: ControlOutcome = {
   message: 'This cluster has no leader, and its members are fixed.',
 }
 
-type OpenStore<Store> = (config: LeaderlessConfig, out: LeaderlessOutput) => Store
+type OpenMachine<Machine> = (config: LeaderlessConfig, out: LeaderlessOutput) => Machine
 
 /** The records, messages and replies produced between two `drain` calls. */
 class Turn {
@@ -44,8 +46,9 @@ class Turn {
   bytes = 0
 }
 
-export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine> implements ProtocolMachine {
-  readonly store: Store
+export class LeaderlessHost<Machine extends LeaderlessMachine = LeaderlessMachine> implements ProtocolMachine {
+  /** The hosted protocol's machine. */
+  readonly store: Machine
   readonly #config: LeaderlessConfig
   #turn = new Turn()
   /** Durable turns whose replies the driver has not drained yet. */
@@ -60,7 +63,7 @@ export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine>
   #durable = 0
   #compacted = 0
 
-  constructor(config: LeaderlessConfig, open: OpenStore<Store>) {
+  constructor(config: LeaderlessConfig, open: OpenMachine<Machine>) {
     this.#config = config
     this.store = open(config, {
       write: ({ type, payload }) => {
@@ -84,7 +87,10 @@ export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine>
     })
   }
 
-  /** Records are interleaved with a snapshot's chunks, so only their numbers show which of them it includes. */
+  /**
+   * Restores the machine at startup. Records are interleaved with a snapshot's chunks, so only their numbers show which
+   * of them it includes.
+   */
   recovery(): MachineRecovery<this> {
     let recovered: (LogRecord & { readonly index: number })[] = []
     return {
@@ -114,6 +120,7 @@ export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine>
     }
   }
 
+  /** Counts `bytes` as waiting for the disk, and returns the current turn. */
   #hold(bytes: number): Turn {
     this.#turn.bytes += bytes + OVERHEAD_BYTES
     this.#heldBytes += bytes + OVERHEAD_BYTES
@@ -131,12 +138,14 @@ export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine>
     this.store.endTurn?.()
   }
 
+  /** Returns the message kind for metrics: `unread` if backpressure dropped it, null if it is malformed. */
   receive(from: string, bytes: Uint8Array): string | null {
     if (this.#isFull) return 'unread'
     this.#hasInputs = true
     return this.store.receive(from, bytes)
   }
 
+  /** Returns false if backpressure rejects the request. */
   request(request: LeaderlessRequest): boolean {
     if (this.#isFull) return false
     this.#hasInputs = true
@@ -168,6 +177,7 @@ export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine>
     this.#events = []
     return {
       persist: turn.bytes === 0 ? null : { records: turn.records, thenSend: turn.frames, completion: turn },
+      // There is nothing to execute. This only advances the driver's applied index, at which it takes snapshots.
       apply: turn.records.length === 0 ? NONE : [{ index: this.#written, command: null, token: 0 }],
       answers: released.length === 0 ? NONE : released.flatMap(({ answers }) => answers),
       controls: released.length === 0 ? NONE : released.flatMap(({ controls }) => controls),
@@ -226,11 +236,14 @@ export class LeaderlessHost<Store extends LeaderlessMachine = LeaderlessMachine>
 
 const noop = (): void => undefined
 
-export const hostLeaderless = <Store extends LeaderlessMachine>(
+export const hostLeaderless = <Machine extends LeaderlessMachine>(
   name: ProtocolName,
-  open: OpenStore<Store>,
-): Protocol<LeaderlessHost<Store>> => ({
+  open: OpenMachine<Machine>,
+): Protocol<LeaderlessHost<Machine>> => ({
   name,
   recover: (config) =>
-    new LeaderlessHost({ ...config, wallMs: present(config.wallMs, 'a store is given a wall clock') }, open).recovery(),
+    new LeaderlessHost(
+      { ...config, wallMs: present(config.wallMs, 'a leaderless protocol is given a wall clock') },
+      open,
+    ).recovery(),
 })

@@ -5,6 +5,9 @@
  * It updates its memory immediately, and writes a record of the change. No message or reply is sent until all records
  * up to the end of that turn are durable. So no peer or client sees a state, counter or timestamp that a crash could
  * roll back.
+ *
+ * A _turn_ is one batch of inputs, after which their effects are executed. A _token_ is the number that identifies a
+ * pending local request.
  */
 import type { GroupObservation } from '#core/observation'
 import type { Control, ControlOutcome } from './control'

@@ -74,11 +74,13 @@ export class SessionPositions {
     return { level, after: level === 'read-your-writes' ? this.written : this.seen }
   }
 
+  /** Records the position that a write returned. */
   wrote(position: Position | null): void {
     this.written = joinPositions(this.written, position)
     this.seen = joinPositions(this.seen, position)
   }
 
+  /** Records the position that a read returned. Its timestamp also goes into `written`: see `POSITION_STAMP`. */
   read(position: Position | null): void {
     const stamp = position && 'vector' in position ? position.vector.get(POSITION_STAMP) : undefined
     if (position && stamp !== undefined)

@@ -52,7 +52,10 @@ export class Ceiling {
     this.#limit = start + headroom.atOnce
   }
 
-  /** `isJoining`: this member knows nothing about its group yet, and accepts any value. */
+  /**
+   * Returns whether `value` is acceptable, first raising the ceiling as far as allowed. `isJoining`: this member knows
+   * nothing about its group yet, and accepts any value.
+   */
   admits(value: number, tick: number, isJoining: boolean): boolean {
     if (value <= this.#limit) return true
     if (isJoining) this.#limit = value + this.#headroom.atOnce

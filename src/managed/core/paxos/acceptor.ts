@@ -1,6 +1,13 @@
 /**
  * The acceptor (Paxos Made Simple, section 2.2), with one promised ballot for all slots. Promises and acceptances are
  * sent only once they are durable. A refusal guarantees nothing, and is sent immediately.
+ *
+ * With lease reads, an acceptor grants the leader a _lease_: for a while it promises no other ballot. In a leadership
+ * handover, a prepare's `released` names the old leader's ballot, whose lease ends; otherwise it is 0. `isTrusting` is
+ * true while this member has a live leader. `preempted` makes its own proposer step down for a higher ballot.
+ *
+ * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen. A _fact_ is an event
+ * recorded for the simulator's invariant checks, only if `isWatched` is set.
  */
 import { followLeader, isTrusting } from './ballot-election'
 import { entryBytes } from './slot-log'
@@ -9,7 +16,7 @@ import { preempted } from './phase-one'
 import type { PaxosState } from './state'
 import type { Accept, Accepted, Confirm, Prepare } from './types'
 
-/** A lagging member buffers at most this many log windows of accepted values that it cannot apply yet. */
+/** A lagging member buffers values that it cannot apply yet up to this multiple of the log's memory limit. */
 const AHEAD_WINDOWS_MAX = 2
 
 /** Phase 1b. */
@@ -37,7 +44,10 @@ export function receivePrepare(state: PaxosState, from: string, prepare: Prepare
   state.sendDurable(from, { kind: 'promise', ballot, from: prepare.from, next, chosen: state.log.chosen, entries })
 }
 
-/** Returns one page of the values that are accepted but not known to be chosen, starting at slot `from`. */
+/**
+ * Returns one page of the values that are accepted but not known to be chosen, starting at slot `from`. `next` is the
+ * first slot of the next page, or 0 after the last.
+ */
 export function report(state: PaxosState, from: number): { entries: Accepted[]; next: number } {
   const { log } = state
   const entries: Accepted[] = []
@@ -69,6 +79,7 @@ export function receiveAccept(state: PaxosState, from: string, accept: Accept): 
   followLeader(state, from, ballot, true)
   const first = (entries[0] as Accepted).slot
   const last = first + entries.length - 1
+  // The memory limit does not apply within the pipeline window (`alpha` slots), so the chosen index can still advance.
   const isFull =
     log.windowBytes > AHEAD_WINDOWS_MAX * state.config.limits.logWindowBytesMax &&
     last > log.chosen + state.options.alpha
@@ -89,6 +100,7 @@ function acceptEntry(state: PaxosState, ballot: number, entry: Accepted): void {
   log.put(entry)
 }
 
+/** Records acceptances for invariant checks. `asked` is the ballot of the accept message. */
 function recordAcceptances(state: PaxosState, asked: number, entries: readonly Accepted[]): void {
   for (const { slot } of entries) {
     const entry = state.log.get(slot)?.accepted

@@ -3,6 +3,11 @@
  * heartbeats that state whether the sender is quorum-connected. Only such a member may lead or be trusted as leader, so
  * elections also succeed under partial connectivity (the quorum-loss, constrained-election and chained scenarios). A
  * member campaigns only if a quorum trusts no leader, so one that is cut off from a healthy leader cannot depose it.
+ *
+ * `state.proposer` is non-null only on a candidate or leader. It is _prepared_ once a quorum has promised, and
+ * _leading_ once it may run phase 2. The _active_ configurations are the current one and those that are chosen but not
+ * yet in effect. A heartbeat's `leads` is the sender's own prepared ballot, and `leader` that of the leader it knows; 0
+ * means none.
  */
 import { EPOCH_END, ticksUntilTurn } from '../machine'
 import { campaign, stepDown } from './phase-one'
@@ -10,6 +15,7 @@ import type { ProposerState } from './proposer-state'
 import type { PaxosState } from './state'
 import type { Heartbeat } from './types'
 
+/** True if this member has two-way contact with a quorum of every active configuration. */
 export function isQuorumConnected(state: PaxosState): boolean {
   const { election, id, ticks } = state
   return state.activeConfigurations.every((each) =>
@@ -55,7 +61,7 @@ export function tickElection(state: PaxosState): void {
 
 /**
  * Handles a hint that a member's process has exited. If that is the leader, this follower forgets it and shortens its
- * timer to expire at its turn. It still campaigns only if a quorum trusts no leader.
+ * timer to expire soon, staggered by id. It still campaigns only if a quorum trusts no leader.
  */
 export function memberGone(state: PaxosState, memberId: string): void {
   const { election } = state
@@ -79,11 +85,11 @@ function mayCampaign(state: PaxosState): boolean {
   const { election, id, ticks } = state
   if (Math.max(state.promised, state.highestSeen) > EPOCH_END) return false
   if (!state.isVoter || state.isInstalling || isTrusting(state) || state.isLeaseGranted) return false
-  const others = state.peerIds
+  const heartbeats = state.peerIds
     .map((peer) => election.lastContact.get(peer)?.heartbeat)
     .filter((heartbeat) => heartbeat !== undefined && heartbeat !== null)
   // Let more up-to-date members go first: they have less to learn before they can lead.
-  const isBehind = others.some((heartbeat) => heartbeat.chosen > state.log.last)
+  const isBehind = heartbeats.some((heartbeat) => heartbeat.chosen > state.log.last)
   const timeout = election.timeoutTicks + (isBehind ? state.config.timing.electionTicks : 0)
   if (ticks - election.sinceTick < timeout || !isQuorumConnected(state)) return false
   const trustsNoOne = (member: string): boolean =>
@@ -120,11 +126,12 @@ export function receiveHeartbeat(state: PaxosState, from: string, heartbeat: Hea
     // The leader has stepped down.
     state.setLeader(null, 0)
   } else if (election.leaderId === null && heartbeat.isTrusting) {
+    // Remember the peer's leader, to redirect clients to it.
     election.hint = state.ownerOf(heartbeat.leader)
   }
 }
 
-/** Adopts `from` as the leader of `ballot`, unless a higher ballot is known. */
+/** Adopts `from` as the leader of `ballot`, unless a higher ballot is known. `isConnected`: it is quorum-connected. */
 export function followLeader(state: PaxosState, from: string, ballot: number, isConnected: boolean): void {
   if (state.proposer && state.proposer.ballot < ballot) stepDown(state, `${from} leads in a later ballot`)
   if (state.proposer || ballot < state.promised || ballot < state.election.leaderBallot) return

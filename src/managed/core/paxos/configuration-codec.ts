@@ -1,8 +1,15 @@
-/** Encoding of Paxos configurations, for membership-change values and snapshot metadata. */
+/**
+ * Encoding of Paxos configurations, for membership-change values and snapshot metadata.
+ *
+ * A member's _ordinal_ is its unique number within ballots. A _step_ is a configuration with the first slot to which it
+ * applies. `alpha` is the pipeline window: a membership change chosen in slot i takes effect at slot i + alpha.
+ * Decoders return null for malformed bytes.
+ */
 import { ByteReader, ByteWriter, readWhole } from '#core/base'
 import { ORDINALS_MAX } from './ballot'
 import { Configuration, VOTERS_MAX, type ConfigurationStep, type Member } from './configuration'
 
+/** Member flags. `PROMOTE` marks a learner that becomes a voter once it has caught up. */
 const VOTER = 1
 const PROMOTE = 2
 

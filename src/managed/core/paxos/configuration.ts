@@ -29,7 +29,7 @@ export type Survivors = ReadonlyMap<string, string>
 export class Configuration {
   /** Sorted by id. */
   readonly members: readonly Member[]
-  /** For the next member that is added. */
+  /** The ordinal that the next added member will get. */
   readonly nextOrdinal: number
   readonly quorum: MajorityQuorum | AllQuorum
   /** If this configuration was restricted to survivors: the original one. */
@@ -44,7 +44,7 @@ export class Configuration {
     this.quorum = unrestricted === null ? new MajorityQuorum(voters) : new AllQuorum(voters)
     assert(
       this.quorum.voters.length <= VOTERS_MAX && nextOrdinal <= ORDINALS_MAX,
-      'a configuration keeps to its limits',
+      'a configuration is within the voter and ordinal limits',
     )
     for (const [i, id] of this.quorum.voters.entries()) this.#bits.set(id, 1 << i)
   }
@@ -89,6 +89,7 @@ export class Configuration {
     return this.#bits.get(id) ?? 0
   }
 
+  /** True if the voters in the acceptor mask `bits` form a quorum. */
   isChosenBy(bits: number): boolean {
     let count = 0
     for (let rest = bits; rest !== 0; rest &= rest - 1) count++
@@ -100,7 +101,7 @@ export class Configuration {
     return this.quorum.voters.length > 0 && this.quorum.vote((id) => holds(id) || undefined) === 'won'
   }
 
-  /** Lost members are still listed until a change that removes them takes effect. */
+  /** The members as shown to operators. Lost ones are listed until a change that removes them takes effect. */
   reportedMembers(): ReportedMember[] {
     return (this.#unrestricted ?? this).members.map(({ id, name, address, voter }) => ({ id, name, address, voter }))
   }
@@ -142,7 +143,7 @@ export class ConfigurationHistory {
   }
 
   add(from: number, configuration: Configuration): void {
-    assert(from > (this.#steps.at(-1)?.from ?? -1), 'configurations follow each other')
+    assert(from > (this.#steps.at(-1)?.from ?? -1), 'configurations are added in slot order')
     this.#steps.push({
       from,
       configuration: this.survivors === null ? configuration : configuration.restrictTo(this.survivors),

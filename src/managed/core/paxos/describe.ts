@@ -1,4 +1,10 @@
-/** Builds the observation that a Paxos member reports to the console: role, ballot, log positions and peer lag. */
+/**
+ * Builds the observation that a Paxos member reports to the console: role, ballot, log positions and peer lag.
+ *
+ * In the observation, `fence` is the number that orders successive leaders, and a position's `lineage` names the
+ * history within which it is comparable. A _flow_ is the leader's replication progress for one peer. The _chosen index_
+ * (`chosen`) is the slot up to which all values are known to be chosen.
+ */
 import {
   unknown,
   type Epoch,
@@ -18,6 +24,7 @@ import type { PaxosState } from './state'
 export const labelOf = (state: PaxosState, ballot: Ballot): string =>
   `${roundOf(ballot)}.${state.ownerOf(ballot) ?? '?'}`
 
+/** The leader that this member follows, or else the one that its peers follow; null if neither is known. */
 export const leaderIdOf = (state: PaxosState): string | null => state.election.leaderId ?? state.election.hint
 
 export function describe(state: PaxosState): GroupObservation {
@@ -45,7 +52,8 @@ export function describe(state: PaxosState): GroupObservation {
 }
 
 /**
- * The ballot after which every leader must have this member's chosen values: phase 1 of any later ballot finds them.
+ * Reports the ballot after which every leader must have this member's chosen values, because its phase 1 finds them.
+ * Omitted if unknown, or while this member is still recovering the values of earlier ballots.
  */
 function keptAfter(state: PaxosState): Pick<LogObservation, 'keptAfter'> {
   const { log, proposer } = state
@@ -87,10 +95,11 @@ function describePeer(state: PaxosState, proposer: ProposerState, id: string): P
   }
 }
 
-/** If the peer lacks slots from earlier ballots, its position is its chosen index, whatever it has accepted since. */
+/** The last slot that the peer has without gaps. If it lacks slots from earlier ballots, that is its chosen index. */
 const positionOf = (flow: PeerFlow): number =>
   flow.chosen !== null && flow.chosen + 1 < flow.start ? flow.chosen : flow.match
 
+/** Total size of the slots after `match`; null if some were evicted from memory. */
 function bytesAfter(state: PaxosState, match: number): number | null {
   if (match + 1 < state.log.windowFirst) return null
   let bytes = 0

@@ -1,4 +1,9 @@
-/** Multi-Paxos's traits and operator-facing options (see `ProtocolDescription`). */
+/**
+ * Multi-Paxos's traits and operator-facing options (see `ProtocolDescription`).
+ *
+ * `sizes` are the allowed group sizes, `easyRatePerSecond` is the load generator's initial rate, and `epoch` the kind
+ * of number that orders leaders.
+ */
 import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescription } from '../machine'
 import type { PaxosOptions } from './types'
 

@@ -35,11 +35,14 @@ export class Election {
   heartbeatElapsed = 0
   /** A state change calls for an immediate heartbeat. */
   isHeartbeatDue = true
+  /** Whether this member had a live leader at the previous tick. */
   wasTrusting = false
   readonly #timing: Timing
   readonly #random: Random
+  /** Removed members that still get messages, with the tick at which that ends. */
   readonly #lingering = new Map<string, number>()
   #peers: readonly string[] = []
+  /** The version of the configuration history that #peers was computed from; -1 forces recomputation. */
   #peersVersion = -1
 
   constructor(timing: Timing, random: Random) {

@@ -2,6 +2,8 @@
  * Encoding of accepted values. A _run_ is consecutive slots of one ballot: count, first slot and ballot, then for each
  * value `ballot - origin`, its kind and (except for no-ops) length-prefixed data. A list is a count followed by runs in
  * ascending slot order.
+ *
+ * A value's `origin` is the ballot that first proposed it in its slot.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { Accepted, ValueKind } from './types'

@@ -2,6 +2,8 @@
  * A canonical string of a member's state, by which the model checker detects states that it has visited. Members with
  * equal fingerprints respond identically to every protocol message. It excludes timers, heartbeat state, reads,
  * forwarding, handovers, membership changes and snapshots in flight.
+ *
+ * `rename` permutes member ids, for symmetry reduction. A _flow_ is the leader's replication progress for one peer.
  */
 import { toHex } from '#core/base'
 import { isTrusting } from './ballot-election'
@@ -12,13 +14,13 @@ import type { Accepted } from './types'
 
 export function fingerprintOf(state: PaxosState, rename: (id: string) => string): string {
   const { log, election } = state
-  const named = (id: string | null): string => (id === null ? '-' : rename(id))
+  const renameOrDash = (id: string | null): string => (id === null ? '-' : rename(id))
   return [
     state.promised,
     state.promisedDurable,
     state.highestSeen,
     state.role,
-    named(election.leaderId),
+    renameOrDash(election.leaderId),
     election.leaderId === null ? 0 : election.leaderBallot,
     election.isLeaderConnected,
     isTrusting(state),
@@ -28,7 +30,7 @@ export function fingerprintOf(state: PaxosState, rename: (id: string) => string)
     log.durable,
     slotsOf(state).join(','),
     state.knownChosen,
-    named(state.knownBy),
+    renameOrDash(state.knownBy),
     state.hardState.chosen,
     state.isChosenHintDue,
     state.proposals.waiting,

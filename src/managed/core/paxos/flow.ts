@@ -1,6 +1,11 @@
-/** The leader's replication progress and flow control for one peer, during one ballot. */
+/**
+ * The leader's replication progress and flow control for one peer, during one ballot.
+ *
+ * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen.
+ */
 import { type Inflights } from '#core/base'
 
+/** For display: the peer is receiving accepts, is fetching chosen values that it missed, or was offered a snapshot. */
 export type FlowState = 'replicate' | 'catch-up' | 'snapshot'
 
 export class PeerFlow {
@@ -33,6 +38,7 @@ export class PeerFlow {
     this.inflights = inflights
   }
 
+  /** Records that an accept for the slots up to `lastSlot` was sent. */
   sent(lastSlot: number, bytes: number, tick: number): void {
     if (this.inflights.count === 0) this.progressTick = tick
     this.inflights.add(lastSlot, bytes)

@@ -1,6 +1,9 @@
 /**
  * Forwarding of proposals and reads from a follower to the leader of a given ballot. The follower completes a proposal
  * itself when it applies the chosen command.
+ *
+ * A forwarded request is identified by the follower's _incarnation_ (a random id of its process start) and a sequence
+ * number. A _token_ is the number that identifies a pending local request. It is 0 if no local client waits.
  */
 import type { PaxosState } from './state'
 import { DuplicateFilter } from './forwards'
@@ -22,6 +25,7 @@ export function forwardProposals(
   const { appendBytesMax } = state.config.limits
   for (let at = 0; at < commands.length;) {
     const batch: Uint8Array[] = []
+    // `sequence(n)` reserves n numbers, so 0 only peeks at the next one.
     const first = forwards.sequence(0)
     for (let bytes = 0; at < commands.length; at++) {
       const command = commands[at] as Uint8Array
@@ -42,6 +46,7 @@ export function forwardProposals(
   return true
 }
 
+/** Requests a read index from the leader. Returns false if no other member is known to lead. */
 export function forwardRead(state: PaxosState, token: number): boolean {
   const { election, forwards } = state
   if (election.leaderId === null || election.leaderId === state.id) return false
@@ -107,10 +112,11 @@ export function receiveForwardRefused(state: PaxosState, refused: ForwardRefused
   }
 }
 
+/** Times out forwarded proposals and reads. */
 export function tickForwards(state: PaxosState): void {
   const { forwards, proposals } = state
-  const before = state.ticks - TIMEOUTS_MAX * state.config.timing.electionTicks
-  for (const token of forwards.expire('proposals', before))
+  const cutoffTick = state.ticks - TIMEOUTS_MAX * state.config.timing.electionTicks
+  for (const token of forwards.expire('proposals', cutoffTick))
     proposals.refuse(token, { kind: 'unknown', why: 'timed-out' })
-  state.droppedReads.push(...forwards.expire('reads', before))
+  state.droppedReads.push(...forwards.expire('reads', cutoffTick))
 }

@@ -1,6 +1,9 @@
 /**
  * Bookkeeping for forwarding.ts: a follower's pending requests to the leader, and the leader's duplicate filter. Each
  * request is sent once, and its outcome is unknown if it times out.
+ *
+ * A _token_ is the number that identifies a pending local request. An _incarnation_ is a random number that identifies
+ * one start of a member's process.
  */
 export interface ForwardedProposal {
   readonly token: number

@@ -1,4 +1,10 @@
-/** Leadership transfer: the leader stops proposing, and asks another voter to run phase 1 immediately. */
+/**
+ * Leadership transfer: the leader stops proposing, and asks another voter to run phase 1 immediately.
+ *
+ * A _token_ is the number that identifies a pending local request. Its outcome is reported through `state.controls`. A
+ * _flow_ is the leader's replication progress for one peer. The _active_ configurations are the current one and those
+ * that are chosen but not yet in effect.
+ */
 import type { ControlOutcome } from '../machine'
 import { campaign } from './phase-one'
 import type { ProposerState } from './proposer-state'
@@ -10,6 +16,9 @@ export function transferLeadership(state: PaxosState, token: number, to: string 
   if (outcome) state.controls.push({ token, outcome })
 }
 
+/**
+ * Returns the outcome if it is known at once, or null if the handover has started. A null `to` picks the best voter.
+ */
 function beginHandover(state: PaxosState, token: number, to: string | null): ControlOutcome | null {
   const { proposer } = state
   if (!proposer?.isLeading) return { kind: 'not-leader', leaderId: state.election.leaderId }
@@ -42,18 +51,19 @@ export function bestSuccessor(state: PaxosState, proposer: ProposerState): strin
   return eligible.sort((one, other) => matchOf(other) - matchOf(one))[0] ?? null
 }
 
+/** Sends `take-over` once the target has caught up, or after half an election timeout. Gives up after two timeouts. */
 export function tickHandover(state: PaxosState, proposer: ProposerState): void {
   const { handover } = proposer
   if (!handover) return
   const { electionTicks } = state.config.timing
-  const waited = state.ticks - handover.sinceTick
+  const elapsedTicks = state.ticks - handover.sinceTick
   const isCaughtUp = (proposer.flows.get(handover.to)?.match ?? 0) >= proposer.nextSlot - 1
-  if (!handover.isTakeOverSent && (isCaughtUp || waited * 2 >= electionTicks)) {
+  if (!handover.isTakeOverSent && (isCaughtUp || elapsedTicks * 2 >= electionTicks)) {
     handover.isTakeOverSent = true
     // The target's prepare may arrive at any later time, and acceptors will let it bypass the lease.
     proposer.hasForfeitedLease = true
     state.send(handover.to, { kind: 'take-over', ballot: proposer.ballot })
-  } else if (waited >= 2 * electionTicks) {
+  } else if (elapsedTicks >= 2 * electionTicks) {
     proposer.handover = null
     state.controls.push({ token: handover.token, outcome: { kind: 'unknown', why: 'timed-out' } })
   }

@@ -26,6 +26,7 @@ export class PaxosInspector {
   get history(): ConfigurationHistory {
     return this.#state.history
   }
+  /** True if this member has completed phase 1 itself, or follows a live leader. */
   get isTrusting(): boolean {
     return isTrusting(this.#state)
   }
@@ -55,10 +56,12 @@ export class PaxosInspector {
     )
   }
 
+  /** True if a quorum of `configuration` has promised this member's ballot. */
   isPreparedFor(configuration: Configuration): boolean {
     return this.#state.proposer?.isPreparedFor(configuration) ?? false
   }
 
+  /** A canonical string of the state, for the model checker. `rename` permutes member ids, for symmetry reduction. */
   fingerprint(rename: (id: string) => string): string {
     return fingerprintOf(this.#state, rename)
   }

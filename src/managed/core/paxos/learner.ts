@@ -1,6 +1,11 @@
 /**
  * The learner: tracks which slots are chosen, and fetches missing values. Chosen values never change, so any member can
  * serve them. One that has trimmed the slots offers its snapshot instead.
+ *
+ * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen. `knownChosen` is the highest
+ * one that any peer reported. A `learn` message requests values, and `decided` returns them. `learnSentTick` is -1
+ * while no request is in flight. A _fact_ is an event recorded for the simulator's invariant checks, only if
+ * `isWatched` is set.
  */
 import { assert } from '#core/base'
 import type { Ballot } from './ballot'
@@ -50,10 +55,11 @@ export function advanceChosen(state: PaxosState): void {
 
 function readConfiguration(accepted: Accepted): NonNullable<ReturnType<typeof decodeConfiguration>> {
   const configuration = decodeConfiguration(accepted.data)
-  assert(configuration !== null, 'a change of members was encoded by a member')
+  assert(configuration !== null, 'a chosen membership change can be decoded')
   return configuration
 }
 
+/** Requests missing values if the chosen index has stalled. An unanswered request is repeated after two heartbeats. */
 export function tickLearner(state: PaxosState): void {
   const { log } = state
   if (state.knownChosen <= log.chosen || state.isInstalling || state.transfer.incoming) return
@@ -99,6 +105,7 @@ export function receiveDecided(state: PaxosState, from: string, { entries, chose
   advanceChosen(state)
   if (log.chosen === before) return
   state.learnSentTick = -1
-  const isLast = log.chosen >= (entries.at(-1)?.slot ?? 0)
-  if (isLast && state.knownChosen > log.chosen + state.options.alpha) state.sendLearn()
+  const hasLearntAllEntries = log.chosen >= (entries.at(-1)?.slot ?? 0)
+  // If more than a pipeline window (`alpha` slots) is still missing, continue without waiting for a tick.
+  if (hasLearntAllEntries && state.knownChosen > log.chosen + state.options.alpha) state.sendLearn()
 }

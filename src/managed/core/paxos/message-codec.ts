@@ -1,6 +1,8 @@
 /**
  * Wire format of Paxos messages: one byte for the kind, then varints, flags, strings and entries. Decoding never
  * throws: it returns null unless the frame is exactly one message. Decoded data is a view of the frame, not a copy.
+ *
+ * types.ts documents each message and its fields. A _run_ is a sequence of entries in consecutive slots of one ballot.
  */
 import { ByteWriter, readWhole, unreachable, type ByteReader } from '#core/base'
 import { readRuns, runsOf, writeRun } from './entry-codec'
@@ -159,6 +161,7 @@ function readHeartbeat(
   last: number,
 ): Heartbeat | null {
   const flags = reader.byte()
+  // 7 is all of `FLAGS` together.
   if (flags > 7) return null
   return {
     kind: 'heartbeat',

@@ -11,6 +11,12 @@
  *   once its write is durable.
  * - A value is identified by its slot and the ballot that first proposed it, so a client's proposal is completed only
  *   by its own value.
+ *
+ * A _token_ is the number that identifies a pending local request. `state.proposer` is non-null only on a candidate or
+ * leader. It is _prepared_ once a quorum has promised, and _leading_ once it may run phase 2. The _chosen index_
+ * (`chosen`) is the slot up to which all values are known to be chosen. `alpha` is the pipeline window: a membership
+ * change chosen in slot i takes effect at slot i + alpha. A _fact_ is an event recorded for the simulator's invariant
+ * checks, only if `isWatched` is set.
  */
 import { assert, unreachable } from '#core/base'
 import { frameRefused } from '../machine'
@@ -60,6 +66,7 @@ interface Write {
   readonly chosen: number
   /** Each record's slots; null for a record without any. */
   readonly slots: readonly ({ readonly from: number; readonly to: number; readonly ballot: Ballot } | null)[]
+  /** For invariant checks: the accepted values, each with the ballot of its accept message (`asked`). */
   readonly acceptances: readonly { readonly asked: Ballot; readonly entry: Accepted }[]
 }
 
@@ -101,10 +108,12 @@ export class PaxosMachine implements ProtocolMachine {
     }
   }
 
+  /** Handles a hint that a member's process has exited. */
   gone(memberId: string): void {
     memberGone(this.#state, memberId)
   }
 
+  /** An idle group may slow its ticks, unless they measure a lease. */
   get mayQuiesce(): boolean {
     return this.#state.options.reads !== 'lease'
   }
@@ -133,6 +142,7 @@ export class PaxosMachine implements ProtocolMachine {
     }
   }
 
+  /** Starts a linearizable read. `here`: a follower serves it with the leader's read index instead of redirecting. */
   read(token: number, here = false): ReadAdmission {
     const state = this.#state
     const { proposer } = state
@@ -158,6 +168,7 @@ export class PaxosMachine implements ProtocolMachine {
     }
   }
 
+  /** Records where in storage the records of a write were placed. */
   located(completion: unknown, locations: readonly RecordLocation[]): void {
     const { slots } = completion as Write
     for (const [i, run] of slots.entries()) if (run) this.#state.log.located(run.from, run.to, locations[i] as number)
@@ -184,7 +195,7 @@ export class PaxosMachine implements ProtocolMachine {
 
   snapshotMeta(index: number, _state: Uint8Array): Uint8Array {
     const { history, options, log } = this.#state
-    assert(index <= log.applied, 'a snapshot is of what is applied')
+    assert(index <= log.applied, 'a snapshot covers only applied slots')
     const current = history.at(index + 1)
     // Exclude configurations that were chosen in slots after `index`.
     const steps = history.steps.filter(
@@ -212,8 +223,8 @@ export class PaxosMachine implements ProtocolMachine {
     state.proposals.forget(head.index, 'leadership-lost')
     log.installed(head.index)
     // Later slots may have been learnt while the snapshot was being installed.
-    const later = history.steps.filter(({ from }) => from > head.index + state.options.alpha)
-    history.reset([...meta.steps, ...later])
+    const laterSteps = history.steps.filter(({ from }) => from > head.index + state.options.alpha)
+    history.reset([...meta.steps, ...laterSteps])
     state.events.push({
       kind: 'members-changed',
       members: state.history.newest.configuration.reportedMembers(),
@@ -326,6 +337,9 @@ export class PaxosMachine implements ProtocolMachine {
     return { records, thenSend, completion }
   }
 
+  /**
+   * Removes and returns the chosen values to apply, each with the token of the local proposal that it completes, or 0.
+   */
   #takeChosen(): Committed[] {
     const state = this.#state
     if (state.isInstalling) return []

@@ -2,6 +2,12 @@
  * The proposer's phase 1 (Paxos Made Simple, section 2.2; the scout of Paxos Made Moderately Complex, section 2.2). It
  * runs once per ballot, for all slots not known to be chosen. An acceptor's report (phase 1b) is paginated, so that
  * message size does not grow with the backlog.
+ *
+ * `state.proposer` is non-null only on a candidate or leader. It is _prepared_ once a quorum has promised, and
+ * _leading_ once it may run phase 2. The _chosen index_ (`chosen`) is the slot up to which all values are known to be
+ * chosen. A report omits slots up to the acceptor's chosen index, so the proposer must learn those (`reportedChosen`)
+ * before it leads. `recoveredTo` is the highest slot that any report mentions. A page with `next` 0 is the last. A
+ * _fact_ is an event recorded for the simulator's invariant checks, only if `isWatched` is set.
  */
 import { ballotAbove, type Ballot } from './ballot'
 import { ProposerState, type Report } from './proposer-state'
@@ -76,7 +82,7 @@ export function receivePromise(state: PaxosState, from: string, promise: Promise
   else tryBecomeLeader(state)
 }
 
-/** Of the values reported for a slot, only the one with the highest ballot may have been chosen. */
+/** Retains the highest-ballot value reported for a slot, the only one that may have been chosen. */
 function adopt(proposer: ProposerState, entry: Accepted): void {
   if (entry.slot < proposer.nextSlot) return
   const existing = proposer.adopted.get(entry.slot)
@@ -117,11 +123,12 @@ export function receiveRefusal(state: PaxosState, from: string, refusal: Refusal
   stepDown(state, `${from} has promised a later ballot`)
 }
 
+/** Steps down if this member is proposing in a ballot lower than `ballot`. */
 export function preempted(state: PaxosState, ballot: Ballot, why: string): void {
   if (state.proposer && state.proposer.ballot < ballot) stepDown(state, why)
 }
 
-/** Abandons the ballot. Proposed values may still be chosen, so their tokens remain pending. */
+/** Abandons the ballot. Proposed values may still be chosen, so their client requests remain pending. */
 export function stepDown(state: PaxosState, why: string): void {
   const { proposer } = state
   if (!proposer) return

@@ -1,5 +1,8 @@
 /**
  * This member's pending client proposals: those queued for a slot, and those placed in a slot that is not chosen yet.
+ *
+ * A _token_ is the number that identifies a pending local request. A value's `origin` is the ballot that first proposed
+ * it in its slot.
  */
 import type { MachineLimits, ProposalRefusal, RefusedProposal } from '../machine'
 import type { Ballot } from './ballot'
@@ -58,6 +61,7 @@ export class Proposals {
     return value
   }
 
+  /** Records that a value was proposed in `slot`. */
   place(slot: number, ballot: Ballot, { token, data }: QueuedValue): void {
     const bytes = data.length + SLOT_OVERHEAD_BYTES
     this.bytes += bytes

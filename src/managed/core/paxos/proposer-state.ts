@@ -1,4 +1,9 @@
-/** A proposer's volatile state for one ballot, from the start of phase 1 until it steps down. */
+/**
+ * A proposer's volatile state for one ballot, from the start of phase 1 until it steps down.
+ *
+ * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen. A _token_ is the number that
+ * identifies a pending local request.
+ */
 import { Inflights } from '#core/base'
 import type { Ballot } from './ballot'
 import type { Configuration } from './configuration'
@@ -51,13 +56,15 @@ export class ProposerState {
   nextSlot = 0
   /** The first slot of this ballot's phase 2. */
   startSlot = 0
+  /** Replication progress, by peer. */
   readonly flows = new Map<string, PeerFlow>()
   readonly reads = new ReadRounds()
+  /** The leadership transfer in progress, if any. Its `take-over` message makes the target run phase 1. */
   handover: Handover | null = null
   /** Once `take-over` has been sent, this ballot can never rely on a lease again. */
   hasForfeitedLease = false
   change: MemberChangeInFlight | null = null
-  /** The ticks at which the latest rounds were sent, for leases. */
+  /** The tick at which each recent read confirmation round was sent. A lease is measured from it. */
   readonly roundTicks = new Map<number, number>()
   /** Duplicate filters for forwarded commands, by sender and incarnation. */
   readonly forwardFilters = new Map<string, DuplicateFilter>()
@@ -79,6 +86,7 @@ export class ProposerState {
     return configuration.isQuorum((id) => this.reports.get(id)?.isComplete ?? false)
   }
 
+  /** Returns a peer's replication progress, creating it on first use. */
   flow(
     id: string,
     limits: { readonly inflightMessagesMax: number; readonly inflightBytesMax: number },

@@ -1,6 +1,12 @@
 /**
  * The proposer's phase 2 (the commander of Paxos Made Moderately Complex, section 2.2): assigns values to slots, sends
  * accepts under flow control, and counts the acceptances.
+ *
+ * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen. `alpha` is the pipeline
+ * window: a membership change chosen in slot i takes effect at slot i + alpha. An _adopted_ value is one that phase 1
+ * reported, and that must be proposed again; `recoveredTo` is the last such slot. A value's `origin` is the ballot that
+ * first proposed it in its slot. A _flow_ is the leader's replication progress for one peer. A _fact_ is an event
+ * recorded for the simulator's invariant checks, only if `isWatched` is set.
  */
 import type { PeerFlow } from './flow'
 import { advanceChosen } from './learner'
@@ -56,7 +62,7 @@ export function canFillSlots(state: PaxosState): boolean {
   return slot <= log.chosen + state.options.alpha && proposer.isPreparedFor(state.history.at(slot))
 }
 
-/** The value for the next slot, if phase 1 reported none. */
+/** The value for a slot for which phase 1 reported none; null if there is nothing to propose. */
 function nextValue(state: PaxosState, proposer: ProposerState): QueuedValue | null {
   // Gaps below an adopted slot are filled with no-ops, not client commands (Paxos Made Simple, section 3).
   if (proposer.nextSlot <= proposer.recoveredTo) return NO_OP
@@ -81,37 +87,40 @@ export function replicate(state: PaxosState, proposer: ProposerState): void {
   const { log, ticks } = state
   const { limits } = state.config
   // Up-to-date peers share one message object, which is encoded only once.
-  let last: Accept | null = null
+  let accept: Accept | null = null
   for (const id of state.peerIds) {
     const flow = proposer.flow(id, limits, ticks)
+    // Slots evicted from memory are chosen, so the peer fetches them as a learner.
     if (flow.next < log.windowFirst) flow.next = Math.max(log.windowFirst, log.chosen + 1)
     while (!flow.inflights.full && flow.next < proposer.nextSlot) {
       const slot = flow.next
-      if (!last || (last.entries[0] as Accepted).slot !== slot) {
-        const entries = ofBallot(log.slice(slot, proposer.nextSlot, limits.appendBytesMax), proposer.ballot)
+      if (!accept || (accept.entries[0] as Accepted).slot !== slot) {
+        const entries = prefixInBallot(log.slice(slot, proposer.nextSlot, limits.appendBytesMax), proposer.ballot)
         if (entries.length === 0) {
           // Chosen in an earlier ballot: the peer must learn it instead.
           flow.next = slot + 1
           continue
         }
-        last = { kind: 'accept', ballot: proposer.ballot, chosen: log.chosen, entries }
+        accept = { kind: 'accept', ballot: proposer.ballot, chosen: log.chosen, entries }
       }
-      state.send(id, last)
-      flow.chosenSent = Math.max(flow.chosenSent, last.chosen)
+      state.send(id, accept)
+      flow.chosenSent = Math.max(flow.chosenSent, accept.chosen)
       flow.sent(
-        (last.entries.at(-1) as Accepted).slot,
-        last.entries.reduce((sum, entry) => sum + entryBytes(entry), 0),
+        (accept.entries.at(-1) as Accepted).slot,
+        accept.entries.reduce((sum, entry) => sum + entryBytes(entry), 0),
         ticks,
       )
     }
   }
 }
 
-function ofBallot(entries: readonly Accepted[], ballot: number): readonly Accepted[] {
+/** Returns the leading entries that were accepted in `ballot`. */
+function prefixInBallot(entries: readonly Accepted[], ballot: number): readonly Accepted[] {
   const end = entries.findIndex((entry) => entry.ballot !== ballot)
   return end < 0 ? entries : entries.slice(0, end)
 }
 
+/** Retransmits unanswered prepares and accepts, and announces the chosen index. */
 export function tickProposer(state: PaxosState, proposer: ProposerState): void {
   const { ticks, log } = state
   const { heartbeatTicks } = state.config.timing

@@ -5,7 +5,7 @@ import type { PaxosMachine } from './paxos'
 import { PaxosRecovery } from './recovery'
 import type { PaxosOptions } from './types'
 
-/** The lease defaults assume an election timeout of at least ten ticks. */
+/** The defaults, documented at `PaxosOptions`. Those for leases assume an election timeout of at least ten ticks. */
 export const PAXOS_OPTIONS: PaxosOptions = {
   alpha: 1024,
   reads: 'quorum',
@@ -19,10 +19,10 @@ export const PAXOS_OPTIONS: PaxosOptions = {
 
 export function paxosProtocol(options: Partial<PaxosOptions> = {}): Protocol<PaxosMachine> {
   const all: PaxosOptions = { ...PAXOS_OPTIONS, ...options }
-  assert(Number.isSafeInteger(all.alpha) && all.alpha > 0, 'the window holds at least one slot')
+  assert(Number.isSafeInteger(all.alpha) && all.alpha > 0, 'the pipeline window holds at least one slot')
   assert(
     all.leaseDriftTicks >= 2 && all.leaseTicks > all.leaseDriftTicks,
-    'a lease outlasts its drift, of which one tick is its resolution',
+    'the drift bound is at least two ticks (one for rounding), and shorter than the lease',
   )
   return {
     name: 'paxos',

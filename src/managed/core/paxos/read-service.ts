@@ -1,6 +1,11 @@
 /**
  * Linearizable reads in Paxos. The leader confirms its ballot with a quorum (reads.ts) or relies on its lease; a
  * follower requests a read index from the leader.
+ *
+ * Reads that arrive together share a numbered _round_ of `confirm` messages; round 0 means that the lease served them.
+ * A _reader_ is a local request (identified by a token) or a follower's. The _active_ configurations are the current
+ * one and those that are chosen but not yet in effect. A _flow_ is the leader's replication progress for one peer. A
+ * _fact_ is an event recorded for the simulator's invariant checks, only if `isWatched` is set.
  */
 import type { Reader, ReadRound } from './reads'
 import type { ProposerState } from './proposer-state'
@@ -25,7 +30,7 @@ export function canServeReads(state: PaxosState): boolean {
   return proposer !== null && proposer.isLeading && proposer.reads.hasCollected && isRecoveryComplete(state, proposer)
 }
 
-/** Starts a round for this turn's reads, or releases them immediately under a lease. */
+/** Starts a round for the waiting reads, or releases them immediately under a lease. */
 export function serveReads(state: PaxosState, proposer: ProposerState): void {
   if (!canServeReads(state)) return
   const index = state.log.chosen
@@ -46,12 +51,12 @@ export function serveReads(state: PaxosState, proposer: ProposerState): void {
 export function hasLease(state: PaxosState, proposer: ProposerState): boolean {
   const { reads, leaseTicks, leaseDriftTicks } = state.options
   if (reads !== 'lease' || proposer.hasForfeitedLease || proposer.handover) return false
-  const holds = (id: string): boolean => {
+  const hasGranted = (id: string): boolean => {
     if (id === state.id) return true
     const grantedAt = proposer.flows.get(id)?.leaseTick ?? -1
     return grantedAt >= 0 && state.ticks < grantedAt + leaseTicks - leaseDriftTicks
   }
-  return state.activeConfigurations.every((each) => each.isQuorum(holds))
+  return state.activeConfigurations.every((each) => each.isQuorum(hasGranted))
 }
 
 function sendConfirms(state: PaxosState, proposer: ProposerState): void {
@@ -97,6 +102,7 @@ function confirmReads(state: PaxosState, proposer: ProposerState): void {
   for (const round of confirmed) releaseReads(state, proposer, round)
 }
 
+/** Lets a round's reads be served once `index` is applied. */
 function releaseReads(
   state: PaxosState,
   proposer: ProposerState,

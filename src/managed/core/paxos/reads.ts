@@ -21,8 +21,10 @@ export interface ReadRound {
 export class ReadRounds {
   /** The latest round started in this ballot; 0 if none. Lease renewals also use round numbers. */
   newest = 0
+  /** Reads that belong to no round yet. */
   #collected: Reader[] = []
   readonly #rounds: ReadRound[] = []
+  /** Number of unconfirmed reads. */
   waiting = 0
 
   add(reader: Reader): void {
@@ -45,6 +47,7 @@ export class ReadRounds {
     return readers
   }
 
+  /** Starts a round for the collected reads at read index `index`, and returns its number. */
   begin(index: number, configurations: readonly Configuration[]): number {
     this.newest++
     this.#rounds.push({ number: this.newest, index, readers: this.#collected, configurations })

@@ -1,6 +1,11 @@
 /**
  * Paxos membership changes (see configuration.ts): validation on the leader, and what every member does when a change
  * is chosen and when it takes effect.
+ *
+ * `alpha` is the pipeline window: a membership change chosen in slot i takes effect at slot i + alpha. The _chosen
+ * index_ (`chosen`) is the slot up to which all values are known to be chosen. A _token_ is the number that identifies
+ * a pending local request. It is 0 for an automatic change. In a _forced recovery_ after quorum loss,
+ * `history.survivors` holds the nodes that the operator declared alive; otherwise it is null.
  */
 import type { ControlOutcome, MemberChange } from '../machine'
 import { ORDINALS_MAX } from './ballot'
@@ -114,7 +119,7 @@ function isSame(before: Configuration, after: ReadonlyMap<string, Member>): bool
   })
 }
 
-/** Requires a connected quorum after the change. New members are assumed to be reachable. */
+/** Returns a refusal unless a quorum would be connected after the change. New members are assumed to be reachable. */
 function quorumProblem(state: PaxosState, next: Configuration): Refused | null {
   const { election, ticks } = state
   const known = state.history.newest.configuration

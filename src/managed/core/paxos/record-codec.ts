@@ -1,4 +1,8 @@
-/** Encoding of Paxos's write-ahead log records and of forwarded commands. Types and layouts are the on-disk format. */
+/**
+ * Encoding of Paxos's write-ahead log records and of forwarded commands. Types and layouts are the on-disk format.
+ *
+ * The _hard state_ is the promised ballot, and the slot up to which all values are known to be chosen.
+ */
 import { ByteWriter, readWhole } from '#core/base'
 import type { LogRecord } from '../machine'
 import { readRun, writeRun } from './entry-codec'
@@ -23,6 +27,10 @@ export const acceptedRecord = (run: readonly Accepted[]): LogRecord => ({
 /** Returns null if the payload is malformed. Entry data is a view of the payload. */
 export const decodeAccepted = (payload: Uint8Array): readonly Accepted[] | null => readWhole(payload, readRun)
 
+/**
+ * A command with the id that its forwarding follower gave it. An _incarnation_ is a random number that identifies one
+ * start of a member's process.
+ */
 export interface Forwarded {
   readonly nodeId: string
   readonly incarnation: number

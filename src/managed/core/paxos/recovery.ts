@@ -1,6 +1,10 @@
 /**
  * Rebuilds a Paxos member by replaying its records in write order. A later acceptance of a slot replaces an earlier
  * one, and the promise never decreases. Every slot recorded as chosen must be in a record or a snapshot.
+ *
+ * `alpha` is the pipeline window: a membership change chosen in slot i takes effect at slot i + alpha. Two operator
+ * options apply here. `forced` continues with the given survivors after quorum loss. `restartedBallot` resets a promise
+ * above `EPOCH_END`, where ballot numbers are exhausted: the only case in which it decreases.
  */
 import { fail, ok, type Result } from '#core/base'
 import {
@@ -28,7 +32,8 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
   readonly #options: PaxosOptions
   #hardState: HardState = { promised: 0, chosen: 0 }
   #snapshot: { readonly index: number; readonly meta: SnapshotMeta } | null = null
-  readonly #located = new Map<number, RecordLocation>()
+  /** The storage location of each slot's latest record. */
+  readonly #locations = new Map<number, RecordLocation>()
   /** Accepted values after the chosen index. */
   readonly #accepted = new Map<number, Accepted>()
   /** Membership changes chosen after the snapshot. */
@@ -55,7 +60,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
       this.#accepted.delete(slot)
       if (accepted?.kind === 'members') this.#memberChanges.set(slot, accepted)
       // Not an error yet: the record may have been freed, and a snapshot that covers it may follow.
-      if (!accepted) this.#missing = slot
+      if (!accepted) this.#lastMissingSlot = slot
     }
     const before = this.#hardState.promised
     this.#hardState = { promised: before > EPOCH_END ? decoded.promised : Math.max(before, decoded.promised), chosen }
@@ -66,7 +71,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
   /** The ballot of the last chosen slot. */
   #chosenIn: Ballot | null = null
   /** The last chosen slot of which no record was found. */
-  #missing = 0
+  #lastMissingSlot = 0
 
   #replayAccepted(record: RecoveredRecord): Result<undefined, 'corrupt'> {
     const run = decodeAccepted(record.payload)
@@ -76,7 +81,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
       // Already chosen or in a snapshot: this record was written before a crash tore the writes after it.
       if (accepted.slot <= this.#hardState.chosen) continue
       this.#accepted.set(accepted.slot, accepted)
-      this.#located.set(accepted.slot, record.location)
+      this.#locations.set(accepted.slot, record.location)
     }
     return ok()
   }
@@ -94,7 +99,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
     if (head.index > this.#hardState.chosen) {
       // The snapshot came from a peer. Values accepted here up to its index may differ from the chosen ones.
       for (const slot of [...this.#accepted.keys()]) if (slot <= head.index) this.#accepted.delete(slot)
-      for (const slot of [...this.#located.keys()]) if (slot <= head.index) this.#located.delete(slot)
+      for (const slot of [...this.#locations.keys()]) if (slot <= head.index) this.#locations.delete(slot)
       this.#hardState = { ...this.#hardState, chosen: head.index }
       this.#chosenIn = null
     }
@@ -103,7 +108,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
 
   finish(): Result<PaxosMachine, 'corrupt'> {
     const applied = this.#snapshot?.index ?? 0
-    if (this.#missing > applied) return corrupt(`Slot ${this.#missing} was chosen and is missing.`)
+    if (this.#lastMissingSlot > applied) return corrupt(`Slot ${this.#lastMissingSlot} was chosen and is missing.`)
     const { forced } = this.#options
     const initialSteps = [{ from: 0, configuration: Configuration.initial(this.#config.members) }]
     const history = new ConfigurationHistory(
@@ -121,7 +126,7 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
       applied,
       chosen: this.#hardState.chosen,
       chosenIn: this.#chosenIn,
-      located: this.#located,
+      located: this.#locations,
       accepted: this.#accepted.values(),
     })
     log.highestBallot = this.#highestBallot

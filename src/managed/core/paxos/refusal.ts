@@ -1,4 +1,9 @@
-/** Validates incoming Paxos messages. One that no correct member could have sent is dropped entirely. */
+/**
+ * Validates incoming Paxos messages. One that no correct member could have sent is dropped entirely.
+ *
+ * The checks return the reason for rejection, or null for a valid message. `…-out-of-reach` means an implausibly high
+ * number. A _ceiling_ is the highest ballot or slot that is plausible.
+ */
 import type { FrameRefusal } from '../machine'
 import type { Ballot } from './ballot'
 import { decodeConfiguration, decodeSnapshotMeta } from './configuration-codec'
@@ -6,11 +11,11 @@ import type { PaxosState } from './state'
 import type { Accepted, Message, SnapshotOffer } from './types'
 
 export function refusalOf(state: PaxosState, from: string, message: Message): FrameRefusal | null {
-  const { ballotCeiling: ballots, slotCeiling: slots, log, ticks } = state
+  const { ballotCeiling, slotCeiling, log, ticks } = state
   // A non-voter with an empty log has no basis for bounding ballots or slots.
   const isJoining = log.last === 0 && !state.isVoter
-  if (!ballots.admits(highestBallot(message), ticks, isJoining)) return 'epoch-out-of-reach'
-  if (!slots.admits(highestSlot(message), ticks, isJoining)) return 'index-out-of-reach'
+  if (!ballotCeiling.admits(highestBallot(message), ticks, isJoining)) return 'epoch-out-of-reach'
+  if (!slotCeiling.admits(highestSlot(message), ticks, isJoining)) return 'index-out-of-reach'
   if (isOwnedByAnother(state, from, claimedBallot(message))) return 'second-leader'
   return isConsistent(state, message) ? null : 'contradiction'
 }
@@ -28,7 +33,7 @@ function highestBallot(message: Message): Ballot {
   }
 }
 
-/** Entries are sorted by slot. */
+/** The highest slot that the message mentions; 0 if none. Entries are sorted by slot. */
 function highestSlot(message: Message): number {
   switch (message.kind) {
     case 'promise':
@@ -65,6 +70,7 @@ function claimedBallot(message: Message): Ballot {
   }
 }
 
+/** True if `ballot` is known to belong to a member other than `from`. */
 function isOwnedByAnother({ proposer, election }: PaxosState, from: string, ballot: Ballot): boolean {
   if (ballot === 0) return false
   return (
@@ -90,6 +96,7 @@ function isConsistent(state: PaxosState, message: Message): boolean {
   }
 }
 
+/** A membership change must decode, and have a voter. */
 function isValidValue({ kind, data }: Accepted): boolean {
   return kind !== 'members' || (decodeConfiguration(data)?.quorum.voters.length ?? 0) > 0
 }

@@ -32,6 +32,7 @@ export class SlotLocations {
     this.#first = slot
   }
 
+  /** The oldest record that is still needed; null if none. */
   oldest(): RecordLocation | null {
     let oldest: number | null = null
     for (const location of this.#locations)
@@ -42,10 +43,10 @@ export class SlotLocations {
   /** Returns the value last written in `slot`. */
   read(slot: number): Accepted {
     const location = this.#locations[slot - this.#first] ?? NOWHERE
-    assert(location !== NOWHERE, 'a slot that left memory is in storage')
+    assert(location !== NOWHERE, 'an evicted slot is in storage')
     if (this.#cached?.location !== location) {
       const record = this.#storage.read(location)
-      assert(record.type === RECORD_TYPES.accepted, 'a location of accepted values holds accepted values')
+      assert(record.type === RECORD_TYPES.accepted, 'the record at a slot location has the accepted type')
       this.#cached = { location, run: present(decodeAccepted(record.payload), 'a record that was written can be read') }
     }
     const { run } = this.#cached

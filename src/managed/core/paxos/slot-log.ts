@@ -139,7 +139,7 @@ export class SlotLog {
 
   /** Returns the chosen values in [from, to] from memory or storage, limited to `bytesMax`, but at least one. */
   read(from: number, to: number, bytesMax: number): Accepted[] {
-    assert(from >= this.first && to <= this.chosen, 'chosen slots that were not trimmed are read')
+    assert(from >= this.first && to <= this.chosen, 'only chosen, untrimmed slots are read')
     const found: Accepted[] = []
     let bytes = 0
     for (let slot = from; slot <= to; slot++) {
@@ -163,6 +163,7 @@ export class SlotLog {
     return slots.map((slot) => present(this.get(slot), 'a slot stays in memory until it is durable').accepted)
   }
 
+  /** Records the storage location of slots `from` to `to`. */
   located(from: number, to: number, location: RecordLocation): void {
     for (let slot = Math.max(from, this.first); slot <= to; slot++) this.locations.set(slot, location)
   }
@@ -197,11 +198,11 @@ export class SlotLog {
 
   #evict(): void {
     const evictable = Math.min(this.applied, this.chosen, this.durable)
-    while (this.windowBytes > this.#windowBytesMax && this.#windowFirst <= evictable) this.#drop()
+    while (this.windowBytes > this.#windowBytesMax && this.#windowFirst <= evictable) this.#evictOldest()
     this.#compact()
   }
 
-  #drop(): void {
+  #evictOldest(): void {
     const entry = this.#window[this.#head]
     if (entry) this.windowBytes -= entryBytes(entry.accepted)
     this.#window[this.#head] = undefined
@@ -221,7 +222,7 @@ export class SlotLog {
     assert(slot <= this.chosen + 1, 'only what is chosen is trimmed')
     if (slot <= this.first) return
     this.first = slot
-    while (this.#windowFirst < Math.min(slot, this.applied + 1)) this.#drop()
+    while (this.#windowFirst < Math.min(slot, this.applied + 1)) this.#evictOldest()
     this.#compact()
     this.locations.trim(slot)
     // The snapshot that covers them is durable.
@@ -231,8 +232,8 @@ export class SlotLog {
 
   /** Skips to an installed snapshot at `index`. Values accepted after it are retained. */
   installed(index: number): void {
-    assert(index > this.applied, 'a snapshot is installed where it brings something')
-    while (this.#windowFirst <= index && this.#head < this.#window.length) this.#drop()
+    assert(index > this.applied, 'an installed snapshot is ahead of the applied index')
+    while (this.#windowFirst <= index && this.#head < this.#window.length) this.#evictOldest()
     this.#windowFirst = Math.max(this.#windowFirst, index + 1)
     this.#compact()
     this.locations.trim(index + 1)

@@ -1,4 +1,10 @@
-/** Pull-based snapshot transfer. The receiver requests a few chunks at a time, so the sender needs no state. */
+/**
+ * Pull-based snapshot transfer. The receiver requests a few chunks at a time, so the sender needs no state.
+ *
+ * A member offers its snapshot when a peer's `learn` message requests slots that it has discarded. The _chosen index_
+ * (`chosen`) is the slot up to which all values are known to be chosen. A snapshot's _head_ is its header. Its pipeline
+ * window (`alpha`) must equal the receiver's.
+ */
 import type { ReceivedSnapshot } from '../machine'
 import type { PaxosState } from './state'
 import type { IncomingSnapshot, SnapshotChunk, SnapshotOffer, SnapshotRequest } from './types'
@@ -85,6 +91,7 @@ export function receiveSnapshotChunk(state: PaxosState, from: string, { index, c
   requestChunks(state)
 }
 
+/** Passes the complete snapshot on for installation, unless its size is wrong or it is no longer needed. */
 function finish(state: PaxosState, incoming: IncomingSnapshot): void {
   state.transfer.incoming = null
   if (incoming.bytes !== incoming.head.stateBytes || incoming.head.index <= state.log.chosen) return

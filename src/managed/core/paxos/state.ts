@@ -1,4 +1,11 @@
-/** The mutable state of one Paxos member, shared by its acceptor, proposer, learner and election modules. */
+/**
+ * The mutable state of one Paxos member, shared by its acceptor, proposer, learner and election modules.
+ *
+ * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen. The _hard state_ is the
+ * persisted promise and chosen index; the latter is only a _hint_ (a lower bound). A member's _ordinal_ is its unique
+ * number within ballots. A _fact_ is an event recorded for the simulator's invariant checks, only if `isWatched` is
+ * set. A _turn_ is one batch of inputs, after which their effects are executed.
+ */
 import { assert } from '#core/base'
 import {
   INDEX_HEADROOM,
@@ -64,12 +71,14 @@ export class PaxosState {
   /** The driver is installing a snapshot. Nothing is applied meanwhile. */
   isInstalling = false
   isRemoved = false
+  /** A tick has passed since the chosen index was last persisted. */
   isChosenHintDue = false
   steppedDownTick = 0
   /** A handover whose outcome is still to be reported, after this member stepped down. */
   endedHandover: { readonly token: number; readonly to: string; readonly untilTick: number } | null = null
   /** This member's previous ballot, with its duplicate filters for forwarded commands. */
   lastProposer: { readonly ballot: Ballot; readonly forwardFilters: Map<string, DuplicateFilter> } | null = null
+  // The effects collected in this turn.
   sendNow: Outgoing[] = []
   sendWhenDurable: Outgoing[] = []
   safeReads: SafeReads[] = []
@@ -80,6 +89,7 @@ export class PaxosState {
   facts: PaxosFact[] = []
   /** This turn's acceptances, for invariant checks. Each becomes a fact once it is durable. */
   acceptances: { readonly asked: Ballot; readonly entry: Accepted }[] = []
+  /** The hard state most recently submitted for writing. */
   #written: HardState
 
   constructor(
@@ -154,14 +164,14 @@ export class PaxosState {
   /** Requests chosen values from a member known to have more, preferably the leader. */
   sendLearn(): void {
     const { election, log, ticks } = this
-    const has = (id: string | null): id is string =>
+    const isAhead = (id: string | null): id is string =>
       id !== null &&
       id !== this.id &&
       election.isAlive(id, ticks) &&
       (election.lastContact.get(id)?.heartbeat?.chosen ?? 0) > log.chosen
     const reportedBy = this.proposer?.reportedBy ?? null
     const source =
-      [election.leaderId, reportedBy, this.knownBy, ...this.peerIds].find(has) ?? reportedBy ?? this.knownBy
+      [election.leaderId, reportedBy, this.knownBy, ...this.peerIds].find(isAhead) ?? reportedBy ?? this.knownBy
     if (source === null || source === this.id || source !== (this.#soleSource ?? source)) return
     this.learnSentTick = ticks
     this.send(source, { kind: 'learn', from: log.chosen + 1 })
@@ -183,6 +193,7 @@ export class PaxosState {
     )
   }
 
+  /** The proposer of `ballot`; null if unknown. */
   ownerOf(ballot: Ballot): string | null {
     return ballot === 0 ? null : this.history.owner(ordinalOf(ballot))
   }
@@ -191,6 +202,7 @@ export class PaxosState {
     this.sendNow.push({ to, message })
   }
 
+  /** Sends a message once all writes so far are durable. */
   sendDurable(to: string, message: Message): void {
     this.sendWhenDurable.push({ to, message })
   }
@@ -223,7 +235,7 @@ export class PaxosState {
     this.events.push({ kind: 'term-changed', term: ballot })
   }
 
-  /** Returns the hard state to persist, or null if no write is needed. */
+  /** Returns the hard state to persist, or null if no write is needed. `isWriting`: values are being written anyway. */
   takeHardState(isWriting: boolean): HardState | null {
     const isChanged = this.isHardStateChanged
     // Cap at the durable index: a write that replaces values may be torn, and the hint must not cover the old ones.

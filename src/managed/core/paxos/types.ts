@@ -1,6 +1,9 @@
 /**
  * Messages, options and other types of Multi-Paxos. Slots are safe integers that start at 1; 0 precedes the log. A
  * _chosen index_ i means that every slot up to i is chosen and its value known.
+ *
+ * An _incarnation_ is a random number that identifies one start of a member's process. A _handover_ is a leadership
+ * transfer.
  */
 import type { SnapshotHead } from '../machine'
 import type { ReportedMember } from '#core/observation'
@@ -81,6 +84,7 @@ export interface Heartbeat {
   /** The ballot of the latest leader that the sender knows; 0 if none. */
   readonly leader: Ballot
   readonly chosen: number
+  /** The highest slot in which the sender has accepted a value. */
   readonly last: number
 }
 

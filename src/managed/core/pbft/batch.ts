@@ -1,4 +1,9 @@
-/** Encoding of a PBFT batch, which is a list of items. The empty batch is the paper's null request. */
+/**
+ * Encoding of a PBFT batch, which is a list of items. The empty batch is the paper's null request.
+ *
+ * A batch _item_ is a client `command`, a `marker` (a no-op that linearizable reads wait for) or a `repeat` (a client's
+ * retry of an executed command).
+ */
 import { ByteReader, ByteWriter, toHex } from '#core/base'
 import type { Group } from './group'
 import { BATCH_ITEMS_MAX } from './limits'
@@ -25,6 +30,7 @@ export function encodeBatch(items: readonly Item[]): Uint8Array {
 export function decodeBatch(group: Group, bytes: Uint8Array): Item[] | null {
   const reader = new ByteReader(bytes)
   const count = reader.varint()
+  // An item takes at least two bytes: kind and length.
   if (count > BATCH_ITEMS_MAX || count * 2 > reader.left) return null
   const items: Item[] = []
   for (let i = 0; i < count; i++) {

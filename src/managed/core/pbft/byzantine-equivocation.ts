@@ -1,4 +1,9 @@
-/** The Byzantine `equivocate` behaviour: sends conflicting, validly signed messages to different replicas. */
+/**
+ * The Byzantine `equivocate` behaviour: sends conflicting, validly signed messages to different replicas.
+ *
+ * Each function returns the frames (encoded messages) to send. `status` is the heartbeat, `offer` and `entries` are
+ * catch-up responses, and a `suspicion` calls for a view change.
+ */
 import type { Frame } from '../machine'
 import { decodeBatch, EMPTY_BATCH, encodeBatch } from './batch'
 import { decodeFrame } from './codec'
@@ -6,19 +11,21 @@ import { altered } from './byzantine-forgery'
 import { signBody, signStatement, type ByzantineTools } from './byzantine-tools'
 import type { PrePrepare, SignedMessage, Status, ViewChange } from './types'
 
+/** Probabilities of the random choices. */
 const OFTEN = 0.5
 const SELDOM = 0.1
 const SEND_COUNTS_MAX = 1024
+/** Bound on how far a status overstates the sender's progress, in sequence numbers. */
 const INFLATION_MAX = 1000
 
-/** Deterministically splits the replicas into two halves for a given sequence number. */
-const isInOtherHalf = (group: ByzantineTools['group'], to: string, about: number): boolean =>
-  ((group.positionOf(to) ?? 0) + about) % 2 === 1
+/** Splits the replicas into two halves by index. The parity of `salt` swaps the halves. */
+const isInOtherHalf = (group: ByzantineTools['group'], to: string, salt: number): boolean =>
+  ((group.positionOf(to) ?? 0) + salt) % 2 === 1
 
 export function equivocate(tools: ByzantineTools, frame: Frame): Frame[] {
-  const found = decodeFrame(frame.bytes)
-  if (!found) return [frame]
-  const { message } = found
+  const decoded = decodeFrame(frame.bytes)
+  if (!decoded) return [frame]
+  const { message } = decoded
   switch (message.kind) {
     case 'pre-prepare':
       return twoBatches(tools, frame, message)
@@ -60,16 +67,16 @@ function twoBatches(tools: ByzantineTools, frame: Frame, message: PrePrepare): F
   const batches = [message.batch, otherBatch(tools, message.batch)]
   // Alternate on retransmission, in case the receiver has forgotten the first version.
   const key = `${frame.to} ${view} ${sequence}`
-  const times = tools.sendCounts.get(key) ?? 0
+  const sendCount = tools.sendCounts.get(key) ?? 0
   if (tools.sendCounts.size >= SEND_COUNTS_MAX) tools.sendCounts.clear()
-  tools.sendCounts.set(key, times + 1)
-  if (isInOtherHalf(group, frame.to, sequence + times)) batches.reverse()
+  tools.sendCounts.set(key, sendCount + 1)
+  if (isInOtherHalf(group, frame.to, sequence + sendCount)) batches.reverse()
   // Occasionally one replica gets both versions, which proves the equivocation.
   return batches.slice(0, tools.random.next() < SELDOM ? 2 : 1).flatMap((batch) => {
-    const about = { view, sequence, digest: group.batchDigest(sequence, batch) }
+    const subject = { view, sequence, digest: group.batchDigest(sequence, batch) }
     return [
-      { ...frame, bytes: signStatement(tools, 'pre-prepare', about, batch) },
-      { to: frame.to, kind: 'commit', bytes: signStatement(tools, 'commit', about, null) },
+      { ...frame, bytes: signStatement(tools, 'pre-prepare', subject, batch) },
+      { to: frame.to, kind: 'commit', bytes: signStatement(tools, 'commit', subject, null) },
     ]
   })
 }

@@ -1,6 +1,10 @@
 /**
  * The Byzantine `forge` behaviour: impersonates other replicas and tampers with signed content. Signature and digest
  * checks must reject all of it.
+ *
+ * A _statement_ is a pre-prepare, prepare, commit or checkpoint. A _proposal_ is a pre-prepare without its batch. The
+ * _request window_ (`window`) holds the ids of recently executed requests, to skip duplicates. It is part of each
+ * checkpoint.
  */
 import type { Frame } from '../machine'
 import { EMPTY_BATCH, encodeBatch, ID_BYTES, makeItem } from './batch'
@@ -9,24 +13,26 @@ import { flipBit, signProposal, signBody, signStatement, type ByzantineTools } f
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './snapshot-meta'
 import type { CheckpointCertificate, CommittedEntry, Message, Proposal, SignatureOf } from './types'
 
+/** Probabilities of the random choices. */
 const OFTEN = 0.5
 const SELDOM = 0.1
 const INVENTED_BYTES = 6
-/** A checkpoint sequence number in every group. */
+/** A multiple of every default checkpoint interval, and so a plausible checkpoint. */
 const INVENTED_SEQUENCE = 64
 
 /** Catch-up responses. Their forgeries replace the genuine message instead of accompanying it. */
 const RESPONSE_KINDS = ['entries', 'offer', 'chunk', 'batch', 'stable']
 
+/** Returns the frames to send in place of `frame`. */
 export function forge(tools: ByzantineTools, frame: Frame): Frame[] {
-  const found = decodeFrame(frame.bytes)
-  if (!found) return [frame]
+  const decoded = decodeFrame(frame.bytes)
+  if (!decoded) return [frame]
   if (tools.inventsCommands && tools.random.next() < SELDOM)
-    return [frame, ...inventedCommand(tools, frame, found.message)]
+    return [frame, ...inventedCommand(tools, frame, decoded.message)]
   if (RESPONSE_KINDS.includes(frame.kind))
-    return tools.random.next() < OFTEN ? [frame] : altered(tools, frame, found.message)
+    return tools.random.next() < OFTEN ? [frame] : altered(tools, frame, decoded.message)
   const forged =
-    tools.random.next() < OFTEN ? impersonate(tools, frame, found.message) : altered(tools, frame, found.message)
+    tools.random.next() < OFTEN ? impersonate(tools, frame, decoded.message) : altered(tools, frame, decoded.message)
   return tools.random.next() < OFTEN ? [frame, ...forged] : [...forged, frame]
 }
 
@@ -152,15 +158,15 @@ function alteredEntry(tools: ByzantineTools, entry: CommittedEntry): CommittedEn
  */
 function forgedEntries(tools: ByzantineTools, frame: Frame, sequence: number): Frame[] {
   const { group } = tools
-  const about = { view: 0, sequence, digest: group.batchDigest(sequence, EMPTY_BATCH) }
+  const subject = { view: 0, sequence, digest: group.batchDigest(sequence, EMPTY_BATCH) }
   const commits = group.replicas.map((_, replica): SignatureOf => {
-    return { replica, signature: group.sign(encodeStatement(replica, { kind: 'commit', ...about })) }
+    return { replica, signature: group.sign(encodeStatement(replica, { kind: 'commit', ...subject })) }
   })
   return [
     {
       to: frame.to,
       kind: 'entries',
-      bytes: signBody(tools, { kind: 'entries', entries: [{ ...about, commits, batch: EMPTY_BATCH }] }),
+      bytes: signBody(tools, { kind: 'entries', entries: [{ ...subject, commits, batch: EMPTY_BATCH }] }),
     },
   ]
 }

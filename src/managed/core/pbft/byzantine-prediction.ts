@@ -19,22 +19,23 @@ const PREDICTIONS = 3
 
 export class MarkerPredictor {
   /** The predicted markers, by replica. */
-  readonly #next = new Map<number, readonly Uint8Array[]>()
+  readonly #predictions = new Map<number, readonly Uint8Array[]>()
 
   /** Extracts markers from requests and pre-prepares, and predicts their successors. */
   observe(tools: ByzantineTools, frame: Uint8Array): void {
-    const found = decodeFrame(frame)
-    for (const { kind, data } of itemsIn(tools, found)) {
+    const decoded = decodeFrame(frame)
+    for (const { kind, data } of itemsIn(tools, decoded)) {
       const reader = new ByteReader(data)
       const replica = reader.byte()
       const words: Words = [reader.varint(), reader.varint(), reader.varint(), reader.varint()]
       // A marker relayed by another replica may be one of our own predictions.
       const isGuess =
-        found?.sender !== replica && this.#next.get(replica)?.some((marker) => isSame(marker, data)) === true
+        decoded?.sender !== replica && this.#predictions.get(replica)?.some((marker) => isSame(marker, data)) === true
       if (kind !== 'marker' || !reader.finished || replica === tools.group.me || isGuess) continue
       const random = continuedRandom(recoverState(words))
+      // Skip the marker that was just observed.
       markerOf(replica, random)
-      this.#next.set(
+      this.#predictions.set(
         replica,
         Array.from({ length: PREDICTIONS }, () => markerOf(replica, random)),
       )
@@ -45,12 +46,12 @@ export class MarkerPredictor {
   inject(tools: ByzantineTools, frame: Frame): Frame[] {
     const message = decodeFrame(frame.bytes)?.message
     const { group } = tools
-    if (message?.kind !== 'status' || this.#next.size === 0) return []
+    if (message?.kind !== 'status' || this.#predictions.size === 0) return []
     const primary = group.primaryOf(message.view)
     // As primary, send them to the backups, which forward them to the wrapped correct machine. No replica is sent its
     // own markers.
     if (primary !== group.me && frame.to !== group.idOf(primary)) return []
-    const markers = [...this.#next].flatMap(([replica, next]) => (group.idOf(replica) === frame.to ? [] : next))
+    const markers = [...this.#predictions].flatMap(([replica, next]) => (group.idOf(replica) === frame.to ? [] : next))
     if (markers.length === 0) return []
     const items = encodeBatch(markers.map((marker) => makeItem(group, 'marker', marker)))
     return [{ to: frame.to, kind: 'request', bytes: signBody(tools, { kind: 'request', items }) }]

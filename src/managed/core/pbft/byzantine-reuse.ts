@@ -42,6 +42,7 @@ export class GenuineViewChanges {
   }
 }
 
+/** Returns the frames to send in place of `frame`, whose decoded form is `message`. */
 export function reuse(tools: ByzantineTools, genuine: GenuineViewChanges, frame: Frame, message: Message): Frame[] {
   const withBody = (body: Parameters<typeof signBody>[1]): Frame[] => [{ ...frame, bytes: signBody(tools, body) }]
   switch (message.kind) {
@@ -55,6 +56,7 @@ export function reuse(tools: ByzantineTools, genuine: GenuineViewChanges, frame:
       return [...withBody({ ...message, prepared }), frame]
     }
     case 'entries': {
+      // Give each committed entry the batch and certificate of the next one.
       const entries = message.entries.map((entry, i) => ({
         ...entry,
         ...message.entries[i + 1],
@@ -70,15 +72,16 @@ export function reuse(tools: ByzantineTools, genuine: GenuineViewChanges, frame:
 /** A new-view built from a different quorum of view changes for each receiver, or from those of an earlier view. */
 function conflictingNewView(tools: ByzantineTools, genuine: GenuineViewChanges, message: NewView): NewView {
   const { group } = tools
-  const used = genuine.quorum(message.view, group.quorum.size, tools.random.next() < OFTEN, tools)
-  if (used === null) return message
+  const selected = genuine.quorum(message.view, group.quorum.size, tools.random.next() < OFTEN, tools)
+  if (selected === null) return message
+  // Derive the checkpoint and the batch digests from these view changes, as a correct primary would.
   const plan = planNewView(
     group,
-    used.map((each) => each.message),
+    selected.map((each) => each.message),
   )
   const low = plan.stable?.sequence ?? 0
   const proposals = plan.digests.map((digest, i) =>
     signProposal(tools, { view: message.view, sequence: low + 1 + i, digest }),
   )
-  return { ...message, viewChanges: used.map((each) => each.frame), proposals }
+  return { ...message, viewChanges: selected.map((each) => each.frame), proposals }
 }

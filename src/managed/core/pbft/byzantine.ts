@@ -74,9 +74,12 @@ const SELDOM = 0.2
 export class ByzantineMachine implements ProtocolMachine {
   readonly #inner: ProtocolMachine
   readonly #tools: ByzantineTools
+  /** Recent frames, for `replay`. */
   readonly #remembered: Frame[] = []
   #behaviour: Behaviour = 'honest'
+  /** Additional frames to send at the next `drain`. */
   #extra: Frame[] = []
+  /** Replica ids and message kinds. `withhold` drops a frame if both its receiver and its kind are listed. */
   #withheld = new Set<string>()
   readonly #echoed = new Set<string>()
   readonly #genuine = new GenuineViewChanges()
@@ -155,6 +158,7 @@ export class ByzantineMachine implements ProtocolMachine {
     return { ...effects, send, persist }
   }
 
+  /** Returns the frames to send in place of `frame`. */
   #tamper(frame: Frame): Frame[] {
     const { random } = this.#tools
     this.#remembered.push(frame)
@@ -181,21 +185,24 @@ export class ByzantineMachine implements ProtocolMachine {
       case 'equivocate':
         return equivocate(this.#tools, frame)
       case 'reuse': {
-        const found = this.#observe(frame.bytes)
-        return found ? reuse(this.#tools, this.#genuine, frame, found.message) : [frame]
+        const decoded = this.#observe(frame.bytes)
+        return decoded ? reuse(this.#tools, this.#genuine, frame, decoded.message) : [frame]
       }
       case 'foresee':
         return [frame, ...this.#predictor.inject(this.#tools, frame)]
     }
   }
 
+  /** Decodes a frame, and records it for `reuse` if it is a view change. Null if it is malformed. */
   #observe(frame: Uint8Array): SignedMessage | null {
-    const found = decodeFrame(frame)
-    if (found) this.#genuine.record(found, frame)
-    return found
+    const decoded = decodeFrame(frame)
+    if (decoded) this.#genuine.record(decoded, frame)
+    return decoded
   }
 
-  /** Respond to each message only once, or two Byzantine replicas would echo each other forever. */
+  /**
+   * Records a message, and returns true if it is new. Otherwise two Byzantine replicas would echo each other forever.
+   */
   #isFirst(from: string, signed: Uint8Array): boolean {
     const key = `${from} ${toHex(signed)}`
     if (this.#echoed.has(key)) return false
@@ -206,8 +213,8 @@ export class ByzantineMachine implements ProtocolMachine {
 
   receive(from: string, bytes: Uint8Array): string | null {
     if (this.#behaviour === 'equivocate') {
-      const found = decodeFrame(bytes)
-      if (found && this.#isFirst(from, found.signed)) this.#extra.push(...doubleVotes(this.#tools, from, found))
+      const decoded = decodeFrame(bytes)
+      if (decoded && this.#isFirst(from, decoded.signed)) this.#extra.push(...doubleVotes(this.#tools, from, decoded))
     }
     if (this.#behaviour === 'replay') this.#replayer.observe(this.#tools, bytes)
     if (this.#behaviour === 'foresee') this.#predictor.observe(this.#tools, bytes)

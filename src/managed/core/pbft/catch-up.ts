@@ -2,6 +2,10 @@
  * Status-driven retransmission and catch-up (TOCS 2002, section 5.2). At each heartbeat, every replica broadcasts a
  * summary of its state, and the others retransmit their own messages that it lacks. Committed batches are fetched with
  * their commit certificates, so the source need not be trusted.
+ *
+ * A status's `executed` is the sender's commit index, and `stable` its stable checkpoint. A _slot_ is the state of one
+ * sequence number. A _statement_ is a pre-prepare, prepare, commit or checkpoint. A _proposal_ is a pre-prepare without
+ * its batch. A _pin_ retains a snapshot, and the log after it, for a replica that is fetching it.
  */
 import { decodeBatch } from './batch'
 import { advanceStable, encodeCheckpoint, isStable, ownCheckpoint } from './checkpoints'
@@ -80,6 +84,7 @@ export function receiveStatus(state: PbftState, sender: number, status: Status):
   }
 }
 
+/** Sends a peer in an earlier view the new-view, or this replica's view-change. */
 function resendViewMessages(state: PbftState, sender: number, peer: PeerState, status: Status): void {
   const isInEarlierView = status.view < state.view || (status.view === state.view && status.isChanging)
   // View-change and new-view messages are large: send at most one per heartbeat, whatever the peer reports.
@@ -139,8 +144,8 @@ export function fetchMissing(state: PbftState): void {
   state.committedAtHeartbeat = state.committed
   fetchBatches(state)
   if (state.installing !== null || state.transfer !== null || state.isDiskBehind || !isStuck) return
-  const ahead = Math.max(state.stable.sequence, ...state.peers.map((peer) => peer.executed))
-  if (ahead <= state.committed) return
+  const highestKnown = Math.max(state.stable.sequence, ...state.peers.map((peer) => peer.executed))
+  if (highestKnown <= state.committed) return
   const source = nextSource(state, (i) => (state.peers[i]?.executed ?? 0) > state.committed)
   if (source === null) return
   state.offersAwaited.add(source)
@@ -183,6 +188,7 @@ export function receiveBatch(state: PbftState, message: Batch): void {
     addBatch(state, slot, message.batch)
 }
 
+/** Counts a response against the peer's rate limit. Returns false if the limit is reached. */
 export function mayRespond(state: PbftState, sender: number): boolean {
   const peer = state.peers[sender]
   if (!peer || peer.responseCount >= RESPONSES_PER_TICK_MAX) return false
@@ -210,8 +216,8 @@ export function receiveEntries(state: PbftState, sender: number, message: Entrie
   const before = state.committed
   for (const entry of message.entries) {
     if (entry.sequence !== state.committed + 1) continue
-    const isBound = isSame(state.group.batchDigest(entry.sequence, entry.batch), entry.digest)
-    if (!isBound || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null) return
+    const matchesDigest = isSame(state.group.batchDigest(entry.sequence, entry.batch), entry.digest)
+    if (!matchesDigest || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null) return
     acceptCommitted(state, entry)
   }
   const hasMore = state.committed > before && (state.peers[sender]?.executed ?? 0) > state.committed

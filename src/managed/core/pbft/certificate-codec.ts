@@ -1,5 +1,8 @@
 /**
  * Encoding of PBFT certificates in messages and records. Malformed input marks the reader as failed; nothing throws.
+ *
+ * A `Proposal` is a pre-prepare without its batch. In a prepared certificate, `proposal` is the primary's signature on
+ * it.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { DIGEST_BYTES, NUMBER_MAX, SIGNATURE_BYTES_MAX } from './limits'

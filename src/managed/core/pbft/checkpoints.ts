@@ -1,4 +1,11 @@
-/** Checkpoints, watermarks and garbage collection (OSDI 1999, section 4.3). */
+/**
+ * Checkpoints, watermarks and garbage collection (OSDI 1999, section 4.3).
+ *
+ * The _request window_ (`window`) holds the ids of recently executed requests, to skip duplicates. It is part of each
+ * checkpoint. `windowsAt` saves it for each checkpoint until the snapshot is written. Checkpoints belong to no view,
+ * and are signed with view 0. A _pin_ retains a snapshot, and the log after it, for a replica that is fetching it. The
+ * `note…` calls only record events for the simulator's invariant checks.
+ */
 import { assert, toHex } from '#core/base'
 import type { SnapshotHead } from '../machine'
 import { encodeStatementFrame } from './codec'
@@ -16,7 +23,7 @@ export function snapshotMeta(state: PbftState, index: number, snapshot: Uint8Arr
   const savedWindow = state.windowsAt.get(index)
   assert(
     savedWindow !== undefined || index === state.executed,
-    'a snapshot is of a checkpoint, or of the last executed index',
+    'a snapshot is taken at a checkpoint or at the last executed index',
   )
   const window = savedWindow ?? state.window.encode()
   const stateDigest = state.group.stateDigest(snapshot)
@@ -73,12 +80,12 @@ export function receiveCheckpoint(state: PbftState, sender: number, message: Che
   if (known && isSame(known.digest, digest)) return
   if (!state.group.isStatement(sender, { kind: 'checkpoint', view: 0, sequence, digest }, signature)) return
   if (known) {
-    const about = { kind: 'checkpoint', view: 0, sequence } as const
+    const subject = { kind: 'checkpoint', view: 0, sequence } as const
     return state.contradiction(
       sender,
       `It signed two different states for sequence number ${sequence}.`,
-      { ...about, digest: known.digest, signature: known.signature },
-      { ...about, digest, signature },
+      { ...subject, digest: known.digest, signature: known.signature },
+      { ...subject, digest, signature },
     )
   }
   countCheckpoint(state, sender, message)
@@ -115,6 +122,7 @@ export function certificateOf(
     : null
 }
 
+/** True if the certificate has a quorum of valid signatures for a checkpoint's sequence number. */
 export function isStable(state: PbftState, certificate: CheckpointCertificate): boolean {
   return (
     certificate.sequence % state.checkpointInterval === 0 &&

@@ -2,6 +2,10 @@
  * Wire format of PBFT messages. A frame has the signed part (kind, sender, body), the length-prefixed signature, and an
  * optional tail that a digest or other signatures cover: a pre-prepare's batch, the primary's signature in a prepare,
  * or a view change's grounds. Decoding never throws: it returns null unless the frame is exactly one message.
+ *
+ * A view change's _grounds_ are the signed suspicions (complaints about the primary) that justify it. types.ts
+ * documents each message. `passed-on` is a relayed new-view; with `ask-view` and `tell-view`, a replica that lost its
+ * log queries the others' views.
  */
 import { ByteReader, ByteWriter, unreachable } from '#core/base'
 import {
@@ -150,9 +154,9 @@ export function decodeFrame(frame: Uint8Array): SignedMessage | null {
 }
 
 function readGrounds(reader: ByteReader): SignatureOf[] {
-  const inside = new ByteReader(reader.sized())
-  const grounds = readSignatures(inside)
-  if (!inside.finished) reader.fail()
+  const groundsReader = new ByteReader(reader.sized())
+  const grounds = readSignatures(groundsReader)
+  if (!groundsReader.finished) reader.fail()
   return grounds
 }
 

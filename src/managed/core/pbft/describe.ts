@@ -1,4 +1,11 @@
-/** Builds the observation that a PBFT replica reports to the console: role, view, log positions and peer lag. */
+/**
+ * Builds the observation that a PBFT replica reports to the console: role, view, log positions and peer lag.
+ *
+ * In the observation, `fence` is the number that orders successive leaders, and a position's `lineage` names the
+ * history within which it is comparable. A replica that lost its log is _rebuilding_ (`refill` in stored and reported
+ * data), and is _silent_ in the views in which it may not vote yet. The value of `refill` is what it waits for: the
+ * `others` to report their views, a later `view`, or a stable `checkpoint`.
+ */
 import type { LogEntryView } from '../machine'
 import { unknown, type GroupObservation, type PeerObservation, type Position } from '#core/observation'
 import { decodeBatch } from './batch'
@@ -55,25 +62,25 @@ function describePeer(state: PbftState, replica: number): PeerObservation {
   const peer = state.peers[replica]
   const lastContactTick = peer?.lastContactTick ?? null
   const isKnown = peer !== undefined && lastContactTick !== null
-  const none = unknown('not-measured')
+  const unmeasured = unknown('not-measured')
   return {
     id: state.group.idOf(replica),
     stage: 'applied',
-    position: isKnown ? position(state, peer.executed) : none,
+    position: isKnown ? position(state, peer.executed) : unmeasured,
     lag: {
-      entries: isKnown ? BigInt(Math.max(0, state.committed - peer.executed)) : none,
-      bytes: none,
-      seconds: none,
-      silentForMs: isKnown ? (state.ticks - lastContactTick) * state.config.timing.tickMs : none,
+      entries: isKnown ? BigInt(Math.max(0, state.committed - peer.executed)) : unmeasured,
+      bytes: unmeasured,
+      seconds: unmeasured,
+      silentForMs: isKnown ? (state.ticks - lastContactTick) * state.config.timing.tickMs : unmeasured,
       basis: 'self-report-difference',
     },
-    flow: isKnown ? (peer.isChanging ? 'view-change' : peer.view < state.view ? 'earlier view' : 'normal') : none,
+    flow: isKnown ? (peer.isChanging ? 'view-change' : peer.view < state.view ? 'earlier view' : 'normal') : unmeasured,
   }
 }
 
 /** Returns one row per batch item, and one for each null request (an empty batch). */
 export function entries(state: PbftState, from: number, to: number): LogEntryView[] {
-  const views: LogEntryView[] = []
+  const rows: LogEntryView[] = []
   for (let index = Math.max(1, from); index < Math.min(to, lastIndex(state) + 1); index++) {
     const entry = state.log.get(index)
     const proposal = state.slots.get(index)?.proposal
@@ -81,8 +88,8 @@ export function entries(state: PbftState, from: number, to: number): LogEntryVie
     const term = entry?.view ?? proposal?.view
     if (!batch || term === undefined) continue
     const items = decodeBatch(state.group, batch) ?? []
-    if (items.length === 0) views.push({ index, term, kind: 'null request', command: null })
-    for (const { kind, data } of items) views.push({ index, term, kind, command: kind === 'marker' ? null : data })
+    if (items.length === 0) rows.push({ index, term, kind: 'null request', command: null })
+    for (const { kind, data } of items) rows.push({ index, term, kind, command: kind === 'marker' ? null : data })
   }
-  return views
+  return rows
 }

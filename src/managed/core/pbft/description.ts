@@ -1,4 +1,10 @@
-/** PBFT's traits and operator-facing options (see `ProtocolDescription`). */
+/**
+ * PBFT's traits and operator-facing options (see `ProtocolDescription`).
+ *
+ * `sizes` are the allowed group sizes, `easyRatePerSecond` is the load generator's initial rate, and `epoch` the kind
+ * of number that orders leaders. An option's `notation` is its command-line name, and `changes` says whether changing
+ * it takes a rolling restart or a stopped cluster.
+ */
 import type { ProtocolDescription } from '../machine'
 
 export const PBFT = {

@@ -1,4 +1,12 @@
-/** Executes committed PBFT batches in sequence order, skipping duplicate requests. */
+/**
+ * Executes committed PBFT batches in sequence order, skipping duplicate requests.
+ *
+ * A batch _item_ is a client `command`, a `marker` (a no-op that linearizable reads wait for) or a `repeat` (a client's
+ * retry of an executed command). The _request window_ (`window`) holds the ids of recently executed requests, to skip
+ * duplicates. It is part of each checkpoint. The _pool_ holds the unexecuted requests, each with the _tokens_ (ids) of
+ * the local client calls that wait for it; token 0 means none. The `note…` calls only record events for the simulator's
+ * invariant checks.
+ */
 import { toHex } from '#core/base'
 import { decodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
 import { TIMEOUT_COMMITS_MIN } from './limits'
@@ -8,6 +16,7 @@ import { settleTentative } from './tentative'
 import type { ExecutedRequest } from './trace'
 import type { CommittedEntry, Item } from './types'
 
+/** Records an entry whose commit certificate the caller has verified. */
 export function acceptCommitted(state: PbftState, entry: CommittedEntry): void {
   const { sequence } = entry
   if (sequence <= state.committed) return
@@ -53,7 +62,7 @@ export function executeCommitted(state: PbftState): void {
 function execute(state: PbftState, entry: CommittedEntry): void {
   settleTentative(state, entry)
   state.executed = entry.sequence
-  const before = state.out.apply.length
+  const applyCountBefore = state.out.apply.length
   const requests: ExecutedRequest[] = []
   let isProgress = false
   for (const item of decodeBatch(state.group, entry.batch) ?? []) {
@@ -62,7 +71,9 @@ function execute(state: PbftState, entry: CommittedEntry): void {
     if (state.isWatched && item.kind !== 'marker')
       requests.push({ id: item.id, command: item.data, isRepeat: item.kind === 'repeat' })
   }
-  if (state.out.apply.length === before) state.out.apply.push({ index: entry.sequence, command: null, token: 0 })
+  // A batch without commands must still advance the applied index.
+  if (state.out.apply.length === applyCountBefore)
+    state.out.apply.push({ index: entry.sequence, command: null, token: 0 })
   state.note({ kind: 'executed', sequence: entry.sequence, digest: toHex(entry.digest), requests })
   if (!isProgress) return
   // Only the execution of a new request shows that the primary makes progress (TOCS 2002, section 4.5.2).
@@ -92,9 +103,10 @@ function executeItem(state: PbftState, item: Item): boolean {
     if (state.markerId === item.id) state.markerId = null
     return true
   }
-  const [token = 0, ...others] = request?.tokens ?? []
+  const [token = 0, ...otherTokens] = request?.tokens ?? []
   state.out.apply.push({ index: state.executed, command: item.data, token })
-  if (others.length > 0) submitRepeat(state, item, others)
+  // One execution completes one token. Other calls for the same command get their replies through a repeat.
+  if (otherTokens.length > 0) submitRepeat(state, item, otherTokens)
   return true
 }
 

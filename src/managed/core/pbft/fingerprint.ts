@@ -49,14 +49,14 @@ export function fingerprintOf(state: PbftState): string {
 }
 
 function slotOf(slot: Slot): string {
-  const { sequence, proposal, prepares, commits, isPrepared, hasVoted: isAnswered, prepared, committed } = slot
+  const { sequence, proposal, prepares, commits, isPrepared, hasVoted, prepared, committed } = slot
   return [
     sequence,
     proposal === null ? '-' : proposalOf(proposal),
     votesOf(prepares),
     votesOf(commits),
     isPrepared,
-    isAnswered,
+    hasVoted,
     prepared === null ? '-' : certificateOf(prepared),
     committed === null ? '-' : committedOf(committed),
     slot.batchDigests.sort().join('+'),

@@ -1,6 +1,9 @@
 /**
  * A PBFT replica set: numbering, quorum sizes, digests, and verification of signatures and certificates. Every
  * signature is bound to the group's id.
+ *
+ * A _statement_ is a pre-prepare, prepare, commit or checkpoint. A _proposal_ is a pre-prepare without its batch. The
+ * `is…` methods return true if the signatures are valid and sufficient.
  */
 import { assert, ByteWriter, utf8Encode } from '#core/base'
 import type { Signer } from '../machine'
@@ -47,6 +50,7 @@ export class Group {
     this.#context = new ByteWriter().raw(DOMAIN).text(groupId).bytes
   }
 
+  /** The replica number of `id`; null for a non-member. */
   positionOf(id: string): number | null {
     return this.#positions.get(id) ?? null
   }
@@ -94,7 +98,7 @@ export class Group {
     return this.#areSigned('commit', certificate, certificate.commits, this.quorum.size)
   }
 
-  /** `size`: a quorum for a stable checkpoint, f + 1 to trust a state. */
+  /** Verifies a checkpoint certificate of at least `size` signers: a quorum if stable, f + 1 to trust a state. */
   isCheckpoint(certificate: CheckpointCertificate, size: number): boolean {
     return this.#areSigned('checkpoint', { ...certificate, view: 0 }, certificate.signatures, size)
   }
@@ -110,12 +114,12 @@ export class Group {
 
   #areSigned(
     kind: StatementKind,
-    about: Omit<Statement, 'kind'>,
+    subject: Omit<Statement, 'kind'>,
     signatures: readonly SignatureOf[],
     size: number,
   ): boolean {
     if (new Set(signatures.map(({ replica }) => replica)).size < size) return false
-    const { view, sequence, digest } = about
+    const { view, sequence, digest } = subject
     return signatures.every(({ replica, signature }) =>
       this.isStatement(replica, { kind, view, sequence, digest }, signature),
     )
@@ -139,8 +143,8 @@ export class Group {
     return this.#digest(DIGEST_OF.checkpoint, sequence, [stateDigest, window])
   }
 
-  #digest(of: number, number: number, parts: readonly Uint8Array[]): Uint8Array {
-    const writer = new ByteWriter().byte(of).varint(number)
+  #digest(tag: number, number: number, parts: readonly Uint8Array[]): Uint8Array {
+    const writer = new ByteWriter().byte(tag).varint(number)
     for (const part of parts) writer.raw(part)
     return this.#signer.digest(writer.bytes)
   }

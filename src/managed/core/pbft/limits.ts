@@ -1,4 +1,9 @@
-/** Fixed limits and timeouts of a PBFT replica. Configurable ones are in `MachineLimits`. */
+/**
+ * Fixed limits and timeouts of a PBFT replica. Configurable ones are in `MachineLimits`.
+ *
+ * A _status_ is the heartbeat, which summarises what its sender has. A _statement_ is a pre-prepare, prepare, commit or
+ * checkpoint. A _pin_ retains a snapshot, and the log after it, for a replica that is fetching it.
+ */
 
 /** Request identities that are remembered after execution, as part of the checkpointed state. */
 export const REQUEST_WINDOW = 4096
@@ -38,10 +43,7 @@ export const TIMEOUT_ELECTIONS = 2
  * needs four: the rest is margin.
  */
 export const TIMEOUT_COMMITS_MIN = 4
-/**
- * A request that is the oldest of its source for this many timeouts while others are executed starves: the primary is
- * replaced.
- */
+/** Timeouts for which a source's oldest request may wait while others execute, before the primary is suspected. */
 export const STARVATION_TIMEOUTS = 4
 /** Election timeouts after which a request is abandoned with an unknown outcome. */
 export const REQUEST_ELECTIONS_MAX = 200

@@ -1,14 +1,19 @@
-/** Tracks the log records that a PBFT replica still needs, so that storage can free everything before them. */
+/**
+ * Tracks the log records that a PBFT replica still needs, so that storage can free everything before them.
+ *
+ * A record's _need_ is either a sequence number (needed until a stable checkpoint covers it) or a kind of _hard state_,
+ * such as the current view (only the latest record of each kind is needed).
+ */
 import type { RecordLocation } from '../machine'
 import type { HardStateKind, RecordNeed } from './outputs'
 
-interface Located {
+interface SequenceRecord {
   readonly location: RecordLocation
   readonly sequence: number
 }
 
 export class RecordLocations {
-  #sequences: Located[] = []
+  #sequences: SequenceRecord[] = []
   /** The latest hard-state record of each kind that has not yet been rewritten with a snapshot. */
   readonly #newest = new Map<HardStateKind, RecordLocation>()
   #rewriting = new Map<HardStateKind, RecordLocation>()

@@ -10,6 +10,10 @@
  * - It accepts one pre-prepare per view and sequence number.
  * - It enters a view only after recomputing the new-view's content itself.
  * - It discards only what a stable checkpoint covers.
+ *
+ * A _statement_ is a signed protocol message, such as a prepare. A _marker_ is a no-op that is ordered like a request,
+ * and that linearizable reads wait for. A _token_ is the number that identifies a pending local request. types.ts
+ * documents the messages.
  */
 import { unreachable } from '#core/base'
 import type {
@@ -59,6 +63,7 @@ import { countOwnViewChange, receiveViewChange } from './view-change'
 export class PbftMachine implements ProtocolMachine {
   readonly #state: PbftState
   readonly #locations: RecordLocations
+  /** The latest view whose buffered frames have been dispatched. */
   #replayedView: number
 
   /** Called by `PbftRecovery`. */
@@ -73,6 +78,7 @@ export class PbftMachine implements ProtocolMachine {
     this.#replay()
   }
 
+  /** Returns the message kind for metrics, even if the message is ignored; null if it is malformed. */
   receive(from: string, bytes: Uint8Array): string | null {
     const decoded = decodeFrame(bytes)
     if (decoded === null) return null
@@ -196,6 +202,7 @@ export class PbftMachine implements ProtocolMachine {
     if (outcome) this.#state.out.controls.push({ token, outcome })
   }
 
+  /** Records where in storage the records of a write were placed, and how long each is needed. */
   located(completion: unknown, locations: readonly RecordLocation[]): void {
     for (const [i, need] of (completion as WriteCompletion).needs.entries()) {
       const location = locations[i]
@@ -210,6 +217,7 @@ export class PbftMachine implements ProtocolMachine {
     this.#replay()
   }
 
+  /** Counts this replica's own message, now durable. For a view-change or new-view, `signature` is the whole frame. */
   #countOwn(own: OwnStatement): void {
     const state = this.#state
     if (own.kind === 'view-change') return countOwnViewChange(state, own.signature, own.view)
@@ -248,6 +256,7 @@ export class PbftMachine implements ProtocolMachine {
     installRefused(this.#state, head)
   }
 
+  /** The records to rewrite after a snapshot, because older ones are then freed. */
   hardRecords(): readonly LogRecord[] {
     const { ownViewChange, newViewFrame, stable, isRebuilding, votesFromView } = this.#state
     this.#locations.beginRewrite()
@@ -360,7 +369,7 @@ export class PbftMachine implements ProtocolMachine {
     return this.#state.group.quorum
   }
 
-  /** See fingerprint.ts. */
+  /** A canonical string of the state, for the model checker. */
   get fingerprint(): string {
     return fingerprintOf(this.#state)
   }

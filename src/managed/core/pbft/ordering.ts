@@ -1,4 +1,11 @@
-/** Normal-case operation (OSDI 1999, section 4.2): pre-prepare, prepare, commit. */
+/**
+ * Normal-case operation (OSDI 1999, section 4.2): pre-prepare, prepare, commit.
+ *
+ * A _slot_ is the state of one sequence number. A _statement_ is a pre-prepare, prepare, commit or checkpoint. A
+ * _proposal_ is a pre-prepare without its batch. The _pool_ holds the unexecuted requests. A _silent_ replica lost its
+ * log, and may not vote in this view. A `'durable'` broadcast waits for the preceding writes. The `note…` calls only
+ * record events for the simulator's invariant checks.
+ */
 import { toHex } from '#core/base'
 import { decodeBatch, encodeBatch, ITEM_OVERHEAD_BYTES } from './batch'
 import { encodeStatementFrame } from './codec'
@@ -21,6 +28,7 @@ export function canPropose(state: PbftState): boolean {
   return isInWindow(state, state.lastProposed + 1)
 }
 
+/** True if `sequence` is between the watermarks. Always false while too many snapshots await the disk. */
 export function isInWindow(state: PbftState, sequence: number): boolean {
   return !state.isDiskBehind && sequence > state.stable.sequence && sequence <= state.highWatermark
 }
@@ -72,7 +80,7 @@ export function setProposal(state: PbftState, slot: Slot, proposal: Proposal): v
   state.note({ kind: 'proposed', view: proposal.view, sequence: proposal.sequence, digest: toHex(proposal.digest) })
 }
 
-/** The caller has checked the view. */
+/** Handles a pre-prepare of the current view. */
 export function receivePrePrepare(state: PbftState, sender: number, message: PrePrepare, frame: Uint8Array): void {
   const { sequence, digest } = message
   if (sender !== state.primary || !isInWindow(state, sequence)) return
@@ -100,6 +108,7 @@ function isAcceptable(state: PbftState, { sequence, digest, batch }: PrePrepare)
   return items !== null && items.every((item) => isAuthentic(state, item))
 }
 
+/** Verifies the client's signature. A marker (a replica's no-op for reads) has none. */
 export function isAuthentic(state: PbftState, item: Item): boolean {
   return item.kind === 'marker' || state.authenticate(item.data)
 }
@@ -131,7 +140,7 @@ export function addBatch(state: PbftState, slot: Slot, batch: Uint8Array): void 
   voteForProposal(state, slot)
 }
 
-/** The caller has checked the view. */
+/** Handles a prepare of the current view. */
 export function receivePrepare(state: PbftState, sender: number, message: Prepare): void {
   if (sender === state.primary || !isInWindow(state, message.sequence)) return
   const slot = state.slot(message.sequence)
@@ -149,6 +158,7 @@ export function receivePrepare(state: PbftState, sender: number, message: Prepar
   checkVotes(state, slot)
 }
 
+/** Reports the sender if its second vote is validly signed and conflicts with its first. */
 function reportTwoVotes(state: PbftState, sender: number, slot: Slot, message: Prepare | Commit): void {
   const votes = message.kind === 'prepare' ? slot.prepares : slot.commits
   const known = votes.all.find((vote) => vote.sender === sender)
@@ -179,6 +189,7 @@ function checkVotes(state: PbftState, slot: Slot): void {
   tryCommit(state, slot)
 }
 
+/** Reports two conflicting pre-prepares. In the current view, also broadcasts them and calls for a view change. */
 export function reportEquivocation(state: PbftState, one: Proposal, other: Proposal): void {
   if (state.accusedView === one.view) return
   const primary = state.group.primaryOf(one.view)
@@ -206,7 +217,7 @@ export function receiveEvidence(state: PbftState, { one, other }: Evidence): voi
   reportEquivocation(state, one, other)
 }
 
-/** The caller has checked the view. */
+/** Handles a commit of the current view. */
 export function receiveCommit(state: PbftState, sender: number, message: Commit): void {
   if (!isInWindow(state, message.sequence)) return
   const slot = state.slot(message.sequence)

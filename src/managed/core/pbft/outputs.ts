@@ -17,10 +17,14 @@ export interface OwnStatement {
   readonly view: number
   readonly sequence: number
   readonly digest: Uint8Array
+  /** For a view-change or new-view, the whole frame. */
   readonly signature: Uint8Array
 }
 
-/** Hard-state records. Only the latest of each kind is needed, until a snapshot rewrites it. `refill`: rebuild.ts. */
+/**
+ * Records of the current view, the stable checkpoint, and rebuild progress after log loss (`refill`). Only the latest
+ * of each kind is needed, until a snapshot rewrites it.
+ */
 export type HardStateKind = 'view' | 'stable' | 'refill'
 /** How long a record is needed: until its sequence number is stable, or while it is the latest of its kind. */
 export type RecordNeed = number | HardStateKind
@@ -35,9 +39,12 @@ export interface WriteCompletion {
 export class Outputs {
   send: Frame[] = []
   records: LogRecord[] = []
+  /** Parallel to `records`. */
   needs: RecordNeed[] = []
+  /** Frames to send once `records` are durable. */
   thenSend: Frame[] = []
   own: OwnStatement[] = []
+  /** Roll back the batch that was executed before its commit. */
   undoTentative = false
   install: ReceivedSnapshot | null = null
   apply: Committed[] = []

@@ -30,6 +30,7 @@ export function provenEquivocator(
 ): string | null {
   const reader = new ByteReader(proof)
   const [one, oneSignature, other, otherSignature] = [reader.sized(), reader.sized(), reader.sized(), reader.sized()]
+  // A statement is a header (one byte each for kind and signer, then view and sequence number) followed by a digest.
   const headerBytes = one.length - DIGEST_BYTES
   const isConflict =
     reader.finished &&
@@ -39,6 +40,7 @@ export function provenEquivocator(
   // Only statements can conflict: a correct replica signs many different messages of the other kinds.
   if (!isConflict || one.length !== other.length || !STATEMENTS.includes(kindOf(one))) return null
   const accused = one[1] as number
+  // The group is used only to verify, so its own id, `sign` and `digest` are placeholders.
   const group = new Group(groupId, replicas[0] as string, replicas, {
     sign: () => new Uint8Array(0),
     verify,

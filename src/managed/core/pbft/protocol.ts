@@ -11,7 +11,7 @@ export function pbftProtocol(options: PbftOptions): Protocol<PbftMachine> {
   if (checkpointInterval !== undefined) {
     assert(
       checkpointInterval > 0 && (windowSize ?? 2 * checkpointInterval) >= checkpointInterval,
-      'the window holds at least one checkpoint',
+      'the watermarks span at least one checkpoint interval',
     )
   }
   return { name: 'pbft', takesCheckpoints: true, recover: (config) => new PbftRecovery(config, options) }
@@ -22,8 +22,9 @@ export interface ByzantineControl {
   readonly random?: Random
   /** Receives the recovered machine, which is honest until `behave` is called. */
   readonly begin: (byzantine: ByzantineMachine) => void
-  /** See `ByzantineOptions`. */
+  /** Whether the `forge` behaviour also fabricates client commands. */
   readonly inventsCommands?: boolean
+  /** Selects the commands that the `starve` behaviour ignores. */
   readonly isStarved?: (command: Uint8Array) => boolean
 }
 

@@ -9,6 +9,8 @@
  *   must report on earlier views.
  *
  * It signs checkpoints throughout, because it does hold their state.
+ *
+ * A _marker_ is a random no-op request. In stored data and messages, a rebuild is called `refill`.
  */
 import { mayRespond } from './catch-up'
 import { decodeFrame } from './codec'
@@ -21,7 +23,7 @@ import { suspect } from './suspicions'
 import type { ViewQuery, ViewReport } from './types'
 import { lastInheritedSequence } from './view-entry'
 
-/** Called at every heartbeat. */
+/** At every heartbeat, queries the others' views while silent, and afterwards works towards the covering checkpoint. */
 export function advanceRebuild(state: PbftState): void {
   if (!state.isRebuilding) return
   if (!state.isSilent) {
@@ -54,6 +56,7 @@ export function receiveViewReport(state: PbftState, sender: number, { nonce, vie
   if (highest !== undefined && highest + 1 < state.votesFromView) voteFrom(state, highest + 1)
 }
 
+/** Sets and persists the first view in which this replica may vote. 0 ends the rebuild. */
 function voteFrom(state: PbftState, view: number): void {
   const wasSilent = state.isSilent
   state.votesFromView = view

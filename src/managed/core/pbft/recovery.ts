@@ -1,4 +1,12 @@
-/** Restores a PBFT replica from its snapshot and records, so that it never contradicts what it sent before a crash. */
+/**
+ * Restores a PBFT replica from its snapshot and records, so that it never contradicts what it sent before a crash.
+ *
+ * A _statement_ is a pre-prepare, prepare, commit or checkpoint. A _proposal_ is a pre-prepare without its batch. The
+ * _request window_ (`window`) holds the ids of recently executed requests, to skip duplicates. It is part of each
+ * checkpoint. A replica that lost its log is _rebuilding_ (`refill` in stored and reported data), and is _silent_ in
+ * the views in which it may not vote yet. `isRefill` says that the replica has run before, so that an empty log means
+ * data loss. The `note…` calls only record events for the simulator's invariant checks.
+ */
 import { assert, fail, ok, toHex, type Result } from '#core/base'
 import type { MachineConfig, MachineRecovery, RecordLocation, RecoveredRecord, SnapshotHead } from '../machine'
 import { adoptMeta, countOwnCheckpoint } from './checkpoints'
@@ -48,7 +56,7 @@ export class PbftRecovery implements MachineRecovery<PbftMachine> {
 
   finish(): Result<PbftMachine, 'corrupt'> {
     const state = new PbftState(this.#config, this.#options)
-    if (this.#head !== null && !restore(state, this.#head))
+    if (this.#head !== null && !restoreSnapshot(state, this.#head))
       return corrupt('A snapshot does not say what PBFT needs to go on from it.')
     const records = this.#records.map(({ record }) => record)
     for (const record of records)
@@ -81,7 +89,8 @@ export class PbftRecovery implements MachineRecovery<PbftMachine> {
   }
 }
 
-function restore(state: PbftState, head: SnapshotHead): boolean {
+/** Restores the state at a snapshot. Returns false if its metadata is malformed. */
+function restoreSnapshot(state: PbftState, head: SnapshotHead): boolean {
   const window = RequestWindow.decode(decodeSnapshotMeta(head.meta)?.window ?? Uint8Array.of(0))
   if (window === null) return false
   state.window = window
@@ -110,7 +119,7 @@ function restoreView(state: PbftState, records: readonly PbftRecord[]): void {
   for (const slot of state.slots.values()) slot.beginView()
   state.highest = state.executed
   state.note({ kind: 'left', view: state.view })
-  assert(state.ownViewChange !== null, 'a view that is changed to was asked for')
+  assert(state.ownViewChange !== null, 'a replica that is changing views has its own view-change message')
   const message = decodeFrame(state.ownViewChange)?.message
   if (message?.kind === 'view-change') state.viewChanges.set(state.me, { message, frame: state.ownViewChange })
 }
@@ -171,6 +180,7 @@ function restoreOwnVotes(state: PbftState, slot: Slot): void {
   slot.commits.add({ view, sender: state.me, digest, signature, proposal: null })
 }
 
+/** How long a record is needed: until its sequence number is stable, or until a newer record of the returned kind. */
 function needOf(record: PbftRecord): RecordNeed {
   switch (record.kind) {
     case 'pre-prepare':

@@ -1,6 +1,10 @@
 /**
  * A PBFT replica's unexecuted requests, oldest first: those of its own clients, and those that other replicas
  * forwarded. Each source has a quota.
+ *
+ * A batch _item_ is a client `command`, a `marker` (a no-op that linearizable reads wait for) or a `repeat` (a client's
+ * retry of an executed command). Markers and repeats are _repeatable_: no duplicate filter stops them, so their size is
+ * tracked separately. A _token_ is the number that identifies a pending local request.
  */
 import { ITEM_OVERHEAD_BYTES } from './batch'
 import { REQUEST_BYTES_PER_SOURCE_MAX, REQUESTS_PER_SOURCE_MAX } from './limits'
@@ -23,6 +27,7 @@ export interface PendingRequest {
   isAssigned: boolean
 }
 
+/** One source's use of its quota. */
 interface Account {
   requests: number
   bytes: number
@@ -106,6 +111,7 @@ export class RequestPool {
     request.isAssigned = true
   }
 
+  /** Removes and returns a request; null if it is not pending. */
   take(id: string): PendingRequest | null {
     const request = this.#pending.get(id)
     if (!request) return null

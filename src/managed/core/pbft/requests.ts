@@ -1,6 +1,10 @@
 /**
  * Gets requests to the primary: forwards them, rebroadcasts those that it does not order, and finally times them out.
  * Linearizable reads wait for a _marker_, a random no-op that is ordered like a request.
+ *
+ * The _pool_ holds the unexecuted requests. A request's _source_ is the replica that submitted it. `state.window` holds
+ * the ids of recently executed commands; a client's retry of one is ordered as a _repeat_. A _token_ is the number that
+ * identifies a pending local request.
  */
 import { ByteWriter, type Random } from '#core/base'
 import { decodeBatch, encodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
@@ -52,6 +56,7 @@ export function orderMarker(state: PbftState): void {
   state.markerId = item.id
 }
 
+/** Generates a new marker: the replica number and random words. */
 export function markerOf(replica: number, random: Random): Uint8Array {
   const writer = new ByteWriter().byte(replica)
   for (let word = 0; word < MARKER_WORDS; word++) writer.varint(random.integer(0, WORD))
@@ -107,7 +112,10 @@ export function retransmitRequests(state: PbftState): void {
   if (!state.isPrimary) sendRequests(state, due, [state.primary])
 }
 
-/** Only this replica's own requests back off, so that a Byzantine replica cannot make the primary look idle. */
+/**
+ * The multiplier of a request's retransmission interval, which grows with its size. Only this replica's own requests
+ * back off, so that a Byzantine replica cannot make the primary look idle.
+ */
 const backoffOf = (state: PbftState, { source, item }: PendingRequest): number =>
   source === state.me ? retransmitFactor(item.data.length) : 1
 

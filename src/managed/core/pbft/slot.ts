@@ -76,6 +76,7 @@ export class Slot {
     return this.#batches.map(({ digest }) => toHex(digest))
   }
 
+  /** Stores a batch. Over the limit, evicts the oldest that neither the certificate nor the pre-prepare refers to. */
   addBatch(digest: Uint8Array, batch: Uint8Array): void {
     if (this.batch(digest) !== null || this.#batches.push({ digest, batch }) <= BATCHES_PER_SEQUENCE_MAX) return
     const needed = [this.prepared, this.proposal]

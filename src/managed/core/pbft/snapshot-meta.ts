@@ -8,7 +8,7 @@ const VERSION = 1
 export interface SnapshotMeta {
   readonly sequence: number
   readonly stateDigest: Uint8Array
-  /** The request window, encoded. */
+  /** The encoded ids of recently executed requests, which replicas use to skip duplicates. */
   readonly window: Uint8Array
   /** Certifies this state. Null in a local snapshot, whose checkpoint messages arrive later. */
   readonly certificate: CheckpointCertificate | null

@@ -1,4 +1,10 @@
-/** The mutable state of one PBFT replica, with helpers to sign and send. The other modules here operate on it. */
+/**
+ * The mutable state of one PBFT replica, with helpers to sign and send. The other modules here operate on it.
+ *
+ * A _statement_ is a pre-prepare, prepare, commit or checkpoint. A _proposal_ is a pre-prepare without its batch. A
+ * _suspicion_ is a signed call for a view change. A _marker_ is a no-op request that linearizable reads wait for. The
+ * `note…` calls only record events for the simulator's invariant checks.
+ */
 import { backoff, toHex } from '#core/base'
 import type { MachineConfig } from '../machine'
 import { encodeBody, encodeStatement, encodeStatementFrame, type Unsigned } from './codec'
@@ -38,6 +44,7 @@ import type { SnapshotMeta } from './snapshot-meta'
 
 export const INITIAL: CheckpointCertificate = { sequence: 0, digest: new Uint8Array(32), signatures: [] }
 
+/** What is known about a peer, mostly from its last status message (the heartbeat). */
 export interface PeerState {
   /** Null if no message has arrived yet. */
   lastContactTick: number | null
@@ -51,6 +58,7 @@ export interface PeerState {
   viewResentAtTick: number | null
 }
 
+/** An incoming state transfer. */
 export interface Transfer {
   readonly source: number
   readonly offer: Offer
@@ -89,12 +97,16 @@ export class PbftState {
   readonly group: Group
   readonly authenticate: (command: Uint8Array) => boolean
   readonly checkpointInterval: number
+  /** The distance between the low and high watermarks. */
   readonly windowSize: number
   readonly pipelineMax: number
   readonly isTentative: boolean
+  /** Unexecuted requests. */
   readonly pool: RequestPool
+  /** Buffered messages of views not entered yet. */
   readonly future: FutureFrames
   readonly peers: PeerState[]
+  /** Whether events are recorded in `trace`. */
   readonly isWatched: boolean
   readonly trace = new Trace()
   out = new Outputs()
@@ -147,7 +159,9 @@ export class PbftState {
   tentative: { readonly sequence: number; readonly digest: Uint8Array } | null = null
   /** Everything up to here is committed. */
   committed = 0
+  /** The request window: ids of recently executed requests, to skip duplicates. */
   window = new RequestWindow()
+  /** Checkpoint messages above the stable checkpoint, by sender. */
   readonly checkpoints = new Map<number, Checkpoint[]>()
   /** Index of the latest durable snapshot. Checkpoint messages are signed only up to it. */
   durableSnapshot = 0
@@ -168,6 +182,7 @@ export class PbftState {
   fetchSource = 0
   /** Replicas that were sent a fetch, and have not offered a snapshot since. */
   readonly offersAwaited = new Set<number>()
+  /** `committed` at the previous heartbeat, to detect a stall. */
   committedAtHeartbeat = 0
   /** Pinned snapshots, by the replica that fetches them. */
   readonly pins = new Map<number, Pin>()
@@ -247,6 +262,7 @@ export class PbftState {
     return backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))
   }
 
+  /** Returns the state of a sequence number, creating it if needed. Every slot knows the null request's batch. */
   slot(sequence: number): Slot {
     let slot = this.slots.get(sequence)
     if (!slot) {
@@ -263,11 +279,12 @@ export class PbftState {
     return encodeStatementFrame(signed, this.group.sign(signed), null)
   }
 
+  /** Signs a statement. `signed` is the bytes that the signature covers. */
   statement(
     kind: StatementKind,
-    about: Omit<Statement, 'kind'>,
+    subject: Omit<Statement, 'kind'>,
   ): { readonly signed: Uint8Array; readonly signature: Uint8Array } {
-    const { view, sequence, digest } = about
+    const { view, sequence, digest } = subject
     const signed = encodeStatement(this.me, { kind, view, sequence, digest })
     return { signed, signature: this.group.sign(signed) }
   }
@@ -319,13 +336,20 @@ export class PbftState {
 
   noteCertificate(
     kind: 'prepared' | 'committed',
-    about: Omit<Proposal, 'signature'>,
+    subject: Omit<Proposal, 'signature'>,
     signatures: readonly SignatureOf[],
   ): void {
     if (!this.isWatched) return
     const signers = signatures.map(({ replica }) => this.group.idOf(replica))
-    const primary = this.group.idOf(this.group.primaryOf(about.view))
-    this.trace.note({ kind, view: about.view, primary, sequence: about.sequence, digest: toHex(about.digest), signers })
+    const primary = this.group.idOf(this.group.primaryOf(subject.view))
+    this.trace.note({
+      kind,
+      view: subject.view,
+      primary,
+      sequence: subject.sequence,
+      digest: toHex(subject.digest),
+      signers,
+    })
   }
 
   noteAnnounced(sequence: number): void {
@@ -338,14 +362,14 @@ export class PbftState {
     if (this.isWatched) this.trace.note({ kind: 'executed-tentatively', view, sequence, digest: toHex(digest) })
   }
 
-  noteSent(statement: StatementKind, about: Omit<Proposal, 'signature'>): void {
+  noteSent(statement: StatementKind, subject: Omit<Proposal, 'signature'>): void {
     if (this.isWatched)
       this.trace.note({
         kind: 'said',
         statement,
-        view: about.view,
-        sequence: about.sequence,
-        digest: toHex(about.digest),
+        view: subject.view,
+        sequence: subject.sequence,
+        digest: toHex(subject.digest),
       })
   }
 }

@@ -5,6 +5,9 @@
  * change. Instead it broadcasts a suspicion and keeps participating. It leaves once it has f + 1 suspicions, which
  * include a correct replica's and convince all others to follow. Its view-change message then carries its prepared
  * certificates (OSDI 1999, section 4.4).
+ *
+ * A view change's _grounds_ are the signed suspicions (complaints about the primary) that justify it. A _rebuilding_
+ * replica is one that lost its log.
  */
 import { encodeBody, encodeGrounds, encodeStatementFrame } from './codec'
 import { viewChangeRecord } from './records'
@@ -48,7 +51,7 @@ function isEnough(state: PbftState, view: number, grounds: readonly SignatureOf[
   return view === state.view && state.phase === 'active' && grounds.some(({ replica }) => replica === state.primary)
 }
 
-/** Moves to `view`, and stops accepting messages of earlier views. See `ViewChange` for `grounds`. */
+/** Moves to `view`, and stops accepting messages of earlier views. */
 export function startViewChange(state: PbftState, view: number, why: string, grounds: readonly SignatureOf[]): void {
   // Its view-change would omit the prepared certificates that it lost. It waits for the others' new-view instead.
   if (state.isRebuilding) return
@@ -74,6 +77,7 @@ export function startViewChange(state: PbftState, view: number, why: string, gro
   dropOldViewChanges(state)
 }
 
+/** Maps the replica's state to the role names that all protocols share. */
 export function roleOf(state: PbftState): 'leader' | 'follower' | 'candidate' {
   if (state.phase === 'changing') return 'candidate'
   return state.isPrimary ? 'leader' : 'follower'

@@ -3,6 +3,10 @@
  * are committed and executed. A quorum of tentative replies in one view is as good as a commit certificate: a quorum
  * has durable prepared certificates, so every later view retains the batch. Only one batch runs ahead, because the next
  * would depend on state that may be rolled back.
+ *
+ * A batch _item_ is a client `command`, a `marker` (a no-op that linearizable reads wait for) or a `repeat` (a client's
+ * retry of an executed command). The _request window_ (`window`) holds the ids of recently executed requests, to skip
+ * duplicates. It is part of each checkpoint.
  */
 import { decodeBatch } from './batch'
 import { isSame } from './group'
@@ -16,6 +20,7 @@ interface Candidate {
 
 export const canExecuteTentatively = (state: PbftState): boolean => candidateOf(state) !== null
 
+/** The batch that may be executed tentatively now; null if none. */
 function candidateOf(state: PbftState): Candidate | null {
   if (!state.isTentative || state.tentative !== null || state.phase !== 'active' || state.installing !== null)
     return null

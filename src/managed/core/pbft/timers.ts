@@ -1,4 +1,9 @@
-/** A replica's periodic work, and its view-change timers (OSDI 1999, section 4.4; TOCS 2002, section 4.5.2). */
+/**
+ * A replica's periodic work, and its view-change timers (OSDI 1999, section 4.4; TOCS 2002, section 4.5.2).
+ *
+ * To _suspect_ the primary is to broadcast a call for a view change. The _pool_ holds the unexecuted requests. A
+ * request's _source_ is the replica that submitted it.
+ */
 import { broadcastStatus, fetchMissing } from './catch-up'
 import { STARVATION_TIMEOUTS } from './limits'
 import { EQUIVOCATION_REASON } from './ordering'
@@ -28,6 +33,9 @@ export function tick(state: PbftState): void {
   broadcastStatus(state)
 }
 
+/**
+ * Suspects the primary if it was proven to equivocate (`accusedView`), executes nothing in time, or starves a request.
+ */
 function watchPrimary(state: PbftState): void {
   if (state.accusedView === state.view) return suspect(state, EQUIVOCATION_REASON)
   const isWaiting = state.pool.size > 0 || state.highest > state.executed
@@ -56,6 +64,7 @@ function tickOldest(state: PbftState): number {
   const counted = new Set<number>()
   let longest = 0
   for (const request of state.pool.values()) {
+    // A request that a local client waits for counts as this replica's, even if a peer submitted it first.
     const source = request.tokens.length > 0 ? state.me : request.source
     if (counted.has(source)) continue
     counted.add(source)

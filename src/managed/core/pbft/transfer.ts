@@ -1,6 +1,11 @@
 /**
  * State transfer: a replica fetches a checkpoint's snapshot if the entries that it needs were discarded. f + 1 signed
  * checkpoints prove a state, because one is from a correct replica. The low watermark still needs a quorum.
+ *
+ * The source responds to a `fetch` with an _offer_ (the snapshot's header and certificate), and the replica then
+ * requests the chunks. A _pin_ retains a snapshot, and the log after it, for a replica that is fetching it. The
+ * _request window_ (`window`) holds the ids of recently executed requests, to skip duplicates. It is part of each
+ * checkpoint. `weakSize` is f + 1.
  */
 import { backoff, toHex } from '#core/base'
 import type { SnapshotHead } from '../machine'
@@ -24,8 +29,9 @@ import type { Chunk, FetchChunk, Offer } from './types'
 /** Offers the latest snapshot, once it is certified, to a replica that lacks entry `from`. */
 export function offerSnapshot(state: PbftState, to: number, from: number): void {
   // The replica may be fetching the earlier offer by now: repeat that offer as long as the log continues it.
-  const earlier = state.pins.get(to)?.offer
-  if (earlier && earlier.index >= from && state.log.has(earlier.index + 1)) return state.sendTo(to, earlier)
+  const earlierOffer = state.pins.get(to)?.offer
+  if (earlierOffer && earlierOffer.index >= from && state.log.has(earlierOffer.index + 1))
+    return state.sendTo(to, earlierOffer)
   const head = state.config.snapshots.latest()
   const meta = head === null ? null : decodeSnapshotMeta(head.meta)
   if (head === null || meta === null || head.index < from) return
@@ -52,6 +58,7 @@ export function receiveOffer(state: PbftState, sender: number, offer: Offer): vo
   if (state.installing !== null || state.transfer !== null || offer.index <= state.committed) return
   state.offersAwaited.delete(sender)
   const { snapshotBytesMax, snapshotChunkBytes } = state.config.limits
+  // Ignore a snapshot that is too large, or whose chunks would average over 64 times the local chunk size.
   if (
     offer.stateBytes > snapshotBytesMax ||
     offer.chunks < Math.ceil(offer.stateBytes / Math.max(1, 64 * snapshotChunkBytes))
@@ -119,6 +126,7 @@ export function receiveChunk(state: PbftState, sender: number, message: Chunk): 
   if (transfer.received === transfer.chunks.length) complete(state, transfer)
 }
 
+/** Verifies the assembled state against the certified digest, and passes it on for installation. */
 function complete(state: PbftState, transfer: Transfer): void {
   const { offer, meta } = transfer
   const chunks = transfer.chunks.filter((chunk) => chunk !== null)
@@ -151,18 +159,24 @@ function reject(state: PbftState, transfer: Transfer, why: string): void {
 export function watchTransfer(state: PbftState): void {
   const { transfer } = state
   if (!transfer) return
-  const silentFor = state.ticks - transfer.progressTick
+  const silentTicks = state.ticks - transfer.progressTick
   const { heartbeatTicks } = state.config.timing
-  const { transferTimeouts: timeouts } = state
+  const { transferTimeouts } = state
   // A source that seems to be silent may be far away: both bounds grow until a transfer succeeds.
-  const silentMax = backoff(TRANSFER_STALL_HEARTBEATS, Math.min(timeouts, TRANSFER_STALL_DOUBLINGS_MAX))
-  const heartbeatsMax = backoff(TRANSFER_HEARTBEATS_MAX, Math.min(timeouts, TRANSFER_DOUBLINGS_MAX))
-  if (silentFor >= silentMax * heartbeatTicks || state.ticks - transfer.sinceTick >= heartbeatsMax * heartbeatTicks) {
+  const silentHeartbeatsMax = backoff(
+    TRANSFER_STALL_HEARTBEATS,
+    Math.min(transferTimeouts, TRANSFER_STALL_DOUBLINGS_MAX),
+  )
+  const heartbeatsMax = backoff(TRANSFER_HEARTBEATS_MAX, Math.min(transferTimeouts, TRANSFER_DOUBLINGS_MAX))
+  if (
+    silentTicks >= silentHeartbeatsMax * heartbeatTicks ||
+    state.ticks - transfer.sinceTick >= heartbeatsMax * heartbeatTicks
+  ) {
     state.transferTimeouts++
     state.transfer = null
     return
   }
-  if (silentFor < heartbeatTicks) return
+  if (silentTicks < heartbeatTicks) return
   const missing = transfer.chunks.flatMap((chunk, i) => (chunk === null ? [i] : [])).slice(0, CHUNKS_OUTSTANDING_MAX)
   for (const chunk of missing) requestChunk(state, transfer, chunk)
 }
@@ -177,7 +191,7 @@ export function installRefused(state: PbftState, head: SnapshotHead): void {
   )
 }
 
-/** The snapshot is durable here and the state restored. */
+/** Resumes from the snapshot, now that it is durable and the state is restored. */
 export function installed(state: PbftState, head: SnapshotHead): void {
   const meta = decodeSnapshotMeta(head.meta)
   const window = meta === null ? null : RequestWindow.decode(meta.window)

@@ -47,6 +47,7 @@ export interface PreparedCertificate {
   readonly view: number
   readonly sequence: number
   readonly digest: Uint8Array
+  /** The primary's signature on the pre-prepare. */
   readonly proposal: Uint8Array
   readonly prepares: readonly SignatureOf[]
 }
@@ -164,6 +165,7 @@ export interface Status {
 
 export const SLOT_HAS = { proposal: 1, prepared: 2, committed: 4, batch: 8 } as const
 
+/** Requests committed entries. The response is `entries`, or an `offer` if they were discarded. */
 export interface Fetch {
   readonly kind: 'fetch'
   /** The first sequence number that is wanted. */
@@ -181,6 +183,7 @@ export interface Stable {
   readonly certificate: CheckpointCertificate
 }
 
+/** The header of a snapshot that the receiver may fetch in chunks. */
 export interface Offer {
   readonly kind: 'offer'
   readonly index: number
@@ -203,6 +206,7 @@ export interface Chunk {
   readonly data: Uint8Array
 }
 
+/** Requests a batch that a new-view named only by digest. */
 export interface FetchBatch {
   readonly kind: 'fetch-batch'
   readonly sequence: number

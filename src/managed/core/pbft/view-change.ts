@@ -1,4 +1,9 @@
-/** Collects view-change messages, and joins view changes that others started (OSDI 1999, sections 4.4 and 4.5.2). */
+/**
+ * Collects view-change messages, and joins view changes that others started (OSDI 1999, sections 4.4 and 4.5.2).
+ *
+ * A view change's _grounds_ are the signed suspicions (complaints about the primary) that justify it. `weakSize` is f +
+ * 1. The `note…` calls only record events for the simulator's invariant checks.
+ */
 import { assert } from '#core/base'
 import { decodeFrame } from './codec'
 import type { PbftState } from './state'
@@ -12,7 +17,7 @@ export function countOwnViewChange(state: PbftState, frame: Uint8Array, view: nu
   if (view !== state.view || state.phase !== 'changing' || frame !== state.ownViewChange) return
   // Use the message as it was sent: a later checkpoint may have become stable since.
   const message = decodeFrame(frame)?.message
-  assert(message?.kind === 'view-change', 'an own view change decodes')
+  assert(message?.kind === 'view-change', 'the local view-change message can be decoded')
   state.viewChanges.set(state.me, { message, frame })
   maybeSendNewView(state)
 }
@@ -38,11 +43,11 @@ export function receiveViewChange(
  * 4.5.2). A single view-change with valid grounds also suffices, so that its sender is never left alone.
  */
 function joinViewChange(state: PbftState, message: ViewChange): void {
-  const later = [...state.viewChanges.values()]
+  const laterViews = [...state.viewChanges.values()]
     .map((each) => each.message.view)
     .filter((view) => view > state.view)
     .sort((one, other) => other - one)
-  const target = later[state.group.quorum.weakSize - 1]
+  const target = laterViews[state.group.quorum.weakSize - 1]
   if (target !== undefined) return startViewChange(state, target, 'f + 1 replicas left the view', [])
   const { view, grounds } = message
   if (view > state.view && areValidGrounds(state, view - 1, grounds))

@@ -1,6 +1,9 @@
 /**
  * The new-view message (OSDI 1999, section 4.4). The primary derives the new view's pre-prepares from a quorum of view
  * changes, and every backup recomputes them before it enters the view.
+ *
+ * A _proposal_ is a pre-prepare without its batch. `isSigned` verifies a frame's signature, and is called only after
+ * the cheaper checks. The `note…` calls only record events for the simulator's invariant checks.
  */
 import { EMPTY_BATCH } from './batch'
 import { advanceStable, isStable } from './checkpoints'
@@ -68,7 +71,8 @@ export function lastInheritedSequence(group: Group, { viewChanges }: NewView): n
   return (plan.stable?.sequence ?? 0) + plan.digests.length
 }
 
-const viewChangesFor = (state: PbftState, view: number): number[] =>
+/** The replicas whose view-change for `view` has arrived, in order. */
+const viewChangeSenders = (state: PbftState, view: number): number[] =>
   [...state.viewChanges]
     .filter(([, { message }]) => message.view === view)
     .map(([sender]) => sender)
@@ -77,24 +81,24 @@ const viewChangesFor = (state: PbftState, view: number): number[] =>
 /** The new primary sends the new-view once it has a quorum of view changes, including its own. */
 export function maybeSendNewView(state: PbftState): void {
   if (state.phase !== 'changing' || !state.isPrimary || !state.viewChanges.has(state.me)) return
-  const senders = viewChangesFor(state, state.view)
+  const senders = viewChangeSenders(state, state.view)
   if (senders.length < state.group.quorum.size || !senders.includes(state.me)) return
   const chosen = [state.me, ...senders.filter((sender) => sender !== state.me)].slice(0, state.group.quorum.size)
-  const used = chosen.map((sender) => state.viewChanges.get(sender))
+  const selected = chosen.map((sender) => state.viewChanges.get(sender))
   const plan = planNewView(
     state.group,
-    used.flatMap((each) => (each ? [each.message] : [])),
+    selected.flatMap((each) => (each ? [each.message] : [])),
   )
   const { view } = state
   const low = plan.stable?.sequence ?? 0
   const proposals = plan.digests.map((digest, i): Proposal => {
-    const about = { view, sequence: low + 1 + i, digest }
-    return { ...about, signature: state.statement('pre-prepare', about).signature }
+    const subject = { view, sequence: low + 1 + i, digest }
+    return { ...subject, signature: state.statement('pre-prepare', subject).signature }
   })
   const message: NewView = {
     kind: 'new-view',
     view,
-    viewChanges: used.flatMap((each) => (each ? [each.frame] : [])),
+    viewChanges: selected.flatMap((each) => (each ? [each.frame] : [])),
     proposals,
   }
   const frame = state.frame(message)
@@ -102,11 +106,11 @@ export function maybeSendNewView(state: PbftState): void {
   state.broadcastFrame('new-view', frame, 'durable')
   enterView(state, message, frame, plan)
   state.countWhenDurable({ kind: 'new-view', view, sequence: 0, digest: state.stable.digest, signature: frame })
-  noteEntry(
+  noteViewEntered(
     state,
     view,
     chosen,
-    used.flatMap((each) => (each ? [each.message] : [])),
+    selected.flatMap((each) => (each ? [each.message] : [])),
     plan,
   )
 }
@@ -148,26 +152,26 @@ export function receiveNewView(
 
 /** A new-view carries the primary's signature, so any replica may relay it to one that the primary skipped. */
 export function receiveRelayedNewView(state: PbftState, { frame }: RelayedNewView): void {
-  const found = decodeFrame(frame)
-  if (found?.message.kind === 'new-view')
-    receiveNewView(state, found.sender, found.message, frame, () => state.group.isSigned(found))
+  const decoded = decodeFrame(frame)
+  if (decoded?.message.kind === 'new-view')
+    receiveNewView(state, decoded.sender, decoded.message, frame, () => state.group.isSigned(decoded))
 }
 
 /**
  * Recomputes the plan from the embedded view changes. Null if one is invalid, or the new-view deviates from the plan.
  */
 function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
-  const inside: ViewChange[] = []
+  const embedded: ViewChange[] = []
   const senders = new Set<number>()
   for (const bytes of message.viewChanges) {
-    const found = decodeFrame(bytes)
-    if (found?.message.kind !== 'view-change' || senders.has(found.sender)) return null
-    if (found.message.view !== message.view || !isKnownOrValid(state, found, found.message, bytes)) return null
-    senders.add(found.sender)
-    inside.push(found.message)
+    const decoded = decodeFrame(bytes)
+    if (decoded?.message.kind !== 'view-change' || senders.has(decoded.sender)) return null
+    if (decoded.message.view !== message.view || !isKnownOrValid(state, decoded, decoded.message, bytes)) return null
+    senders.add(decoded.sender)
+    embedded.push(decoded.message)
   }
   if (senders.size < state.group.quorum.size) return null
-  const plan = planNewView(state.group, inside)
+  const plan = planNewView(state.group, embedded)
   const low = plan.stable?.sequence ?? 0
   const matchesPlan =
     plan.digests.length === message.proposals.length &&
@@ -181,11 +185,11 @@ function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
       )
     })
   if (!matchesPlan) return null
-  noteEntry(state, message.view, [...senders], inside, plan)
+  noteViewEntered(state, message.view, [...senders], embedded, plan)
   return plan
 }
 
-function noteEntry(
+function noteViewEntered(
   state: PbftState,
   view: number,
   senders: readonly number[],
@@ -226,10 +230,10 @@ export function isValidViewChange(state: PbftState, message: ViewChange): boolea
 const isKnown = (state: PbftState, certificate: PreparedCertificate): boolean =>
   state.slots.get(certificate.sequence)?.prepared === certificate
 
-function isKnownOrValid(state: PbftState, found: SignedMessage, message: ViewChange, bytes: Uint8Array): boolean {
-  const known = state.viewChanges.get(found.sender)
+function isKnownOrValid(state: PbftState, decoded: SignedMessage, message: ViewChange, bytes: Uint8Array): boolean {
+  const known = state.viewChanges.get(decoded.sender)
   if (known && isSame(known.frame, bytes)) return true
-  return state.group.isSigned(found) && isValidViewChange(state, message)
+  return state.group.isSigned(decoded) && isValidViewChange(state, message)
 }
 
 function enterView(state: PbftState, message: NewView, frame: Uint8Array, { stable }: NewViewPlan): void {
@@ -248,7 +252,7 @@ function enterView(state: PbftState, message: NewView, frame: Uint8Array, { stab
     const slot = state.slots.get(sequence)
     if (slot?.proposal?.view === message.view) voteForProposal(state, slot)
   }
-  settleTransfer(state)
+  completeLeadershipTransfer(state)
 }
 
 /** Initialises the view's state from its new-view. Recovery also uses it. */
@@ -272,7 +276,8 @@ export function beginView(state: PbftState, message: NewView, frame: Uint8Array)
   state.pool.beginView()
 }
 
-function settleTransfer(state: PbftState): void {
+/** Completes an operator's leadership transfer once its view has begun. */
+function completeLeadershipTransfer(state: PbftState): void {
   const pending = state.transferLeadership
   if (pending === null || state.view < pending.view) return
   state.transferLeadership = null

@@ -2,6 +2,8 @@
  * Wire format of Raft messages: one byte for the kind, then varints, then any entries with length-prefixed data.
  * Decoding never throws: it returns null unless the frame is exactly one message. Decoded entries are views of the
  * frame, not copies.
+ *
+ * messages.ts documents each message and its fields.
  */
 import { ByteWriter, readWhole, unreachable, type ByteReader } from '#core/base'
 import type { SnapshotHead } from '../machine'
@@ -161,10 +163,11 @@ function readChunk(reader: ByteReader, term: number): SnapshotChunk | null {
   const meta = reader.sized()
   const data = reader.sized()
   if (reader.failed) return null
-  const base = decodeSnapshotMeta(index, meta)
+  const lastIncluded = decodeSnapshotMeta(index, meta)
+  // Reject inconsistent headers. Chunk 0 is always allowed, because an empty snapshot is sent as that one message.
   if (
-    base === null ||
-    base.term > term ||
+    lastIncluded === null ||
+    lastIncluded.term > term ||
     (chunk >= chunks && chunk > 0) ||
     data.length > stateBytes ||
     chunks > stateBytes

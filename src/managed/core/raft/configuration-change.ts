@@ -1,6 +1,10 @@
 /**
  * Validates a membership change and computes the next configuration. Leadership and commit state are checked in
  * membership.ts.
+ *
+ * `outgoing` is C_old in a joint configuration, and otherwise null. `isForced` marks one imposed after quorum loss.
+ * `promote` marks a learner that becomes a voter once it has caught up. A _witness_ votes and acknowledges entries, but
+ * stores no command data.
  */
 import type { ControlOutcome, MemberChange } from '../machine'
 import { everyQuorumHasData, sorted, votersOf, type Configuration, type Member } from './configuration'

@@ -1,4 +1,9 @@
-/** Encoding of a Raft configuration, for log entries and snapshot metadata. Decoding never throws. */
+/**
+ * Encoding of a Raft configuration, for log entries and snapshot metadata. Decoding never throws.
+ *
+ * Decoders return null for malformed bytes. The _log base_ is the point after which the log starts: a snapshot's last
+ * index, its term and its configuration.
+ */
 import { ByteReader, ByteWriter, readWhole } from '#core/base'
 import type { MemberKind } from '../machine'
 import { sorted, type Configuration, type Member } from './configuration'
@@ -6,16 +11,20 @@ import type { LogBase } from './types'
 
 /** The array index is the encoded value: append only. */
 const KINDS: readonly MemberKind[] = ['voter', 'learner', 'witness']
+/**
+ * Configuration flags. `JOINT`: C_old (`outgoing`) follows C_new. `FORCED`: imposed by an operator after quorum loss.
+ */
 const JOINT = 1
 const FORCED = 2
 /** Smallest encoded member: one byte for kind and promotion, three lengths, and a one-byte id. */
 const MEMBER_BYTES_MIN = 5
+/** A flag in a member's kind byte: the learner becomes a voter once it has caught up. */
 const PROMOTE = 8
 
 export function encodeConfiguration({ members, outgoing, isForced }: Configuration): Uint8Array {
   const writer = new ByteWriter().byte((outgoing === null ? 0 : JOINT) | (isForced ? FORCED : 0))
-  for (const half of outgoing === null ? [members] : [members, outgoing]) {
-    writer.list(half, ({ id, name, address, kind, promote }) =>
+  for (const memberList of outgoing === null ? [members] : [members, outgoing]) {
+    writer.list(memberList, ({ id, name, address, kind, promote }) =>
       writer
         .byte(KINDS.indexOf(kind) | (promote ? PROMOTE : 0))
         .text(id)

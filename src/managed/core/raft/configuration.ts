@@ -1,6 +1,9 @@
 /**
  * A Raft configuration: the members and their kinds. It is a log entry that takes effect as soon as it is appended
  * (Raft, section 6; thesis, section 4.1), and is rolled back if that entry is truncated.
+ *
+ * A _witness_ votes and acknowledges entries, but stores no command data. A `ReportedMember` is the
+ * protocol-independent form of a member.
  */
 import { JointQuorum, MajorityQuorum, type Quorum } from '#core/quorum'
 import type { MemberKind } from '../machine'
@@ -68,6 +71,7 @@ export function allMembers({ members, outgoing }: Configuration): readonly Membe
   return sorted([...byId.values()])
 }
 
+/** Looks up a member, with the same precedence as `allMembers`. */
 export function memberOf(configuration: Configuration, id: string): Member | undefined {
   const incoming = configuration.members.find((member) => member.id === id)
   const outgoing = configuration.outgoing?.find((member) => member.id === id)

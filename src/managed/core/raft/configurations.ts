@@ -1,5 +1,7 @@
 /**
  * The configurations in the log, by index. The latest is in effect; older ones are retained in case it is truncated.
+ *
+ * The _log base_ is the point after which the log starts: a snapshot's last index, its term and its configuration.
  */
 import { assert } from '#core/base'
 import type { Configuration } from './configuration'

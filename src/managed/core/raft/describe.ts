@@ -1,4 +1,10 @@
-/** Builds the observation that a Raft member reports to the console: role, term, log positions and follower lag. */
+/**
+ * Builds the observation that a Raft member reports to the console: role, term, log positions and follower lag.
+ *
+ * In the observation, `fence` is the number that orders successive leaders, and a position's `lineage` names the
+ * history within which it is comparable. `keptBy` names a leader that must have all entries committed here. `lackedBy`
+ * names a leader whose log conflicts with them, which implies data loss.
+ */
 import {
   unknown,
   type GroupObservation,
@@ -51,7 +57,9 @@ export function describe(state: RaftState): GroupObservation {
   }
 }
 
-/** In a joint configuration, marks the voters that are in only one half, because each half needs its own majority. */
+/**
+ * Lists the members. In a joint configuration, `half` marks voters of only C_new (`incoming`) or C_old (`outgoing`).
+ */
 function observedMembers(configuration: Configuration): readonly ReportedMember[] {
   const members = toReportedMembers(configuration)
   if (configuration.outgoing === null) return members

@@ -1,6 +1,10 @@
 /**
  * Leader election: PreVote, RequestVote, CheckQuorum, and the stickiness that protects a healthy leader from disruptive
  * candidates (thesis, sections 4.2.3 and 9.6).
+ *
+ * When the leader's process is known to have exited, voters skip the election timeout and campaign one after another.
+ * `state.succession` holds their order, and a member's _turn_ is its tick in that schedule. Terms above `EPOCH_END` are
+ * exhausted. `isTransfer` marks an election that the leader requested with TimeoutNow.
  */
 import { present } from '#core/base'
 import { EPOCH_END, ticksUntilTurn, TURN_TICKS } from '../machine'
@@ -13,12 +17,14 @@ import type { RaftState } from './state'
  * that can win (thesis, section 4.2.2). A witness never campaigns, because it has no data to replicate.
  */
 export function mayCampaign(state: RaftState): boolean {
-  const { self, membership: placed, log } = state
+  const { self, membership, log } = state
   if (state.installing !== null || state.term > EPOCH_END) return false
   if (self?.kind === 'voter') return true
   const { previous } = log.configurations
   return (
-    placed.index > log.committed && previous !== null && memberOf(previous.configuration, state.id)?.kind === 'voter'
+    membership.index > log.committed &&
+    previous !== null &&
+    memberOf(previous.configuration, state.id)?.kind === 'voter'
   )
 }
 
@@ -125,8 +131,8 @@ export function receiveVoteRequest(state: RaftState, from: string, request: Vote
   if (request.term > state.term && !isPreVote)
     state.becomeFollower(request.term, null, `${from} asks for votes in a later term`)
   const response = isPreVote ? 'pre-vote-response' : 'vote-response'
-  const isFree = state.vote === from || (state.vote === null && state.leaderId === null)
-  const mayVote = request.term >= state.term && (isFree || (isPreVote && request.term > state.term))
+  const isVoteAvailable = state.vote === from || (state.vote === null && state.leaderId === null)
+  const mayVote = request.term >= state.term && (isVoteAvailable || (isPreVote && request.term > state.term))
   if (mayVote && state.log.isUpToDate(request.lastIndex, request.lastTerm)) {
     if (!isPreVote) {
       state.electionElapsed = 0
@@ -161,7 +167,7 @@ export function receiveVoteResponse(state: RaftState, from: string, response: Vo
  */
 export function checkQuorum(state: RaftState): void {
   const isActive = (id: string): boolean =>
-    id === state.id || present(state.peers.get(id), 'every voter has a progress').isRecentlyActive
+    id === state.id || present(state.peers.get(id), 'the leader tracks the progress of every voter').isRecentlyActive
   if (state.quorum.vote(isActive) !== 'won') {
     state.becomeFollower(state.term, null, 'no quorum was heard of for an election timeout')
     return

@@ -2,6 +2,8 @@
  * A canonical string of a member's state, by which the model checker detects states that it has visited. Members with
  * equal fingerprints behave identically, unless a timeout or a flow-control limit is near. It excludes timers, reads,
  * forwarded proposals, leadership transfers and snapshots in flight.
+ *
+ * `rename` permutes member ids, for symmetry reduction.
  */
 import { toHex } from '#core/base'
 import type { Progress } from './progress'
@@ -20,7 +22,7 @@ export interface RemainingActions {
 
 export function fingerprintOf(state: RaftState, rename: (id: string) => string, remaining: RemainingActions): string {
   const { log } = state
-  const named = (id: string | null): string => (id === null ? '-' : rename(id))
+  const renameOrDash = (id: string | null): string => (id === null ? '-' : rename(id))
   const votes = [...state.votes].map(([id, vote]) => `${rename(id)}${vote ? '+' : '-'}`).sort()
   const peers =
     state.role === 'leader' ? [...state.peers.values()].map((peer) => progressOf(peer, rename, remaining)).sort() : []
@@ -28,9 +30,9 @@ export function fingerprintOf(state: RaftState, rename: (id: string) => string, 
   const hint = remaining.crash ? [state.isCommitHintDue, hardStateNow.commit] : []
   return [
     state.term,
-    named(state.vote),
+    renameOrDash(state.vote),
     state.role,
-    named(state.leaderId),
+    renameOrDash(state.leaderId),
     trustsLeader(state),
     log.firstIndex,
     log.committed,
@@ -43,7 +45,7 @@ export function fingerprintOf(state: RaftState, rename: (id: string) => string, 
     state.isTransferCandidate,
     state.isRemovalPending,
     durable.term,
-    named(durable.vote),
+    renameOrDash(durable.vote),
     ...hint,
   ].join('/')
 }
@@ -52,7 +54,7 @@ export function fingerprintOf(state: RaftState, rename: (id: string) => string, 
 export const trustsLeader = (state: RaftState): boolean =>
   state.leaderId !== null && state.electionElapsed < state.config.electionTicks
 
-/** Evicted entries are read from storage. */
+/** One string per log entry. Evicted entries are read from storage. */
 function entriesOf({ log, config }: RaftState): string[] {
   const entries: string[] = []
   for (let index = log.firstIndex; index <= log.lastIndex; index++) {

@@ -3,6 +3,7 @@ import { assert } from '#core/base'
 import type { AppendRequest, HeartbeatRequest } from './messages'
 import type { RaftState } from './state'
 
+/** Records contact with this term's leader. With lease reads, that promises not to vote for an election timeout. */
 export function followLeader(state: RaftState, from: string): void {
   assert(state.role !== 'leader', 'a term has one leader')
   if (state.role !== 'follower') state.becomeFollower(state.term, from, `${from} leads this term`)
@@ -18,7 +19,8 @@ export function receiveAppend(state: RaftState, from: string, request: AppendReq
   state.leaderCommit = Math.max(state.leaderCommit, request.commit)
   const { log } = state
   if (log.isContradictedBy(request)) {
-    // Do not respond: an acknowledgement would be false, and a rejection would trigger an immediate resend.
+    // The leader's log conflicts with a committed entry. Do not respond: an acknowledgement would be false, and a
+    // rejection would trigger an immediate resend.
     state.contradicted = { by: from, committed: log.committed }
   } else if (request.prevIndex < log.committed) {
     // A stale message: the logs are known to match up to the commit index.

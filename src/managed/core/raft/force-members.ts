@@ -2,6 +2,10 @@
  * Forced recovery after quorum loss: one survivor unilaterally becomes the only voter. It is explicit (the option
  * includes consent to data loss), guarded (tied to the last index that the operator saw) and recorded (as a forced
  * configuration entry).
+ *
+ * The _log base_ is the point after which the log starts: a snapshot's last index, its term and its configuration. A
+ * _witness_ votes and acknowledges entries, but stores no command data. Learners marked `promote` become voters once
+ * they have caught up.
  */
 import { fail, ok, type Result } from '#core/base'
 import type { ReportedMember } from '#core/observation'

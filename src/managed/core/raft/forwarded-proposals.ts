@@ -1,4 +1,9 @@
-/** Tracks the proposals that a follower forwarded to the leader, until the leader responds with their log indexes. */
+/**
+ * Tracks the proposals that a follower forwarded to the leader, until the leader responds with their log indexes.
+ *
+ * A _token_ is the number that identifies a pending local request. Outcomes are appended to the caller's arrays:
+ * `placed` for proposals that got an index, `refused` for the rest.
+ */
 import type { Random } from '#core/base'
 import type { RefusedProposal } from '../machine'
 import type { PlacedProposal } from './types'
@@ -16,6 +21,7 @@ export class ForwardedProposals {
   readonly #sent = new Map<number, Batch>()
   /** Starts at a random value, so that the leader does not mistake a batch for a duplicate from before a restart. */
   #lastId = 0
+  /** Total size of the batches in flight. */
   bytes = 0
 
   constructor(random: Random) {

@@ -1,4 +1,8 @@
-/** Forwarding of proposals from a follower to the leader (thesis, section 6.2), if `forwardProposals` is set. */
+/**
+ * Forwarding of proposals from a follower to the leader (thesis, section 6.2), if `forwardProposals` is set.
+ *
+ * A _token_ is the number that identifies a pending local request.
+ */
 import { ENTRY_OVERHEAD_BYTES } from './log'
 import { propose } from './leader'
 import type { ProposeRequest, ProposeResponse } from './messages'
@@ -27,6 +31,7 @@ export function forward(state: RaftState, commands: readonly Uint8Array[], token
   return { kind: 'forwarded' }
 }
 
+/** On the leader, appends a forwarded batch unless it is a duplicate, and reports the indexes that it got. */
 export function receiveProposeRequest(state: RaftState, progress: Progress, request: ProposeRequest): void {
   const { id, commands } = request
   if (!progress.isFreshBatch(id)) return

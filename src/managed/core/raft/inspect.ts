@@ -117,11 +117,12 @@ export class RaftInspector {
     return this.#state.log.inMemory(index)
   }
 
-  /** See fingerprint.ts. */
+  /** A canonical string of the state, for the model checker. `rename` permutes member ids, for symmetry reduction. */
   fingerprint(rename: (id: string) => string, remaining: RemainingActions): string {
     return fingerprintOf(this.#state, rename, remaining)
   }
 
+  /** True if the member recently heard from a leader, and so ignores vote requests. */
   get trustsLeader(): boolean {
     return trustsLeader(this.#state)
   }

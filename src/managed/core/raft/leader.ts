@@ -1,4 +1,10 @@
-/** Log replication on the leader: append, replicate, commit. See also reads.ts and membership.ts. */
+/**
+ * Log replication on the leader: append, replicate, commit. See also reads.ts and membership.ts.
+ *
+ * A follower's `flow` is its state as in etcd: `probe`, `replicate` or `snapshot`. A _witness_ votes and acknowledges
+ * entries, but stores no command data. A _read round_ is a numbered heartbeat exchange that confirms leadership for
+ * ReadIndex. `state.transfer` is the leadership transfer in progress.
+ */
 import { present } from '#core/base'
 import { ENTRY_OVERHEAD_BYTES, entryBytes } from './log'
 import { configurationCommitted, tickPromotion } from './membership'
@@ -76,6 +82,7 @@ function sendAppend(state: RaftState, progress: Progress, entries: readonly Entr
   state.send(progress.id, { kind: 'append-request', term, prevIndex, prevTerm, commit, entries: sent })
 }
 
+/** Removes a command's data, for a witness. */
 const strip = (entry: Entry): Entry =>
   entry.kind === 'command' ? { ...entry, kind: 'stripped', data: NO_DATA } : entry
 

@@ -1,4 +1,8 @@
-/** Raft's log: `EntryLog` plus the AppendEntries consistency check and the configuration history. */
+/**
+ * Raft's log: `EntryLog` plus the AppendEntries consistency check and the configuration history.
+ *
+ * The _log base_ is the point after which the log starts: a snapshot's last index, its term and its configuration.
+ */
 import { assert, present } from '#core/base'
 import { EntryLog, type LogReader } from '../log'
 import { decodeConfiguration } from './configuration-codec'
@@ -42,10 +46,10 @@ export class RaftLog extends EntryLog {
     const isConflict = (entry: Entry): boolean => entry.index > this.lastIndex || this.term(entry.index) !== entry.term
     const from = prevIndex === this.lastIndex ? 0 : entries.findIndex(isConflict)
     if (from >= 0 && entries.length > 0) {
-      const fresh = from === 0 ? entries : entries.slice(from)
-      assert((fresh[0] as Entry).index > this.committed, 'a committed entry is never replaced')
-      this.truncate((fresh[0] as Entry).index)
-      for (const entry of fresh) this.append(entry)
+      const newEntries = from === 0 ? entries : entries.slice(from)
+      assert((newEntries[0] as Entry).index > this.committed, 'a committed entry is never replaced')
+      this.truncate((newEntries[0] as Entry).index)
+      for (const entry of newEntries) this.append(entry)
     }
     this.commitTo(Math.min(request.commit, prevIndex + entries.length))
     return true

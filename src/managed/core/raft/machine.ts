@@ -1,6 +1,10 @@
 /**
  * Adapts `Raft` to the `ProtocolMachine` interface: encodes its messages and records, tracks where entries are stored,
  * and matches committed entries to proposal tokens.
+ *
+ * A _token_ is the number that identifies a pending local request. 0 means none. A _witness_ votes and acknowledges
+ * entries, but stores no command data. Its commands are `stripped` entries, and its snapshots have no chunks. A _turn_
+ * is one batch of inputs, after which their effects are executed.
  */
 import { assert, ok, type Result } from '#core/base'
 import type {
@@ -47,6 +51,7 @@ const FORWARD_TIMEOUTS = 4
 
 interface Completion {
   readonly write: WriteCompletion
+  /** For each record, the log index at which its entries start or the log is reset; null for hard state. */
   readonly marks: readonly RecordMark[]
 }
 
@@ -113,10 +118,12 @@ export class RaftMachine implements ProtocolMachine {
     )
   }
 
+  /** Handles a hint that a member's process has exited. */
   gone(memberId: string): void {
     this.#raft.step({ kind: 'gone', memberId })
   }
 
+  /** An idle group may slow its ticks, unless they measure a lease. */
   get mayQuiesce(): boolean {
     return !this.#raft.isLeased
   }
@@ -141,6 +148,7 @@ export class RaftMachine implements ProtocolMachine {
     for (let i = accepted; i < tokens.length; i++) this.#refused.push({ token: tokens[i] as number, refusal })
   }
 
+  /** Starts a linearizable read. `here`: a follower serves it with the leader's read index instead of redirecting. */
   read(token: number, here = false): ReadAdmission {
     return this.isStateless ? { kind: 'not-leader', leaderId: this.#raft.leaderId } : this.#raft.read(token, here)
   }
@@ -149,6 +157,7 @@ export class RaftMachine implements ProtocolMachine {
     this.#raft.step({ kind: 'control', token, control })
   }
 
+  /** Records where in storage the records of a write were placed. */
   located(completion: unknown, locations: readonly RecordLocation[]): void {
     this.#locations.addAll((completion as Completion).marks, locations)
   }
@@ -209,7 +218,7 @@ export class RaftMachine implements ProtocolMachine {
       safeReads,
       droppedReads,
       placed,
-      refused: notForwarded,
+      refused: failedForwards,
       controls,
       events,
     } = this.#raft.drain()
@@ -219,7 +228,7 @@ export class RaftMachine implements ProtocolMachine {
       this.#abandon(this.#tokens.takeAll())
     if (events.some((event) => event.kind === 'leader-changed' && event.leaderId !== null))
       this.#abandon(this.#tokens.leaderChanged(this.#raft.term))
-    this.#refused.push(...notForwarded)
+    this.#refused.push(...failedForwards)
     const refused = this.#refused
     if (refused.length > 0) this.#refused = []
     return {
@@ -321,6 +330,7 @@ export class RaftMachine implements ProtocolMachine {
     else this.#tokens.placed(proposal)
   }
 
+  /** Fails proposals whose outcome this node will never learn. */
   #abandon(tokens: readonly number[], refusal = LEADERSHIP_LOST): void {
     for (const token of tokens) this.#refused.push({ token, refusal })
   }

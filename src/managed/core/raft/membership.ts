@@ -1,4 +1,9 @@
-/** Membership changes on the leader: one at a time, and only after a commit in its own term (thesis, chapter 4). */
+/**
+ * Membership changes on the leader: one at a time, and only after a commit in its own term (thesis, chapter 4).
+ *
+ * `state.membership` is the latest configuration, with its log index. Its `outgoing` is C_old while it is joint, and
+ * otherwise null. `state.transfer` is the leadership transfer in progress.
+ */
 import type { Control, MemberChange } from '../machine'
 import { leaveJoint, planChange, type Refusal } from './configuration-change'
 import { encodeConfiguration } from './configuration-codec'
@@ -7,6 +12,7 @@ import { hasCommittedInTerm } from './reads'
 import type { RaftState } from './state'
 import { stepDownRemoved, transferLeadership } from './transfer'
 
+/** Handles an operator's request. Its outcome is reported in `state.controls`, under the request's id (`token`). */
 export function control(state: RaftState, token: number, request: Control): void {
   if (request.kind === 'transfer-leadership') return transferLeadership(state, token, request.to)
   if (state.role !== 'leader')
@@ -16,7 +22,7 @@ export function control(state: RaftState, token: number, request: Control): void
   state.changeToken = token
 }
 
-/** Appends the new configuration, or returns a refusal. */
+/** Appends the new configuration and returns null, or returns a refusal. */
 function changeMembers(
   state: RaftState,
   { changes, mode }: Extract<Control, { kind: 'change-members' }>,

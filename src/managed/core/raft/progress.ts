@@ -126,7 +126,7 @@ export class Progress {
     return this.isRecentlyActive || (this.lastContactTick !== null && tick - this.lastContactTick < withinTicks)
   }
 
-  /** True the first time that the follower forwards a batch of this id. */
+  /** Records the id of a batch of proposals that the follower forwarded. Returns false for a duplicate. */
   isFreshBatch(id: number): boolean {
     if (this.#forwardedIds.includes(id)) return false
     this.#forwardedIds.push(id)

@@ -2,6 +2,8 @@
  * Maps log indexes to the tokens of this node's pending proposals, so that an applied entry completes its client
  * request. It covers proposals appended here as leader in one term, and forwarded ones that a leader has _placed_
  * (assigned an index). A _lost_ token is one whose outcome is unknown.
+ *
+ * A _token_ is the number that identifies a pending local request.
  */
 import type { PlacedProposal } from './types'
 
@@ -55,6 +57,7 @@ export class ProposalTokens {
   /** Returns the tokens lost because an installed snapshot covers all entries up to `index`. */
   skipTo(index: number): number[] {
     const lost: number[] = []
+    // No proposal has term -1, so all at these indexes are lost.
     for (const at of [...this.#placed.keys()]) if (at <= index) this.#takePlaced(at, -1, lost)
     return lost
   }

@@ -9,6 +9,10 @@
  * - A write's completion carries its term and last entry, and is ignored if those entries were replaced.
  * - The leader replicates before its own write is durable, but counts itself only afterwards.
  * - Only entries of the leader's own term are committed by counting replicas.
+ *
+ * A _token_ is the number that identifies a pending local request. The _log base_ is the point after which the log
+ * starts: a snapshot's last index, its term and its configuration. A _witness_ votes and acknowledges entries, but
+ * stores no command data.
  */
 import { assert, unreachable } from '#core/base'
 import { frameRefused } from '../machine'
@@ -91,10 +95,11 @@ export class Raft {
     const { reads, leaseDriftTicks, forcedMembers, restartedTerm } = config.options
     assert(
       reads !== 'lease' || (leaseDriftTicks >= 1 && config.electionTicks - leaseDriftTicks > config.heartbeatTicks),
-      'a lease outlasts a heartbeat, less the drift of clocks, which is at least a tick',
+      'the drift bound is at least one tick, and the lease minus that bound outlasts a heartbeat',
     )
     this.#state = new RaftState(config, recovered)
     this.inspect = new RaftInspector(this.#state)
+    // Operator recovery: `forcedMembers` overrides a lost quorum, and `restartedTerm` resets exhausted terms.
     if (forcedMembers !== null) forceMembers(this.#state, forcedMembers)
     // Advance to the next term, so that it is persisted before any message carries it.
     if (recovered.hardState.term === restartedTerm)
@@ -113,6 +118,7 @@ export class Raft {
     return this.#state.leaderId
   }
 
+  /** True if the group uses lease reads. */
   get isLeased(): boolean {
     return this.#state.config.options.reads === 'lease'
   }
@@ -127,7 +133,7 @@ export class Raft {
     return toReportedMembers(this.#state.membership.configuration)
   }
 
-  /** Must be rewritten after a snapshot, because older records are then freed. */
+  /** Term, vote and commit index. They must be rewritten after a snapshot, because older records are then freed. */
   get hardState(): HardState {
     return this.#state.hardStateNow
   }
@@ -182,7 +188,10 @@ export class Raft {
     return this.#state.role === 'leader' ? propose(this.#state, commands) : forward(this.#state, commands, tokens)
   }
 
-  /** Starts a linearizable read. `token` is returned in `safeReads` or `droppedReads`. */
+  /**
+   * Starts a linearizable read. `token` is returned in `safeReads` or `droppedReads`. `here`: a follower serves it with
+   * the leader's read index instead of redirecting.
+   */
   read(token: number, here = false): ReadAdmission {
     return read(this.#state, token, here)
   }
@@ -196,7 +205,7 @@ export class Raft {
   snapshotMeta(index: number): Uint8Array {
     const { log } = this.#state
     const term = log.term(index)
-    assert(term !== undefined && index <= log.applied, 'a snapshot is of what is applied and still in the log')
+    assert(term !== undefined && index <= log.applied, 'the snapshot index is applied and still in the log')
     return encodeSnapshotMeta({ term, configuration: log.configurations.asOf(index).configuration })
   }
 
@@ -245,6 +254,7 @@ export class Raft {
       events: state.events,
     }
     state.install = null
+    // Expose this turn's confirmed reads to the invariant checks.
     state.served = state.serving
     if (state.served.length > 0) state.serving = []
     if (effects.send.length > 0) state.sendNow = []
@@ -288,6 +298,7 @@ export class Raft {
       // CheckQuorum may have made it step down.
       if ((state.role as RaftRole) === 'leader') tickLeader(state)
     } else {
+      // `isOwnTurn`: the leader's process has exited, and this member is next in line to campaign early.
       if ((state.electionElapsed >= state.electionTimeoutTicks || isOwnTurn(state)) && mayCampaign(state))
         campaign(state)
       expireLeaderRequests(state)

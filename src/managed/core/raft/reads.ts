@@ -1,4 +1,10 @@
-/** Linearizable reads. The leader uses ReadIndex or its lease; a follower requests a read index from the leader. */
+/**
+ * Linearizable reads. The leader uses ReadIndex or its lease; a follower requests a read index from the leader.
+ *
+ * A _turn_ is one batch of inputs, after which their effects are executed. Its reads share a _round_: a numbered
+ * heartbeat that a quorum must acknowledge. A _token_ is the number that identifies a pending local request.
+ * `readCount` and `serving` exist only for invariant checks.
+ */
 import type { ReadRequest, ReadResponse } from './messages'
 import type { Progress } from './progress'
 import type { Round } from '../log'
@@ -8,6 +14,7 @@ import type { ReadAdmission } from './types'
 /** Election timeouts for which a follower waits for the leader's response. */
 const RESPONSE_TIMEOUTS = 2
 
+/** Admits a read. `here`: a follower serves it even if `followerReads` is off. */
 export function read(state: RaftState, token: number, here: boolean): ReadAdmission {
   const isLeader = state.role === 'leader'
   const { readsWaitingMax } = state.config.limits
@@ -53,6 +60,7 @@ export function hasLease(state: RaftState): boolean {
   return options.reads === 'lease' && state.lease.holds(state.ticks, electionTicks - options.leaseDriftTicks)
 }
 
+/** Releases the reads of all rounds that a quorum has acknowledged, and renews the lease. */
 export function confirmReads(state: RaftState): void {
   const acked = (id: string): number | undefined =>
     id === state.id ? state.reads.newest : state.peers.get(id)?.readRoundAcked
@@ -62,6 +70,7 @@ export function confirmReads(state: RaftState): void {
   }
 }
 
+/** Lets local reads be served at `index`, and sends that index to the followers that requested it. */
 function releaseReads(
   state: RaftState,
   index: number,

@@ -1,4 +1,8 @@
-/** Encoding of Raft's write-ahead log records. The type numbers are part of the on-disk format. */
+/**
+ * Encoding of Raft's write-ahead log records. The type numbers are part of the on-disk format.
+ *
+ * The _log base_ is the point after which the log starts: a snapshot's last index, its term and its configuration.
+ */
 import { ByteWriter, readWhole } from '#core/base'
 import { ENTRIES_RECORD } from '../log'
 import { readEntries, writeEntries } from './entry-codec'

@@ -1,4 +1,9 @@
-/** Converts one Raft write (hard state, log base, entries) into write-ahead log records. */
+/**
+ * Converts one Raft write (hard state, log base, entries) into write-ahead log records.
+ *
+ * The _hard state_ is term, vote and commit index. The _log base_ is the point after which the log starts: a snapshot's
+ * last index, its term and its configuration. A write has a base only when an installed snapshot resets the log.
+ */
 import { runsOf, type RecordMark } from '../log'
 import type { LogRecord } from '../machine'
 import { encodeEntries, encodeHardState, encodeLogBase, RECORD_TYPES } from './record-codec'
@@ -6,21 +11,24 @@ import type { PersistEffect } from './types'
 
 export interface WriteRecords {
   readonly records: readonly LogRecord[]
-  /** One for each record. */
+  /**
+   * Parallel to `records`: what each does to the log, so that entries can later be found on disk by index. `entries`
+   * start at `index`, `base` resets the log to start after `index`, and null leaves it unchanged.
+   */
   readonly marks: readonly RecordMark[]
 }
 
 /**
- * Hard state comes first, because the entries may belong to its new term. Entries are split into records of at most
- * `bytesMax`.
+ * Encodes the parts that the write has. Hard state comes first, because the entries may belong to its new term.
+ * `runsOf` splits the entries into batches of at most `bytesMax`, one per record.
  */
 export function toRecords(
-  effect: Pick<PersistEffect, 'entries' | 'hardState' | 'base'>,
+  write: Pick<PersistEffect, 'entries' | 'hardState' | 'base'>,
   bytesMax: number,
 ): WriteRecords {
   const records: LogRecord[] = []
   const marks: RecordMark[] = []
-  const { entries, hardState, base } = effect
+  const { entries, hardState, base } = write
   if (hardState) {
     records.push({ type: RECORD_TYPES.hardState, payload: encodeHardState(hardState) })
     marks.push(null)
@@ -29,9 +37,9 @@ export function toRecords(
     records.push({ type: RECORD_TYPES.base, payload: encodeLogBase(base) })
     marks.push({ kind: 'base', index: base.index })
   }
-  for (const run of runsOf(entries, bytesMax)) {
-    records.push({ type: RECORD_TYPES.entries, payload: encodeEntries(run) })
-    marks.push(run[0] === undefined ? null : { kind: 'entries', index: run[0].index })
+  for (const batch of runsOf(entries, bytesMax)) {
+    records.push({ type: RECORD_TYPES.entries, payload: encodeEntries(batch) })
+    marks.push(batch[0] === undefined ? null : { kind: 'entries', index: batch[0].index })
   }
   return { records, marks }
 }

@@ -1,6 +1,9 @@
 /**
  * Rebuilds Raft's hard state and log from storage at startup. The last hard state wins, later entries overwrite earlier
  * ones, and the latest snapshot covers everything up to its index.
+ *
+ * The _log base_ is the point after which the log starts: a snapshot's last index, its term and its configuration. A
+ * base record resets the log to it. Terms above `EPOCH_END` are exhausted; only then may an operator lower the term.
  */
 import { fail, ok, type Result } from '#core/base'
 import { EPOCH_END, type RecoveredRecord, type SnapshotHead } from '../machine'
@@ -20,6 +23,7 @@ export class LogRecovery {
   #snapshot: LogBase | null = null
   /** The latest log reset. */
   #base: LogBase | null = null
+  /** The first index of each term in the log. */
   #terms: { index: number; term: number }[] = []
   #configurations: IndexedConfiguration[] = []
   /** Index of the first recovered entry; null if none yet. */

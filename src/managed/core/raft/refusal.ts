@@ -1,4 +1,11 @@
-/** Validates incoming Raft messages. One that no correct member could have sent is dropped entirely. */
+/**
+ * Validates incoming Raft messages. One that no correct member could have sent is dropped entirely.
+ *
+ * The checks return the reason for rejection, or null for a valid message. `…-out-of-reach` means an implausibly high
+ * number. A _ceiling_ is the highest term or index that is plausible. A _witness_ votes and acknowledges entries, but
+ * stores no command data. It must get only `stripped` commands, and no other member may get those or an empty snapshot
+ * (`no-data`).
+ */
 import type { FrameRefusal } from '../machine'
 import { everyQuorumHasData, type Configuration } from './configuration'
 import { decodeConfiguration } from './configuration-codec'
@@ -50,8 +57,8 @@ function refusalOfEntries(state: RaftState, entries: readonly Entry[]): FrameRef
 }
 
 /** True until this node has learnt its member kind from the log. */
-const isJoining = ({ self, membership: placed }: RaftState): boolean =>
-  self === undefined || (placed.index === 0 && self.kind === 'learner')
+const isJoining = ({ self, membership }: RaftState): boolean =>
+  self === undefined || (membership.index === 0 && self.kind === 'learner')
 
 /** What this member stores: full entries (`data`), or only indexes and terms (`places`). Null if not known yet. */
 function storageMode(state: RaftState): 'data' | 'places' | null {

@@ -10,8 +10,9 @@ import type { SnapshotChunk } from './messages'
 import type { IncomingSnapshot, RaftState } from './state'
 import type { LogBase } from './types'
 
+/** Decodes the log base from a snapshot's header: the last included index and term, and the configuration. */
 export const baseOf = (head: SnapshotHead): LogBase =>
-  present(decodeSnapshotMeta(head.index, head.meta), 'the head of a snapshot was checked when it came')
+  present(decodeSnapshotMeta(head.index, head.meta), 'a snapshot header was validated on arrival')
 
 const isSame = (one: SnapshotHead, other: SnapshotHead): boolean =>
   one.index === other.index &&
@@ -49,10 +50,12 @@ export function receiveSnapshotChunk(state: RaftState, from: string, message: Sn
   respond(state, from, head, incoming.chunks.length)
 }
 
+/** Requests chunk `next`. `head.chunks` means that all have arrived. */
 function respond(state: RaftState, to: string, head: SnapshotHead, next: number): void {
   state.send(to, { kind: 'snapshot-response', term: state.term, index: head.index, next })
 }
 
+/** Passes the assembled snapshot on for installation. */
 function complete(state: RaftState, incoming: IncomingSnapshot): void {
   state.incoming = null
   const { head, chunks } = incoming
@@ -67,10 +70,11 @@ function complete(state: RaftState, incoming: IncomingSnapshot): void {
 
 /** Resets the log to follow the snapshot, now that it is durable and the state is restored. */
 export function installed(state: RaftState, head: SnapshotHead): void {
-  assert(state.installing?.index === head.index, 'what is installed was handed out to be installed')
+  assert(state.installing?.index === head.index, 'the installed snapshot is the pending one')
   const base = state.installing
   state.installing = null
   state.log.reset(base)
+  // Schedule the log reset to be persisted.
   state.base = base
   state.syncConfiguration()
   // Acknowledge to the current leader. If the leader has changed, it will probe again.

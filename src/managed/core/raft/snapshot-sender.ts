@@ -2,6 +2,8 @@
  * The leader's side of InstallSnapshot, for followers that need compacted entries. One chunk is in flight at a time.
  * Each response names the next chunk needed, so the transfer recovers from a restart of either side. An unacknowledged
  * chunk is resent after an election timeout, so no follower waits forever.
+ *
+ * A _witness_ votes and acknowledges entries, but stores no command data.
  */
 import { present } from '#core/base'
 import type { SnapshotHead } from '../machine'
@@ -31,7 +33,7 @@ function snapshotFor(state: RaftState, progress: Progress): SnapshotHead | null 
 function sendChunk(state: RaftState, progress: Progress): void {
   const { id } = progress
   for (let isRetry = false; ; isRetry = true) {
-    const snapshot = present(progress.snapshot, 'a chunk is of a snapshot')
+    const snapshot = present(progress.snapshot, 'a snapshot transfer is in progress')
     const { head } = snapshot
     snapshot.sentAtTick = state.ticks
     // If all chunks were delivered, resending the last one makes the follower report its status.

@@ -1,4 +1,10 @@
-/** The mutable state of one Raft member, with its role and term transitions. The other modules here operate on it. */
+/**
+ * The mutable state of one Raft member, with its role and term transitions. The other modules here operate on it.
+ *
+ * A _token_ is the number that identifies a pending local request. A _turn_ is one batch of inputs, after which their
+ * effects are executed. The _hard state_ is the persisted term, vote and commit index; the last is only a _hint_ (a
+ * lower bound).
+ */
 import { assert, Inflights } from '#core/base'
 import {
   EPOCH_HEADROOM,
@@ -67,6 +73,7 @@ export class RaftState {
   /** With lease reads, this node withholds its vote until this tick, to protect the leader's lease. */
   promisedUntilTick: number
   readonly log: RaftLog
+  /** Pending reads: `reads` on the leader, `remoteReads` on a follower that awaits a read index. */
   readonly reads = new ReadRounds()
   readonly remoteReads: RemoteReads
   readonly forwarded: ForwardedProposals
@@ -74,7 +81,7 @@ export class RaftState {
   /** The highest terms and indexes accepted from peers. */
   readonly termCeiling: Ceiling
   readonly indexCeiling: Ceiling
-  /** Reset on becoming leader. */
+  /** When the log reached each index, to report follower lag in seconds. Reset on becoming leader. */
   readonly ages = new LogAges()
   /** The configuration in effect. `quorum`, `self` and `members` are derived from it. */
   membership: IndexedConfiguration
@@ -107,6 +114,7 @@ export class RaftState {
   incoming: IncomingSnapshot | null = null
   /** The snapshot that the driver is installing. Nothing is appended or applied meanwhile. */
   installing: LogBase | null = null
+  /** A complete snapshot to pass on for installation at the end of this turn. */
   install: ReceivedSnapshot | null = null
   /** A log reset that must be persisted before the next entries. */
   base: LogBase | null = null
@@ -121,6 +129,7 @@ export class RaftState {
   isRemovalPending = false
   #wasMember: boolean
 
+  // The effects collected in this turn.
   sendNow: Outgoing[] = []
   sendWhenDurable: Outgoing[] = []
   safeReads: SafeReads[] = []
@@ -132,12 +141,14 @@ export class RaftState {
   serving: ServedReads[] = []
   served: readonly ServedReads[] = []
   droppedReads: number[] = []
+  /** Forwarded proposals to which the leader has assigned an index. */
   placedProposals: PlacedProposal[] = []
   refused: RefusedProposal[] = []
   controls: { token: number; outcome: ControlOutcome }[] = []
   events: RaftEvent[] = []
   /** Term and vote as of the latest completed write. */
   durable: Pick<HardState, 'term' | 'vote'>
+  /** The hard state most recently submitted for writing. */
   #written: HardState
 
   constructor(config: RaftConfig, recovered: RecoveredLog) {
@@ -191,6 +202,7 @@ export class RaftState {
     this.sendNow.push({ to, message })
   }
 
+  /** Sends a message once all writes so far are durable. */
   sendDurable(to: string, message: Message): void {
     this.sendWhenDurable.push({ to, message })
   }
@@ -272,12 +284,12 @@ export class RaftState {
   /** On the leader, maintains a `Progress` for every other member, and temporarily for removed ones. */
   syncPeers(): void {
     const { inflightMessagesMax, inflightBytesMax } = this.config.limits
-    const present = new Set<string>()
+    const memberIds = new Set<string>()
     // A new member is probed with the entry that added it. At an election there is no entry to send yet.
     const next = this.role === 'leader' ? this.membership.index : this.log.lastIndex + 1
     for (const member of this.members) {
       if (member.id === this.id) continue
-      present.add(member.id)
+      memberIds.add(member.id)
       let progress = this.peers.get(member.id)
       // A re-added member may have an empty disk, so its old progress is discarded.
       if (progress === undefined || progress.departsAtTick !== null) {
@@ -290,7 +302,7 @@ export class RaftState {
       progress.isWitness = member.kind === 'witness'
     }
     for (const progress of this.peers.values()) {
-      if (!present.has(progress.id))
+      if (!memberIds.has(progress.id))
         progress.departsAtTick ??= this.ticks + DEPARTURE_TIMEOUTS * this.config.electionTicks
     }
   }

@@ -5,12 +5,16 @@ import type { TimeoutNow } from './messages'
 import type { Progress } from './progress'
 import type { RaftState } from './state'
 
+/**
+ * Starts a transfer to `to`, or to the best successor if null. The outcome is reported in `state.controls`, under the
+ * request's id (`token`).
+ */
 export function transferLeadership(state: RaftState, token: number, to: string | null): void {
   const refuse = (code: 'no-such-member' | 'not-a-voter' | 'not-ready' | 'change-in-flight', message: string): void =>
     void state.controls.push({ token, outcome: { kind: 'refused', code, message } })
   if (state.role !== 'leader')
     return void state.controls.push({ token, outcome: { kind: 'not-leader', leaderId: state.leaderId } })
-  const target = to ?? (preferred(state) ?? mostUpToDate(state))?.id ?? null
+  const target = to ?? (preferredSuccessor(state) ?? mostUpToDate(state))?.id ?? null
   if (target === null) return refuse('not-ready', 'No other voter that could lead was heard of lately.')
   if (target === state.id) return void state.controls.push({ token, outcome: { kind: 'done' } })
   const member = memberOf(state.membership.configuration, target)
@@ -31,7 +35,7 @@ export function transferLeadership(state: RaftState, token: number, to: string |
 
 const canLead = (member: Member | undefined): boolean => member?.kind === 'voter'
 
-/** The other voters that were recently active. */
+/** Yields the progress of each other voter that was recently active. */
 function* successors(state: RaftState): Generator<Progress> {
   for (const progress of state.peers.values()) {
     if (
@@ -46,7 +50,8 @@ function* successors(state: RaftState): Generator<Progress> {
  * The successor with the highest positive priority among those close enough to catch up. A small lag, such as entries
  * in flight, does not disqualify it.
  */
-function preferred(state: RaftState): Progress | undefined {
+function preferredSuccessor(state: RaftState): Progress | undefined {
+  // "Close enough" is the same lag at which a learner may be promoted.
   const { promoteWithinEntries } = state.config.options
   let best: Progress | undefined
   for (const progress of successors(state)) {

@@ -2,6 +2,9 @@
  * Types of the Raft core (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014; Ongaro's
  * thesis for PreVote, CheckQuorum, ReadIndex, membership and leadership transfer). Indexes and terms are safe integers
  * that start at 1; 0 precedes the log. Messages are in messages.ts.
+ *
+ * A _token_ is the number that identifies a pending local request. A _turn_ is one batch of inputs, after which their
+ * effects are executed.
  */
 import type { Random } from '#core/base'
 import type { Entry, LogReader } from '../log'
@@ -99,6 +102,7 @@ export interface Effects {
 
 export type RaftInput =
   | { readonly kind: 'tick' }
+  /** A hint that a member's process has exited. */
   | { readonly kind: 'gone'; readonly memberId: string }
   | { readonly kind: 'message'; readonly from: string; readonly message: Message }
   | { readonly kind: 'persisted'; readonly completion: WriteCompletion }

@@ -1,6 +1,12 @@
 /**
  * Turns a client's operation into a change of a key's state, and applies it. The member that receives the operation
  * validates it once. Applying the change cannot fail, and concurrent changes commute.
+ *
+ * A key's state is its _versions_ (the writes not yet superseded) and its _context_ (a version vector of all writes
+ * seen). Concurrent versions of a register are _siblings_, and a null value is a tombstone. A _dot_ (writer, sequence
+ * number) identifies one write, and a version vector _covers_ the dots up to its number for each writer. An _origin_ is
+ * a write's dot, timestamp and client. A _name_ is a key prefixed with its type: register, counter or set. `lineage` is
+ * the cluster's unique id.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, join, readVector, withDot, writeVector, type Vector } from '../../clock'
@@ -51,13 +57,13 @@ export function changeOf(
 ): Change | Refusal {
   switch (operation.kind) {
     case 'put':
-      return writeOf(state, operation.value, EMPTY_VECTOR, rules)
+      return registerWrite(state, operation.value, EMPTY_VECTOR, rules)
     case 'delete':
-      return writeOf(state, null, null, rules)
+      return registerWrite(state, null, null, rules)
     case 'replace': {
-      if (operation.context === null) return writeOf(state, operation.value, null, rules)
+      if (operation.context === null) return registerWrite(state, operation.value, null, rules)
       const seen = decodeContext(operation.context, operation.key, rules.lineage)
-      return seen === null ? 'bad-context' : writeOf(state, operation.value, seen, rules)
+      return seen === null ? 'bad-context' : registerWrite(state, operation.value, seen, rules)
     }
     case 'add': {
       const fits = [sumOf(state.versions), subtotalOf(state, writer)].every((sum) =>
@@ -74,7 +80,11 @@ export function changeOf(
   }
 }
 
-function writeOf(
+/**
+ * Builds a register write. Under `last-write` it replaces all local versions. Otherwise those outside `seen` remain as
+ * siblings, and a key that is over a limit may not grow further.
+ */
+function registerWrite(
   state: KeyState,
   value: Uint8Array | null,
   seen: Vector | null,
@@ -94,6 +104,7 @@ function writeOf(
 const bytesOf = (versions: readonly Version[]): number =>
   versions.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
 
+/** One writer's contribution to a counter. */
 const subtotalOf = ({ versions }: KeyState, writer: string): number =>
   sumOf(versions.filter(({ dot }) => dot.writer === writer))
 const isElement = ({ value }: Version, element: Uint8Array): boolean =>
@@ -133,7 +144,7 @@ function isReplaced(version: Version, change: Change, origin: Origin, past: Vect
   }
 }
 
-/** The kind is not encoded. It follows from the key's namespace, so a change cannot have the wrong kind. */
+/** Encodes a change without its kind, which follows from the key's type and so cannot be wrong. */
 export function writeChange(writer: ByteWriter, change: Change): ByteWriter {
   if (change.kind === 'add') return writeInteger(writer, change.delta)
   if (change.kind !== 'write') return writer.byte(change.kind === 'set-add' ? 1 : 0).sized(change.value)

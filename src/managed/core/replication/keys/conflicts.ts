@@ -1,6 +1,11 @@
 /**
  * Tracks the write conflicts that one member has observed, for reporting: all open ones (keys with siblings) and the
  * most recently resolved ("settled") ones. This is local, and not part of the replicated state.
+ *
+ * A conflict's outcome is `joined` if a later write replaced the siblings. Under last-write-wins it is `later-stamp`,
+ * or `higher-name` if the writer's name broke a timestamp tie. A key's state is its _versions_ (the writes not yet
+ * superseded) and its _context_ (a version vector of all writes seen). A _dot_ (writer, sequence number) identifies one
+ * write, and a version vector _covers_ the dots up to its number for each writer.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 import { covers } from '../../clock'
@@ -25,6 +30,7 @@ import { lastWrite, visibleVersions, type ConflictPolicy, type KeyState } from '
 export const SETTLED_MAX = 200
 const EXCERPT_BYTES_MAX = 256
 
+/** A version with its value truncated for display. `bytes` is the full length. */
 const excerptOf = (version: Version): Excerpt => ({
   ...version,
   value: version.value?.slice(0, EXCERPT_BYTES_MAX) ?? null,
@@ -32,7 +38,7 @@ const excerptOf = (version: Version): Excerpt => ({
 })
 
 export class Conflicts {
-  /** By key, the oldest first. */
+  /** The open conflicts by key, oldest first. */
   readonly open = new Map<string, { readonly sinceMs: number; readonly versions: readonly Version[] }>()
   readonly settled = new Map<string, Conflict>()
   readonly #policy: ConflictPolicy
@@ -85,7 +91,7 @@ export class Conflicts {
   list(prefix: string, limit: number): Reply {
     const open = [...this.open].filter(([key]) => key.startsWith(prefix))
     const settled = [...this.settled.values()].filter(({ key }) => key.startsWith(prefix)).reverse()
-    const waiting = takePage(open, limit, ([key, { sinceMs, versions }]) => ({
+    const openPage = takePage(open, limit, ([key, { sinceMs, versions }]) => ({
       key,
       outcome: 'open',
       sinceMs,
@@ -94,7 +100,7 @@ export class Conflicts {
     }))
     return {
       kind: 'conflicts',
-      conflicts: [...waiting, ...takePage(settled, limit, (conflict) => conflict)],
+      conflicts: [...openPage, ...takePage(settled, limit, (conflict) => conflict)],
       open: open.length,
       settled: settled.length,
     }
@@ -120,7 +126,7 @@ export class Conflicts {
     })
   }
 
-  /** Load the keys first: they determine which conflicts are open. This restores since when. */
+  /** Restores the settled conflicts, and the start times of the open ones. The keys must be loaded first. */
   load(reader: ByteReader): void {
     for (const { key, sinceMs } of reader.list(() => ({ key: reader.text(), sinceMs: reader.varint() }))) {
       const open = this.open.get(key)
@@ -132,6 +138,7 @@ export class Conflicts {
   }
 }
 
+/** Converts the leading items, up to `limit` and the reply size limit. */
 function takePage<Item>(items: readonly Item[], limit: number, conflictOf: (item: Item) => Conflict): Conflict[] {
   const conflicts: Conflict[] = []
   const size = new ByteWriter()

@@ -3,6 +3,8 @@
  * version vector: `3fa2c1d0e5b6a7c8,n1:412,n3:97`. The checksum binds the vector to its key and cluster, because any
  * other vector would overwrite writes that the client has not seen. It guards against mistakes only: a client that
  * forges a context could just as well delete the key.
+ *
+ * `lineage` is the cluster's unique id.
  */
 import { ByteWriter, readWhole } from '#core/base'
 import { readVector, vectorText, writeVector, type Vector } from '../../clock'

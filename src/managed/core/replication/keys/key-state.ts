@@ -2,6 +2,9 @@
  * The state of one key, a state-based CRDT: a causal context of all writes seen, and the versions that are not
  * superseded. The versions are a register's siblings, a set's adds, or each writer's latest subtotal of a counter, so
  * one merge function serves all three types.
+ *
+ * A _dot_ (writer, sequence number) identifies one write, and a version vector _covers_ the dots up to its number for
+ * each writer. A _stamp_ is a hybrid logical clock timestamp. A version with a null value is a deletion.
  */
 import { readWhole, type ByteReader, type ByteWriter } from '#core/base'
 import { compareDots, covers, EMPTY_VECTOR, join, readVector, writeVector, type Vector } from '../../clock'
@@ -18,7 +21,7 @@ import {
 export interface KeyState {
   /** Covers every version, and every write that was replaced. */
   readonly context: Vector
-  /** In the order of their dots. */
+  /** The writes not yet superseded, sorted by dot. */
   readonly versions: readonly Version[]
 }
 

@@ -1,6 +1,8 @@
 /**
  * The in-memory key table of a leaderless member, indexed by name (namespace and key). It maintains the state hash, the
  * tombstones and the list of conflicts incrementally, and serves local queries.
+ *
+ * A _tombstone_ is the state of a deleted key, retained so that older writes cannot reappear.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import {
@@ -38,6 +40,7 @@ export class Keys {
   readonly #states = new Map<string, { readonly state: KeyState; readonly digest: Digest }>()
   readonly #names = new OrderedKeys()
   readonly #tombstones = new Set<string>()
+  /** The order-independent sum of all keys' digests. */
   readonly #sum = new FingerprintSum()
 
   constructor(rules: KeyRules) {
@@ -99,8 +102,10 @@ export class Keys {
       // A leaderless group has no locks, so there are no sessions to expire.
       case 'sessions':
         return { kind: 'sessions', sessions: [] }
+      // `place` requests the logical clock of the session table, which a leaderless group does not have.
       case 'place':
         return { kind: 'number', value: 0 }
+      // Locks and queues need consensus.
       case 'lock':
       case 'peek':
       case 'length':
@@ -108,7 +113,7 @@ export class Keys {
     }
   }
 
-  /** A key with siblings is listed with its latest value. */
+  /** Lists the registers in a range. A key with concurrent versions (siblings) is listed with its latest value. */
   #scan({ prefix, from, to, limit }: Extract<Query, { kind: 'scan' }>): Reply {
     const pairs: Pair[] = []
     let bytes = 0

@@ -1,4 +1,11 @@
-/** Builds the reply to a client's read or write of one key in a leaderless group. */
+/**
+ * Builds the reply to a client's read or write of one key in a leaderless group.
+ *
+ * A key's state is its _versions_ (the writes not yet superseded) and its _context_ (a version vector of all writes
+ * seen). _Siblings_ are concurrent versions. The client passes a reply's context to its next write, which replaces the
+ * versions that it covers; so a truncated reply (`more`) covers only those returned. A _name_ is a key prefixed with
+ * its type: register, counter or set. `lineage` is the cluster's unique id.
+ */
 import { fromHex, toHex } from '#core/base'
 import { vectorOf } from '../../clock'
 import type { Query, Reply } from '../../statemachine'
@@ -18,13 +25,13 @@ export function replyToQuery(state: KeyState, { kind, key }: KeyQuery, rules: Ke
       kind,
       elements: [...new Set(state.versions.flatMap(({ value }) => (value ? [toHex(value)] : [])))].sort().map(fromHex),
     }
-  const all = visibleVersions(state, rules.conflicts)
-  if (kind === 'get' && all.length < 2)
-    return all[0]?.value ? { kind: 'value', value: all[0].value } : { kind: 'not-found' }
+  const visible = visibleVersions(state, rules.conflicts)
+  if (kind === 'get' && visible.length < 2)
+    return visible[0]?.value ? { kind: 'value', value: visible[0].value } : { kind: 'not-found' }
   let bytes = 0
   // Return at least two, so that a client that merges them always reduces the number of siblings.
-  const versions = all.filter(({ value }, i) => (bytes += value?.length ?? 0) <= SIBLINGS_BYTES_MAX || i < 2)
-  const more = versions.length < all.length
+  const versions = visible.filter(({ value }, i) => (bytes += value?.length ?? 0) <= SIBLINGS_BYTES_MAX || i < 2)
+  const more = versions.length < visible.length
   return {
     kind: 'versions',
     versions,

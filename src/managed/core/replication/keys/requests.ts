@@ -36,6 +36,7 @@ const isLeaderlessOperation = (operation: Operation): operation is LeaderlessOpe
   LEADERLESS_OPERATIONS.has(operation.kind)
 const immediateReply = (kind: keyof typeof BARE_REPLIES): Request => ({ kind: 'reply', reply: BARE_REPLIES[kind] })
 
+/** Decodes a request into a write, a query, or a `reply` to send at once. */
 export function readRequest(kind: 'command' | 'query', bytes: Uint8Array): Request {
   if (kind === 'query') {
     const query = decodeQuery(bytes)
@@ -43,7 +44,9 @@ export function readRequest(kind: 'command' | 'query', bytes: Uint8Array): Reque
   }
   const command = decodeCommand(bytes)
   if (command === null) return immediateReply('malformed')
+  // `ask` wraps a query in a command.
   if (command.kind === 'ask') return readRequest('query', command.query)
+  // Only `operate` and `once` carry an operation. The other commands manage sessions, and are no-ops here.
   if (command.kind !== 'operate' && command.kind !== 'once') return immediateReply('done')
   const { clientId, operation } = command
   return isLeaderlessOperation(operation)

@@ -1,6 +1,9 @@
 /**
  * Code shared by the quorum and multi-primary machines: the driver's view of their state (queries, replay, snapshots,
  * hash), the handling of session timestamps, and alarms.
+ *
+ * The _driver_ is the runtime that performs a machine's I/O. A session's timestamp (`stamp`) is the highest hybrid
+ * logical clock value that its client has seen, which its next write must exceed.
  */
 import { fail, ok, type ByteReader, type Result } from '#core/base'
 import { CLOCK_AHEAD_MS_MAX, type HybridClock } from '../../clock'

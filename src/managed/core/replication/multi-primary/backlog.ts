@@ -1,6 +1,9 @@
 /**
  * The applied updates that some peer may still lack. It holds those of all writers, so that any member can relay an
  * update.
+ *
+ * An update is identified by its _dot_: its writer (the originating member) and that writer's sequence number. A
+ * _stamp_ is a hybrid logical clock timestamp.
  */
 import { EMPTY_VECTOR, withDot } from '../../clock'
 import type { EncodedUpdate, Update } from './messages'
@@ -12,12 +15,14 @@ type BacklogEntry = EncodedUpdate & { readonly offset: number }
 class WriterLog {
   readonly updates = new Map<number, BacklogEntry>()
   purged = 0
+  /** The offset that the next update will get. */
   end = 0
 }
 
 export class Backlog {
   count = 0
   bytes = 0
+  /** A version vector of the updates that are no longer available here. */
   purged = EMPTY_VECTOR
   readonly #byWriter = new Map<string, WriterLog>()
 
@@ -49,6 +54,7 @@ export class Backlog {
     return this.#logOf(update.dot.writer).end - offset
   }
 
+  /** Discards a writer's updates up to sequence number `upTo`. */
   purge(writer: string, upTo: number): void {
     const log = this.#logOf(writer)
     for (let entry; log.purged < upTo && (entry = log.updates.get(log.purged + 1));) {

@@ -1,6 +1,12 @@
 /**
  * Serves client requests from the local replica. For the session guarantees, a request waits until the replica has
  * applied the session's position (a version vector), for at most one election timeout.
+ *
+ * A position also carries the session's highest timestamp, under the key `POSITION_STAMP`. A request fails with
+ * `not-yet` if the wait times out, and with `other-lineage` if its position can never be reached. The _roster_ is the
+ * membership list, in which each id has a stage: `member`, `leaving` or `removed`. A peer's `caughtUpTo` is a recent
+ * heartbeat of that peer whose updates are all applied here. A _run_ is a random id of one process start, which peers'
+ * heartbeats echo as `yourRun`.
  */
 import { coversAll, EMPTY_VECTOR, memberOf, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type LeaderlessOutcome, type LeaderlessRequest } from '../../machine'
@@ -40,11 +46,11 @@ export class ClientRequests {
     const request = readRequest(kind, bytes)
     if (request.kind === 'reply') return out.respond(token, this.#response(request.reply))
     if (level === 'strong') return out.respond(token, { kind: 'level-refused' })
-    const after = new Map(position)
-    after.delete(POSITION_STAMP)
+    const required = new Map(position)
+    required.delete(POSITION_STAMP)
     const attempt = (): LeaderlessOutcome | null => {
       if (!member.isServing) return null
-      if (!coversAll(replica.applied, after)) return this.#isLost(after) ? { kind: 'other-lineage' } : null
+      if (!coversAll(replica.applied, required)) return this.#isLost(required) ? { kind: 'other-lineage' } : null
       return request.kind === 'write'
         ? this.#write(request, numberOf(position, POSITION_STAMP))
         : this.#response(encodeReply(replica.keys.answer(request.query)), replica.applied, this.#stalenessMs())
@@ -57,7 +63,7 @@ export class ClientRequests {
       token,
       attempt,
       untilTick: member.ticks + timing.electionTicks,
-      bytes: bytes.length + after.size * WRITER_BYTES,
+      bytes: bytes.length + required.size * WRITER_BYTES,
     }
     this.#waiting.push(waiting)
     this.#bytes += waiting.bytes
@@ -76,20 +82,23 @@ export class ClientRequests {
   }
 
   /** True if the session's position includes an update that was lost with a removed member. */
-  #isLost(after: Vector): boolean {
+  #isLost(required: Vector): boolean {
     const {
       replica: { applied, roster },
       peers,
     } = this.#member
-    return [...after].some(([writer, number]) => {
-      const lacks = (held: Pick<Heartbeat, 'vector' | 'roster'> | null): boolean =>
-        held !== null && numberOf(held.vector, writer) < number && stageOf(held.roster, memberOf(writer)) === 'removed'
+    return [...required].some(([writer, number]) => {
+      const lacks = (report: Pick<Heartbeat, 'vector' | 'roster'> | null): boolean =>
+        report !== null &&
+        numberOf(report.vector, writer) < number &&
+        stageOf(report.roster, memberOf(writer)) === 'removed'
       return (
         lacks({ vector: applied, roster }) && [...peers.values()].every(({ lastHeartbeat }) => lacks(lastHeartbeat))
       )
     })
   }
 
+  /** Performs a write for the client `by`. Returns null if it must wait. */
   #write({ operation, by }: Write, seenStamp: number): LeaderlessOutcome | null {
     const member = this.#member
     if (!member.prepareToWrite()) return null

@@ -1,4 +1,13 @@
-/** Builds the observation that a multi-primary member reports: peer lag, unreplicated writes and conflicts. */
+/**
+ * Builds the observation that a multi-primary member reports: peer lag, unreplicated writes and conflicts.
+ *
+ * In the observation, `rule` gives the read and write quorum sizes, `onlyHere` the writes that no peer has yet, and
+ * `kept` what cannot be purged until the peers in `waitsFor` catch up. `refill: 'others'` means that the member is
+ * still copying its peers' data. There is no log and no leader epoch (`fence`).
+ *
+ * The _backlog_ holds the applied updates that some peer may still lack. A _dot_ (writer, sequence number) identifies
+ * one write, and a version vector _covers_ the dots up to its number for each writer.
+ */
 import { covers, coversAll, join, memberOf, countMissing, numberOf, EMPTY_VECTOR, type Vector } from '../../clock'
 import { unknown, type GroupObservation, type PeerObservation } from '#core/observation'
 import { isTombstoneStableAt } from './purge'
@@ -14,10 +23,11 @@ export function describe(member: Member): GroupObservation {
   const unreplicated = ownUpdatesBeyond(member, peers.map(({ vector }) => vector).reduce(join, EMPTY_VECTOR))
   const isKnown =
     unreplicated.updates === 0 || peers.length === 0 || peers.some(({ lastHeartbeat }) => lastHeartbeat !== null)
-  const [deleted = ''] = keys.tombstones
+  const [oldestTombstone = ''] = keys.tombstones
   const waitsFor = peers.filter(
     (peer) =>
-      !isTombstoneStableAt(peer, member, deleted) || backlog.oldestUpdates.some(({ dot }) => !covers(peer.vector, dot)),
+      !isTombstoneStableAt(peer, member, oldestTombstone) ||
+      backlog.oldestUpdates.some(({ dot }) => !covers(peer.vector, dot)),
   )
   return {
     groupId: member.config.groupId,
@@ -27,7 +37,7 @@ export function describe(member: Member): GroupObservation {
     fence: NO_LOG,
     leaderId: null,
     log: { firstAvailable: NO_LOG, last: NO_LOG, persisted: NO_LOG, committed: NO_LOG, applied: NO_LOG },
-    peers: peers.map((peer) => peerOf(member, peer)),
+    peers: peers.map((peer) => describePeer(member, peer)),
     store: {
       onlyHere: {
         updates: isKnown ? unreplicated.updates : UNMEASURED,
@@ -57,7 +67,7 @@ function ownUpdatesBeyond({ id, replica: { applied, backlog }, config }: Member,
   }
 }
 
-function peerOf(member: Member, { id, lastHeartbeat, vector, lastHeartbeatTick }: Peer): PeerObservation {
+function describePeer(member: Member, { id, lastHeartbeat, vector, lastHeartbeatTick }: Peer): PeerObservation {
   const { updates, retained } = ownUpdatesBeyond(member, vector)
   const isKnown = lastHeartbeat !== null || updates === 0
   return {

@@ -1,4 +1,9 @@
-/** The traits, options and unsupported operations of multi-primary replication. */
+/**
+ * The traits, options and unsupported operations of multi-primary replication.
+ *
+ * `sizes` are the allowed group sizes, `easyRatePerSecond` is the load generator's initial rate, and `epoch` the kind
+ * of number that orders leaders. `copiesMin` is the least number of disks that hold an acknowledged write.
+ */
 import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescription } from '../../machine'
 import { CONFLICTS_OPTION } from '../keys/option'
 

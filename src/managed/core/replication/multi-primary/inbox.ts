@@ -1,6 +1,9 @@
 /**
  * Causal delivery: buffers each received update until its dependencies are applied. The buffer is in memory only.
  * Buffered updates are not acknowledged, so peers resend them if they are lost.
+ *
+ * A _dot_ (writer, sequence number) identifies one write, and a version vector _covers_ the dots up to its number for
+ * each writer. An update's `after` is the version vector of its dependencies.
  */
 import { covers, coversAll, EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { EncodedUpdate } from './messages'
@@ -18,6 +21,7 @@ export class Inbox {
     this.#replica = replica
   }
 
+  /** The highest buffered sequence number of each writer. */
   get highest(): Vector {
     return this.#byWriter.size === 0
       ? EMPTY_VECTOR
@@ -25,11 +29,12 @@ export class Inbox {
   }
 
   receive(updates: readonly EncodedUpdate[]): void {
-    for (const each of updates) {
-      if (covers(this.#replica.applied, each.update.dot)) continue
-      if (this.#isReady(each)) this.#apply(each)
-      else this.#buffer(each)
+    for (const encoded of updates) {
+      if (covers(this.#replica.applied, encoded.update.dot)) continue
+      if (this.#isReady(encoded)) this.#apply(encoded)
+      else this.#buffer(encoded)
     }
+    // Apply buffered updates until a pass makes no progress.
     for (let before; before !== this.#replica.applied;) {
       before = this.#replica.applied
       for (const [writer, log] of this.#byWriter) {
@@ -46,29 +51,29 @@ export class Inbox {
     this.receive(waiting)
   }
 
-  /** `after` includes the writer's previous update, so this also enforces each writer's order. */
+  /** True if all dependencies are applied. They include the writer's previous update, which enforces its order. */
   #isReady({ update }: EncodedUpdate): boolean {
     return coversAll(this.#replica.applied, update.after)
   }
 
-  #apply(each: EncodedUpdate): void {
-    this.#replica.apply(each)
-    const { writer, number } = each.update.dot
+  #apply(encoded: EncodedUpdate): void {
+    this.#replica.apply(encoded)
+    const { writer, number } = encoded.update.dot
     const updates = this.#byWriter.get(writer)?.updates
     this.#bytes -= updates?.get(number)?.bytes.length ?? 0
     if (updates?.delete(number) && updates.size === 0) this.#byWriter.delete(writer)
   }
 
-  #buffer(each: EncodedUpdate): void {
+  #buffer(encoded: EncodedUpdate): void {
     // Some dependencies may have been lost with a disk and never arrive, so old updates must be evictable.
     if (this.#bytes > WAITING_BYTES_MAX || this.#byWriter.size > WAITING_WRITERS_MAX) this.#clear()
-    const { writer, number } = each.update.dot
+    const { writer, number } = encoded.update.dot
     const log = this.#byWriter.get(writer) ?? { highest: 0, updates: new Map<number, EncodedUpdate>() }
     if (log.updates.has(number)) return
-    log.updates.set(number, each)
+    log.updates.set(number, encoded)
     log.highest = Math.max(log.highest, number)
     this.#byWriter.set(writer, log)
-    this.#bytes += each.bytes.length
+    this.#bytes += encoded.bytes.length
   }
 
   #clear(): void {

@@ -2,6 +2,12 @@
  * One member of a multi-primary group. Every member accepts writes locally and propagates them asynchronously, in
  * causal order. This class dispatches ticks, requests and messages, and sends heartbeats and updates at the end of each
  * turn. See docs/internals/protocols/multi-primary.md.
+ *
+ * A _turn_ is one batch of inputs, after which their effects are executed. On the wire, `have` is the heartbeat, `want`
+ * requests a chunk of a state transfer, and `state` carries one. The _roster_ is the membership list, in which each id
+ * has a stage: `member`, `leaving` or `removed`. A _run_ is a random id of one process start, which peers' heartbeats
+ * echo as `yourRun`. `beat` numbers the heartbeats within a run. The _backlog_ holds the applied updates that some peer
+ * may still lack.
  */
 import { covers } from '../../clock'
 import {
@@ -79,6 +85,10 @@ export class MultiPrimaryMachine extends KeyStore implements LeaderlessMachine {
     return changeMembers(this.member, control)
   }
 
+  /**
+   * Returns a label for metrics: the message kind, `stranger` if it involves an unknown member, or `late` for an
+   * outdated heartbeat. Null if it is malformed.
+   */
   receive(from: string, bytes: Uint8Array): string | null {
     const { member } = this
     const message = decodeMessage(bytes)
@@ -108,6 +118,7 @@ export class MultiPrimaryMachine extends KeyStore implements LeaderlessMachine {
     )
       return 'late'
     else {
+      // The peer knows an update with the id that this member would use next, so the local disk may be an old copy.
       if (covers(referenced, member.next)) member.suspectStaleDisk()
       this.#handle(peer, message, bytes.length)
     }

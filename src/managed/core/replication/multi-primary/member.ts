@@ -1,6 +1,12 @@
 /**
  * The state shared by the components of a multi-primary member: replica, peers and ticks. It also chooses the writer
  * name, so that no dot is reused after a restart on an empty or stale disk.
+ *
+ * A _dot_ (writer, sequence number) identifies one write, and a version vector _covers_ the dots up to its number for
+ * each writer. A _writer_ is the member's id, or an _incarnation_ of it: the id with a random suffix, which numbers its
+ * writes from 1 again. The _roster_ is the membership list, in which each id has a stage: `member`, `leaving` or
+ * `removed`. A _run_ is a random id of one process start, which peers' heartbeats echo as `yourRun`. A peer's
+ * `caughtUpTo` is a recent heartbeat of that peer whose updates are all applied here.
  */
 import { covers, memberOf, numberOf, writerOf, type Dot } from '../../clock'
 import type { LeaderlessConfig, LeaderlessOutput } from '../../machine'
@@ -131,10 +137,15 @@ export class Member {
   #startIncarnation(): void {
     const incarnations = [...this.replica.applied.keys()].filter((writer) => memberOf(writer) === this.id).length
     if (incarnations < INCARNATIONS_MAX || !this.isInitialized)
+      // The suffix has up to six base-36 digits.
       this.replica.setWriter(writerOf(this.id, this.config.random.integer(0, 36 ** 6).toString(36)))
     this.#isNextDotUnused = true
   }
 
+  /**
+   * Applies a new local update to the key `name` for the client `by`, and returns its dot. A null `change` purges a
+   * tombstone.
+   */
   write(name: string, change: Change | null, by: string): Dot {
     const { replica, next: dot } = this
     const atMs = this.config.wallMs()

@@ -1,6 +1,11 @@
 /**
  * The messages of multi-primary replication and their encoding. Updates, state chunks and rosters are also stored as
  * log records. Decoding never throws.
+ *
+ * An update's _origin_ is its dot (writer and sequence number), hybrid clock `stamp`, wall time and client (`by`). A
+ * _name_ is a key prefixed with its type: register, counter or set. The _roster_ is the membership list, in which each
+ * id has a stage: `member`, `leaving` or `removed`. The _backlog_ holds the applied updates that some peer may still
+ * lack.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readVector, writeVector, type Vector } from '../../clock'
@@ -46,7 +51,7 @@ export interface Heartbeat {
   /** Echoes `run` and `wallMs` of the last heartbeat that the sender got from the receiver, or 0. */
   readonly yourRun: number
   readonly yourWallMs: number
-  /** Applied and durable at the sender. */
+  /** The updates that are applied and durable at the sender. */
   readonly vector: Vector
   /** The updates purged from the sender's backlog, which it can supply only by state transfer. */
   readonly purged: Vector
@@ -66,6 +71,7 @@ export interface StateChunk {
   readonly entries: readonly Entry[]
 }
 
+/** Requests the chunk that starts at key index `from`. `transfer` is a random id of the state transfer. */
 export interface StateRequest {
   readonly kind: 'want'
   readonly transfer: number

@@ -1,4 +1,10 @@
-/** Replication progress of one peer: what its heartbeats report, and which updates are in flight to it. */
+/**
+ * Replication progress of one peer: what its heartbeats report, and which updates are in flight to it.
+ *
+ * A _writer_ is the member that originated an update, and numbers its updates consecutively. The _backlog_ holds the
+ * applied updates that some peer may still lack. An update's `offset` there is the total size of its writer's earlier
+ * ones. A heartbeat's `run` changes when the peer restarts.
+ */
 import { coversAll, EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { MachineLimits } from '../../machine'
 import type { EncodedUpdate, Heartbeat } from './messages'
@@ -6,10 +12,11 @@ import type { Replica } from './replica'
 
 /** Send progress of one writer's updates to this peer. */
 interface Stream {
+  /** The highest sequence number sent. */
   sent: number
   /**
-   * The peer's sequence number when retransmission began. Until the peer advances past it, only one message is sent, so
-   * that a slow link is not flooded.
+   * The peer's sequence number when retransmission began, or -1. Until the peer advances past it, only one message is
+   * sent, so that a slow link is not flooded.
    */
   readonly stalledAt: number
 }
@@ -27,13 +34,14 @@ export class Peer {
   /** The next heartbeat to catch up to. It is pinned, because under load the newest may never be reached. */
   #catchUpTarget: Heartbeat | null = null
   readonly #streams = new Map<string, Stream>()
-  /** The vectors of this member (`due`) and of the peer (`held`) at the last retry. */
-  #before = { due: EMPTY_VECTOR, held: EMPTY_VECTOR }
+  /** The vectors of this member (`expected`) and of the peer (`acked`) at the last retry. */
+  #atLastRetry = { expected: EMPTY_VECTOR, acked: EMPTY_VECTOR }
 
   constructor(id: string) {
     this.id = id
   }
 
+  /** The version vector of the updates that the peer has acknowledged. */
   get vector(): Vector {
     return this.lastHeartbeat?.vector ?? EMPTY_VECTOR
   }
@@ -60,27 +68,27 @@ export class Peer {
    * Retransmits what the peer should have by now. This also relays the updates of other writers, which may be down or
    * partitioned from the peer.
    */
-  retry({ applied, writer: own }: Replica): void {
-    for (const [writer, due] of this.#before.due) {
-      const held = numberOf(this.vector, writer)
-      if (held < due && held <= numberOf(this.#before.held, writer))
-        this.#streams.set(writer, { sent: held, stalledAt: held })
-      else if (held >= due && writer !== own) this.#streams.delete(writer)
+  retry({ applied, writer: ownWriter }: Replica): void {
+    for (const [writer, expected] of this.#atLastRetry.expected) {
+      const acked = numberOf(this.vector, writer)
+      if (acked < expected && acked <= numberOf(this.#atLastRetry.acked, writer))
+        this.#streams.set(writer, { sent: acked, stalledAt: acked })
+      else if (acked >= expected && writer !== ownWriter) this.#streams.delete(writer)
     }
-    this.#before = { due: applied, held: this.vector }
+    this.#atLastRetry = { expected: applied, acked: this.vector }
   }
 
   /** Returns the updates that the send window allows now, one batch per message, and marks them as sent. */
-  batches({ applied, backlog, writer: own }: Replica, limits: MachineLimits): EncodedUpdate[][] {
+  batches({ applied, backlog, writer: ownWriter }: Replica, limits: MachineLimits): EncodedUpdate[][] {
     const batches: EncodedUpdate[][] = []
-    if (!this.#streams.has(own)) this.#streams.set(own, { sent: 0, stalledAt: -1 })
+    if (!this.#streams.has(ownWriter)) this.#streams.set(ownWriter, { sent: 0, stalledAt: -1 })
     for (const [writer, stream] of this.#streams) {
       if (stream.sent >= numberOf(applied, writer)) continue
-      const held = numberOf(this.vector, writer)
-      const first = backlog.get(writer, held + 1)
+      const acked = numberOf(this.vector, writer)
+      const first = backlog.get(writer, acked + 1)
       if (!first) continue
-      const end = first.offset + (held === stream.stalledAt ? limits.appendBytesMax : limits.inflightBytesMax)
-      stream.sent = Math.max(stream.sent, held)
+      const end = first.offset + (acked === stream.stalledAt ? limits.appendBytesMax : limits.inflightBytesMax)
+      stream.sent = Math.max(stream.sent, acked)
       for (let next, batchEnd = 0; (next = backlog.get(writer, stream.sent + 1)) && next.offset < end; stream.sent++) {
         if (next.offset >= batchEnd) {
           batches.push([])

@@ -1,4 +1,10 @@
-/** Garbage collection: purges updates from the backlog, and tombstones from the keys, once no peer needs them. */
+/**
+ * Garbage collection: purges updates from the backlog, and tombstones from the keys, once no peer needs them.
+ *
+ * The _backlog_ holds the applied updates that some peer may still lack. A _tombstone_ is the state of a deleted key. A
+ * _dot_ (writer, sequence number) identifies one write, and a version vector _covers_ the dots up to its number for
+ * each writer. A peer's `caughtUpTo` is a recent heartbeat of that peer whose updates are all applied here.
+ */
 import { covers, numberOf } from '../../clock'
 import type { Member } from './member'
 import type { Peer } from './peer'
@@ -9,6 +15,7 @@ import type { Peer } from './peer'
  */
 const TOMBSTONES_MAX = 100_000
 const PURGES_PER_HEARTBEAT_MAX = 256
+/** The client id of updates that the member issues itself. */
 const NO_CLIENT = '0'.repeat(16)
 
 export function purgeUpdates({ replica, peers }: Member): void {

@@ -46,6 +46,7 @@ export function rosterBytes(roster: Roster): Uint8Array {
   return bytes
 }
 
+/** The roster last decoded. It is reused if the next one has the same bytes. */
 let lastRead: Roster = []
 
 export function readRoster(reader: ByteReader): Roster {

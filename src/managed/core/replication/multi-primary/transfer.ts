@@ -1,6 +1,11 @@
 /**
  * State transfer, for a member that lacks updates which all peers have purged. It pulls one peer's keys chunk by chunk,
  * and merges them into its own once it has all chunks.
+ *
+ * A `want` message requests the chunk at key index `from`, and `state` carries it. `transfer` is a random id, and
+ * `idle` counts election timeouts without progress. The _backlog_ holds the applied updates that some peer may still
+ * lack. A heartbeat's `purged` is the version vector of those that have left it. A _stamp_ is a hybrid logical clock
+ * timestamp.
  */
 import { ByteWriter } from '#core/base'
 import { covers, coversAll, numberOf } from '../../clock'
@@ -32,7 +37,9 @@ export class Transfers {
     this.#member = member
   }
 
-  /** Called once in each election timeout. */
+  /**
+   * Once per election timeout: expires idle transfers, repeats an unanswered request, or starts a transfer if needed.
+   */
   retry(): void {
     for (const [peer, snapshot] of this.#snapshots)
       if (++snapshot.idle > TRANSFER_TIMEOUTS) this.#snapshots.delete(peer)
@@ -70,14 +77,15 @@ export class Transfers {
     this.#member.send(peer, { kind: 'want', transfer, from })
   }
 
+  /** Sends the requested chunk, first taking a snapshot if the transfer is new. */
   serve(peer: Peer, { transfer, from }: StateRequest): void {
     const {
       replica: { keys, applied, clock },
       config,
     } = this.#member
-    const earlier = this.#snapshots.get(peer)
+    const previousSnapshot = this.#snapshots.get(peer)
     // A snapshot visits every key, so each peer gets at most one per election timeout.
-    if (from === 0 && earlier?.transfer !== transfer && earlier?.idle !== 0) {
+    if (from === 0 && previousSnapshot?.transfer !== transfer && previousSnapshot?.idle !== 0) {
       this.#snapshots.set(peer, {
         transfer,
         vector: applied,

@@ -1,4 +1,12 @@
-/** Validates incoming multi-primary messages, and rejects those that no correct member could have sent. */
+/**
+ * Validates incoming multi-primary messages, and rejects those that no correct member could have sent.
+ *
+ * The checks return the reason for rejection, or null for a valid message. `…-out-of-reach` means an implausibly high
+ * number. On the wire, `have` is the heartbeat, `want` requests a chunk of a state transfer, and `state` carries one. A
+ * _dot_ (writer, sequence number) identifies one write, and a version vector _covers_ the dots up to its number for
+ * each writer. An update's `after` is the vector of its dependencies. A _stamp_ is a hybrid logical clock timestamp.
+ * The _roster_ is the membership list, in which each id has a stage: `member`, `leaving` or `removed`.
+ */
 import {
   coversAll,
   EMPTY_VECTOR,
@@ -16,10 +24,10 @@ import type { Message, StateChunk, Update } from './messages'
 import type { Replica } from './replica'
 import { stageOf } from './roster'
 
-/** Leaves room in a vector for this member's own incarnations. */
+/** Leaves room in a vector for the new writer names that this member may take after restarts. */
 const REMOTE_WRITERS_MAX = WRITERS_MAX - 128
 
-const count = (vector: Vector): number => countMissing(EMPTY_VECTOR, vector)
+const countUpdates = (vector: Vector): number => countMissing(EMPTY_VECTOR, vector)
 
 /** Returns a vector that covers every update that the message refers to. */
 export function referencedUpdates(message: Message): Vector {
@@ -38,14 +46,15 @@ export function referencedUpdates(message: Message): Vector {
   }
 }
 
+/** An update must follow its writer's previous one, have a plausible stamp, and depend on all that it overwrites. */
 const isValidUpdate = ({ dot, after, stamp, change }: Update): boolean =>
   numberOf(after, dot.writer) === dot.number - 1 &&
-  HybridClock.isPossible(stamp, count(after) + 1) &&
+  HybridClock.isPossible(stamp, countUpdates(after) + 1) &&
   (change?.kind !== 'write' || coversAll(after, change.seen ?? EMPTY_VECTOR))
 
 const isValidChunk = ({ vector, stamp, entries, isLast }: StateChunk): boolean =>
   (isLast || entries.length > 0) &&
-  HybridClock.isPossible(stamp, count(vector)) &&
+  HybridClock.isPossible(stamp, countUpdates(vector)) &&
   entries.every(
     ({ state }) => coversAll(vector, state.context) && state.versions.every((version) => version.stamp <= stamp),
   )

@@ -28,6 +28,7 @@ export interface Configuration {
   readonly committed: number
 }
 
+/** Builds epoch 0 from the voters. Witnesses store no data, and belong only to the configuration group. */
 export function initialConfiguration(reportedMembers: readonly ReportedMember[]): Configuration {
   const founders = reportedMembers.filter(({ voter, witness }) => voter && witness !== true)
   return {

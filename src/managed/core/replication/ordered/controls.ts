@@ -1,6 +1,10 @@
 /**
  * Operator requests to the primary or head: membership changes and leadership transfer. Each is validated here, and
  * stays pending until one new configuration fulfils it.
+ *
+ * A _control_ is such a request, and its _token_ identifies it in the outcome. The _roster_ lists all configured nodes;
+ * a configuration's `members` are those that are in sync. The first member is the primary or head. The `validate…`
+ * functions return a refusal, or null if the request may proceed.
  */
 import type { Control, ControlOutcome, MemberChange } from '../../machine'
 import { ROSTER_MAX, type Configuration } from './configuration'
@@ -89,6 +93,7 @@ function validateChanges(state: OrderedState, changes: readonly MemberChange[]):
     : refused('would-lose-quorum', 'No member that holds the data would be left.')
 }
 
+/** Reports the pending request's outcome once it is fulfilled, has timed out, or this member no longer leads. */
 export function settleControl(state: OrderedState): void {
   const { pendingControl, epoch } = state
   if (pendingControl === null) return

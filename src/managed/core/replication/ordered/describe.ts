@@ -1,4 +1,10 @@
-/** Builds the observation that a primary-backup or chain member reports: role, epoch, log positions and lag. */
+/**
+ * Builds the observation that a primary-backup or chain member reports: role, epoch, log positions and lag.
+ *
+ * In the observation, `fence` is the number that orders successive leaders, and a position's `lineage` names the
+ * history within which it is comparable. `rule: 'all'` means that a commit needs every member. Leaders of epochs after
+ * `keptAfter` must have all that is committed here.
+ */
 import { unknown, type GroupObservation, type PeerObservation, type Position } from '#core/observation'
 import type { Receiver } from './epoch'
 import type { OrderedState } from './state'
@@ -34,7 +40,10 @@ export function describe(state: OrderedState): GroupObservation {
   }
 }
 
-/** The lag is that of this link alone, excluding members further down the chain. */
+/**
+ * Describes a node that this one sends entries to. `own` is its last durable index, or null before its first response.
+ * The lag is that of this link alone, excluding members further down the chain.
+ */
 function describeReceiver(state: OrderedState, { id, own, snapshot, isRequired }: Receiver): PeerObservation {
   const {
     log,

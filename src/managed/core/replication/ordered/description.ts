@@ -1,4 +1,10 @@
-/** The traits, options and unsupported operations of primary-backup and chain replication. */
+/**
+ * The traits, options and unsupported operations of primary-backup and chain replication.
+ *
+ * `sizes` are the allowed group sizes, `easyRatePerSecond` is the load generator's initial rate, and `epoch` the kind
+ * of number that orders leaders. With `configurationGroup`, a separate Raft group decides the membership. With
+ * `refusesOldCopies`, a member does not start from a stale copy of its data directory.
+ */
 import { LEADER_OPTIONS, type ProtocolDescription } from '../../machine'
 
 const { snapshotAfterEntries, inflightBytesMax } = LEADER_OPTIONS

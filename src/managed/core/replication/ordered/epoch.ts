@@ -1,6 +1,11 @@
 /**
  * A member's role and replication progress within one epoch. It is rebuilt for every configuration, so no
  * acknowledgement from an earlier epoch counts. The route `star` is primary-backup, and `line` is chain.
+ *
+ * An _epoch_ is the period of one configuration, like a Raft term. The _roster_ lists all configured nodes; a
+ * configuration's `members` are those that are in sync. A _joiner_ is a node that is catching up to become a member;
+ * once it is _required_, commits wait for it. An _incarnation_ is a random number that identifies one start of a
+ * member's process.
  */
 import { Inflights } from '#core/base'
 import { ReadRounds } from '../../log'
@@ -13,6 +18,7 @@ export class Receiver {
   readonly id: string
   readonly inflights: Inflights
   next: number
+  /** Incremented whenever `next` is reset, so that rejections of earlier messages are ignored. */
   attempt = 0
   /** The last index that is durable at the receiver and at all its successors. */
   stored = 0
@@ -29,6 +35,7 @@ export class Receiver {
     this.inflights = new Inflights(limits.inflightMessagesMax, limits.inflightBytesMax)
   }
 
+  /** Discards what is in flight, and resumes sending after `index`, or after what the receiver is known to have. */
   resumeAfter(index: number): void {
     this.next = Math.max(index, this.own ?? 0) + 1
     this.attempt++
@@ -47,6 +54,7 @@ export class Epoch {
   readonly configuration: Configuration
   readonly number: number
   readonly reportedMembers: readonly ReportedMember[]
+  /** The primary or head. */
   readonly first: string | null
   /**
    * The primary or the tail, which learns first what is committed. It provides read indexes and replicates to joiners.
@@ -67,7 +75,7 @@ export class Epoch {
   readonly isActive: boolean
   readonly isLeader: boolean
   readonly isReader: boolean
-  /** Joiners come last. */
+  /** The nodes that this member sends entries to, with joiners last. */
   readonly receivers: Receiver[]
   readonly joiners = new Map<string, Joiner>()
   /** The one joiner that commits and reads wait for. */
@@ -76,6 +84,7 @@ export class Epoch {
   matched: number
   /** The last acknowledgement (`stored`) sent. Null if another is due. */
   lastAck: { readonly index: number; readonly own: number } | null = null
+  /** Pending linearizable reads, batched in rounds that all members must confirm. */
   readonly rounds = new ReadRounds()
   /** The newest round that each member has confirmed. */
   readonly confirmed = new Map<string, number>()

@@ -1,6 +1,10 @@
 /**
  * Failure detection. All members on the roster exchange heartbeats, so that any of them can propose a working
  * configuration.
+ *
+ * The _roster_ lists all configured nodes; a configuration's `members` are those that are in sync. An _epoch_ is the
+ * period of one configuration, like a Raft term. `alive` is the heartbeat message, and `peer.alive` the last one
+ * received, or null.
  */
 import type { Message } from './messages'
 import type { OrderedState, Peer } from './state'
@@ -23,6 +27,10 @@ export function isResponsive(state: OrderedState, id: string): boolean {
   )
 }
 
+/**
+ * Builds this member's heartbeat. Its flags are 0 or 1: `hearsYou` if the recipient's messages arrive here, and
+ * `isInTouch` if there is two-way contact with all members.
+ */
 export function ownHeartbeat(state: OrderedState, hearsYou = true): Message<'alive'> {
   const { log, epoch, incarnation } = state
   const isInTouch = epoch.others.every((id) => isResponsive(state, id) && state.peers.get(id)?.alive?.hearsYou === 1)
@@ -46,7 +54,7 @@ export function sendHeartbeats(state: OrderedState): void {
 export const isDiskStuck = ({ log, ticks, longTimeoutTicks }: OrderedState): boolean =>
   ticks - (log.writes[0]?.startedAtTick ?? ticks) > longTimeoutTicks
 
-/** Peers may share the stalled disk, so they are not suspected in the meantime. */
+/** Counts a tick in which a stalled disk prevents commits. Peers may share the disk, so they are not suspected. */
 export function tickStuck(state: OrderedState): void {
   state.brokenTicks++
   for (const peer of state.peers.values()) peer.lastContactTick = peer.lastConfirmedTick = state.ticks

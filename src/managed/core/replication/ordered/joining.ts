@@ -1,13 +1,22 @@
 /**
  * Brings a new or excluded member into the configuration, in three steps: the primary or tail catches it up, then
  * commits start waiting for it, and only then is a configuration that includes it proposed.
+ *
+ * A _joiner_ is a node that is catching up to become a member; once it is _required_, commits wait for it. It catches
+ * up in _rounds_, each to the commit index at the round's start; `receiver.stored` is its last durable index. The
+ * _reader_ is the primary, or the tail of a chain. An _epoch_ is the period of one configuration, like a Raft term. An
+ * _incarnation_ is a random number that identifies one start of a member's process. `alive` is the heartbeat message,
+ * and `peer.alive` the last one received, or null.
  */
 import { Receiver, type Joiner } from './epoch'
 import { isResponsive } from './failure-detector'
 import { probe } from './replication'
 import type { OrderedState } from './state'
 
-/** Returns the peer's incarnation if it may join. It must reach every member, or its joining would evict another. */
+/**
+ * Returns the peer's incarnation, or null if it may not join. It must reach every member (`isInTouch`), or its joining
+ * would evict another.
+ */
 function incarnationIfEligible(state: OrderedState, id: string): number | null {
   const alive = state.peers.get(id)?.alive
   return alive?.epoch === state.epoch.number && alive.isInTouch === 1 && isResponsive(state, id)
@@ -15,6 +24,7 @@ function incarnationIfEligible(state: OrderedState, id: string): number | null {
     : null
 }
 
+/** True if the joiner has restarted, or is no longer eligible. */
 export const isJoinerLost = (state: OrderedState, joiner: Joiner): boolean =>
   incarnationIfEligible(state, joiner.id) !== joiner.incarnation
 
@@ -39,6 +49,7 @@ export function tickJoining(state: OrderedState): void {
   addJoiners(state)
 }
 
+/** Starts replicating to every eligible peer that is neither a member nor a joiner yet. */
 function addJoiners(state: OrderedState): void {
   const { epoch, log } = state
   for (const [id, { alive }] of state.peers) {

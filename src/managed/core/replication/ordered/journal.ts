@@ -13,6 +13,7 @@ export interface Write {
   index: number
   readonly configuration: Configuration | null
   readonly startedAtTick: number
+  /** The first index of each entries record, so that entries can later be found on disk. */
   readonly marks: readonly RecordMark[]
 }
 
@@ -46,31 +47,35 @@ export class Journal extends EntryLog {
     for (const write of this.writes) write.index = Math.min(write.index, this.lastIndex)
   }
 
+  /**
+   * Starts a write of all that is pending; null if nothing is. Entries are split into records of at most
+   * `recordBytesMax`, a `cut` record persists a truncation, and the commit index is included at most once per tick.
+   */
   takeWrite(tick: number, recordBytesMax: number): Persist | null {
     if (!this.hasToWrite) return null
     const configuration = this.#configuration
-    const all = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): DiskRecord => ({
+    const records = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): DiskRecord => ({
       kind: 'entries',
-      index: present(entries[0], 'no run is empty').index,
+      index: present(entries[0], 'a batch of entries is not empty').index,
       entries,
     }))
-    const marks = all.filter((written) => written.kind === 'entries')
-    if (this.#isTruncated) all.push({ kind: 'cut', index: this.lastIndex })
-    if (configuration !== null) all.push({ kind: 'configuration', configuration })
+    const marks = records.filter((record) => record.kind === 'entries')
+    if (this.#isTruncated) records.push({ kind: 'cut', index: this.lastIndex })
+    if (configuration !== null) records.push({ kind: 'configuration', configuration })
     if (tick > this.#hint.atTick) {
-      all.push({ kind: 'committed', index: this.committed })
+      records.push({ kind: 'committed', index: this.committed })
       this.#hint = { index: this.committed, atTick: tick, isDue: false }
     }
     this.#configuration = null
     this.#isTruncated = false
     const write: Write = { index: this.lastIndex, configuration, startedAtTick: tick, marks }
     this.writes.push(write)
-    return { records: all.map(encodeRecord), thenSend: [], completion: write }
+    return { records: records.map(encodeRecord), thenSend: [], completion: write }
   }
 
   /** Completes the oldest write. Returns the configuration that it made durable, or null. */
   written(): Configuration | null {
-    const { index, configuration } = present(this.writes.shift(), 'a write that ends was begun')
+    const { index, configuration } = present(this.writes.shift(), 'a completed write was in flight')
     this.persistedTo(index, this.term(index) ?? 0)
     return configuration
   }

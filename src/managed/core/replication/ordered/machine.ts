@@ -2,6 +2,11 @@
  * Primary-backup and chain replication as a `ProtocolMachine`. They differ only in the route of entries: a star around
  * the primary, or a line from head to tail. Inputs update the state, and `drain` produces the effects once per turn.
  * See docs/internals/protocols/primary-backup.md.
+ *
+ * A separate Raft group, the _configuration group_, decides the membership. A member adopts a configuration once it is
+ * `received` and then `durable`. An _epoch_ is the period of one configuration, like a Raft term. A member is
+ * _stranded_ if its epoch has been unable to commit for an election timeout. A _token_ is the number that identifies a
+ * pending local request.
  */
 import { ok, present } from '#core/base'
 import { entryBytes, EntryLocations, type Entry } from '../../log'
@@ -66,7 +71,11 @@ export class OrderedMachine implements ProtocolMachine {
     syncPeers(state)
     // The configuration on disk may name members that this process was not started with.
     if (state.epoch.number > 0)
-      this.#input().out.events.push({ kind: 'members-changed', members: this.members, index: state.log.committed })
+      this.#stateForInput().out.events.push({
+        kind: 'members-changed',
+        members: this.members,
+        index: state.log.committed,
+      })
   }
 
   /** Internal state, exposed for invariant checks. */
@@ -74,13 +83,14 @@ export class OrderedMachine implements ProtocolMachine {
     return this.#state
   }
 
-  #input(): OrderedState {
+  /** Returns the state, and notes that the next `drain` may have effects. */
+  #stateForInput(): OrderedState {
     this.#hasInput = true
     return this.#state
   }
 
   tick(): void {
-    const state = this.#input()
+    const state = this.#stateForInput()
     const isHeartbeat = state.ticks++ % state.config.timing.heartbeatTicks === 0
     const isStuck = isDiskStuck(state)
     state.ages.sample(state.ticks, state.log.lastIndex)
@@ -95,44 +105,47 @@ export class OrderedMachine implements ProtocolMachine {
     tickReconfiguration(state)
   }
 
+  /** Handles a hint that a member's process has exited. It counts only for a peer that has sent a heartbeat. */
   gone(memberId: string): void {
     const peer = this.#state.peers.get(memberId)
     if (peer?.alive) peer.hasExited = true
-    proposeIfPeerExited(this.#input())
+    proposeIfPeerExited(this.#stateForInput())
   }
 
   receive(from: string, bytes: Uint8Array): string | null {
     const message = decodeMessage(bytes)
-    if (message !== null) receive(this.#input(), from, message)
+    if (message !== null) receive(this.#stateForInput(), from, message)
     return message?.kind ?? null
   }
 
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
-    const state = this.#input()
+    const state = this.#stateForInput()
     for (const [i, command] of commands.entries()) propose(state, command, tokens[i] as number)
   }
 
+  /** Starts a linearizable read. `here`: serve it on this member instead of redirecting the client. */
   read(token: number, here = false): ReadAdmission {
-    return read(this.#input(), token, here)
+    return read(this.#stateForInput(), token, here)
   }
 
   control(token: number, control: Control): void {
-    beginControl(this.#input(), token, control)
+    beginControl(this.#stateForInput(), token, control)
   }
 
   receiveConfiguration(configuration: Uint8Array): void {
-    receiveConfiguration(this.#input(), configuration)
+    receiveConfiguration(this.#stateForInput(), configuration)
     // The process that exited may also have led the configuration group. That group delivers the configuration again
     // when it has a new leader, so retry now.
     proposeIfPeerExited(this.#state)
   }
 
+  /** Records where in storage the records of a write were placed. */
   located(completion: unknown, locations: readonly RecordLocation[]): void {
     this.#locations.addAll((completion as Write).marks, locations)
   }
 
   persisted(): void {
-    const state = this.#input()
+    const state = this.#stateForInput()
     state.durable = state.log.written() ?? state.durable
   }
 
@@ -151,13 +164,13 @@ export class OrderedMachine implements ProtocolMachine {
   }
 
   installed(head: SnapshotHead): void {
-    this.#input().isInstalling = false
+    this.#stateForInput().isInstalling = false
     installed(this.#state, head)
     this.#locations.clear()
   }
 
   installRefused(): void {
-    this.#input().isInstalling = false
+    this.#stateForInput().isInstalling = false
   }
 
   hardRecords(): readonly LogRecord[] {

@@ -1,6 +1,9 @@
 /**
  * The messages of primary-backup and chain replication. Each is encoded as its kind, the sender's epoch, its numeric
  * fields and any payload.
+ *
+ * An _epoch_ is the period of one configuration, like a Raft term. An _incarnation_ is a random number that identifies
+ * one start of a member's process.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readEntries, writeEntries, type Entry } from '../../log'
@@ -22,8 +25,10 @@ const NUMERIC_FIELDS = {
   stored: ['index', 'own'],
   /** Rejects the entries of `attempt`, which do not match the log: resume after `index`. */
   behind: ['attempt', 'index'],
+  /** For a round of linearizable reads, the primary or tail has every member confirm that it is still in this epoch. */
   confirm: ['round'],
   confirmed: ['round'],
+  /** Requests a read index from the primary or tail. */
   'read-request': ['id'],
   'read-response': ['id', 'index'],
   'snapshot-chunk': ['chunk'],

@@ -2,6 +2,11 @@
  * Linearizable reads, like Raft's ReadIndex. The reader (primary or tail) records its commit index, then has every
  * other member confirm the epoch. That suffices because a later epoch can commit only after one of them has left this
  * one. Other members request the read index from the reader.
+ *
+ * An _epoch_ is the period of one configuration, like a Raft term. A _joiner_ is a node that is catching up to become a
+ * member; once it is _required_, commits wait for it. A member is _stranded_ if its epoch has been unable to commit for
+ * an election timeout. A _token_ is the number that identifies a pending local request. A _turn_ is one batch of
+ * inputs, after which their effects are executed.
  */
 import type { ReadAdmission } from '../../machine'
 import type { Epoch } from './epoch'
@@ -14,11 +19,13 @@ const isFull = (state: OrderedState): boolean =>
 /** A required joiner must confirm too: in a later epoch it may already be a member, even the only one. */
 const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner !== null ? [...others, joiner.id] : others)
 
+/** Admits a read. `here`: any member serves it, instead of redirecting the client. */
 export function read(state: OrderedState, token: number, here: boolean): ReadAdmission {
   const { epoch } = state
   if (!epoch.isActive || state.isStranded || !(here || epoch.isLeader || epoch.isReader))
     return { kind: 'not-leader', leaderId: state.leaderId }
   if (isFull(state)) return { kind: 'busy' }
+  // The 0, here and in `startBatch`, is a read count that only Raft's invariant checks use.
   if (epoch.isReader) epoch.rounds.add(token, 0)
   else state.remoteReads.add(token)
   return { kind: 'waiting' }
@@ -63,11 +70,13 @@ export function receiveReadMessage(
   else if (message.kind === 'read-response') {
     const request = state.remoteReads.takeBatch(message.id)
     if (request === null) return
+    // The read index is committed, so commit up to it, as far as the local log is durable and known to match.
     state.log.commitTo(Math.min(message.index, state.durableMatch))
     state.out.safeReads.push({ index: message.index, tokens: request.tokens })
   } else if (!isFull(state)) epoch.rounds.addRemote({ to: from, id: message.id })
 }
 
+/** Times out reads, and retransmits confirmation requests at each heartbeat. */
 export function tickReads(state: OrderedState, isHeartbeat: boolean): void {
   const { epoch } = state
   state.remoteReads.expire(state.ticks - state.longTimeoutTicks, state.out.droppedReads)

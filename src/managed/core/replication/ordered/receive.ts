@@ -1,6 +1,12 @@
 /**
  * Validates and dispatches incoming messages. One that no correct member could send is rejected and reported. One from
  * another epoch only shows that its sender is alive.
+ *
+ * The checks return the reason for rejection, or null for a valid message. `…-out-of-reach` means an implausibly high
+ * number. An _epoch_ is the period of one configuration, like a Raft term. `alive` is the heartbeat. `stored`
+ * acknowledges entries (up to `own` at its sender, up to `index` at its successors too), and `behind` rejects them. The
+ * _reader_ is the primary, or the tail of a chain. `matched` is the index up to which the local log is known to equal
+ * that of the primary or head.
  */
 import { EPOCH_HEADROOM, frameRefused, type FrameRefusal } from '../../machine'
 import { epochOf, type Message } from './messages'
@@ -89,6 +95,7 @@ function validateMessage(state: OrderedState, message: Message): FrameRefusal | 
   }
 }
 
+/** The checks against the current epoch's roles and log. `epoch.sender` is the only node that may send entries here. */
 function validateInEpoch(state: OrderedState, from: string, message: Message): FrameRefusal | null {
   const { epoch, log } = state
   switch (message.kind) {

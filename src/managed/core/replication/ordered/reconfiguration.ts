@@ -1,6 +1,14 @@
 /**
  * Reconfiguration: when a member proposes a new configuration, which members it lists, and how it adopts the
  * configuration group's decision.
+ *
+ * The _configuration group_ is a separate Raft group that stores the configuration, and changes it by compare-and-swap.
+ * An _epoch_ is the period of one configuration, like a Raft term. A member is _active_ if the configuration lists its
+ * current _incarnation_ (a random id of its process start). Its _partners_ are the members that it depends on directly.
+ * A _joiner_ is a node that is catching up to become a member; once it is _required_, commits wait for it. The _reader_
+ * is the primary, or the tail of a chain. A member is _stranded_ if its epoch has been unable to commit for an election
+ * timeout. `alive` is the heartbeat message, and `peer.alive` the last one received, or null. `pendingControl` is an
+ * operator's request.
  */
 import { decodeConfiguration, encodeConfiguration, type Configuration, type MemberIncarnation } from './configuration'
 import { settleControl, withControl } from './controls'
@@ -13,7 +21,7 @@ import type { OrderedState } from './state'
 const NO_DATA = new Uint8Array(0)
 
 /** True if this epoch cannot commit: a member has restarted, or a required peer is unresponsive. */
-function isBroken(state: OrderedState): boolean {
+function isEpochBlocked(state: OrderedState): boolean {
   const { isActive, partners, joiner, configuration, number } = state.epoch
   const hasRestarted = ({ id, incarnation }: MemberIncarnation): boolean => {
     const alive = state.peers.get(id)?.alive
@@ -33,7 +41,7 @@ function isBroken(state: OrderedState): boolean {
  */
 export function tickReconfiguration(state: OrderedState): void {
   if (state.received.epoch > state.epoch.number) return
-  state.brokenTicks = state.epoch.isMember && isBroken(state) ? state.brokenTicks + 1 : 0
+  state.brokenTicks = state.epoch.isMember && isEpochBlocked(state) ? state.brokenTicks + 1 : 0
   if (state.ticks - state.proposedAtTick >= state.config.timing.heartbeatTicks)
     proposeConfiguration(state, state.brokenTicks > 0)
 }
@@ -53,14 +61,14 @@ export function proposeIfPeerExited(state: OrderedState): void {
 function proposeConfiguration(state: OrderedState, cannotCommit: boolean): void {
   const { epoch, pendingControl, ticks } = state
   const { configuration, joiner } = epoch
-  const joins = joiner !== null && isCaughtUp(state, joiner) && !isJoinerLost(state, joiner) ? [joiner] : []
-  if (!cannotCommit && joins.length === 0 && pendingControl === null) return
+  const admittedJoiners = joiner !== null && isCaughtUp(state, joiner) && !isJoinerLost(state, joiner) ? [joiner] : []
+  if (!cannotCommit && admittedJoiners.length === 0 && pendingControl === null) return
   const members = survivors(state)
   if (members.length === 0) return
   const next: Configuration = {
     ...configuration,
     epoch: epoch.number + 1,
-    members: [...members, ...joins],
+    members: [...members, ...admittedJoiners],
     committed: Math.max(configuration.committed, state.log.committed),
   }
   const requested = pendingControl === null ? next : withControl(next, pendingControl.control)
@@ -87,18 +95,18 @@ function survivors(state: OrderedState): readonly MemberIncarnation[] {
     if (!alive) return []
     responsive.push({ ...alive, id: member.id, isActive: alive.incarnation === member.incarnation })
   }
-  const claimed = [...peers].map(([id, { alive }]) =>
+  const peerCommitIndexes = [...peers].map(([id, { alive }]) =>
     alive !== null && alive.epoch <= configuration.epoch && isResponsive(state, id) ? alive.committed : 0,
   )
-  const committed = Math.max(configuration.committed, log.committed, ...claimed)
+  const committed = Math.max(configuration.committed, log.committed, ...peerCommitIndexes)
   // A member may come back with an older copy of its disk.
   const intact = responsive.filter(({ isActive, lastIndex }) => isActive || lastIndex >= committed)
-  const [front] = intact
-  if (front === undefined) {
+  const [firstIntact] = intact
+  if (firstIntact === undefined) {
     state.reportDataLoss(committed)
     return []
   }
-  if (front.isActive) return intact
+  if (firstIntact.isActive) return intact
   // More may be committed than any member knows. So a restarted member stays first only if no log is more up to date.
   const first = intact.reduce((best, each) =>
     (each.lastEpoch - best.lastEpoch || each.lastIndex - best.lastIndex) > 0 ? each : best,
@@ -117,10 +125,11 @@ export function receiveConfiguration(state: OrderedState, bytes: Uint8Array): vo
   state.log.storeConfiguration(configuration)
 }
 
+/** Enters the epoch of the newest durable configuration. */
 export function adoptConfiguration(state: OrderedState): void {
   const {
     log,
-    epoch: before,
+    epoch: previousEpoch,
     role,
     knowsCommitted,
     out: { events },
@@ -134,7 +143,7 @@ export function adoptConfiguration(state: OrderedState): void {
   if (epoch.isMember) state.incoming = null
   // An excluded member drops its uncommitted entries. After a restart the commit index is only a hint, so the log stays
   // until the reader's entries overwrite it.
-  else if (before.isActive && knowsCommitted) log.truncate(log.committed + 1)
+  else if (previousEpoch.isActive && knowsCommitted) log.truncate(log.committed + 1)
   if (epoch.isLeader) log.append({ index: log.lastIndex + 1, term, kind: 'no-op', data: NO_DATA })
   else state.failProposals()
   syncPeers(state)
@@ -147,5 +156,5 @@ export function adoptConfiguration(state: OrderedState): void {
   if (state.role !== role)
     events.push({ kind: 'role-changed', role: state.role, term, why: 'the configuration has changed' })
   events.push({ kind: 'leader-changed', leaderId: state.leaderId, term })
-  if (before.isOnRoster && !epoch.isOnRoster) events.push({ kind: 'removed', index: log.committed })
+  if (previousEpoch.isOnRoster && !epoch.isOnRoster) events.push({ kind: 'removed', index: log.committed })
 }

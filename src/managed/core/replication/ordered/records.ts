@@ -1,4 +1,8 @@
-/** The disk records of a primary-backup or chain member, and the recovery of its log from them. */
+/**
+ * The disk records of a primary-backup or chain member, and the recovery of its log from them.
+ *
+ * An entry's `term` is its _epoch_: the number of the configuration in which it was appended.
+ */
 import { ByteWriter, fail, ok, readWhole, type Result } from '#core/base'
 import {
   ENTRIES_RECORD,
@@ -22,16 +26,19 @@ export type DiskRecord =
   /** `cut` truncates the log after `index`. `committed` is a lower bound on the commit index. */
   | { readonly kind: 'cut' | 'committed'; readonly index: number }
 
-export function encodeRecord(written: DiskRecord): LogRecord {
-  const type = TYPES[written.kind]
-  if (written.kind === 'configuration') return { type, payload: encodeConfiguration(written.configuration) }
+export function encodeRecord(diskRecord: DiskRecord): LogRecord {
+  const type = TYPES[diskRecord.kind]
+  if (diskRecord.kind === 'configuration') return { type, payload: encodeConfiguration(diskRecord.configuration) }
   return {
     type,
     payload:
-      written.kind === 'entries' ? writeEntries(new ByteWriter(), written.entries).bytes : encodeNumber(written.index),
+      diskRecord.kind === 'entries'
+        ? writeEntries(new ByteWriter(), diskRecord.entries).bytes
+        : encodeNumber(diskRecord.index),
   }
 }
 
+/** Returns null if the record is malformed or of an unknown type. */
 export function decodeRecord({ type, payload }: LogRecord): DiskRecord | null {
   if (type === TYPES.configuration) {
     const configuration = decodeConfiguration(payload)
@@ -57,6 +64,7 @@ export class Recovery {
   readonly #locations: EntryLocations
   #configuration: Configuration | null = null
   #snapshot: EntryId = { index: 0, term: 0 }
+  /** The first entry of each epoch in the log. */
   #terms: EntryId[] = []
   #first = 1
   #last = 0
@@ -67,17 +75,17 @@ export class Recovery {
   }
 
   record(record: RecoveredRecord): Result<undefined, 'corrupt'> {
-    const written = decodeRecord(record)
-    if (written === null) return corrupt(`A record of type ${record.type} cannot be read.`)
-    if (written.kind === 'configuration') this.#configuration = written.configuration
-    else if (written.kind === 'entries') {
-      this.#endAt(written.index - 1)
-      this.#locations.add(written.index, record.location)
-      for (const { index, term } of written.entries)
+    const diskRecord = decodeRecord(record)
+    if (diskRecord === null) return corrupt(`A record of type ${record.type} cannot be read.`)
+    if (diskRecord.kind === 'configuration') this.#configuration = diskRecord.configuration
+    else if (diskRecord.kind === 'entries') {
+      this.#endAt(diskRecord.index - 1)
+      this.#locations.add(diskRecord.index, record.location)
+      for (const { index, term } of diskRecord.entries)
         if (term !== this.#terms.at(-1)?.term) this.#terms.push({ index, term })
-      this.#last += written.entries.length
-    } else if (written.kind === 'cut') this.#endAt(written.index)
-    else this.#committed = written.index
+      this.#last += diskRecord.entries.length
+    } else if (diskRecord.kind === 'cut') this.#endAt(diskRecord.index)
+    else this.#committed = diskRecord.index
     return ok()
   }
 
@@ -95,14 +103,23 @@ export class Recovery {
     if (committed > this.#last)
       return corrupt(`Log entries ${this.#last + 1} to ${committed} were committed and are missing.`)
     // The epoch of the entry before the first must be known.
-    const begin =
+    const logStart =
       this.#first > index
         ? { firstIndex: this.#first, terms: [this.#snapshot, ...this.#terms] }
         : { firstIndex: this.#first + 1, terms: this.#terms }
-    return ok({ ...begin, configuration: this.#configuration, lastIndex: this.#last, committed, appliedIndex: index })
+    return ok({
+      ...logStart,
+      configuration: this.#configuration,
+      lastIndex: this.#last,
+      committed,
+      appliedIndex: index,
+    })
   }
 
-  /** After compaction the log may resume at any index. `finish` checks that a snapshot covers the gap. */
+  /**
+   * Makes `index` the end of the log. If it is outside the log, the log restarts empty after it, as happens after
+   * compaction. `finish` checks that a snapshot covers the gap.
+   */
   #endAt(index: number): void {
     if (index > this.#last || index < this.#first) {
       this.#first = index + 1

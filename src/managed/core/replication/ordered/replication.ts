@@ -1,6 +1,11 @@
 /**
  * Log replication: entries flow from the primary or head to the other members, and acknowledgements flow back. An entry
  * commits once every member has persisted it.
+ *
+ * An _epoch_ is the period of one configuration, like a Raft term. A _receiver_ is the replication progress of a node
+ * that this one sends entries to. The _reader_ is the primary, or the tail of a chain. `matched` is the index up to
+ * which the local log is known to equal that of the primary or head. `durableMatch` is the durable part of that.
+ * Setting `lastAck` to null makes another acknowledgement due. `alive` is a peer's last heartbeat.
  */
 import { present } from '#core/base'
 import { entryBytes, type Entry } from '../../log'
@@ -114,6 +119,9 @@ export function receiveEntries(
   log.commitTo(Math.min(committed, state.durableMatch))
 }
 
+/**
+ * Handles an acknowledgement: entries are durable up to `own` at the receiver, and up to `index` at its successors too.
+ */
 export function receiveStored(state: OrderedState, receiver: Receiver, { index, own }: Message<'stored'>): void {
   // A member that adopted the epoch later than this one has dropped the entries sent before then.
   if (receiver.own === null && own < receiver.next - 1) probe(state, receiver)
@@ -123,6 +131,9 @@ export function receiveStored(state: OrderedState, receiver: Receiver, { index, 
   if (own >= receiver.next) receiver.resumeAfter(own)
 }
 
+/**
+ * Handles a rejection by resending after `index`. `attempt` counts such resets, so that stale rejections are ignored.
+ */
 export function receiveBehind(receiver: Receiver, { attempt, index }: Message<'behind'>): void {
   if (attempt === receiver.attempt && receiver.snapshot === null) receiver.resumeAfter(index)
 }

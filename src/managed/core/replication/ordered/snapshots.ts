@@ -1,6 +1,9 @@
 /**
  * Snapshot transfer to a receiver that needs compacted entries. One chunk is in flight at a time, and each response
  * requests the next.
+ *
+ * A _receiver_ is the replication progress of a node that this one sends entries to. A snapshot's _head_ is its header,
+ * and `epochOf` gives the epoch (like a Raft term) of its last entry.
  */
 import { present } from '#core/base'
 import type { SnapshotHead } from '../../machine'
@@ -10,7 +13,7 @@ import type { OrderedState } from './state'
 
 export function beginSnapshot(state: OrderedState, receiver: Receiver): void {
   receiver.snapshot = {
-    head: present(state.config.snapshots.latest(), 'a snapshot holds what has left the log'),
+    head: present(state.config.snapshots.latest(), 'a snapshot covers the compacted entries'),
     next: 0,
     sentAtTick: state.ticks,
   }
@@ -18,7 +21,7 @@ export function beginSnapshot(state: OrderedState, receiver: Receiver): void {
 }
 
 function sendChunk(state: OrderedState, receiver: Receiver): void {
-  const snapshot = present(receiver.snapshot, 'a chunk is of a snapshot')
+  const snapshot = present(receiver.snapshot, 'a snapshot transfer is in progress')
   const { head, next: chunk } = snapshot
   const data = state.config.snapshots.read(head, chunk)
   snapshot.sentAtTick = state.ticks
@@ -50,7 +53,8 @@ export function receiveChunk(
 ): void {
   const { log, epoch } = state
   if (state.isInstalling || head.stateBytes > state.config.limits.snapshotBytesMax) return
-  if (head.index <= epoch.matched || log.term(head.index) === epochOf(head)) return matchedTo(state, head.index)
+  // The snapshot is not needed if the log already has its last entry.
+  if (head.index <= epoch.matched || log.term(head.index) === epochOf(head)) return advanceMatch(state, head.index)
   if (state.incoming?.from !== from || !isSame(state.incoming.head, head))
     state.incoming = { from, head, chunks: [], bytes: 0 }
   const { incoming } = state
@@ -71,12 +75,14 @@ export function receiveChunk(
 const isSame = (one: SnapshotHead, other: SnapshotHead): boolean =>
   one.index === other.index && one.stateHash === other.stateHash
 
+/** Resets the log to follow the snapshot, now that it is durable and the state is restored. */
 export function installed(state: OrderedState, head: SnapshotHead): void {
   state.log.reset({ index: head.index, term: epochOf(head) })
-  matchedTo(state, head.index)
+  advanceMatch(state, head.index)
 }
 
-function matchedTo({ epoch }: OrderedState, index: number): void {
+/** Records that the log matches the sender's up to `index`, and makes an acknowledgement due. */
+function advanceMatch({ epoch }: OrderedState, index: number): void {
   epoch.matched = Math.max(epoch.matched, index)
   epoch.lastAck = null
 }

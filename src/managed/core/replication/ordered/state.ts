@@ -1,6 +1,12 @@
 /**
  * The state of a primary-backup or chain member, and the effects collected in the current turn. The other files in this
  * folder implement the protocol as functions over it.
+ *
+ * A _turn_ is one batch of inputs, after which their effects are executed. A separate Raft group, the _configuration
+ * group_, decides the membership. An _epoch_ is the period of one configuration, like a Raft term. Its `first` member
+ * is the primary or head. The _roster_ lists all configured nodes; a configuration's `members` are those that are in
+ * sync. An _incarnation_ is a random number that identifies one start of a member's process. A _token_ is the number
+ * that identifies a pending local request.
  */
 import { LogAges, RemoteReads, type LogReader } from '../../log'
 import {
@@ -51,11 +57,13 @@ export class Output {
 
 export class OrderedState {
   readonly config: MachineConfig
+  /** `star` for primary-backup, `line` for chain. */
   readonly route: ReplicationRoute
   readonly incarnation: number
   readonly longTimeoutTicks: number
   readonly log: Journal
   readonly ages = new LogAges()
+  /** The highest log index accepted from peers. */
   readonly indexes: Ceiling
   readonly remoteReads: RemoteReads
   /** The other members on the roster. */
@@ -71,8 +79,10 @@ export class OrderedState {
   pendingControl: { readonly token: number; readonly control: Control; readonly untilTick: number } | null = null
   /** Ticks for which this epoch has been unable to commit. */
   brokenTicks = 0
+  /** When this member last proposed a configuration. */
   proposedAtTick = -Infinity
   #hasReportedLoss = false
+  /** A partially received snapshot. */
   incoming: {
     readonly from: string
     readonly head: SnapshotHead
@@ -95,7 +105,7 @@ export class OrderedState {
     this.epoch = new Epoch(this.durable, this, this.log.committed)
   }
 
-  /** The last index that is both durable here and matched in this epoch. */
+  /** The last index that is durable here and known to match the log of the primary or head. */
   get durableMatch(): number {
     return this.epoch.isLeader ? this.log.persisted : Math.min(this.epoch.matched, this.log.persisted)
   }
@@ -120,6 +130,7 @@ export class OrderedState {
     return number === 0 || this.isStranded || (first === this.config.nodeId && !isLeader) ? null : first
   }
 
+  /** A `candidate` is first in the configuration, but has restarted and needs a new epoch before it can lead. */
   get role(): 'leader' | 'candidate' | 'follower' | 'learner' {
     const { first, isLeader, isMember } = this.epoch
     if (first === this.config.nodeId) return isLeader ? 'leader' : 'candidate'

@@ -1,6 +1,11 @@
 /**
  * Anti-entropy with Merkle trees, as in Dynamo. A member pulls from each peer, descending the hash tree wherever their
  * digests differ. After a pass it has everything that the peer had when the pass began.
+ *
+ * A tree node is addressed by a hash `prefix`, which is empty for the root. A `digest` request carries the hashes
+ * (`sums`) of its children. The `differs` response has the keys of small differing subtrees, and the prefixes of larger
+ * ones. A leaf is read in pages: `from` is the first key, and `next` the following page's, or empty at the end. `holds`
+ * is the version vector of the writes that a member has.
  */
 import { coversAll, EMPTY_VECTOR, type Vector } from '../../clock'
 import { childrenOf, DEPTH } from './hash-tree'
@@ -18,6 +23,7 @@ const FEW_KEYS = 4
 type DigestRequest = Pick<Message<'digest'>, 'prefix' | 'from'>
 
 class Pass {
+  /** The peer's vector when it responded for the root. */
   holds: Vector = EMPTY_VECTOR
   readonly waiting: DigestRequest[] = [{ prefix: '', from: '' }]
   readonly inFlight = new Map<number, DigestRequest & { readonly atTick: number }>()
@@ -27,7 +33,7 @@ export class AntiEntropy {
   readonly #member: Member
   readonly #passes = new WeakMap<Peer, Pass>()
   /** Each peer's vector at the previous check. Writes that were merely in flight then have arrived by now. */
-  readonly #heldBefore = new WeakMap<Peer, Vector>()
+  readonly #previousVectors = new WeakMap<Peer, Vector>()
 
   constructor(member: Member) {
     this.#member = member
@@ -45,6 +51,9 @@ export class AntiEntropy {
     }
   }
 
+  /**
+   * True if a pass should start; also samples the peer's vector. A member that is not serving yet pulls once per peer.
+   */
   #isDue(peer: Peer): boolean {
     const {
       ticks,
@@ -54,28 +63,29 @@ export class AntiEntropy {
     } = this.#member
     if (!isServing) return !peer.isPulled
     if (ticks % timing.electionTicks !== 0) return false
-    const isBehind = !coversAll(replica.holds, this.#heldBefore.get(peer) ?? EMPTY_VECTOR)
-    this.#heldBefore.set(peer, peer.lastHeartbeat?.holds ?? EMPTY_VECTOR)
+    const isBehind = !coversAll(replica.holds, this.#previousVectors.get(peer) ?? EMPTY_VECTOR)
+    this.#previousVectors.set(peer, peer.lastHeartbeat?.holds ?? EMPTY_VECTOR)
     return isBehind || ticks % (PASS_EVERY_TIMEOUTS * timing.electionTicks) === 0
   }
 
   handleDigest(peer: Peer, digest: Message<'digest'>): void {
     const { replica, config } = this.#member
-    const found =
+    const differences =
       digest.prefix.length < DEPTH
-        ? this.#differing(digest)
+        ? this.#compareChildren(digest)
         : {
             prefixes: [],
             ...replica.page(replica.tree.names(digest.prefix, digest.from), config.limits.appendBytesMax),
           }
     this.#member.send(
       [peer.id],
-      { kind: 'differs', request: digest.request, holds: replica.holds, ...found },
-      found.entries.length > 0 ? 'state' : 'differs',
+      { kind: 'differs', request: digest.request, holds: replica.holds, ...differences },
+      // The label for metrics.
+      differences.entries.length > 0 ? 'state' : 'differs',
     )
   }
 
-  #differing({ prefix, sums }: Message<'digest'>): Pick<Message<'differs'>, 'entries' | 'prefixes' | 'next'> {
+  #compareChildren({ prefix, sums }: Message<'digest'>): Pick<Message<'differs'>, 'entries' | 'prefixes' | 'next'> {
     const { replica, config } = this.#member
     const entries: Entry[] = []
     const prefixes: string[] = []
@@ -113,6 +123,7 @@ export class AntiEntropy {
     this.#advance(peer, pass)
   }
 
+  /** Sends waiting requests up to the in-flight limit, and completes the pass when none remain. */
   #advance(peer: Peer, pass: Pass): void {
     const member = this.#member
     this.#passes.set(peer, pass)

@@ -2,6 +2,14 @@
  * Coordinates a client request, as in Dynamo, in up to two rounds: read from R members, then write to W. The
  * coordinator merges every response into its own replica. It counts itself in both rounds, which is safe because none
  * of its messages is sent before its own records are durable.
+ *
+ * The message pairs are `read`/`has` and `store`/`stored`. A `store` of a new write covers the coordinator's sequence
+ * numbers in (`after`, `upTo`]; both are 0 in a repair. `holds` is the version vector of the writes that a member has.
+ * A _name_ is a key prefixed with its type: register, counter or set.
+ *
+ * A client request's `after` is its session's _position_: a version vector of the writes that it must see, plus a
+ * timestamp under `POSITION_STAMP`. `not-yet` fails a request without effect, `unknown` means that a write may still
+ * take effect, and `other-lineage` that the position is from another cluster.
  */
 import { coversAll, EMPTY_VECTOR, join, numberOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type LeaderlessOutcome, type LeaderlessRequest } from '../../machine'
@@ -32,6 +40,8 @@ import { bytesOf, digestOf } from './replica'
 const ROUND_TIMEOUTS = { read: { ms: 1_000, timeouts: 2 }, store: { ms: 3_000, timeouts: 3 } } as const
 /** The memory limit for rounds in flight. */
 const ROUNDS_BYTES_MAX = 64 * 1024 * 1024
+/** Caps the page size that a scan requests from each member. */
+const SCAN_KEYS_MAX = 2 ** 20
 
 type Scan = Extract<Query, { kind: 'scan' }>
 type Responses = ReadonlyMap<string, Message<'has'>>
@@ -44,10 +54,13 @@ interface Round {
   readonly responses: Map<string, Message<'has'>>
   readonly hasQuorum: (members: number) => boolean
   readonly done: () => void
+  /** The outcome if the round times out. */
   readonly expired: LeaderlessOutcome
 }
 
+/** A limit of 0 selects only the name `from`. */
 const singleKey = (name: string): Range => ({ prefix: '', from: name, limit: 0 })
+/** A successful outcome. `ageMs` bounds the reply's staleness; null if unknown. */
 const answered = (reply: Uint8Array, vector = EMPTY_VECTOR, ageMs: number | null = null): LeaderlessOutcome => ({
   kind: 'answered',
   reply,
@@ -68,10 +81,10 @@ export class Coordinator {
     this.#quorumsOverlap = quorumsOverlap(member.quorums, member.config.members.length)
   }
 
-  request(stamped: LeaderlessRequest): void {
+  request(original: LeaderlessRequest): void {
     const member = this.#member
-    const stamp = numberOf(stamped.after, POSITION_STAMP)
-    const request = { ...stamped, after: new Map(stamped.after) }
+    const stamp = numberOf(original.after, POSITION_STAMP)
+    const request = { ...original, after: new Map(original.after) }
     request.after.delete(POSITION_STAMP)
     const decoded = readRequest(request.kind, request.bytes)
     if (decoded.kind === 'reply') return this.#respond(request, answered(decoded.reply))
@@ -136,7 +149,7 @@ export class Coordinator {
    * Returns keys only as far as every responder's page reaches. Each key is read as by `get`, but the result is not a
    * snapshot.
    */
-  #scan(request: LeaderlessRequest, scan: Scan, limit = Math.min(scan.limit, 2 ** 20) + 1): void {
+  #scan(request: LeaderlessRequest, scan: Scan, limit = Math.min(scan.limit, SCAN_KEYS_MAX) + 1): void {
     const range = {
       prefix: nameOf('register', scan.prefix),
       from: nameOf('register', scan.from < scan.prefix ? scan.prefix : scan.from),
@@ -144,19 +157,19 @@ export class Coordinator {
     }
     this.#readQuorum(request, range, EMPTY_VECTOR, (responses) => {
       const own = this.#readLocal(range)
-      const [cut] = [own, ...responses.values()]
+      const [pageEnd] = [own, ...responses.values()]
         .filter(({ next }) => next > range.from)
         .map(({ next }) => keyOf(next))
         .filter((key) => scan.to === null || key < scan.to)
         .sort()
-      const reply = this.#member.replica.keys.answer({ ...scan, to: cut ?? scan.to })
-      if (cut === undefined || reply.kind !== 'pairs') this.#finishRead(request, own.entries, responses, reply)
+      const reply = this.#member.replica.keys.answer({ ...scan, to: pageEnd ?? scan.to })
+      if (pageEnd === undefined || reply.kind !== 'pairs') this.#finishRead(request, own.entries, responses, reply)
       else if (reply.pairs.length > 0 || reply.more)
         this.#finishRead(request, own.entries, responses, { ...reply, more: true })
       // The page held only tombstones, so continue with a larger one.
       else
         this.#repair(request, own.entries, responses, () => {
-          this.#scan(request, { ...scan, from: cut }, Math.min(2 * limit, 2 ** 20))
+          this.#scan(request, { ...scan, from: pageEnd }, Math.min(2 * limit, SCAN_KEYS_MAX))
         })
     })
   }
@@ -178,7 +191,7 @@ export class Coordinator {
    */
   #repair(request: LeaderlessRequest, entries: readonly Entry[], responses: Responses, done: () => void): void {
     if (entries.length === 0) return done()
-    const digests = (of: readonly Entry[]): string => of.map(({ name, state }) => digestOf(name, state)).join()
+    const digests = (list: readonly Entry[]): string => list.map(({ name, state }) => digestOf(name, state)).join()
     const own = digests(entries)
     const holders = new Set(
       [...responses].filter(([, response]) => digests(response.entries) === own).map(([id]) => id),
@@ -292,6 +305,7 @@ export class Coordinator {
     })
   }
 
+  /** Starts a round, or completes it at once if it already has a quorum. */
   #open(round: Round): void {
     const { message } = round
     const hasQuorum = round.hasQuorum(1 + round.responders.size)
@@ -306,7 +320,7 @@ export class Coordinator {
     this.#rounds.set(message.request, { ...round, sinceTick: this.#member.ticks, bytes })
   }
 
-  /** A read is resent even to members that have responded, since they may have caught up with the session. */
+  /** Sends a round's message. A read also goes to members that have responded, since they may have caught up. */
   #send({ message, responders }: Round): void {
     this.#member.send(
       [...this.#member.peers.keys()].filter((id) => message.kind === 'read' || !responders.has(id)),

@@ -1,4 +1,14 @@
-/** Builds the observation that a quorum member reports: peer lag, unreplicated writes, conflicts and tombstones. */
+/**
+ * Builds the observation that a quorum member reports: peer lag, unreplicated writes, conflicts and tombstones.
+ *
+ * In the observation, `rule` gives the read and write quorum sizes, `onlyHere` the writes that no peer has yet, and
+ * `kept` what cannot be purged until the peers in `waitsFor` catch up. `refill: 'others'` means that the member is
+ * still copying its peers' data. There is no log and no leader epoch (`fence`).
+ *
+ * `member.number` is the sequence number of this member's last write, and a peer has its writes up to `upTo`. `hints`
+ * remembers the recent ones that some peer lacks. A peer's `settled` vector covers the tombstones that it no longer
+ * needs.
+ */
 import { coversAll } from '../../clock'
 import { unknown, type GroupObservation, type PeerObservation, type LeaderlessObservation } from '#core/observation'
 import type { Hints } from './hints'
@@ -17,7 +27,7 @@ export function describe(member: Member, hints: Hints): GroupObservation {
     fence: NO_LOG,
     leaderId: null,
     log: { firstAvailable: NO_LOG, last: NO_LOG, persisted: NO_LOG, committed: NO_LOG, applied: NO_LOG },
-    peers: [...member.peers.values()].map((peer) => peerOf(member, hints, peer)),
+    peers: [...member.peers.values()].map((peer) => describePeer(member, hints, peer)),
     store: {
       onlyHere: onlyHere(member, hints),
       conflicts: member.replica.keys.conflicts.describe(),
@@ -33,16 +43,20 @@ function oldestMs(member: Member, hints: Hints, upTo: number): number | null {
   return ticks === null ? null : ticks * member.config.timing.tickMs
 }
 
-function peerOf(member: Member, hints: Hints, { id, upTo, lastHeartbeat, lastContactTick }: Peer): PeerObservation {
-  const ms = oldestMs(member, hints, upTo)
+function describePeer(
+  member: Member,
+  hints: Hints,
+  { id, upTo, lastHeartbeat, lastContactTick }: Peer,
+): PeerObservation {
+  const ageMs = oldestMs(member, hints, upTo)
   return {
     id,
     stage: 'flushed',
     position: NO_LOG,
-    flow: ms === null ? 'catchup' : 'streaming',
+    flow: ageMs === null ? 'catchup' : 'streaming',
     lag: {
-      entries: lastHeartbeat === null && ms === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)),
-      seconds: ms === null ? UNMEASURED : ms / 1000,
+      entries: lastHeartbeat === null && ageMs === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)),
+      seconds: ageMs === null ? UNMEASURED : ageMs / 1000,
       bytes: UNMEASURED,
       silentForMs: (member.ticks - (lastContactTick ?? 0)) * member.config.timing.tickMs,
       basis: 'leader-progress',
@@ -55,9 +69,9 @@ function onlyHere(member: Member, hints: Hints): LeaderlessObservation['onlyHere
   if (member.quorums.write > 1) return { updates: 0, oldestForMs: 0 }
   const peers = [...member.peers.values()]
   const upTo = Math.max(0, ...peers.map((peer) => peer.upTo))
-  const ms = oldestMs(member, hints, upTo)
-  const isKnown = ms !== null || peers.length === 0 || peers.some(({ lastHeartbeat }) => lastHeartbeat !== null)
-  return { updates: isKnown ? Math.max(0, member.number - upTo) : UNMEASURED, oldestForMs: ms ?? UNMEASURED }
+  const ageMs = oldestMs(member, hints, upTo)
+  const isKnown = ageMs !== null || peers.length === 0 || peers.some(({ lastHeartbeat }) => lastHeartbeat !== null)
+  return { updates: isKnown ? Math.max(0, member.number - upTo) : UNMEASURED, oldestForMs: ageMs ?? UNMEASURED }
 }
 
 function retainedOf({ replica: { keys }, peers }: Member): LeaderlessObservation['kept'] {

@@ -1,15 +1,22 @@
-/** The traits and options of quorum replication, and the rules for its quorum sizes R and W. */
+/**
+ * The traits and options of quorum replication, and the rules for its quorum sizes R and W.
+ *
+ * `sizes` are the allowed group sizes, `easyRatePerSecond` is the load generator's initial rate, and `epoch` the kind
+ * of number that orders leaders. `copiesMin` is the least number of disks that hold an acknowledged write. An option's
+ * `notation` is its command-line name, and `changes` says whether changing it takes a rolling restart or a stopped
+ * cluster.
+ */
 import { LEADER_OPTIONS, withDefaults, type Level, type OptionValue, type ProtocolDescription } from '../../machine'
 import { CONFLICTS_OPTION } from '../keys/option'
 
-type Chosen = Readonly<Partial<Record<string, OptionValue>>>
+type ChosenOptions = Readonly<Partial<Record<string, OptionValue>>>
 
 export interface Quorums {
   readonly read: number
   readonly write: number
 }
 
-/** The default, 0, stands for a majority. */
+/** The common fields of the R and W options. The default, 0, stands for a majority. */
 const SIZE = { kind: 'number', unit: 'members', min: 0, max: 7, default: 0, changes: 'stopped' } as const
 const OPTIONS = {
   conflicts: { ...CONFLICTS_OPTION, default: 'last-write' },
@@ -18,7 +25,7 @@ const OPTIONS = {
   snapshotAfterEntries: LEADER_OPTIONS.snapshotAfterEntries,
 } as const
 
-export const quorumOptionsOf = (chosen: Chosen) => withDefaults(OPTIONS, chosen)
+export const quorumOptionsOf = (chosen: ChosenOptions) => withDefaults(OPTIONS, chosen)
 
 export function quorumsOf({ read, write }: Quorums, members: number): Quorums {
   const majority = Math.floor(members / 2) + 1

@@ -23,6 +23,7 @@ export class HashTree {
     return this.#nodes.get(prefix)?.sum ?? 0
   }
 
+  /** The number of keys under a prefix. */
   keys(prefix: string): number {
     return this.#nodes.get(prefix)?.keys ?? 0
   }

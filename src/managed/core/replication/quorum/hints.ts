@@ -2,6 +2,9 @@
  * Hinted handoff: the coordinator remembers the key of each of its writes until every peer has it, and sends a
  * returning peer what it missed. Hints are in memory only and never count towards W. Anti-entropy repairs what they no
  * longer cover.
+ *
+ * A member numbers its writes consecutively, and a peer has acknowledged them up to `peer.upTo`. A _name_ is a key
+ * prefixed with its type: register, counter or set.
  */
 import type { Member, Peer } from './member'
 
@@ -49,6 +52,10 @@ export class Hints {
     return !isInFlight && this.#member.isReachable(peer) && (this.ageOf(peer.upTo + 1) ?? 0) >= retryTicks
   }
 
+  /**
+   * Sends the current state of the keys written in (`after`, `upTo`], as many as fit. `next` is the first name that did
+   * not fit, or empty. Request id 0 means that nothing waits for the response.
+   */
   #handOff(peer: Peer): void {
     const { replica, config, ticks } = this.#member
     const after = peer.upTo

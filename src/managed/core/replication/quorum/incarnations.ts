@@ -7,6 +7,9 @@
  * (rebuilding). First every peer must learn the new incarnation, after which it drops frames of the old one and purges
  * no tombstones. Then the member pulls from every peer. That restores all that it had acknowledged, and gives it the
  * highest of its sequence numbers that any member can ever see.
+ *
+ * A _generation_ counts a member's rebuilds. Incarnation 0 means unknown. A peer's `lastHeartbeat` is null until it
+ * knows this member's current incarnation. The _floor_ is a version vector that stands in for all purged tombstones.
  */
 import { EMPTY_VECTOR, join, numberOf } from '../../clock'
 import type { Member } from './member'
@@ -29,8 +32,9 @@ export function startIncarnation(member: Member, generation: number): void {
   for (const id of member.peers.keys()) member.resetPeer(id)
 }
 
-export function startRebuild(member: Member, after = member.incarnation): void {
-  startIncarnation(member, generationOf(after) + 1)
+/** Starts a rebuild, in the generation after that of the incarnation `superseded`. */
+export function startRebuild(member: Member, superseded = member.incarnation): void {
+  startIncarnation(member, generationOf(superseded) + 1)
 }
 
 /** Records a peer's incarnation. Returns false if it is superseded. */
@@ -53,6 +57,7 @@ export const isSupersededBy = (member: Member, incarnation: number): boolean =>
 export const isKnownToAll = ({ peers }: Member): boolean =>
   [...peers.values()].every(({ lastHeartbeat }) => lastHeartbeat !== null)
 
+/** Starts serving once a majority knows a new member, or a rebuilding one has pulled from every peer. */
 export function serveIfReady(member: Member): void {
   const { replica, id } = member
   const peers = [...member.peers.values()]

@@ -1,6 +1,11 @@
 /**
  * One member of a Dynamo-style quorum group. It dispatches requests and messages to the coordinator, hinted handoff and
  * anti-entropy, serves as a replica, and exchanges heartbeats. See docs/internals/protocols/quorum.md.
+ *
+ * `have` is the heartbeat. The request/response pairs are `read`/`has`, `store`/`stored`, and `digest`/`differs` for
+ * anti-entropy. `holds` is the version vector of the writes that a member has. The _floor_ is a version vector that
+ * stands in for all purged tombstones. An _incarnation_ identifies one disk of a member. A member that finds that it
+ * has lost data starts a new one, and rebuilds from its peers in the stage `filling`.
  */
 import { coversAll, numberOf, type Vector } from '../../clock'
 import {
@@ -50,6 +55,7 @@ export class QuorumMachine extends KeyStore implements LeaderlessMachine {
   }
 
   start(): void {
+    // An empty disk has no incarnation. Generation 0 is a first start, and later ones are rebuilds.
     if (this.member.incarnation === 0) startIncarnation(this.member, this.#isRebuild ? 1 : 0)
     this.#sendHeartbeats()
   }
@@ -70,6 +76,10 @@ export class QuorumMachine extends KeyStore implements LeaderlessMachine {
     this.#coordinator.request(request)
   }
 
+  /**
+   * Returns a label for metrics: the message kind, or `late` if it is from a superseded incarnation. Null if it is
+   * malformed or from a non-member.
+   */
   receive(from: string, bytes: Uint8Array): string | null {
     const { member } = this
     const decoded = decodeMessage(bytes)
@@ -85,6 +95,7 @@ export class QuorumMachine extends KeyStore implements LeaderlessMachine {
       return message.kind
     }
     if (!acceptIncarnation(member, from, incarnation)) return 'late'
+    // Data was lost here if the peer knows a later incarnation of this member, or more of its writes than it does.
     if (message.kind === 'have' && isSupersededBy(member, message.yourIncarnation))
       startRebuild(member, message.yourIncarnation)
     else if (
@@ -118,6 +129,7 @@ export class QuorumMachine extends KeyStore implements LeaderlessMachine {
       case 'has':
         return this.#coordinator.handleResponse(peer.id, message)
       case 'store':
+        // The message covers the peer's writes in (`after`, `upTo`]. They count as held only if that leaves no gap.
         if (message.after <= numberOf(replica.holds, peer.id)) replica.markHeld(new Map([[peer.id, message.upTo]]))
         return member.send([peer.id], { kind: 'stored', request, upTo: numberOf(replica.holds, peer.id) })
       case 'stored':
@@ -146,6 +158,7 @@ export class QuorumMachine extends KeyStore implements LeaderlessMachine {
     const { id, incarnation, replica } = this.member
     checkClockSkew(this.member, peer.id, heartbeat.wallMs)
     if (heartbeat.yourIncarnation !== incarnation) return
+    // Every member once had the writes below a floor, so lacking any means data loss.
     if (this.member.isServing && !coversAll(replica.holds, heartbeat.floor)) return startRebuild(this.member)
     // A write that the peer made before it had a deletion may lose to that deletion. The two must be merged before the
     // tombstone is purged.

@@ -1,4 +1,9 @@
-/** The state shared by the components of a quorum member: replica, peers, ticks and output. */
+/**
+ * The state shared by the components of a quorum member: replica, peers, ticks and output.
+ *
+ * An _incarnation_ identifies one disk of a member, and changes when it is rebuilt. `holds` is the version vector of
+ * the writes that a member has. `lineage` is the cluster's unique id.
+ */
 import { EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { LeaderlessConfig, LeaderlessOutput } from '../../machine'
 import type { ConflictPolicy } from '../keys'
@@ -24,7 +29,7 @@ export class Peer {
    * it covers may be purged.
    */
   settled: Vector = EMPTY_VECTOR
-  /** It holds all writes of this member up to this number. */
+  /** The peer has all of this member's writes up to this sequence number. */
   upTo = 0
   /** An anti-entropy pass with this peer has completed. */
   isPulled = false
@@ -44,7 +49,7 @@ export class Member {
   /** Ticks until an unanswered request is resent. */
   readonly retryTicks: number
   ticks = 0
-  #request: number
+  #lastRequestId: number
 
   constructor(config: LeaderlessConfig, out: LeaderlessOutput, options: QuorumOptions) {
     this.id = config.nodeId
@@ -65,7 +70,7 @@ export class Member {
     )
     this.retryTicks = Math.ceil(config.timing.electionTicks / 2)
     // Start at a random id, so that a response from before a restart matches no request.
-    this.#request = config.random.integer(0, 2 ** 24) * 2 ** 24
+    this.#lastRequestId = config.random.integer(0, 2 ** 24) * 2 ** 24
     for (const { id } of config.members) if (id !== this.id) this.resetPeer(id)
   }
 
@@ -95,10 +100,12 @@ export class Member {
     return lastContactTick !== null && this.ticks - lastContactTick <= 2 * this.config.timing.electionTicks
   }
 
+  /** Allocates a request id. */
   nextRequest(): number {
-    return ++this.#request
+    return ++this.#lastRequestId
   }
 
+  /** Sends a message to each of `ids`. `kind` is its label in metrics. */
   send(ids: readonly string[], message: Message, kind: string = message.kind): void {
     if (ids.length === 0) return
     const bytes = encodeMessage(this.incarnation, message)

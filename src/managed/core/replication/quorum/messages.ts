@@ -2,6 +2,10 @@
  * The messages of quorum replication and their encoding. The request/response pairs are `read`/`has`, `store`/`stored`,
  * and `digest`/`differs` for anti-entropy. `holds` is the version vector of the writes that the sender has. Decoding
  * never throws.
+ *
+ * A _name_ is a key prefixed with its type: register, counter or set. The _floor_ is a version vector that stands in
+ * for all purged tombstones. A _stamp_ is a hybrid logical clock timestamp. An _incarnation_ identifies one disk of a
+ * member.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import { readVector, writeVector, type Vector } from '../../clock'

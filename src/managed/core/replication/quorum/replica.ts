@@ -1,6 +1,11 @@
 /**
  * The durable state of a quorum member. Every change writes a log record, which is replayed by the same code that made
  * the change.
+ *
+ * A _dot_ (writer, sequence number) identifies one write, and a version vector _covers_ the dots up to its number for
+ * each writer. A key's state is its _versions_ (the writes not yet superseded) and its _context_ (a version vector of
+ * all writes seen). A _name_ is a key prefixed with its type: register, counter or set. A _stamp_ is a hybrid logical
+ * clock timestamp. An _incarnation_ identifies one disk of a member.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 import {
@@ -108,6 +113,7 @@ export class Replica {
     this.#write({ type: RECORDS.state, payload: writeEntry(new ByteWriter(), entry).varint(nowMs).bytes })
   }
 
+  /** Records that the keys now reflect every write that `vector` covers. */
   markHeld(vector: Vector): void {
     if (coversAll(this.holds, vector)) return
     this.holds = join(this.holds, vector)
@@ -124,16 +130,17 @@ export class Replica {
     if (names.length > 0) this.raiseFloor(stable, names)
   }
 
+  /** Raises the floor, and purges the tombstones in `names`. */
   raiseFloor(floor: Vector, names: readonly string[] = []): void {
     const out = writeVector(new ByteWriter(), floor)
-    this.#record(
+    this.#applyAndWrite(
       RECORDS.forgotten,
       out.list(names, (name) => writeName(out, name)),
     )
   }
 
   setIncarnation(id: string, incarnation: number, stage = this.stage): void {
-    this.#record(
+    this.#applyAndWrite(
       RECORDS.lives,
       this.#writeIncarnations(new ByteWriter(), new Map(this.incarnations).set(id, incarnation), stage),
     )
@@ -153,6 +160,7 @@ export class Replica {
     return { entries, next: '' }
   }
 
+  /** Returns one page of a range. A limit of 0 selects only the name `from`. */
   read(range: Range, bytesMax: number): Page {
     return range.limit === 0 ? this.page([range.from], bytesMax) : this.page(this.#names(range), bytesMax, range.limit)
   }
@@ -164,6 +172,7 @@ export class Replica {
     }
   }
 
+  /** Applies a log record. Returns false if it is malformed. */
   replay({ type, payload }: LogRecord): boolean {
     const reader = new ByteReader(payload)
     if (type === RECORDS.state) this.#set(readEntry(reader), reader.varint())
@@ -191,7 +200,7 @@ export class Replica {
     for (const name of this.keys.names()) this.tree.change(name, 0, digestOf(name, this.keys.get(name)))
   }
 
-  #record(type: number, { bytes: payload }: ByteWriter): void {
+  #applyAndWrite(type: number, { bytes: payload }: ByteWriter): void {
     this.replay({ type, payload })
     this.#write({ type, payload })
   }

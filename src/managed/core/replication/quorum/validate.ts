@@ -1,4 +1,11 @@
-/** Validates incoming quorum messages, and rejects those that no correct member could have sent. */
+/**
+ * Validates incoming quorum messages, and rejects those that no correct member could have sent.
+ *
+ * The checks return the reason for rejection, or null for a valid message. `…-out-of-reach` means an implausibly high
+ * number. `have` is the heartbeat. `holds` is the version vector of the writes that a member has. The _floor_ is a
+ * version vector that stands in for all purged tombstones. A _stamp_ is a hybrid logical clock timestamp. An
+ * _incarnation_ identifies one disk of a member.
+ */
 import { coversAll, HybridClock, numberOf, type Vector } from '../../clock'
 import { INDEX_HEADROOM, type FrameRefusal } from '../../machine'
 import { highestStamp, merge } from '../keys'
@@ -7,7 +14,7 @@ import type { Member } from './member'
 import type { Message } from './messages'
 import { bytesOf } from './replica'
 
-/** Larger than seven members can make one key, and smaller than the limit of a record or frame. */
+/** Size limit of one key: more than seven members' concurrent writes can reach, less than a record or frame holds. */
 const STATE_BYTES_MAX = 6 * 1024 * 1024
 /** How far a timestamp may exceed the cap on wall time, or this member's clock. */
 const STAMPS_AHEAD_MAX = 2 ** 32
@@ -16,6 +23,7 @@ const STAMPS_AHEAD_MAX = 2 ** 32
 export function vectorsOf(message: Message, from: string, to: string): readonly Vector[] {
   const vectors = 'entries' in message ? message.entries.map(({ state }) => state.context) : []
   if ('holds' in message) vectors.push(message.holds)
+  // `upTo` counts the sender's writes in a `store`, and the receiver's in its acknowledgement.
   if ('upTo' in message) vectors.push(new Map<string, number>().set(message.kind === 'store' ? from : to, message.upTo))
   return vectors
 }
