@@ -4,6 +4,7 @@
  * the console each result.
  */
 import * as v from 'valibot'
+import type { Localized } from '#core/base'
 import type { NodeStart } from './agent'
 import { call, stream } from './define'
 import { SSH_REJECTED_CODES } from './ssh-connection'
@@ -86,7 +87,7 @@ export const hostDaemonContract = {
     HOST_ERRORS,
   ),
   /** Tests a connection from this host to the address, and measures how long it takes. */
-  'port.try': call<{ readonly why: string | null; readonly tookMs: number }>('admin')(
+  'port.try': call<{ readonly why: string | null; readonly tookMs: number } & Localized<'why'>>('admin')(
     v.object({ address: v.pipe(v.string(), v.maxLength(255)), port }),
     [],
   ),

@@ -4,7 +4,7 @@ import type { Agent, IncomingMessage, RequestOptions } from 'node:http'
 import { pipeline, type Duplex, type Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import * as v from 'valibot'
-import { ok } from '#core/base'
+import { english, errorText, localize, mapText, ok, t, TextError, type Text } from '#core/base'
 import { agentOf, destinationOf, endpointOf, exchange, ProxyError, type Destination } from '../outgoing'
 import { connectToServer, type Dial } from './dial'
 import { quote, type ApiFailure, type Attempt } from './failure'
@@ -17,7 +17,7 @@ export const RESPONSE_BYTES_MAX = 32 * 1024 * 1024
 export interface ApiRequest {
   readonly path: string
   /** What it needs, in the words of RBAC: "list pods in namespace db". */
-  readonly privilege: string
+  readonly privilege: Text
   /** For the whole response. */
   readonly timeoutMs?: number
 }
@@ -45,7 +45,7 @@ export async function readText(body: Readable): Promise<string> {
   const [parts, filter] = [[] as string[], new ManagedFieldsFilter()]
   let bytes = 0
   for await (const part of body as AsyncIterable<Buffer>) {
-    if ((bytes += part.length) > RESPONSE_BYTES_MAX) throw new Error('its response is larger than 32 MiB')
+    if ((bytes += part.length) > RESPONSE_BYTES_MAX) throw new TextError(t`its response is larger than 32 MiB`)
     parts.push(filter.decode(part))
   }
   return parts.join('')
@@ -86,8 +86,11 @@ export class ApiClient {
     if (status !== 200) return { ok: false, error: this.refusal(what, status, text) }
     const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text)
     if (parsed.success) return ok({ ...(parsed.output as object), dateMs })
-    const message = `${this.#subject} sent a response that is not of Kubernetes.`
-    return { ok: false, error: { code: 'bad-answer', message, hint: 'Check the server in the kubeconfig.' } }
+    const message = t`${this.#subject} sent a response that is not of Kubernetes.`
+    return {
+      ok: false,
+      error: { code: 'bad-answer', ...localize({ message, hint: t`Check the server in the kubeconfig.` }) },
+    }
   }
 
   /** Returns a response of any status but 401. */
@@ -151,22 +154,30 @@ export class ApiClient {
       return {
         status,
         code: 'auth-failed',
-        message: `${this.#subject} rejects the credentials: the token or certificate has expired or was revoked.`,
-        hint: `Log in again, or renew them in the kubeconfig, until \`kubectl --context ${context} version\` works. They are read again by themselves.`,
+        ...localize({
+          message: t`${this.#subject} rejects the credentials: the token or certificate has expired or was revoked.`,
+          hint: t`Log in again, or renew them in the kubeconfig, until \`kubectl --context ${context} version\` works. They are read again by themselves.`,
+        }),
       }
     if (status === 403)
       return {
         status,
         code: 'no-rights',
-        message: `The user of context ${context} may not ${privilege}.`,
-        hint: 'Grant that in a Role or ClusterRole.',
+        ...localize({
+          message: t`The user of context ${context} may not ${privilege}.`,
+          hint: t`Grant that in a Role or ClusterRole.`,
+        }),
       }
     const parsed = v.safeParse(statusSchema, text)
     return {
       status,
       code: status >= 429 ? 'unreachable' : 'bad-answer',
-      message: `${this.#subject} responded with ${status}${parsed.success ? `: ${quote(parsed.output.message)}` : ''}.`,
-      hint: `Check it with \`kubectl --context ${context} get --raw /readyz\`.`,
+      ...localize({
+        message: parsed.success
+          ? t`${this.#subject} responded with ${status}: ${quote(parsed.output.message)}.`
+          : t`${this.#subject} responded with ${status}.`,
+        hint: t`Check it with \`kubectl --context ${context} get --raw /readyz\`.`,
+      }),
     }
   }
 
@@ -179,29 +190,41 @@ export class ApiClient {
     return this.login.latest?.ok ? this.login.latest.value.name : this.login.name
   }
 
-  get #subject(): string {
+  get #subject(): Text {
     const { latest } = this.login
     const server = this.#options.server ?? (latest?.ok ? destinationOf(latest.value.server) : null)
-    return `The API server ${server ? `${endpointOf(server)} ` : ''}of context ${this.#contextName}`
+    return server
+      ? t`The API server ${endpointOf(server)} of context ${this.#contextName}`
+      : t`The API server of context ${this.#contextName}`
   }
 
   #socketFailure(cause: NodeJS.ErrnoException): ApiFailure {
-    const reason = quote(cause.message || String(cause.code))
+    const reason = mapText(errorText(cause) || String(cause.code), quote)
     if (cause instanceof ProxyError) {
-      const hint = 'Check proxy-url in the kubeconfig, or else HTTPS_PROXY and NO_PROXY.'
-      return { cause, code: 'unreachable', message: `${this.#subject} is unreachable: ${reason}.`, hint }
+      const hint = t`Check proxy-url in the kubeconfig, or else HTTPS_PROXY and NO_PROXY.`
+      return {
+        cause,
+        code: 'unreachable',
+        ...localize({ message: t`${this.#subject} is unreachable: ${reason}.`, hint }),
+      }
     }
     return TLS_ERROR_CODES.test(String(cause.code))
       ? {
           code: 'certificate-rejected',
-          message: `${this.#subject} failed the TLS handshake: ${reason}.`,
-          hint: 'Check the certificates and tls-server-name in the kubeconfig.',
+          ...localize({
+            message: t`${this.#subject} failed the TLS handshake: ${reason}.`,
+            hint: t`Check the certificates and tls-server-name in the kubeconfig.`,
+          }),
         }
       : {
           cause,
           code: 'unreachable',
-          message: `${this.#subject} ${reason.includes('ECONNREFUSED') ? 'refuses connections' : `is unreachable: ${reason}`}.`,
-          hint: 'Check the network and the VPN, and that the server runs.',
+          ...localize({
+            message: english(reason).includes('ECONNREFUSED')
+              ? t`${this.#subject} refuses connections.`
+              : t`${this.#subject} is unreachable: ${reason}.`,
+            hint: t`Check the network and the VPN, and that the server runs.`,
+          }),
         }
   }
 

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import type { HostCommand } from '#contract/hosts'
-import { fail, KUBERNETES_SCHEME, ok, type Result } from '#core/base'
+import { bySurface, fail, KUBERNETES_SCHEME, ok, t, type Result, type Text } from '#core/base'
 import { IN_BACKGROUND, killTree, spawnProgram } from '../programs'
 import { quote, type Attempt } from './failure'
 import type { Context, ExecPlugin } from './kubeconfig'
@@ -72,14 +72,16 @@ export interface PluginOptions {
   readonly signal: AbortSignal
 }
 
-const subjectOf = ({ command }: ExecPlugin, { name }: Context): string =>
-  `The exec plug-in ${path.basename(command)} of context ${name}`
+const subjectOf = ({ command }: ExecPlugin, { name }: Context): Text =>
+  t`The exec plug-in ${path.basename(command)} of context ${name}`
 
 const notStarted = (plugin: ExecPlugin, context: Context, error: unknown): Result<never, 'plugin-failed'> =>
   fail(
     'plugin-failed',
-    `${subjectOf(plugin, context)} cannot be started (${(error as NodeJS.ErrnoException).code ?? 'unknown error'}).`,
-    `${quote(plugin.installHint) || 'Install it, or give its full path in the kubeconfig'}.`,
+    t`${subjectOf(plugin, context)} cannot be started (${(error as NodeJS.ErrnoException).code ?? t`unknown error`}).`,
+    quote(plugin.installHint)
+      ? `${quote(plugin.installHint)}.`
+      : t`Install it, or give its full path in the kubeconfig.`,
   )
 
 async function readOutput(
@@ -89,7 +91,7 @@ async function readOutput(
 ): Promise<Result<string, 'plugin-failed'>> {
   const { command, args, env, file } = plugin
   const subject = subjectOf(plugin, context)
-  const logIn = `Run \`kubectl --context ${context.name} version\` in a terminal, and log in there if it asks.`
+  const logIn = t`Run \`kubectl --context ${context.name} version\` in a terminal, and log in there if it asks.`
   const child = spawnProgram(
     path.basename(command) === command ? command : path.resolve(path.dirname(file), command),
     args,
@@ -110,22 +112,26 @@ async function readOutput(
       signal.removeEventListener('abort', onAbort)
       resolve(result)
     }
-    const stop = (what: string): void => {
+    const stop = (message: Text): void => {
       killTree(child)
       for (const stream of [child.stdout, child.stderr]) stream.destroy()
-      finish(fail('plugin-failed', `${subject} ${what}.`, logIn))
+      finish(fail('plugin-failed', message, logIn))
     }
-    const onAbort = (): void => stop('was stopped')
-    const timer = setTimeout(stop, timeoutMs, `did not finish within ${timeoutMs / 1000} s, and was stopped`)
+    const onAbort = (): void => stop(t`${subject} was stopped.`)
+    const timer = setTimeout(
+      stop,
+      timeoutMs,
+      t`${subject} did not finish within ${timeoutMs / 1000} s, and was stopped.`,
+    )
     signal.addEventListener('abort', onAbort)
     child.stdout.setEncoding('utf8').on('data', (part: string) => {
-      if ((output += part).length > OUTPUT_BYTES_MAX) stop('printed more than 1 MiB, and was stopped')
+      if ((output += part).length > OUTPUT_BYTES_MAX) stop(t`${subject} printed more than 1 MiB, and was stopped.`)
     })
     child.stderr.setEncoding('utf8').on('data', (part: string) => (errors = (errors + part).slice(-OUTPUT_BYTES_MAX)))
     child.on('error', (error) => finish(notStarted(plugin, context, error)))
     child.on('close', (exitCode, signalName) => {
-      const reason = quote(errors.trim().split('\n').at(-1) ?? '') || `it ended with ${exitCode ?? signalName}`
-      finish(exitCode === 0 ? ok(output) : fail('plugin-failed', `${subject} failed: ${reason}.`, logIn))
+      const reason = quote(errors.trim().split('\n').at(-1) ?? '') || t`it ended with ${String(exitCode ?? signalName)}`
+      finish(exitCode === 0 ? ok(output) : fail('plugin-failed', t`${subject} failed: ${reason}.`, logIn))
     })
   })
 }
@@ -139,15 +145,20 @@ export async function runPlugin(
   if (interactiveMode === 'Always' || JSON.stringify([plugin.command, plugin.args, plugin.env]).includes('\\u0000'))
     return fail(
       'plugin-failed',
-      `The exec plug-in of context ${context.name} ${interactiveMode === 'Always' ? 'needs a terminal' : 'has an invalid command'}.`,
-      'Use a context with a token, a certificate, or a plug-in that runs without input.',
+      interactiveMode === 'Always'
+        ? t`The exec plug-in of context ${context.name} needs a terminal.`
+        : t`The exec plug-in of context ${context.name} has an invalid command.`,
+      t`Use a context with a token, a certificate, or a plug-in that runs without input.`,
     )
   const command: HostCommand = { option: 'exec', text: describeCommand(plugin), file, line }
   if (!(await options.mayRun({ host: `${KUBERNETES_SCHEME}${context.name}`, commands: [command] })))
     return fail(
       'commands-refused',
-      `Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
-      'Read it. If it is yours, allow it in the window, with --allow-commands, or with allowCommands in the configuration file.',
+      t`Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
+      bySurface(
+        'Read it. If it is yours, allow it in the window, with --allow-commands, or with allowCommands in the configuration file.',
+        t`Read it. If it is yours, allow it when the window asks. On a server, set allowCommands in the configuration file.`,
+      ),
     )
   const output = options.signal.aborted
     ? ok('')
@@ -157,8 +168,8 @@ export async function runPlugin(
   if (!parsed.success)
     return fail(
       'plugin-failed',
-      `The exec plug-in of context ${context.name} printed no token or certificate.`,
-      'It must print an ExecCredential as JSON. Try the context with kubectl.',
+      t`The exec plug-in of context ${context.name} printed no token or certificate.`,
+      t`It must print an ExecCredential as JSON. Try the context with kubectl.`,
     )
   const { token, clientCertificateData, clientKeyData, expirationTimestamp } = parsed.output.status
   const expiresAtMs = Date.parse(expirationTimestamp) || Infinity

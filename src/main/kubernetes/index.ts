@@ -1,6 +1,6 @@
 /** Access to Kubernetes clusters by the contexts of a kubeconfig. Each context has one login and one set of caches. */
 import { setMaxListeners } from 'node:events'
-import { fail, KUBERNETES_SCHEME, ok, type Result } from '#core/base'
+import { fail, KUBERNETES_SCHEME, ok, t, type Result } from '#core/base'
 import { Cluster } from './cluster'
 import { PLUGIN_TIMEOUT_MS, type Consent } from './exec-plugin'
 import type { Attempt } from './failure'
@@ -71,13 +71,13 @@ export class Kubernetes {
     if (namespace !== null && !NAMESPACE.test(namespace))
       return fail(
         'bad-name',
-        `${namespace} is not the name of a namespace.`,
-        `Write ${KUBERNETES_SCHEME}CONTEXT/NAMESPACE.`,
+        t`${namespace} is not the name of a namespace.`,
+        t`Write ${KUBERNETES_SCHEME}CONTEXT/NAMESPACE.`,
       )
     const context = await resolveContext(config.value, name)
     if (!context.ok) return context
     if (!NAMESPACE.test(namespace ?? context.value.namespace))
-      return fail('bad-kubeconfig', `The namespace of context ${context.value.name} is invalid.`, 'Correct it.')
+      return fail('bad-kubeconfig', t`The namespace of context ${context.value.name} is invalid.`, t`Correct it.`)
     return ok({
       cluster: this.#cluster(context.value.name, kubeconfig),
       context: context.value.name,

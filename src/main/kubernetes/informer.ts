@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as v from 'valibot'
-import { nextBackoff, ok } from '#core/base'
+import { localize, nextBackoff, ok, t, TextError, type Text } from '#core/base'
 import { readText, RESPONSE_BYTES_MAX, type ApiClient } from './client'
 import type { ApiFailure, Attempt } from './failure'
 import type { ApiObject } from './objects'
@@ -41,7 +41,7 @@ async function* linesOf(body: Readable): AsyncGenerator<string> {
     const lines = part.split('\n')
     lines[0] = rest + (lines[0] ?? '')
     rest = lines.pop() ?? ''
-    if (rest.length > RESPONSE_BYTES_MAX) throw new Error('an event is larger than 32 MiB')
+    if (rest.length > RESPONSE_BYTES_MAX) throw new TextError(t`an event is larger than 32 MiB`)
     yield* lines.filter(Boolean)
   }
 }
@@ -55,7 +55,7 @@ export class Informer<Item extends ApiObject> {
   revision = 0
   readonly #client: ApiClient
   readonly #path: string
-  readonly #scope: string
+  readonly #scope: Text
   readonly #schema: v.GenericSchema<unknown, Item>
   #items = new Map<string, Item>()
   #resourceVersion: string | null = null
@@ -69,7 +69,7 @@ export class Informer<Item extends ApiObject> {
   constructor(client: ApiClient, resource: string, namespace: string | null, schema: v.GenericSchema<unknown, Item>) {
     this.#client = client
     this.#path = `/api/v1/${namespace === null ? '' : `namespaces/${namespace}/`}${resource}`
-    this.#scope = namespace === null ? `${resource} of the whole cluster` : `${resource} in namespace ${namespace}`
+    this.#scope = namespace === null ? t`${resource} of the whole cluster` : t`${resource} in namespace ${namespace}`
     this.#schema = schema
     client.signal.addEventListener('abort', () => this.#watch?.abort())
   }
@@ -106,7 +106,7 @@ export class Informer<Item extends ApiObject> {
     const items = new Map<string, Item>()
     for (let pages = 0, next = ''; pages < LIMITS.pagesMax; pages += 1) {
       const path = `${this.#path}?limit=${LIMITS.pageSize}${next && `&continue=${encodeURIComponent(next)}`}`
-      const page = await this.#client.get({ path, privilege: `list ${this.#scope}` }, pageSchema)
+      const page = await this.#client.get({ path, privilege: t`list ${this.#scope}` }, pageSchema)
       if (!page.ok) return page.error
       for (const each of page.value.items) this.#store(items, each)
       next = page.value.metadata.continue
@@ -116,7 +116,10 @@ export class Informer<Item extends ApiObject> {
       this.revision += 1
       return null
     }
-    return { code: 'bad-answer', message: `There are too many ${this.#scope}.`, hint: 'Name one namespace.' }
+    return {
+      code: 'bad-answer',
+      ...localize({ message: t`There are too many ${this.#scope}.`, hint: t`Name one namespace.` }),
+    }
   }
 
   /** An object that cannot be parsed is skipped, so that it hides no other. */
@@ -145,7 +148,7 @@ export class Informer<Item extends ApiObject> {
     const { signal } = (this.#watch = new AbortController())
     const what = {
       path: `${this.#path}?watch=true&allowWatchBookmarks=true&timeoutSeconds=${LIMITS.watchSeconds}&resourceVersion=${encodeURIComponent(from)}`,
-      privilege: `watch ${this.#scope}`,
+      privilege: t`watch ${this.#scope}`,
       timeoutMs: LIMITS.watchSeconds * 1_000 + LIMITS.watchGraceMs,
     }
     const read = async (body: Readable, status = 0): Promise<Attempt<null>> => {

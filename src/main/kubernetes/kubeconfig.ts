@@ -2,7 +2,7 @@
 import { homedir } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
-import { fail, ok, present, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, present, t, textOf, type Result, type Text } from '#core/base'
 import { readTextFile } from '../text-file'
 import { parseProxy } from '../outgoing'
 
@@ -95,24 +95,24 @@ export interface Kubeconfig {
   readonly current: string
 }
 
-const invalid = (message: string, hint = 'Correct the kubeconfig; `kubectl config view` shows it.') =>
+const invalid = (message: Text, hint: Text = t`Correct the kubeconfig; \`kubectl config view\` shows it.`) =>
   fail('bad-kubeconfig', message, hint)
 
 /** Returns null for a missing file. No message quotes the content, which holds secrets. */
 async function readConfigFile(file: string): Promise<Read<ConfigFile | null>> {
   const read = await readTextFile(file, { ...FILE_OPTIONS, name: `The kubeconfig ${file}` })
-  if (!read.ok) return read.error.code === 'not-found' ? ok(null) : invalid(read.error.message)
+  if (!read.ok) return read.error.code === 'not-found' ? ok(null) : invalid(textOf(read.error, 'message'))
   const { value: content, problems, lines, offsetOf } = await (await import('../text-file/yaml')).readYaml(read.value)
   if (content === undefined) {
     const problem = problems.find(({ isWarning }) => !isWarning) ?? problems[0]
-    const cause = problem?.code === 'REFUSED' ? ` ${problem.message}` : ''
+    const cause = problem?.code === 'REFUSED' ? problem.message : undefined
     return invalid(
-      `The kubeconfig ${file} is not valid YAML at line ${lines.linePos(problem?.offset ?? 0).line}.${cause}`,
+      joined(t`The kubeconfig ${file} is not valid YAML at line ${lines.linePos(problem?.offset ?? 0).line}.`, cause),
     )
   }
   const parsed = v.safeParse(fileSchema, content ?? {}, { abortEarly: true })
   if (!parsed.success)
-    return invalid(`The kubeconfig ${file} has an invalid value at ${v.getDotPath(parsed.issues[0]) ?? 'its top'}.`)
+    return invalid(t`The kubeconfig ${file} has an invalid value at ${v.getDotPath(parsed.issues[0]) ?? t`its top`}.`)
   const execLineOf = (userIndex: number): number => lines.linePos(offsetOf(['users', userIndex, 'user', 'exec'])).line
   return ok({ ...parsed.output, file, execLineOf })
 }
@@ -172,15 +172,18 @@ export async function readKubeconfig(given: string | null, machine: Machine): Pr
 export function unknownContext(name: string, { paths, files, contexts }: Kubeconfig): Read<never> {
   if (files.length === 0)
     return invalid(
-      `There is no kubeconfig at ${paths.join(' or ')}.`,
-      'Name the file with --kubeconfig or KUBECONFIG. In the window, enter it under Kubeconfig.',
+      t`There is no kubeconfig at ${paths.join(' or ')}.`,
+      bySurface(
+        'Name the file with --kubeconfig or KUBECONFIG. In the window, enter it under Kubeconfig.',
+        t`Enter its path under Kubeconfig.`,
+      ),
     )
   const more = contexts.length > CONTEXTS_NAMED_MAX ? ', …' : ''
   return invalid(
-    name === '' ? 'The kubeconfig has no current context.' : `The kubeconfig has no context named ${name}.`,
+    name === '' ? t`The kubeconfig has no current context.` : t`The kubeconfig has no context named ${name}.`,
     contexts.length === 0
-      ? 'Add one with kubectl.'
-      : `Name one of ${contexts.slice(0, CONTEXTS_NAMED_MAX).join(', ')}${more}.`,
+      ? t`Add one with kubectl.`
+      : t`Name one of ${contexts.slice(0, CONTEXTS_NAMED_MAX).join(', ')}${more}.`,
   )
 }
 
@@ -201,7 +204,9 @@ async function readSetting(what: string, base64: string, file: string, configFil
   if (base64 !== '' || file === '') return ok(Buffer.from(base64, 'base64').toString())
   const full = path.resolve(path.dirname(configFile), file)
   const read = await readTextFile(full, { ...FILE_OPTIONS, name: `The ${what} ${full}` })
-  return read.ok ? read : invalid(read.error.message, 'Check that the file exists, and that this user may read it.')
+  return read.ok
+    ? read
+    : invalid(textOf(read.error, 'message'), t`Check that the file exists, and that this user may read it.`)
 }
 
 function parseUrl(given: string): URL | null {
@@ -228,16 +233,20 @@ export async function resolveContext(config: Kubeconfig, given: string): Promise
   if (context === undefined) return unknownContext(name, config)
   const clusterEntry = findEntry(config, (file) => file.clusters, context.cluster)
   const userEntry = findEntry(config, (file) => file.users, context.user)
-  if (clusterEntry === null) return invalid(`The cluster of context ${name} is not in the kubeconfig.`)
-  if (userEntry === null && context.user !== '') return invalid(`The user of context ${name} is not in the kubeconfig.`)
+  if (clusterEntry === null) return invalid(t`The cluster of context ${name} is not in the kubeconfig.`)
+  if (userEntry === null && context.user !== '')
+    return invalid(t`The user of context ${name} is not in the kubeconfig.`)
   const [{ cluster }, user] = [clusterEntry.entry, userEntry?.entry.user ?? v.parse(userSchema, {})]
   const [server, proxy] = [parseUrl(cluster.server), parseProxy(cluster['proxy-url'], 'https')]
-  if (server === null) return invalid(`The server of context ${name} is not an https:// address.`)
+  if (server === null) return invalid(t`The server of context ${name} is not an https:// address.`)
   if (proxy === null && cluster['proxy-url'] !== '')
-    return invalid(`The proxy-url of context ${name} is not supported.`, 'Use an http://, https:// or socks5:// proxy.')
+    return invalid(
+      t`The proxy-url of context ${name} is not supported.`,
+      t`Use an http://, https:// or socks5:// proxy.`,
+    )
   const provider = user['auth-provider']
   if (provider && !provider.config?.['id-token'])
-    return invalid(`Context ${name} logs in with auth-provider, which is not supported.`, 'Use an exec plug-in.')
+    return invalid(t`Context ${name} logs in with auth-provider, which is not supported.`, t`Use an exec plug-in.`)
   const userFile = userEntry?.source.file ?? ''
   const settings = await Promise.all([
     readSetting(
@@ -255,7 +264,7 @@ export async function resolveContext(config: Kubeconfig, given: string): Promise
   const [ca = '', certificate = '', key = '', fileToken = ''] = settings.map((each) => (each.ok ? each.value : ''))
   const headers = headersOf(user, (fileToken || user.token || provider?.config?.['id-token'] || '').trim())
   if (!/^[ -~]*$/.test(Object.values(headers).join('')))
-    return invalid(`The token or user of context ${name} contains characters that HTTP does not allow.`)
+    return invalid(t`The token or user of context ${name} contains characters that HTTP does not allow.`)
   // As in kubectl, static credentials take precedence over a plug-in.
   const exec = headers['authorization'] === undefined && certificate === '' ? user.exec : null
   return ok({

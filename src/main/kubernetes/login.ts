@@ -1,7 +1,7 @@
 /** The current settings and credentials of one context, shared by everything that uses it. */
 import type { SecureContext } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import { secureContextOf } from '../outgoing'
 import { runPlugin, type PluginCredentials, type PluginOptions } from './exec-plugin'
 import type { Attempt } from './failure'
@@ -82,8 +82,8 @@ export class Login {
     } catch {
       return fail(
         'bad-kubeconfig',
-        `The client certificate or key of context ${name} is not usable.`,
-        'They must be a matching pair in PEM form, and the key must have no passphrase.',
+        t`The client certificate or key of context ${name} is not usable.`,
+        t`They must be a matching pair in PEM form, and the key must have no passphrase.`,
       )
     }
   }

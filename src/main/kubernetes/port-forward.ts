@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { WebSocket } from 'ws'
-import { ok } from '#core/base'
+import { ok, t } from '#core/base'
 import { openWebSocket } from '../outgoing'
 import { readText, REQUEST_TIMEOUT_MS, type ApiClient } from './client'
 import { quote, type Attempt } from './failure'
@@ -52,7 +52,7 @@ export async function forwardPort(
 ): Promise<Attempt<Duplex>> {
   const what = {
     path: `/api/v1/namespaces/${namespace}/pods/${name}/portforward?ports=${port}`,
-    privilege: `get and create pods/portforward in namespace ${namespace}`,
+    privilege: t`get and create pods/portforward in namespace ${namespace}`,
   }
   return client.authenticated(async (credentials) => {
     const connection = await client.connect(credentials)

@@ -1,6 +1,6 @@
 /** Tunnels to the pods of one namespace, through port-forward. */
 import type { Duplex } from 'node:stream'
-import { fail, KUBERNETES_SCHEME, ok } from '#core/base'
+import { bySurface, fail, joined, KUBERNETES_SCHEME, localize, ok, t, textOf, type Text } from '#core/base'
 import type { MemberLocation } from '#core/observation'
 import { listenOnSocketFile } from '../ssh/tunnels'
 import { REQUEST_TIMEOUT_MS } from './client'
@@ -47,10 +47,9 @@ interface ForwardFailure extends ApiFailure {
   readonly isRefused?: boolean
 }
 
-const behindHost = (message: string, hint: string, isRefused: boolean): ForwardFailure => ({
+const behindHost = (message: Text, hint: Text, isRefused: boolean): ForwardFailure => ({
   code: 'unreachable',
-  message,
-  hint,
+  ...localize({ message, hint }),
   isBehindHost: true,
   isRefused,
 })
@@ -109,9 +108,13 @@ export class PodTunnels {
   open(to: PodDestination | { readonly path: string }) {
     const state: { refusal: ForwardFailure | null; isDoubted: boolean } = { refusal: null, isDoubted: false }
     const dial = async (): Promise<Attempt<Duplex>> => {
-      if ('path' in to) state.refusal = behindHost('Port-forward reaches no socket files.', 'Give a port.', false)
+      if ('path' in to) state.refusal = behindHost(t`Port-forward reaches no socket files.`, t`Give a port.`, false)
       const dialled = 'path' in to ? null : await this.#dial(to, state)
-      return dialled ? ok(dialled) : fail('unreachable', state.refusal?.message ?? '', state.refusal?.hint)
+      if (dialled) return ok(dialled)
+      const { refusal } = state
+      return refusal
+        ? fail('unreachable', textOf(refusal, 'message'), textOf(refusal, 'hint'))
+        : fail('unreachable', '')
     }
     const listening = listenOnSocketFile(dial)
     const failureNow = (): ForwardFailure | null => {
@@ -133,8 +136,11 @@ export class PodTunnels {
     const login = this.#scope?.cluster.client.login
     const isPending = this.#connecting !== null && (login === undefined || login.isPending)
     if (this.#failure !== null || !isPending) return this.#failure
-    const message = `The login to ${this.#via} has not finished yet.`
-    return { code: 'unreachable', message, hint: 'Its exec plug-in may be running, or waiting for your consent.' }
+    const message = t`The login to ${this.#via} has not finished yet.`
+    return {
+      code: 'unreachable',
+      ...localize({ message, hint: t`Its exec plug-in may be running, or waiting for your consent.` }),
+    }
   }
 
   async #connect(): Promise<Attempt<null>> {
@@ -149,8 +155,8 @@ export class PodTunnels {
     const cluster = this.#scope?.cluster
     let timer: NodeJS.Timeout | undefined
     const silence = new Promise<Attempt<null>>((resolve) => {
-      const message = `${KUBERNETES_SCHEME}${this.#scope?.context ?? ''} did not respond within ${Math.round(ms)} ms.`
-      timer = setTimeout(resolve, ms, fail('unreachable', message, 'Check the API server, and the route to it.'))
+      const message = t`${KUBERNETES_SCHEME}${this.#scope?.context ?? ''} did not respond within ${Math.round(ms)} ms.`
+      timer = setTimeout(resolve, ms, fail('unreachable', message, t`Check the API server, and the route to it.`))
     })
     const pinged = this.#routeFailure === null && cluster ? await Promise.race([cluster.ping(ms), silence]) : null
     clearTimeout(timer)
@@ -189,11 +195,14 @@ export class PodTunnels {
     }
     const [{ namespace: own, name = host } = {}] = candidates
     if (own?.pods.failure) return ofRoute(own.pods.failure)
-    const unlisted = own?.services.failure ? ` ${own.services.failure.message}` : ''
+    const unlisted = own?.services.failure ? textOf(own.services.failure, 'message') : undefined
     const service = name.split('.')[1]
     return behindHost(
-      `No pod or service in namespace ${own?.name} has this address.${unlisted}`,
-      `Check the namespace, and list the pods with \`quorate hosts ${this.#via} --what-runs\`.`,
+      joined(t`No pod or service in namespace ${String(own?.name)} has this address.`, unlisted),
+      bySurface(
+        `Check the namespace, and list the pods with \`quorate hosts ${this.#via} --what-runs\`.`,
+        t`Check the namespace, and which pods run in ${this.#via}.`,
+      ),
       // Its siblings are there, so the name is valid and the pod is missing.
       own?.pods.all().some(({ hostname }) => hostname.endsWith(`.${service}`)) === true,
     )
@@ -210,7 +219,7 @@ export class PodTunnels {
       if (!/refused|not running|not found|failed to find|no such/i.test(text)) return
       state.refusal = behindHost(
         `${text}.`,
-        `Check that the member runs, and listens on ${endpointOf(to)} and on localhost.`,
+        t`Check that the member runs, and listens on ${endpointOf(to)} and on localhost.`,
         true,
       )
     }
@@ -227,10 +236,14 @@ export class PodTunnels {
   async #forward(backend: Backend | ForwardFailure, onError: (text: string) => void): Promise<Duplex | ForwardFailure> {
     if ('code' in backend) return backend
     const { pod, port, isGone } = backend
-    const hint = `See \`kubectl --context ${this.#scope?.context} -n ${pod.namespace} describe pod ${pod.name}\`.`
-    const deleted = behindHost(`The pod ${pod.name} was deleted.`, 'Check the workload that should recreate it.', true)
+    const hint = t`See \`kubectl --context ${this.#scope?.context ?? ''} -n ${pod.namespace} describe pod ${pod.name}\`.`
+    const deleted = behindHost(
+      t`The pod ${pod.name} was deleted.`,
+      t`Check the workload that should recreate it.`,
+      true,
+    )
     if (isGone || this.#scope === null) return deleted
-    if (!isRunning(backend)) return behindHost(`The pod ${pod.name} is not running (${pod.phase}).`, hint, true)
+    if (!isRunning(backend)) return behindHost(t`The pod ${pod.name} is not running (${pod.phase}).`, hint, true)
     const forwarded = await forwardPort(this.#scope.cluster.client, pod, port, onError)
     if (forwarded.ok) return forwarded.value
     const { status = 0, message, cause } = forwarded.error
@@ -242,7 +255,11 @@ export class PodTunnels {
           (/backend|upgrade/i.test(message) || (status === 500 && !/storage|server:|deadline/i.test(message)))
         : cause.code === 'ECONNRESET' && (await this.#scope.cluster.ping(REQUEST_TIMEOUT_MS)).ok
     return isOfNode
-      ? behindHost(`The node ${pod.node} does not forward to pod ${pod.name}. ${message}`, hint, false)
+      ? behindHost(
+          t`The node ${pod.node} does not forward to pod ${pod.name}. ${textOf(forwarded.error, 'message')}`,
+          hint,
+          false,
+        )
       : ofRoute(forwarded.error)
   }
 }

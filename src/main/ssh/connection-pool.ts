@@ -4,7 +4,7 @@
  */
 import { connect as connectTcp } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import { traceStep, type Connection, type Destination, type Prompter, type Step, type Transport } from './connection'
 import { authorizeCommands } from './consent'
@@ -42,7 +42,7 @@ export class SshConnectionPool {
     { readonly atMs: number; readonly settings: Promise<Result<HostSettings, SshErrorCode>> }
   >()
   /** Why a connection needs the system's `ssh`, so that ssh2 is not tried again in vain. */
-  private readonly onlySsh = new Map<string, string>()
+  private readonly onlySsh = new Map<string, Text>()
   /** Staggers `ssh -G` and key exchanges, which both block the process that serves the window. */
   private readonly staggers = {
     resolveCached: createStagger(SSH_LIMITS.turnEveryMs),
@@ -140,7 +140,7 @@ export class SshConnectionPool {
     accepted: Buffer | null = null,
   ): Promise<ConnectResult> {
     const onStep = (step: Step): void => this.options.onStep?.(settings.name, step, 'ssh2')
-    if (this.closed) return fail('connection-lost', 'The console is shutting down.')
+    if (this.closed) return fail('connection-lost', t`The console is shutting down.`)
     const trust = await createHostKeyVerifier(settings, accepted)
     if (!trust.ok) {
       onStep(traceStep('host-key', trust, ''))
@@ -153,13 +153,13 @@ export class SshConnectionPool {
     if (jump?.ok === false) return jump
     const stream =
       jump === null ? await this.dialFirstHop(settings) : await dialThrough(jump.value, last ?? '', settings)
-    onStep(traceStep('connection', stream, `${settings.address} port ${settings.port} responded.`))
+    onStep(traceStep('connection', stream, t`${settings.address} port ${settings.port} responded.`))
     if (!stream.ok) return stream
     // Loaded lazily, because most consoles never connect to a remote host.
     const { connectBySsh2 } = await import('./transport/ssh2')
     await this.staggers.exchange()
     const refused: Buffer[] = []
-    const onlySsh: string[] = []
+    const onlySsh: Text[] = []
     const connected = await connectBySsh2({
       settings,
       stream: stream.value,
@@ -194,7 +194,7 @@ export class SshConnectionPool {
     hop: Hop,
     settings: HostSettings,
     via: readonly string[],
-    needs: string,
+    needs: Text,
   ): Promise<ConnectResult> {
     const { config, questions, acceptNew = false } = this.options
     const onStep = (step: Step): void => this.options.onStep?.(settings.name, step, 'ssh')
@@ -206,11 +206,14 @@ export class SshConnectionPool {
       return refused(
         fail(
           'needs-system-ssh',
-          `${settings.name} is set up with ${needs}, which Quorate cannot use on Windows.`,
-          'Reach it with a plain key, or run `quorate serve` on Linux or macOS.',
+          t`${settings.name} is set up with ${needs}, which Quorate cannot use on Windows.`,
+          bySurface(
+            'Reach it with a plain key, or run `quorate serve` on Linux or macOS.',
+            t`Reach it with a plain key, or through a Quorate server on Linux or macOS.`,
+          ),
         ),
       )
-    onStep(traceStep('name', ok(null), `Connecting with the system's ssh, because of ${needs}.`))
+    onStep(traceStep('name', ok(null), t`Connecting with the system's ssh, because of ${needs}.`))
     const jumps = await this.resolveJumpHosts(settings, via)
     if (!jumps.ok) return refused(jumps)
     const allowed = await authorizeCommands([settings.name, ...jumps.value.map(({ name }) => name)], config, questions)
@@ -272,7 +275,9 @@ export class SshConnectionPool {
         traceStep(
           'host-key',
           ok(null),
-          `The host proved ${added} further ${added === 1 ? 'key' : 'keys'}, now known too.`,
+          added === 1
+            ? t`The host proved ${added} further key, now known too.`
+            : t`The host proved ${added} further keys, now known too.`,
         ),
         'ssh2',
       )
@@ -307,11 +312,11 @@ function systemSshReason(
   { proxyCommand, needsSystemSsh }: HostSettings,
   via: readonly string[],
   { needsCertificate }: HostKeyVerifier,
-): string | null {
+): Text | null {
   if (proxyCommand !== null && via.length === 0 && process.platform !== 'win32') return 'ProxyCommand'
   return (
     needsSystemSsh ??
-    (needsCertificate && process.platform !== 'win32' ? 'a certificate authority in known_hosts' : null)
+    (needsCertificate && process.platform !== 'win32' ? t`a certificate authority in known_hosts` : null)
   )
 }
 
@@ -323,10 +328,12 @@ const keyOf = (
   JSON.stringify([user, address, port, via, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles])
 
 const jumpCycleFailure = ({ name }: HostSettings): ReturnType<typeof fail<SshErrorCode>> =>
-  fail('config-unreadable', `The route to ${name} contains a loop.`, 'Correct ProxyJump in your SSH configuration.')
+  fail('config-unreadable', t`The route to ${name} contains a loop.`, t`Correct ProxyJump in your SSH configuration.`)
 
-const describeRoute = ({ name, user, address, port, via }: HostSettings): string =>
-  `${name} is ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.`
+const describeRoute = ({ name, user, address, port, via }: HostSettings): Text =>
+  via.length === 0
+    ? t`${name} is ${user}@${address} port ${port}.`
+    : t`${name} is ${user}@${address} port ${port}, through ${via.join(' and ')}.`
 
 async function dialThrough(
   connection: Connection,
@@ -338,23 +345,26 @@ async function dialThrough(
     ? dialled
     : fail(
         'not-reached',
-        `${jump} could not connect to ${name} (${address} port ${port}): ${dialled.error.message}`,
-        `Check that ${name} runs, and that ${jump} may reach it.`,
+        t`${jump} could not connect to ${name} (${address} port ${port}): ${textOf(dialled.error, 'message')}`,
+        t`Check that ${name} runs, and that ${jump} may reach it.`,
       )
 }
 
 /** Returns a specific hint if the configuration has no address for the host and its name does not resolve. */
-const notFoundHint = ({ name, address }: HostSettings, hint: string): string =>
+const notFoundHint = ({ name, address }: HostSettings, hint: Text): Text =>
   name === address
-    ? `Your SSH configuration has no host ${name}, and it is not a known address: check the spelling, or see \`quorate hosts\`.`
+    ? bySurface(
+        t`Your SSH configuration has no host ${name}, and it is not a known address: check the spelling, or see \`quorate hosts\`.`,
+        t`Your SSH configuration has no host ${name}, and it is not a known address: check the spelling, or see the Hosts page.`,
+      )
     : hint
 
-const HINT: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'The host responds, but nothing listens on this port: check the port, and that the SSH server runs.',
-  ENOTFOUND: 'Check the spelling of HostName in your SSH configuration, and your name server.',
-  EAI_AGAIN: 'The name server did not respond: check the network.',
+const HINT: Readonly<Record<string, Text>> = {
+  ECONNREFUSED: t`The host responds, but nothing listens on this port: check the port, and that the SSH server runs.`,
+  ENOTFOUND: t`Check the spelling of HostName in your SSH configuration, and your name server.`,
+  EAI_AGAIN: t`The name server did not respond: check the network.`,
   ...(process.platform === 'darwin' && {
-    EHOSTUNREACH: 'Check the network, and allow Quorate in System Settings > Privacy & Security > Local Network.',
+    EHOSTUNREACH: t`Check the network, and allow Quorate in System Settings > Privacy & Security > Local Network.`,
   }),
 }
 
@@ -362,20 +372,20 @@ function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCo
   const { name, address, port } = settings
   return new Promise((resolve) => {
     const socket = connectTcp({ host: address, port, noDelay: true })
-    const abort = (reason: string, code = ''): void => {
+    const abort = (reason: Text, code = ''): void => {
       socket.destroy()
       resolve(
         fail(
           code === 'ENOTFOUND' ? 'host-not-found' : 'not-reached',
-          `${name} (${address} port ${port}) is unreachable: ${reason}.`,
+          t`${name} (${address} port ${port}) is unreachable: ${reason}.`,
           code === 'ENOTFOUND' || code === 'EAI_AGAIN'
             ? notFoundHint(settings, HINT[code] ?? '')
-            : (HINT[code] ?? 'Check that the host runs, and that you are in the right network or VPN.'),
+            : (HINT[code] ?? t`Check that the host runs, and that you are in the right network or VPN.`),
         ),
       )
     }
     const timer = setTimeout(
-      () => abort(`no response within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
+      () => abort(t`no response within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
       SSH_LIMITS.connectTimeoutMs,
     )
     socket.once('error', (error: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 /** An SSH connection to a host, independent of its transport. Everything that Quorate does on the host shares it. */
 import type { Duplex } from 'node:stream'
-import type { Failure, Result } from '#core/base'
+import { localize, textOf, type Failure, type Result, type Text } from '#core/base'
 import type { HostCommand } from '#contract/hosts'
 import type { SshErrorCode, SshConnectionStep } from '#contract/ssh-connection'
 import type { HostSettings } from './settings'
@@ -43,11 +43,12 @@ export type TracedFailure<Code extends string> = Failure<Code> & Pick<Step, 'key
 export function traceStep<Code extends string>(
   step: Step['step'],
   outcome: Result<unknown, Code>,
-  text: string,
+  text: Text,
 ): SshConnectionStep<Code> {
-  if (outcome.ok) return { step, ok: true, code: null, text, hint: null }
-  const { code, message, hint, keyChange }: TracedFailure<Code> = outcome.error
-  return { step, ok: false, code, text: message, hint: hint ?? null, ...(keyChange && { keyChange }) }
+  if (outcome.ok) return { step, ok: true, code: null, ...localize({ text, hint: null }) }
+  const { code, keyChange }: TracedFailure<Code> = outcome.error
+  const texts = localize({ text: textOf(outcome.error, 'message'), hint: textOf(outcome.error, 'hint') ?? null })
+  return { step, ok: false, code, ...texts, ...(keyChange && { keyChange }) }
 }
 
 /** Prompts the user at the console. A secret is null if there is no response. */

@@ -2,7 +2,7 @@
  * Commands in an SSH configuration run on this machine, as its user. The user must approve them before any of them
  * runs.
  */
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import type { SshErrorCode } from '#contract/ssh-connection'
 import { commandsIn } from './config'
 import type { Prompter } from './connection'
@@ -23,7 +23,10 @@ export async function authorizeCommands(
   const list = commands.map(({ option, text, file, line }) => `${option} ${text} (${file}, line ${line})`).join('; ')
   return fail(
     'commands-refused',
-    `To reach ${host}, your SSH configuration runs commands on this computer, which have not been allowed: ${list}.`,
-    'Read them. If they are yours, allow them in the window, or with --allow-commands.',
+    t`To reach ${host}, your SSH configuration runs commands on this computer, which have not been allowed: ${list}.`,
+    bySurface(
+      'Read them. If they are yours, allow them in the window, or with --allow-commands.',
+      t`Read them. If they are yours, allow them when the window asks. On a server, only its command line or configuration file can.`,
+    ),
   )
 }

@@ -1,12 +1,12 @@
 /** One connection attempt to a host, and the resulting connection. Hops form a chain through the jump hosts. */
-import type { Failure, Result } from '#core/base'
+import { localize, t, type Failure, type Result } from '#core/base'
 import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import type { Connection } from './connection'
 import { awaitWithin } from './timeout'
 
 export type ConnectResult = Result<Connection, SshErrorCode>
 
-const HINT = 'Check that it runs, and that you are in the right network or VPN.'
+const HINT = t`Check that it runs, and that you are in the right network or VPN.`
 
 export class Hop {
   readonly result: Promise<ConnectResult>
@@ -53,8 +53,8 @@ export class Hop {
 
   private noResponseFailure(): Failure<SshErrorCode> {
     const message =
-      this.connection === null ? `${this.name} has not responded yet.` : `${this.name} is not responding over SSH.`
-    return { code: 'not-reached', message, hint: HINT }
+      this.connection === null ? t`${this.name} has not responded yet.` : t`${this.name} is not responding over SSH.`
+    return { code: 'not-reached', ...localize({ message, hint: HINT }) }
   }
 
   /** At most one ping is in flight. */

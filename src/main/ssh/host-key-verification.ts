@@ -1,5 +1,5 @@
 /** Verifies the key that a host presents against known_hosts. */
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, localize, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { SshErrorCode } from '#contract/ssh-connection'
 import type { TracedFailure } from './connection'
 import {
@@ -21,7 +21,7 @@ export interface HostKeyVerifier {
   /** True if known_hosts names a certificate authority for the host, which ssh2 cannot verify. */
   readonly needsCertificate: boolean
   /** Returns a message if the key is valid, or a failure with the reason. */
-  verify(key: Buffer): Result<string, SshErrorCode>
+  verify(key: Buffer): Result<Text, SshErrorCode>
 }
 
 type Refused = ReturnType<typeof fail<SshErrorCode>>
@@ -33,30 +33,38 @@ export const formatLocation = ({ file, line }: { readonly file: string; readonly
 export const unknownKeyFailure = (name: string, presented: string): Refused =>
   fail(
     'host-unknown',
-    `The host key of ${name} is unknown: ${presented}.`,
-    `Compare it with the fingerprint from the host's owner, or with \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host. Then connect once with \`ssh ${name}\`, or use --accept-new.`,
+    t`The host key of ${name} is unknown: ${presented}.`,
+    joined(
+      t`Compare it with the fingerprint from the host's owner, or with \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host.`,
+      bySurface(
+        t`Then connect once with \`ssh ${name}\`, or use --accept-new.`,
+        t`Then check ${name} on the Hosts page, and accept the key.`,
+      ),
+    ),
   )
 
 export const revokedKeyFailure = (name: string, presented: string, where: string): Refused =>
   fail(
     'host-key-revoked',
-    `The key of ${name} (${presented}) was revoked: ${where}.`,
-    'Do not connect. Ask the owner of the host.',
+    t`The key of ${name} (${presented}) was revoked: ${where}.`,
+    t`Do not connect. Ask the owner of the host.`,
   )
 
 export function changedKeyFailure(name: string, presented: string, known: string, where: string): Refused {
   const error: TracedFailure<SshErrorCode> = {
     code: 'host-key-changed',
-    message: `The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
-    hint: 'Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Only if the new key is right, remove that line.',
+    ...localize({
+      message: t`The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
+      hint: t`Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Only if the new key is right, remove that line.`,
+    }),
     keyChange: { known, presented, where },
   }
   return { ok: false, error }
 }
 
-export const acceptedKeyMessage = (presented: string): string => `The key was accepted (${presented}).`
-export const knownKeyMessage = (presented: string, where: string): string =>
-  `The key is the one in ${where} (${presented}).`
+export const acceptedKeyMessage = (presented: string): Text => t`The key was accepted (${presented}).`
+export const knownKeyMessage = (presented: string, where: string): Text =>
+  t`The key is the one in ${where} (${presented}).`
 
 /** @param accepted a key that the user has just accepted, whether or not it could be saved */
 export async function createHostKeyVerifier(
@@ -65,7 +73,7 @@ export async function createHostKeyVerifier(
 ): Promise<Result<HostKeyVerifier, SshErrorCode>> {
   const { name, userKnownHostsFiles, globalKnownHostsFiles } = settings
   const lines = await readKnownHosts([...userKnownHostsFiles, ...globalKnownHostsFiles])
-  if (!lines.ok) return fail('config-unreadable', lines.error.message, lines.error.hint)
+  if (!lines.ok) return fail('config-unreadable', textOf(lines.error, 'message'), textOf(lines.error, 'hint'))
   const known = findKeys(lines.value, settings)
   return ok({
     algorithms: hostKeyAlgorithms(known),

@@ -1,7 +1,7 @@
 /** Runs a shell script on an SSH host, and returns its exit code and the end of its output. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Failure } from '#core/base'
+import { joined, t, TextError, textOf, type Failure } from '#core/base'
 import type { Connection, RemoteProcess } from './connection'
 import { shellQuote } from './shell'
 
@@ -27,7 +27,8 @@ const frame = (script: string, marker: string): string =>
     `{ exec 3<&0; { trap '' PIPE HUP TERM; cat; exec cat >/dev/null; } <&3 2>/dev/null & }`,
   ].join('\n')
 
-export const sshError = ({ message, hint }: Failure): Error => new Error(`${message} ${hint ?? ''}`.trim())
+export const sshError = (failure: Failure): Error =>
+  new TextError(joined(textOf(failure, 'message'), textOf(failure, 'hint')))
 
 /** The SSH server starts each command in a process group of its own. */
 async function terminate(connection: Pick<Connection, 'run'>, processGroup: string): Promise<void> {
@@ -36,7 +37,7 @@ async function terminate(connection: Pick<Connection, 'run'>, processGroup: stri
 }
 
 function lostError({ stderrTail }: RemoteProcess): Error {
-  return new Error(`The connection was lost before the command ended. ${stderrTail()}`.trim())
+  return new TextError(joined(t`The connection was lost before the command ended.`, stderrTail().trimEnd()))
 }
 
 /** A server refuses sessions beyond MaxSessions, 10 by default, until another ends. A refused script has not run. */
@@ -74,7 +75,7 @@ export async function runScript(
       stream.destroy()
     }
     const abort = (): void => {
-      reject(new Error('The command did not end in time.'))
+      reject(new TextError(t`The command did not end in time.`))
       if (isSpared) return close()
       if (processGroup === undefined) return
       void terminate(connection, processGroup)

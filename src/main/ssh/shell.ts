@@ -2,6 +2,7 @@
  * Passes a script to a host's POSIX shell. A server runs each command in the user's login shell, which may be fish or
  * csh and has its own quoting rules. So the command is constant, and the script follows on standard input as one line.
  */
+import { t, type Text } from '#core/base'
 
 /** `read` consumes exactly one line, so the remaining input goes to the script. */
 export const SHELL_COMMAND = `exec /bin/sh -c 'IFS= read -r line && eval "$(printf %b "$line")"'`
@@ -60,6 +61,12 @@ as_reader() {
 }`
 
 /** Returns the remedy that a function of `PRIVILEGES` printed, or null if it had permission. */
-export const missingPermission = (output: string): string | null =>
-  /^quorate: no permission\. (Add .{1,300})$/m.exec(output)?.[1] ??
-  (/^sudo: a password is required$/m.test(output) ? 'Add NOPASSWD to the SSH user’s line in sudoers.' : null)
+export function missingPermission(output: string): Text | null {
+  const [, grant] = /^quorate: no permission\. Add (.{1,300})$/m.exec(output) ?? []
+  if (grant === undefined)
+    return /^sudo: a password is required$/m.test(output) ? t`Add NOPASSWD to the SSH user’s line in sudoers.` : null
+  const [, line] = /^to sudoers: (.+)/.exec(grant) ?? []
+  if (line) return t`Add to sudoers: ${line}`
+  const [, user, group] = /^(\S+) to the group (.+)\.$/.exec(grant) ?? []
+  return user && group ? t`Add ${user} to the group ${group}.` : `Add ${grant}`
+}

@@ -8,7 +8,7 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { connect as connectTo, createServer, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
-import { nextBackoff, fail, ok, type Failure, type Result } from '#core/base'
+import { fail, localize, nextBackoff, ok, t, type Failure, type Result } from '#core/base'
 import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import type { Connection, Destination } from './connection'
 import type { SshConnectionPool } from './connection-pool'
@@ -69,8 +69,10 @@ export class Tunnels {
       ? null
       : {
           code: 'not-reached',
-          message: `${this.host} has not responded yet.`,
-          hint: 'The connection to it is being established.',
+          ...localize({
+            message: t`${this.host} has not responded yet.`,
+            hint: t`The connection to it is being established.`,
+          }),
         }
   }
 
@@ -147,8 +149,8 @@ export function listenOnSocketFile(
   } catch (error) {
     return fail(
       'no-socket-files',
-      `No socket file can be created in ${directory}: ${(error as Error).message}.`,
-      'Free space there, or set TMPDIR to another directory.',
+      t`No socket file can be created in ${directory}: ${(error as Error).message}.`,
+      t`Free space there, or set TMPDIR to another directory.`,
     )
   }
 }

@@ -1,5 +1,5 @@
 /** Handlers of contract/hosts.ts. */
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import type { hostsContract } from '#contract/hosts'
 import { isLocalUser, type Handlers } from '#wire/handlers'
 import { listHosts } from '#main/ssh'
@@ -25,19 +25,19 @@ export function hostHandlers({
     'hosts.used': (_input, sink) => ok(used.watch((each) => sink.push(each))),
     'hosts.retry': (host) => {
       prompts.clearRefusals()
-      return used.retry(host) ? ok(null) : fail('not-found', `No cluster of this console uses ${host.name}.`)
+      return used.retry(host) ? ok(null) : fail('not-found', t`No cluster of this console uses ${host.name}.`)
     },
     'hosts.questions': (_input, sink) => ok(prompts.watch((questions) => sink.push(questions))),
     'hosts.answer': ({ questionId, answer, keep }, { caller }) => {
       if (answer !== null && !isLocalUser(caller) && prompts.allowsCommands(questionId))
         return fail(
           'forbidden',
-          'A signed-in user cannot allow commands on the server.',
-          'Allow them with --allow-commands on the command line of the server.',
+          t`A signed-in user cannot allow commands on the server.`,
+          t`Allow them with --allow-commands on the command line of the server.`,
         )
       return prompts.answer(questionId, answer, keep)
         ? ok(null)
-        : fail('not-found', 'This prompt has already been answered, or has timed out.')
+        : fail('not-found', t`This prompt has already been answered, or has timed out.`)
     },
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { FromAgent, NodeStart, ToAgent } from '#contract/agent'
 import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '#contract/ssh-connection'
-import type { Result } from '#core/base'
+import type { Localized, Result } from '#core/base'
 import type { AgentExit, AgentSignal } from '../fork'
 
 export type { AgentExit, AgentSignal }
@@ -74,7 +74,7 @@ export interface Route {
 }
 
 /** Result of a TCP connection check. */
-export interface ReachabilityResult {
+export interface ReachabilityResult extends Localized<'why'> {
   /** Failure reason, or null on success. */
   readonly why: string | null
   /** Shortest connect time, roughly one RTT. */

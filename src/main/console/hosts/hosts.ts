@@ -1,5 +1,5 @@
 /** Registry of the hosts that run clusters: the local machine and remote ones reached over SSH. */
-import { ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { BootstrapErrorCode, SshErrorCode, SshConnectionStep } from '#contract/ssh-connection'
 import { traceStep, type SshConnectionPool } from '#main/ssh'
 import type { Host } from './host'
@@ -133,7 +133,7 @@ export class Hosts {
     network: SshConnectionPool,
   ): Promise<Result<DaemonConnection, HostConnectCode>> {
     const connection = await network.connect(name)
-    const reportProgress = (text: string, share: number): void =>
+    const reportProgress = (text: Text, share: number): void =>
       this.options.onStep(name, { ...traceStep('channel', ok(null), text), share })
     const found = connection.ok
       ? await connectDaemon(connection.value, await this.readPrograms(), reportProgress, this.options.nodeFile())
@@ -142,8 +142,8 @@ export class Hosts {
     const connected =
       found.ok || !connection.ok
         ? found
-        : { ...found, error: { ...found.error, message: `${name}: ${found.error.message}` } }
-    this.options.onStep(name, traceStep('channel', connected, 'Quorate works there.'))
+        : fail(found.error.code, t`${name}: ${textOf(found.error, 'message')}`, textOf(found.error, 'hint'))
+    this.options.onStep(name, traceStep('channel', connected, t`Quorate works there.`))
     return connected
   }
 }

@@ -1,6 +1,6 @@
 /** The approved host of each member of an attached cluster, and the one way to read from it. */
 import type { Service } from '#contract/operation-settings'
-import { fail, ok, redactMessage, type Result } from '#core/base'
+import { errorText, fail, mapText, ok, redactMessage, t, type Result } from '#core/base'
 import type { MemberHostState } from '#core/host'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf } from '#core/observe'
@@ -90,7 +90,7 @@ export class MemberHosts {
     const deadline = new AbortController()
     const timer = setTimeout(() => deadline.abort(), timeoutMs)
     const ended = AbortSignal.any([deadline.signal, ...(signal ? [signal] : [])])
-    const late = fail('timeout', `${name.host} did not respond in time.`)
+    const late = fail('timeout', t`${name.host} did not respond in time.`)
     const run = async (): Promise<Result<ScriptResult>> => {
       const connection = ended.aborted ? late : await this.connect(name)
       if (!connection.ok) return connection
@@ -99,7 +99,14 @@ export class MemberHosts {
     }
     return new Promise<Result<ScriptResult>>((resolve) => {
       ended.addEventListener('abort', () => resolve(late), { once: true })
-      run().then(resolve, (error: Error) => resolve(fail('connection-lost', redactMessage(error.message))))
+      run().then(resolve, (error: unknown) =>
+        resolve(
+          fail(
+            'connection-lost',
+            mapText(errorText(error), (each) => redactMessage(each)),
+          ),
+        ),
+      )
     }).finally(() => clearTimeout(timer))
   }
 }

@@ -8,8 +8,7 @@ import { withTimeoutOr } from '../platform/time/with-timeout'
 import { namesOf } from '../operations/members'
 import { responds } from '../operations/restart/readiness'
 import { isUnitBusy } from '../operations/restart/transition'
-import { joined, t } from '#core/base'
-import { text } from '../operations/verb'
+import {  errorText , joined, t } from '#core/base'
 import type { MaintenancePorts } from './ports'
 import { about, type Share } from './share'
 import { SETTLING, type Task } from './work'
@@ -28,7 +27,7 @@ const ranBefore = ({ members }: Share): MaintainedMember[] => members.filter(({ 
 async function whyDown(service: Service, { shell }: MaintenancePorts): Promise<Explanation | null> {
   const asked = shell(service, IS_UP, AbortSignal.timeout(SSH_TIMEOUT_MS)).then(
     ({ exitCode }) => (exitCode === 0 ? null : t`It is shutting down.`),
-    ({ message }: Error) => text(message, message),
+    errorText,
   )
   const why = await withTimeoutOr(asked, SSH_TIMEOUT_MS, t`SSH does not respond.`)
   return why && { message: joined(t`${service.host} is not back.`, why) }

@@ -17,7 +17,7 @@ import {
 } from '#contract/maintenance'
 import type { Refusable, Refusal } from '#contract/operations'
 import { isRunning, needsDecision, type Explanation } from '#contract/plans'
-import { confirmsName, nameKey, ok } from '#core/base'
+import { confirmsName, nameKey, ok, textOf } from '#core/base'
 import { lossOf } from '#core/observe'
 import type { CallContext, Caller, Handlers } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
@@ -308,7 +308,7 @@ export class HostMaintenance {
   ): Promise<Started> {
     const [{ ha }, { id }] = [this.#ports, entry]
     const stored = this.reservations.put(entry)
-    if (!stored.ok) return { refusal: reasons.notStored(stored.error.message) }
+    if (!stored.ok) return { refusal: reasons.notStored(textOf(stored.error, 'message')) }
     const isOwn = (): boolean => this.#working.get(id)?.work === work
     const work: Work = new Work(entry, caller, this.#ports, (changed) => {
       // The server that has taken over may be working on it.

@@ -1,9 +1,19 @@
 /** Why a maintenance is refused or stops, and what approvers read. Pure. */
-import { joined, listed, t, type Translations } from '#core/base'
+import {
+  asTranslations,
+  bySurface,
+  joined,
+  listed,
+  remedy,
+  t,
+  TextError,
+  type Text,
+  type Translations,
+} from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { formatDuration } from '#core/observe'
-import { OperationError, text } from '../operations/verb'
+import { OperationError } from '../operations/verb'
 
 const HOSTS_LISTED_MAX = 20
 
@@ -19,7 +29,9 @@ export const NOT_SHARED: Explanation = {
 }
 
 export const explain = (error: unknown): Explanation =>
-  error instanceof OperationError ? error.explanation : { message: text(String(error), String(error)) }
+  error instanceof OperationError
+    ? error.explanation
+    : { message: error instanceof TextError ? t`Error: ${error.text}` : asTranslations(String(error)) }
 
 export const endAgain = (host: string): Translations =>
   t`End the maintenance again later. If ${host} will not return, release it by force (--force).`
@@ -39,7 +51,7 @@ export const busyWith = (host: string): Refusal => ({
   advice: t`Wait until that has finished.`,
 })
 
-export const notStored = (why: string): Refusal => ({
+export const notStored = (why: Text): Refusal => ({
   code: 'journal-failed',
   message: t`The reservation cannot be stored. ${why}`,
 })
@@ -47,7 +59,7 @@ export const notStored = (why: string): Refusal => ({
 export const confirmationNeeded = (names: readonly string[]): Refusal => ({
   code: 'confirmation-needed',
   message: t`The host has members of critical clusters: ${listed(names)}.`,
-  advice: t`Confirm each with its name: --confirm NAME.`,
+  advice: bySurface(t`Confirm each with its name: --confirm NAME.`, t`Confirm each with its name.`),
 })
 
 export function approvalNeeded(pending: readonly { readonly id: string; readonly clusterName: string }[]): Refusal {
@@ -56,7 +68,10 @@ export function approvalNeeded(pending: readonly { readonly id: string; readonly
   return {
     code: 'approval-needed',
     message: t`A change of ${names} needs the approval of somebody else.`,
-    advice: t`Repeat the request after they have run: ${commands}`,
+    advice: bySurface(
+      t`Repeat the request after they have run: ${commands}`,
+      t`Repeat the request after they have approved it ${remedy.using('approve')}.`,
+    ),
   }
 }
 

@@ -9,7 +9,7 @@ import type { OperableCluster } from '../operations/ports'
 import { isSatisfied } from '../operations/preflight'
 import { handOverRequest } from '../operations/restart/hand-over'
 import { responds } from '../operations/restart/readiness'
-import { text, type Verb } from '../operations/verb'
+import type { Verb } from '../operations/verb'
 import type { MaintenancePorts } from './ports'
 import type { Reservations } from './reservations'
 import { maintenanceVerb, type Reboot } from './verb'
@@ -24,8 +24,7 @@ export interface Setting {
 /** Candidates that are tried if the engine's own choice is on a reserved host. */
 const CANDIDATES_MAX = 8
 
-export const about = (name: string, { en, 'zh-CN': chinese }: Translations): Translations =>
-  text(`${name}: ${en}`, `${name}：${chinese}`)
+export const about = (name: string, text: Translations): Translations => t`${name}: ${text}`
 export const explainAbout = (name: string, { message, advice }: Explanation): Explanation => ({
   message: about(name, message),
   ...(advice && { advice }),

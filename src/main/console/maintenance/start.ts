@@ -1,5 +1,5 @@
 /** The plan that takes a host out: its conditions, gathered from the plans of all clusters, and its tasks. */
-import { joined, remedy, t, type Translations } from '#core/base'
+import { asTranslations, joined, remedy, t, textOf, type Translations } from '#core/base'
 import type { MaintainedMember, MaintenancePlan } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, PlanCondition, PlanStep } from '#contract/plans'
@@ -13,7 +13,7 @@ import { isSatisfied } from '../operations/preflight'
 import { INSPECTION_TIMED_OUT, NO_OTHER_OPERATION } from '../operations/refusals'
 import { groupsLedBy, responds } from '../operations/restart/readiness'
 import { SUCCESSOR_STAYS } from '../operations/stalled-members'
-import { OperationError, text } from '../operations/verb'
+import { OperationError } from '../operations/verb'
 import type { KnownHost } from './ports'
 import { RESERVED_CONDITION } from './reservations'
 import { about, explainAbout, type Setting, type Share } from './share'
@@ -194,7 +194,7 @@ export class StartPlan {
       if (members.length === 0 || untilMs <= ports.nowMs()) continue
       const silence = { clusterId: info.id, members: named, rule: null, fromMs: null, untilMs }
       const added = ports.silence({ ...silence, reason: labelOf(work.entry) }, operator)
-      if (!added.ok) throw new OperationError({ message: text(added.error.message, added.error.message) })
+      if (!added.ok) throw new OperationError({ message: asTranslations(textOf(added.error, 'message')) })
       work.change({ silenceIds: [...work.entry.silenceIds, added.value.id] })
     }
     earlier.forEach((id) => ports.endSilence(id))

@@ -1,5 +1,5 @@
 /** A start or an end in progress. Each task looks at what is left to do, so that all can be repeated. */
-import { t, type Translations } from '#core/base'
+import { t, TextError, textOf, type Translations } from '#core/base'
 import type { Reservation } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import { isRunning, type Explanation, type Run } from '#contract/plans'
@@ -102,7 +102,7 @@ export class Work {
         { id: planned.id, confirm: info.name, reason: labelOf(this.entry) },
         { caller: this.#caller, signal: this.signal },
       )
-      if (!reply.ok) throw new Error(reply.error.message)
+      if (!reply.ok) throw new TextError(textOf(reply.error, 'message'))
       if ('refusal' in reply.value) return reply.value.refusal
       started.push(reply.value.run)
       return null

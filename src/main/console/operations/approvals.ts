@@ -6,11 +6,10 @@ import { approvalSchema, isSamePerson, type Approval, type approvalsContract } f
 import { hasAccess } from '#contract/define'
 import type { Refusal } from '#contract/operations'
 import { PLAN_LIFETIME_MS, type Plan } from '#contract/plans'
-import { fail, ok, t, toJson, type Result } from '#core/base'
+import { asTranslations, bySurface, fail, ok, remedy, t, textOf, toJson, type Result } from '#core/base'
 import type { Handlers, Request } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
 import type { ExpiryClock } from '../platform/time/clock'
-import { text } from './verb'
 
 /** As many as there are retained runs, which need their approval to be continued. */
 const APPROVED_MAX = 1_000
@@ -50,13 +49,16 @@ export class Approvals {
       if (request === undefined)
         return fail(
           'not-found',
-          `Nothing with the id ${id} awaits approval.`,
-          'A request expires after 15 minutes. List them: quorate approve',
+          t`Nothing with the id ${id} awaits approval.`,
+          bySurface(
+            'A request expires after 15 minutes. List them: quorate approve',
+            t`A request expires after 15 minutes.`,
+          ),
         )
       if (isSamePerson(request.author, caller.name))
-        return fail('forbidden', `${id} is your own request.`, 'Somebody else must approve it.')
+        return fail('forbidden', t`${id} is your own request.`, t`Somebody else must approve it.`)
       if (!hasAccess(caller.access, request.access))
-        return fail('forbidden', `Approving ${id} needs the role ${roleOf(request.access)}.`, 'Ask an administrator.')
+        return fail('forbidden', t`Approving ${id} needs the role ${roleOf(request.access)}.`, t`Ask an administrator.`)
       if (request.approvedBy !== null) return ok(request)
       const tokenIds = this.#ports.tokenIdsOf(caller.name, request)
       const approved = { ...request, approvedBy: caller.name, ...(tokenIds.length > 0 && { tokenIds }) }
@@ -88,7 +90,7 @@ export class Approvals {
     return {
       code: 'approval-needed',
       message: t`A change of ${clusterName} needs the approval of somebody other than ${author}.`,
-      advice: t`Ask them to run: quorate approve ${id}`,
+      advice: bySurface(t`Ask them to run: quorate approve ${id}`, t`Ask them to approve it ${remedy.with('approve')}`),
     }
   }
 
@@ -98,14 +100,17 @@ export class Approvals {
     cluster: { readonly id: string; readonly name: string },
     summary: string,
   ): Result<null> {
-    const wanted = { clusterId: cluster.id, author: caller.name, summary: text(summary, summary), access }
+    const wanted = { clusterId: cluster.id, author: caller.name, summary: asTranslations(summary), access }
     const [request, saved] = this.#request(`${name} ${toJson(input)}`, wanted)
     if (request.approvedBy !== null) return this.#replace(request.id, [])
     if (!saved.ok) return saved
     return fail(
       'approval-needed',
-      `This change of ${cluster.name} needs the approval of somebody else. Nothing was changed.`,
-      `Ask them to run \`quorate approve ${request.id}\`, then repeat it.`,
+      t`This change of ${cluster.name} needs the approval of somebody else. Nothing was changed.`,
+      bySurface(
+        `Ask them to run \`quorate approve ${request.id}\`, then repeat it.`,
+        t`Ask them to approve it in the cluster’s Operations tab, then repeat it.`,
+      ),
     )
   }
 
@@ -184,6 +189,6 @@ export class Approvals {
       ...all.filter(({ approvedBy }) => approvedBy !== null).slice(0, APPROVED_MAX),
     ])
     this.#changes.publish(null)
-    return saved.ok ? saved : fail('internal', saved.error.message, saved.error.hint)
+    return saved.ok ? saved : fail('internal', textOf(saved.error, 'message'), textOf(saved.error, 'hint'))
   }
 }

@@ -1,5 +1,5 @@
 /** Checks the arguments of a verb, and resolves the members that they name. Pure. */
-import { filterByName, t, type Translations } from '#core/base'
+import { filterByName, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { InputName, VerbDescription, VerbInput } from '#contract/plans'
 import type { ExpectedMember } from '#core/observation'
@@ -52,7 +52,7 @@ export function resolveArguments(
       return badArgument(t`${id} needs ${spelling}.`, advice)
   }
   if (inputs.member !== undefined && inputs.all !== undefined && isGiven('member') === isGiven('all'))
-    return badArgument(t`${id} needs either a member or --all.`, advice)
+    return badArgument(t`${id} needs either a member or ${remedy.flag('--all')}.`, advice)
   const resolved = { ...input }
   for (const name of ['member', 'to'] as const) {
     const given = input[name]

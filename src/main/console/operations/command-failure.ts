@@ -1,12 +1,15 @@
 /** Explains a command that failed on a member's host. */
 import type { Service } from '#contract/operation-settings'
 import type { Explanation } from '#contract/plans'
-import { redactCommand, redactMessage, t } from '#core/base'
-import { text, type ShellResult } from './verb'
+import { bySurface, redactCommand, redactMessage, remedy, t } from '#core/base'
+import type { ShellResult } from './verb'
 
 const OUTPUT_CHARACTERS_MAX = 400
 
-export const CHECK_COMMANDS = t`Check the member’s log, and its host commands: quorate cluster service.`
+export const CHECK_COMMANDS = bySurface(
+  t`Check the member’s log, and its host commands: quorate cluster service.`,
+  t`Check the member’s log, and its host commands ${remedy.using('cluster service')}.`,
+)
 
 /** `command` is quoted if given; omit it for a long script. */
 export function commandFailure(
@@ -15,12 +18,11 @@ export function commandFailure(
   command?: string,
 ): Explanation {
   const tail = redactMessage(output.trim()).slice(-OUTPUT_CHARACTERS_MAX).replace(/\s+/g, ' ')
-  const quoted = command && `\`${redactCommand(command)}\``
+  const what = command === undefined ? t`the command for ${name}` : `\`${redactCommand(command)}\``
   return {
-    message: text(
-      `On ${host}, ${quoted ?? `the command for ${name}`} exited with ${exitCode}${tail ? `: ${tail}` : '.'}`,
-      `在 ${host} 上，${quoted ? `${quoted} ` : `为 ${name} 运行的命令`}的退出码为 ${exitCode}${tail ? `：${tail}` : '。'}`,
-    ),
+    message: tail
+      ? t`On ${host}, ${what} exited with ${exitCode}: ${tail}`
+      : t`On ${host}, ${what} exited with ${exitCode}.`,
     advice: CHECK_COMMANDS,
   }
 }

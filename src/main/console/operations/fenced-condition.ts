@@ -1,6 +1,6 @@
 /** The condition of a failover that the old primary takes no more writes. */
-import { remedy, t } from '#core/base'
-import { OperationError, text, type Condition } from './verb'
+import {  errorText , joined, remedy, t } from '#core/base'
+import { OperationError, type Condition } from './verb'
 
 export const FENCED = 'old-primary-fenced'
 const LOGIN_TIMEOUT_MS = 20_000
@@ -16,19 +16,11 @@ export const fencedCondition = <Control>(
   canWaive: true,
   timeoutMs: LOGIN_TIMEOUT_MS,
   async check(context) {
-    const reason = willStop
-      ? await context.shell(id, 'true').then(
-          () => null,
-          ({ message }: Error) => message,
-        )
-      : ''
+    const reason = willStop ? await context.shell(id, 'true').then(() => null, errorText) : ''
     if (reason === null) return null
     throw new OperationError({
-      message: text(
-        `Quorate cannot tell whether clients still write to ${name}. ${reason}`.trim(),
-        `Quorate 无法判断是否仍有客户端写入 ${name}。${reason}`,
-      ),
-      advice: t`Make sure that it is down and stays down, and confirm that with ${remedy.flag('--waive', FENCED)}. Or set its stop command with: quorate cluster service`,
+      message: joined(t`Quorate cannot tell whether clients still write to ${name}.`, reason),
+      advice: t`Make sure that it is down and stays down, and confirm that with ${remedy.flag('--waive', FENCED)}. Or set its stop command ${remedy.with('cluster service')}`,
     })
   },
 })

@@ -4,7 +4,7 @@ import { needsApproval } from '#contract/approvals'
 import { HA_CONDITION } from '#contract/ha'
 import type { operationsContract, Refusable, Refusal } from '#contract/operations'
 import { isRunning, type Explanation, type Plan, type Run, type RunState } from '#contract/plans'
-import { fail, confirmsName, ok, toJson, type Result } from '#core/base'
+import { bySurface, confirmsName, fail, ok, t, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { Handlers } from '#wire/handlers'
 import { withTimeoutOr } from '../platform/time/with-timeout'
@@ -34,7 +34,7 @@ import { Promotions } from './promotions'
 import { recover } from './recovery'
 import * as refusals from './refusals'
 import { LostWritesCounter } from './repair/lost-writes'
-import { restoreProcedure } from './restore'
+import { areSameAdditions, restoreProcedure } from './restore'
 import { Runner } from './runner'
 import { Session } from './session'
 import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
@@ -61,11 +61,11 @@ const CANCELLING = 'cancelling'
 /** These keep a run from starting, but not a member that another run has taken down. */
 const NOT_ABOUT_THE_MEMBER = ['operate-mode', refusals.NO_OTHER_OPERATION, 'own-commands']
 
-const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been detached or deleted.')
+const NO_CLUSTER = fail('not-found', t`There is no such cluster.`, t`It may have been detached or deleted.`)
 const NO_OPERATION = fail(
   'not-found',
-  'There is no plan or operation with this id.',
-  'List them with `quorate operations`.',
+  t`There is no plan or operation with this id.`,
+  bySurface('List them with `quorate operations`.', ''),
 )
 const NO_JOURNAL: Refusal = { code: 'journal-failed', ...JOURNAL_FAILED }
 
@@ -423,7 +423,7 @@ export class Operations {
     if (!conditions.every(isSatisfied))
       return refusals.conditionsNotMet({ ...operation.progress.plan, conditions, canApply: false })
     // After the conditions, which may say why a step is missing.
-    return toJson(additionsTo(procedure, planned, participants)) === toJson(basis.additions ?? [])
+    return areSameAdditions(additionsTo(procedure, planned, participants), basis.additions ?? [])
       ? null
       : refusals.ADDITIONS_CHANGED
   }

@@ -2,21 +2,19 @@
 import type { Explanation } from '#contract/plans'
 import { managerOf, type Manager } from '#core/observation'
 import { joined, remedy, t } from '#core/base'
-import { OperationError, text, type ClusterSnapshot, type Condition, type Procedure } from './verb'
+import { OperationError, type ClusterSnapshot, type Condition, type Procedure } from './verb'
 
 const CODE = 'no-manager'
 
 export function managedBy({ name, failsOver, command, address }: Manager): Required<Explanation> {
-  const through = command === undefined ? '' : ` \`${command}\``
   return {
     message: failsOver
       ? t`${name} manages this cluster, and may promote another member or reverse the change.`
       : t`${name} fixes the roles: Services may still lead to the old primary, and a restart may restore its role.`,
     advice: joined(
-      text(
-        `Change the primary through ${name}${through && `:${through}`}.`,
-        `请通过 ${name} 更换主节点${through && `：${through}`}。`,
-      ),
+      command === undefined
+        ? t`Change the primary through ${name}.`
+        : t`Change the primary through ${name}: \`${command}\`.`,
       address === undefined ? undefined : t`Or attach it as ${address}, and operate it there.`,
     ),
   }

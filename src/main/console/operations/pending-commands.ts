@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import { t, type Translations } from '#core/base'
+import { t, TextError, type Translations } from '#core/base'
 import { isDown, type ClusterMoment, type Reachability } from '#core/observation'
 import { sleep, waitUntil } from '../platform/time/wait'
 import { withTimeoutOr } from '../platform/time/with-timeout'
@@ -82,7 +82,7 @@ export class PendingCommands {
       try {
         this.#save()
         await this.#session.fence.commit()
-        if (!this.#session.fence.holds() || this.#abandoned.has(command)) throw new Error('The attempt is over.')
+        if (!this.#session.fence.holds() || this.#abandoned.has(command)) throw new TextError(t`The attempt is over.`)
         return command
       } catch (error) {
         this.#commands.delete(command)

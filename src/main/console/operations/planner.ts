@@ -1,7 +1,7 @@
 /** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
 import { randomBytes } from 'node:crypto'
 import { needsApproval } from '#contract/approvals'
-import { joined, t, type Translations } from '#core/base'
+import { asTranslations, bySurface, joined, remedy, t, textOf, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import {
   pauseRollsBack,
@@ -27,7 +27,6 @@ import { snapshotOf } from './snapshot'
 import { stallWarnings, successorConditions } from './stalled-members'
 import {
   OperationError,
-  text,
   type ClusterSnapshot,
   type Condition,
   type Procedure,
@@ -58,12 +57,13 @@ export async function freshSnapshot(
     return snapshotOf(cluster, ports, view)
   const rejected = observations.find(({ reachability }) => reachability === 'auth-failed')
   if (verb?.worksWhenDown && rejected === undefined) return snapshotOf(cluster, ports, view)
-  const reason = (rejected ?? observations[0])?.reason ?? ''
+  const failed = rejected ?? observations[0]
+  const reason = failed && textOf(failed, 'reason')
   const { name } = cluster.info
   return {
     code: rejected === undefined ? 'unreachable' : 'login-rejected',
     message: t`No member of ${name} can be polled.`,
-    ...(reason !== '' && { advice: text(reason, reason) }),
+    ...(reason && { advice: asTranslations(reason) }),
   }
 }
 
@@ -80,12 +80,18 @@ export function whyNotAllowed(
   if (mode === 'read-only')
     return {
       message: t`${name} is read-only in Quorate.`,
-      advice: t`Allow operations in its Settings tab, or with: quorate cluster mode ${quoted} operate`,
+      advice: bySurface(
+        t`Allow operations in its Settings tab, or with: quorate cluster mode ${quoted} operate`,
+        t`Allow operations ${remedy.with('cluster mode')}`,
+      ),
     }
   if (!lacksSecret) return null
   return {
     message: t`The password for changes was not stored.`,
-    advice: t`Enter it again in the Settings tab, or with: quorate cluster operator ${quoted}`,
+    advice: bySurface(
+      t`Enter it again in the Settings tab, or with: quorate cluster operator ${quoted}`,
+      t`Enter it again ${remedy.with('cluster operator')}`,
+    ),
   }
 }
 
@@ -105,7 +111,10 @@ export function allConditions(
         ? null
         : {
             message: t`This operation can lose acknowledged writes.`,
-            advice: t`To accept that, plan it with --accept-loss.`,
+            advice: bySurface(
+              t`To accept that, plan it with --accept-loss.`,
+              t`To accept that, select ${remedy.flag('--accept-loss')}.`,
+            ),
           },
   }
   const canLose = verb.inputs.acceptLoss !== undefined && (procedure.risk ?? verb.risk) === 'can-lose-data'
@@ -216,7 +225,7 @@ export async function makePlan(
       return {
         code: 'bad-argument',
         message: t`This plan has no condition ${unknownCode}.`,
-        advice: text(`Conditions that can be waived: ${codes || 'none'}.`, `可豁免的条件：${codes || '无'}。`),
+        advice: t`Conditions that can be waived: ${codes || t`none`}.`,
       }
     }
     const { conditions, passing } = await checkConditions(session, asked, waive, verb.id)

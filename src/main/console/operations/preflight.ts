@@ -3,7 +3,7 @@ import { present, t, type Translations } from '#core/base'
 import type { Explanation, PlanCondition } from '#contract/plans'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import { AttemptTimeout, type Session } from './session'
-import { memberName, OperationError, text, type Condition } from './verb'
+import { memberName, OperationError, type Condition } from './verb'
 
 const CONDITION_TIMEOUT_MS = 5_000
 /** Two tries of a longer check would outlast the call that waits for them. */
@@ -102,12 +102,7 @@ export function topologyChange(planned: ClusterMoment, now: ClusterMoment, group
       leaderIds.map((each) => memberName({ moment: now }, each)).join(', '),
     )
     if (was.leaderIds.join() !== is.leaderIds.join())
-      return changed(
-        text(
-          `The leader has changed since the plan was made: from ${from || 'none'} to ${to || 'none'}.`,
-          `生成计划之后，领导者已从 ${from || '无'} 变为 ${to || '无'}。`,
-        ),
-      )
+      return changed(t`The leader has changed since the plan was made: from ${from || t`none`} to ${to || t`none`}.`)
     if (was.epoch !== null && is.epoch !== null && was.epoch !== is.epoch)
       return changed(t`The epoch has changed since the plan was made: from ${was.epoch} to ${is.epoch}.`)
   }

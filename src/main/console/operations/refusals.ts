@@ -1,7 +1,7 @@
 /** Why a plan is not applied, or a run not continued, undone or cancelled. Pure. */
 import type { Refusal } from '#contract/operations'
 import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '#contract/plans'
-import { listed, remedy, t } from '#core/base'
+import { bySurface, joined, listed, remedy, t } from '#core/base'
 import type { JournalHeader } from './journal'
 
 const PLAN_AGAIN = t`Make a new plan.`
@@ -27,7 +27,10 @@ const NOT_REPRODUCIBLE: Refusal = {
   advice: t`Check the cluster, cancel the operation if it has started, and make a new plan.`,
 }
 const FOREIGN = {
-  file: t`Another server made this plan, and its --file is a path on that server. It cannot run here.`,
+  file: bySurface(
+    t`Another server made this plan, and its --file is a path on that server. It cannot run here.`,
+    t`Another server made this plan, and its file is a path on that server. It cannot run here.`,
+  ),
   'host-commands': t`Another server made this plan, with host commands that differ from those of this server.`,
 }
 export const notRestorable = ({ foreign }: JournalHeader): Refusal =>
@@ -74,7 +77,7 @@ export const noSuchVerb = (verb: string, offered: readonly string[]): Refusal =>
 export const confirmationNeeded = (name: string): Refusal => ({
   code: 'confirmation-needed',
   message: t`${name} is marked critical, and this operation pauses writes or can lose data.`,
-  advice: t`Confirm it with the cluster's name: --confirm NAME.`,
+  advice: bySurface(t`Confirm it with the cluster's name: --confirm NAME.`, t`Confirm it with the cluster's name.`),
 })
 
 export const wrongConfirmation = (name: string): Refusal => ({
@@ -106,10 +109,13 @@ export function whyBlocking(run: Run | null, nextVerb: string): Busy | null {
       ? t`What operation ${id} (${verb}) has sent may still take effect.`
       : t`Operation ${id} (${verb}) stopped half way.`
   if (nextVerb === 'failover') {
-    const advice = t`See quorate operations show ${id}. To give it up and fail over: ${remedy.waive(NO_OTHER_OPERATION)}`
+    const advice = joined(
+      bySurface(t`See quorate operations show ${id}.`, t`See the Operations tab.`),
+      t`To give it up and fail over: ${remedy.waive(NO_OTHER_OPERATION)}`,
+    )
     return { message, advice, canWaive: true }
   }
-  const advice = t`Continue, undo or cancel it first: quorate operations show ${id}`
+  const advice = t`Continue, undo or cancel it first${remedy.by('operations', 'show', id)}`
   return { message, advice }
 }
 
@@ -124,7 +130,7 @@ export function wrongState(run: Run | null): Refusal {
   if (!run.canContinue) return refusal({ message: t`The operation is over.`, advice: PLAN_AGAIN })
   return refusal({
     message: t`The operation is past its point of no return.`,
-    advice: t`Continue it: quorate operations continue ${run.plan.id}`,
+    advice: t`Continue it${remedy.by('operations', 'continue', run.plan.id)}`,
   })
 }
 

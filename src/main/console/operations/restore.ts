@@ -24,3 +24,9 @@ export function restoreProcedure(
   const essence = ({ title: _title, command, ...step }: PlanStep): object => (hasBegun ? step : { ...step, command })
   return isDeepStrictEqual(procedure.steps.map(describeStep).map(essence), stored.map(essence)) ? procedure : null
 }
+
+/** A title may name what its step acts on. Only its English counts, since translations differ between releases. */
+export function areSameAdditions(fresh: readonly Addition[], stored: readonly Addition[]): boolean {
+  const essence = (addition: Addition): object => ({ ...addition, title: addition.title.en })
+  return isDeepStrictEqual(fresh.map(essence), stored.map(essence))
+}

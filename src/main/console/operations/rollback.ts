@@ -6,7 +6,7 @@ import { POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
 import { reachabilityOf, type PendingCommand } from './pending-commands'
 import { AttemptTimeout } from './session'
 import { successorsOf } from './successors'
-import { joined, t } from '#core/base'
+import { joined, remedy, t } from '#core/base'
 import { memberName, OperationError, type Step } from './verb'
 
 export interface Obstacle {
@@ -35,7 +35,7 @@ function assertNoRival(execution: Execution, step: Step<unknown>): void {
     message: t`${String(name)} has been promoted, so ${String(former)} would become a second primary.`,
     advice:
       rival === plan.candidate?.memberId
-        ? t`Continue the operation instead: quorate operations continue ${plan.id}`
+        ? t`Continue the operation instead${remedy.by('operations', 'continue', plan.id)}`
         : t`Check that the other members follow ${String(name)}, and cancel the operation.`,
   })
 }

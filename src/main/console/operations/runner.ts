@@ -3,7 +3,7 @@
  * observed, so that the next console knows what may have happened.
  */
 import { channel } from 'node:diagnostics_channel'
-import { joined, t, type Translations } from '#core/base'
+import { joined, remedy, t, TextError, type Translations } from '#core/base'
 import type { Explanation, Recovery, RunState } from '#contract/plans'
 import { formatDuration } from '#core/observe'
 import { sleep } from '../platform/time/wait'
@@ -255,7 +255,7 @@ export class Runner {
       await this.#session.fence.commit()
       this.#publish(index, 'before')
       await this.execution.attempt(async (context) => {
-        if (participant === undefined) throw new Error(`This console has no ${addition.participant}.`)
+        if (participant === undefined) throw new TextError(t`This console has no ${addition.participant}.`)
         const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
         const { plan } = progress
         await participant.run(addition, { ...context, signal, plan, cluster: this.#session.snapshot, outcome })
@@ -434,7 +434,7 @@ export class Runner {
       ? t`The write pause exceeded its budget of ${budget} at "${title}".`
       : t`"${title}" did not complete.`
     const usual = isOverBudget
-      ? t`Check the members, and plan it again when there are fewer writes, or with a larger --max-pause.`
+      ? t`Check the members, and plan it again when there are fewer writes, or with a larger ${remedy.flag('--max-pause')}.`
       : t`Check the member and its log.`
     return { message: joined(what, detail), advice: advice ?? usual }
   }

@@ -1,9 +1,9 @@
 /** The connections of one preflight or run, and the attempts that use them. */
-import { redactMessage, t, type Translations } from '#core/base'
+import { asTranslations, errorText, mapText, redactMessage, t, TextError } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
-import { memberName, OperationError, text, type ClusterSnapshot, type Context } from './verb'
+import { memberName, OperationError, type ClusterSnapshot, type Context } from './verb'
 
 const ERROR_CHARACTERS_MAX = 1_000
 /** A shorter password would also match ordinary words. */
@@ -104,7 +104,7 @@ export class Session {
       shell: async (memberId, script) => {
         throwIfOver()
         const service = this.snapshot.services[memberId]
-        if (service === undefined) throw new Error(`${memberName(this.snapshot, memberId)} has no host commands.`)
+        if (service === undefined) throw new TextError(t`${memberName(this.snapshot, memberId)} has no host commands.`)
         if (tracking === undefined) return this.#shell(service, script, signal)
         let tracked: Awaited<ReturnType<Tracking['script']>> | undefined
         const result = await this.#shell(service, script, signal, async () => {
@@ -137,14 +137,15 @@ export class Session {
   explain(error: unknown): Explanation {
     if (error instanceof AttemptTimeout) return { message: t`There was no response in time.` }
     if (error instanceof OperationError) return this.redact(error.explanation)
-    const quoted = this.#redact(error instanceof Error ? error.message : String(error))
-    const sentence = quoted.trim().slice(0, ERROR_CHARACTERS_MAX).replace(/\.?$/, '.')
-    return { message: text(sentence, sentence) }
+    const message = mapText(asTranslations(errorText(error)), (wording) => {
+      const quoted = this.#redact(wording).trim().slice(0, ERROR_CHARACTERS_MAX)
+      return /[.。]$/.test(quoted) ? quoted : `${quoted}.`
+    })
+    return { message }
   }
 
   redact({ message, advice }: Explanation): Explanation {
-    const both = (each: Translations): Translations => text(this.#redact(each.en), this.#redact(each['zh-CN']))
-    return { message: both(message), ...(advice && { advice }) }
+    return { message: mapText(message, (wording) => this.#redact(wording)), ...(advice && { advice }) }
   }
 
   /** Closes the connection to one member, or all. The next use opens a new one. */
@@ -171,7 +172,7 @@ export class Session {
   #open(memberId: string, mayChange: boolean): MemberControl {
     // The login for changes goes only to the members that the plan names.
     if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
-      throw new Error(`${memberId} is not a member in this plan.`)
+      throw new TextError(t`${memberId} is not a member in this plan.`)
     return fenced(this.cluster.openControl(this.ownId(memberId), this.#logins, mayChange), this.fence)
   }
 

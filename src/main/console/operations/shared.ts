@@ -8,7 +8,7 @@ import { controlledServices } from '#contract/operation-settings'
 import { HA_CONDITION } from '#contract/ha'
 import type { Refusal } from '#contract/operations'
 import { isRunning, PLAN_LIFETIME_MS, type Explanation } from '#contract/plans'
-import { remedy, t, toJson } from '#core/base'
+import { bySurface, remedy, t, TextError, toJson } from '#core/base'
 import { waitUntil } from '../platform/time/wait'
 import { NO_FENCE, type Fence } from './fence'
 import type { JournalHeader, PlanBasis } from './journal'
@@ -30,7 +30,7 @@ const ELECTING: Explanation = { message: t`No server is active at the moment.`, 
 export const TERM_ENDED: Refusal = {
   code: 'standby',
   message: t`This server stopped being the active one as the run began.`,
-  advice: t`The next active server may take the run over. Check that with: quorate operations`,
+  advice: t`The next active server may take the run over. Check that ${remedy.with('operations')}`,
 }
 
 const isolated = (reason: string | null): Explanation => ({
@@ -50,7 +50,10 @@ export function whyNotActive(ha: Coordinator): Refusal | null {
   return {
     code: 'standby',
     message: t`This server is a standby. The active one is ${server}.`,
-    advice: t`Repeat the request there, where the plan has the same id: open its address, or add ${flag}`,
+    advice: bySurface(
+      t`Repeat the request there, where the plan has the same id: open its address, or add ${flag}`,
+      t`Repeat the request there, where the plan has the same id: open its address.`,
+    ),
   }
 }
 
@@ -173,7 +176,7 @@ export class SharedOperations {
     const lose = (): false => {
       if (lost.signal.aborted) return false
       unsubscribe()
-      lost.abort(new Error('This server is no longer the active one.'))
+      lost.abort(new TextError(t`This server is no longer the active one.`))
       // Not in the middle of the runner's own call.
       queueMicrotask(() => this.#release(ha, id, fence))
       return false

@@ -9,6 +9,7 @@ import {
   type ReviewedFinding,
   type Unchecked,
 } from '#contract/readiness'
+import { localize, t } from '#core/base'
 import { prospectsOf, type ClusterDerivation, type ImpactSubject } from '#core/observe'
 import type { EngineReadiness } from '../engines/engine'
 import { ALL_SETTINGS, type Gap } from '../engines/readiness'
@@ -57,7 +58,7 @@ const NO_SETTINGS: Unchecked = {
   code: 'settings',
   members: [],
   title: ALL_SETTINGS.title,
-  reason: 'Quorate does not read the settings of this engine.',
+  ...localize({ reason: t`Quorate does not read the settings of this engine.` }),
   grant: null,
 }
 

@@ -1,8 +1,9 @@
 /** Findings as others see them: warnings of plans, and issues for the rule `not-ready`. */
-import { needsAttention, sentenceOf, type Finding } from '#contract/readiness'
+import { needsAttention, type Finding } from '#contract/readiness'
+import { t } from '#core/base'
 import { CONSOLE, type HealthIssue } from '#core/observe'
 import type { Participant } from '../operations/participants'
-import { memberName, text } from '../operations/verb'
+import { memberName } from '../operations/verb'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import type { Checker } from './checker'
 import { bearingOn } from './prediction'
@@ -26,7 +27,7 @@ export const planParticipant = (checker: Checker): Participant => ({
       ...(candidateId === null ? [] : bearingOn(open, memberName(cluster, candidateId))),
       ...open.filter(({ area, members }) => area === 'restart' && members.some((each) => restarted.includes(each))),
     ])
-    return [...relevant].map((each) => text(sentenceOf(each, 'en'), sentenceOf(each, 'zh-CN')))
+    return [...relevant].map(({ title, consequence }) => t.context('finding')`${title}. ${consequence}.`)
   },
 })
 

@@ -1,5 +1,5 @@
 /** Decides whether a value may be copied or saved, and prints fixes. In doubt there is no command. Pure. */
-import { oneLine, t, type Language, type Translations } from '#core/base'
+import { listed, mapText, oneLine, t, type Translations } from '#core/base'
 import type { Finding } from '#contract/readiness'
 import { identityOf, isShared, linesOf, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
 import { referenceOf } from './members'
@@ -54,12 +54,12 @@ export function printed(fix: Fix, comment: ReadinessRules['comment'] = '#'): Pic
   const lines = linesOf(fix)
   const commands = lines.filter((line) => typeof line === 'string')
   const mark = `${typeof comment === 'string' ? comment : comment(commands)} `
-  const textIn = (language: Language, prefix: string): string =>
-    lines.map((line) => (typeof line === 'string' ? line : prefix + oneLine(line[language]))).join('\n')
+  const textWith = (prefix: string): Translations =>
+    listed(
+      lines.map((line) => (typeof line === 'string' ? line : mapText(line, (each) => prefix + oneLine(each)))),
+      'lines',
+    )
   const hasCommand = commands.length > 0
   const prefix = hasCommand ? mark : ''
-  return {
-    fix: textIn('en', mark),
-    remedy: { hasCommand, text: { en: textIn('en', prefix), 'zh-CN': textIn('zh-CN', prefix) } },
-  }
+  return { fix: textWith(mark).en, remedy: { hasCommand, text: textWith(prefix) } }
 }

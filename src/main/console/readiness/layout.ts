@@ -3,7 +3,6 @@ import type { Finding } from '#contract/readiness'
 import { t } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import type { GroupProspect, Prospects } from '#core/observe'
-import { text } from '../operations/verb'
 import { printed } from './fixes'
 import { namesOf } from './members'
 import { outcomeOf, whyNoFailover } from './prediction'
@@ -86,7 +85,7 @@ export const sharedDomains = ({ domains }: Prospects, store?: string): Finding[]
     title: t`${members.length} members${store ? t` of ${store}` : ''} share the ${level} ${name}`,
     consequence: store ? t`Without ${name}, no member can take the leader key` : t`Losing ${name} stops writes`,
     values: members.map((member) => ({ member, name: level, value: name })),
-    ...printed(text(`Move a member to another ${level}.`, `请将一个成员移出 ${name}。`)),
+    ...printed(t`Move a member to another ${level}.`),
   }))
 
 export function judgeLayout(moment: ClusterMoment, prospects: Prospects): { findings: Finding[]; passed: number } {

@@ -1,6 +1,6 @@
 /** Whether the next failover or restart will work: findings, parameters and backups. */
 import { needsAttention, type Readiness, type readinessContract, type ReadinessSummary } from '#contract/readiness'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import { knownOr } from '#core/observation'
 import { soleLeaderOf, type HealthIssue } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -35,7 +35,7 @@ interface Needs {
 
 const CHECKS_AT_ONCE = 4
 const POLL_WAIT_MS = 2_000
-const NOT_FOUND = fail('not-found', 'There is no such cluster.')
+const NOT_FOUND = fail('not-found', t`There is no such cluster.`)
 
 export class ReadinessModule implements Module {
   readonly sources: FindingSource[] = []

@@ -1,7 +1,7 @@
 /** Reads the settings of a cluster's members, each over a connection of its own. */
 import type { Unchecked } from '#contract/readiness'
 import type { Service } from '#contract/operation-settings'
-import type { Result } from '#core/base'
+import { localize, t, TextError, textOf, type Result } from '#core/base'
 import type { ClusterMoment, ExpectedMember } from '#core/observation'
 import type { GroupProspect } from '#core/observe'
 import type { Inspection } from '../engines/control'
@@ -44,16 +44,19 @@ async function readMember(ports: SurveyPorts, survey: Survey, { id, witness }: E
   const signal = AbortSignal.any([survey.signal, deadline.signal])
   const service = ports.hosts.serviceOf(moment.clusterId, id)
   async function onHost(script: string): Promise<string> {
-    if (!service) throw new Error('This needs access to the host.')
-    if (service.container) throw new Error('Files in a container are not read.')
+    if (!service) throw new TextError(t`This needs access to the host.`)
+    if (service.container) throw new TextError(t`Files in a container are not read.`)
     const ran = await ports.hosts.read(service, script, { signal, timeoutMs: HOST_TIMEOUT_MS })
-    if (!ran.ok) throw new Error(ran.error.message)
+    if (!ran.ok) throw new TextError(textOf(ran.error, 'message'))
     if (ran.value.exitCode === 0) return ran.value.output
     // The rest of the output may be a file with passwords.
-    throw new Error(/^quorate: (no permission.*)/m.exec(ran.value.output)?.[1] ?? 'A file on the host cannot be read.')
+    throw new TextError(
+      /^quorate: (no permission.*)/m.exec(ran.value.output)?.[1] ?? t`A file on the host cannot be read.`,
+    )
   }
   try {
-    if (observation?.reachability !== 'ok') throw new Error(observation?.reason ?? 'The member has not been polled.')
+    if (observation?.reachability !== 'ok')
+      throw new TextError((observation && textOf(observation, 'reason')) ?? t`The member has not been polled.`)
     const about = {
       observation,
       onHost,
@@ -71,7 +74,7 @@ async function readMember(ports: SurveyPorts, survey: Survey, { id, witness }: E
     // A read that has timed out may still write to its sheet.
     return done ?? Object.assign(new Sheet(), { gaps: sheet.gaps.filter(({ code }) => code === 'member') })
   } catch (error) {
-    sheet.gaps.push({ ...ALL_SETTINGS, code: 'unreachable', grant: null, reason: reasonOf(error) })
+    sheet.gaps.push({ ...ALL_SETTINGS, code: 'unreachable', grant: null, ...localize({ reason: reasonOf(error) }) })
     return sheet
   } finally {
     clearTimeout(timer)

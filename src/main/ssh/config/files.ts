@@ -4,7 +4,7 @@
  */
 import { readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
-import { decodeText, lineAt } from '#core/base'
+import { decodeText, lineAt, t, textOf, type Text } from '#core/base'
 import { readBytes } from '../../text-file'
 import { parseLines, type ConfigLine } from './lines'
 import { matchesFile } from './patterns'
@@ -29,11 +29,11 @@ export interface ConfigFiles {
    */
   lines(file: string, chain: readonly string[], isNamed: boolean): Promise<readonly ConfigLine[]>
   /** Error messages, in the order in which the problems were found. */
-  readonly problems: readonly string[]
+  readonly problems: readonly Text[]
   /** The lines of all files that were read. */
   allLines(): readonly ConfigLine[]
   /** Describes files that are read here as they were meant, but that OpenSSH rejects or misreads. */
-  readonly foreign: readonly string[]
+  readonly foreign: readonly Text[]
 }
 
 /** Cache of parsed files, because every host is resolved from the same ones. */
@@ -52,10 +52,10 @@ const markedLine = (bytes: Buffer): number => lineAt(bytes.toString(), bytes.toS
 
 export function configFiles(uid: number): ConfigFiles {
   const known = new Map<string, Promise<readonly ConfigLine[] | null>>()
-  const problems: string[] = []
-  const foreign: string[] = []
+  const problems: Text[] = []
+  const foreign: Text[] = []
   const parsed: (readonly ConfigLine[])[] = []
-  const reportProblem = (problem: string): readonly ConfigLine[] => {
+  const reportProblem = (problem: Text): readonly ConfigLine[] => {
     problems.push(problem)
     return []
   }
@@ -65,24 +65,26 @@ export function configFiles(uid: number): ConfigFiles {
     // OpenSSH treats a folder, like /dev/null, as an empty file.
     if (found.isDirectory() || file === '/dev/null') return []
     if (!found.isFile() || found.size > FILE_BYTES_MAX)
-      return reportProblem(`${file} is not a regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
+      return reportProblem(t`${file} is not a regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
     // Windows reports every writable file as writable by all.
     if (
       isOwn &&
       process.platform !== 'win32' &&
       ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0)
     )
-      return reportProblem(`Other users can write to ${file}.`)
+      return reportProblem(t`Other users can write to ${file}.`)
     const bytes = await readBytes(file, { bytesMax: FILE_BYTES_MAX })
     if (!bytes.ok) return null
     const decoded = decodeText(bytes.value, file, { isLenient: true, keepsLineEnds: true })
-    if (!decoded.ok) return reportProblem(decoded.error.message)
+    if (!decoded.ok) return reportProblem(textOf(decoded.error, 'message'))
     // For OpenSSH, CR is white space. It ends lines only in a file without LF.
     const text = decoded.value.trimEnd().includes('\n') ? decoded.value : decoded.value.replace(/\r(?=\s*\S)/g, '\n')
-    if (text !== decoded.value) foreign.push(`${file}, line 1: OpenSSH does not read lines that end in CR alone.`)
+    if (text !== decoded.value) foreign.push(t`${file}, line 1: OpenSSH does not read lines that end in CR alone.`)
     else if (text !== bytes.value.toString())
       foreign.push(
-        `${file}, line ${markedLine(bytes.value)}: OpenSSH does not read ${bytes.value.includes(0) ? 'UTF-16' : 'a byte order mark'}.`,
+        bytes.value.includes(0)
+          ? t`${file}, line ${markedLine(bytes.value)}: OpenSSH does not read UTF-16.`
+          : t`${file}, line ${markedLine(bytes.value)}: OpenSSH does not read a byte order mark.`,
       )
     const { lines, problem } = parseCached(text, file)
     if (problem !== null) problems.push(problem)
@@ -91,15 +93,15 @@ export function configFiles(uid: number): ConfigFiles {
   }
   return {
     lines: async (file, chain, isNamed) => {
-      if (chain.includes(file)) return reportProblem(`${file} includes itself.`)
+      if (chain.includes(file)) return reportProblem(t`${file} includes itself.`)
       if (chain.length > INCLUDE_DEPTH_MAX)
-        return reportProblem(`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
+        return reportProblem(t`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
       if (!known.has(file) && known.size === FILES_MAX)
-        return reportProblem(`The configuration has more than ${FILES_MAX} files.`)
+        return reportProblem(t`The configuration has more than ${FILES_MAX} files.`)
       const isIncluded = chain.length > 0
       const lines = known.get(file) ?? read(file, isIncluded || !isNamed)
       known.set(file, lines)
-      return (await lines) ?? (isIncluded || isNamed ? reportProblem(`${file} cannot be read.`) : [])
+      return (await lines) ?? (isIncluded || isNamed ? reportProblem(t`${file} cannot be read.`) : [])
     },
     problems,
     allLines: () => parsed.flat(),

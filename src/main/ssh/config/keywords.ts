@@ -1,6 +1,7 @@
 /**
  * Finds lines that OpenSSH would probably reject. Only the installed `ssh` knows for sure: it may be newer or patched.
  */
+import { t, type Text } from '#core/base'
 import type { ConfigLine } from './lines'
 import { matchesList } from './patterns'
 
@@ -37,22 +38,22 @@ const spelled = (word: string): string =>
     .slice(0, 40)
     .replace(/[^ -~]/g, (sign) => `<U+${sign.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`)
 
-function doubtOf({ keyword, words }: ConfigLine, ignored: readonly string[]): string | null {
-  if (!KEYWORDS.has(keyword)) return matchesList(keyword, ignored) ? null : `${spelled(keyword)} is not a keyword`
-  if (SINGLE_VALUED.includes(keyword) && words.length > 1) return `${keyword} takes one value`
+function doubtOf({ keyword, words }: ConfigLine, ignored: readonly string[]): Text | null {
+  if (!KEYWORDS.has(keyword)) return matchesList(keyword, ignored) ? null : t`${spelled(keyword)} is not a keyword`
+  if (SINGLE_VALUED.includes(keyword) && words.length > 1) return t`${keyword} takes one value`
   const [port = ''] = words
   const isPort = /^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535
-  return keyword === 'port' && !isPort ? `${spelled(port)} is not a port` : null
+  return keyword === 'port' && !isPort ? t`${spelled(port)} is not a port` : null
 }
 
 /** Describes the first doubtful line; null if there is none. */
-export function findDoubtfulLine(lines: readonly ConfigLine[]): string | null {
+export function findDoubtfulLine(lines: readonly ConfigLine[]): Text | null {
   const ignored = lines
     .filter(({ keyword }) => keyword === 'ignoreunknown')
     .flatMap(({ words }) => words.join().toLowerCase().split(','))
   for (const line of lines) {
     const doubt = doubtOf(line, ignored)
-    if (doubt !== null) return `${line.file}, line ${line.number}: ${doubt}.`
+    if (doubt !== null) return t`${line.file}, line ${line.number}: ${doubt}.`
   }
   return null
 }

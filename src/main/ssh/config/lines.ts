@@ -1,4 +1,5 @@
 /** A line of an ssh_config file: a keyword and its arguments. */
+import { t, type Text } from '#core/base'
 
 export interface ConfigLine {
   readonly file: string
@@ -21,9 +22,9 @@ const LINE = /^[ \t\r]*"?([^ \t\r"=]+)"?[ \t\r]*=?[ \t\r]*(.*)$/s
 export function parseLines(
   text: string,
   file: string,
-): { readonly lines: readonly ConfigLine[]; readonly problem: string | null } {
+): { readonly lines: readonly ConfigLine[]; readonly problem: Text | null } {
   const lines: ConfigLine[] = []
-  let problem: string | null = null
+  let problem: Text | null = null
   for (const [index, raw] of text.split('\n').entries()) {
     const [, keyword = '#', rest = ''] = LINE.exec(raw.trimEnd()) ?? []
     if (keyword.startsWith('#')) continue
@@ -31,7 +32,10 @@ export function parseLines(
     if (words !== null && rest !== '')
       lines.push({ file, number: index + 1, keyword: keyword.toLowerCase(), text: rest, words })
     else
-      problem ??= `${file}, line ${index + 1}: ${words === null ? 'a quote is not closed' : `${keyword} has no value`}.`
+      problem ??=
+        words === null
+          ? t`${file}, line ${index + 1}: a quote is not closed.`
+          : t`${file}, line ${index + 1}: ${keyword} has no value.`
   }
   return { lines, problem }
 }

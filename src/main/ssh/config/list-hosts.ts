@@ -1,4 +1,4 @@
-import { ok, type Result } from '#core/base'
+import { ok, t, type Result, type Text } from '#core/base'
 import { configFiles, type ConfigFiles } from './files'
 import { findDoubtfulLine } from './keywords'
 import { localContext as thisMachine, type LocalContext } from './local-context'
@@ -28,10 +28,10 @@ async function findMisreadLine(
   files: ConfigFiles,
   configFile: string | null,
   here: LocalContext,
-): Promise<string | null> {
+): Promise<Text | null> {
   const lines = files.allLines()
   const garbled = lines.find(({ words }) => words.some((word) => word.includes('\uFFFD')))
-  if (garbled) return `${garbled.file}, line ${garbled.number}: the text is not valid UTF-8.`
+  if (garbled) return t`${garbled.file}, line ${garbled.number}: the text is not valid UTF-8.`
   const doubt = findDoubtfulLine(lines)
   if (doubt === null) return null
   const query = { program: 'ssh', configFile, environment: here.environment, mayExec: false }

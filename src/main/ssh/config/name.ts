@@ -1,6 +1,6 @@
 /** A host as users and ProxyJump specify it: `db1`, `admin@db1:2222`, `admin@[::1]:22`, `ssh://admin@db1:22`. */
 import { isIPv6 } from 'node:net'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 
 export interface HostName {
   /** A host alias, or an address without brackets. */
@@ -42,7 +42,7 @@ export function parseName(text: string): Result<HostName, 'bad-name'> {
   const shown = JSON.stringify(text.slice(0, 80))
   return fail(
     'bad-name',
-    `${shown} is not a valid host name.`,
-    'Write [user@]host[:port] without quotes, spaces or other special characters.',
+    t`${shown} is not a valid host name.`,
+    t`Write [user@]host[:port] without quotes, spaces or other special characters.`,
   )
 }

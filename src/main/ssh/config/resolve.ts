@@ -1,5 +1,5 @@
 /** Resolves how OpenSSH would connect to a host, and which commands it would run. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result, type Text } from '#core/base'
 import type { HostCommand } from '#contract/hosts'
 import type { HostSettings } from '../settings'
 import { connectingCommands, resolvingCommands } from './commands'
@@ -63,7 +63,7 @@ export async function resolveHost(
         })
   // A connection may go through `ssh`, so both must read the same configuration.
   if (foreign !== undefined && !(sshOptions.ok && sshOptions.value === null))
-    return fail('config-unreadable', foreign, 'Save it as UTF-8 without a byte order mark, with LF or CRLF line ends.')
+    return fail('config-unreadable', foreign, t`Save it as UTF-8 without a byte order mark, with LF or CRLF line ends.`)
   if (sshOptions.ok && sshOptions.value !== null)
     return ok(await hostSettings(name, splitKnownHostsFiles(sshOptions.value, config), config))
   // The built-in parser supports fewer options than `ssh`, so its errors count only if `ssh` gives no result.
@@ -94,8 +94,8 @@ export async function commandsIn(
     : configUnreadable(problem)
 }
 
-export function configUnreadable(problem: string): Result<never, 'config-unreadable'> {
-  return fail('config-unreadable', problem, 'Correct the configuration of OpenSSH, or specify another file.')
+export function configUnreadable(problem: Text): Result<never, 'config-unreadable'> {
+  return fail('config-unreadable', problem, t`Correct the configuration of OpenSSH, or specify another file.`)
 }
 
 /**

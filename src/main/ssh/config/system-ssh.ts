@@ -1,7 +1,7 @@
 /** Queries the system's `ssh` for the options of a host with `ssh -G`, which opens no connection. */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { LocalContext } from './local-context'
 import type { HostName } from './name'
 import type { Options } from './options'
@@ -57,11 +57,11 @@ export async function querySshOptions(
     ?.replace(/\p{C}/gu, '')
     .slice(0, ERROR_CHARACTERS_SHOWN)
   const reason =
-    outcome.code === null ? `it gave no response within ${TIMEOUT_MS / 1000} s` : errorOutput || 'it gave no reason'
+    outcome.code === null ? t`it gave no response within ${TIMEOUT_MS / 1000} s` : errorOutput || t`it gave no reason`
   return fail(
     'ssh-failed',
-    `ssh did not look up ${host}: ${reason}.`,
-    `Correct the configuration until "ssh -G ${host}" prints settings.`,
+    t`ssh did not look up ${host}: ${reason}.`,
+    t`Correct the configuration until "ssh -G ${host}" prints settings.`,
   )
 }
 

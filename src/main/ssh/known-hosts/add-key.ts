@@ -3,7 +3,7 @@ import { renameSync, statSync, type Stats } from 'node:fs'
 import { copyFile, mkdir, open, realpath, rm, rmdir, stat } from 'node:fs/promises'
 import path from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { hashName } from './hashed-names'
 import { keyType } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'
@@ -34,8 +34,8 @@ export async function addKnownHostKey(
   if (type === null || UNSAFE_NAME.test(name))
     return fail(
       'name-unsafe',
-      `${file} cannot hold a key for "${name}".`,
-      'Set HostKeyAlias to a name without special characters.',
+      t`${file} cannot hold a key for "${name}".`,
+      t`Set HostKeyAlias to a name without special characters.`,
     )
   writeQueue = writeQueue.then(() =>
     write(file, `${hashed ? hashName(name) : name} ${type} ${key.toString('base64')}\n`),
@@ -54,12 +54,12 @@ async function write(file: string, line: string): Promise<AddKeyResult> {
       if (target === null || (await addLine(target, line))) return ok(null)
       await setTimeout(RETRY_MS)
     }
-    return fail('known-hosts-busy', `Other programs kept changing ${file}.`, 'Connect again to remember the host.')
+    return fail('known-hosts-busy', t`Other programs kept changing ${file}.`, t`Connect again to remember the host.`)
   } catch (error) {
     return fail(
       'known-hosts-not-written',
-      `${file} could not be written (${codeOf(error)}).`,
-      'Check that the file and its directory belong to you and are not read-only.',
+      t`${file} could not be written (${codeOf(error)}).`,
+      t`Check that the file and its directory belong to you and are not read-only.`,
     )
   }
 }

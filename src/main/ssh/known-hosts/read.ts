@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises'
-import { decodeText, fail, ok, type Result } from '#core/base'
+import { decodeText, fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { parseKnownHosts, type KnownHostsLine } from './parse'
 
 /** Room for 50,000 hashed lines with RSA keys. */
@@ -28,7 +28,7 @@ async function readLines(file: string): Promise<Lines> {
     const status = await stat(file)
     // /dev/null is configured when no host should be known.
     if (!status.isFile()) return ok([])
-    if (status.size > FILE_BYTES_MAX) return unreadable(file, `it has more than ${FILE_BYTES_MAX / 1024 / 1024} MB`)
+    if (status.size > FILE_BYTES_MAX) return unreadable(file, t`it has more than ${FILE_BYTES_MAX / 1024 / 1024} MB`)
     const version = [status.dev, status.ino, status.size, status.mtimeMs, status.ctimeMs].join()
     const last = fileCache.get(file)
     if (last?.version === version) return await last.lines
@@ -50,10 +50,10 @@ const UTF16_BYTES = /\0|\xff\xfe|\xfe\xff/g
 
 function parse(bytes: string, file: string): Lines {
   const text = decodeText(Buffer.from(bytes.replace(UTF16_BYTES, ''), 'latin1'), file, { isLenient: true })
-  if (!text.ok) return fail('known-hosts-unreadable', text.error.message, text.error.hint)
+  if (!text.ok) return fail('known-hosts-unreadable', textOf(text.error, 'message'), textOf(text.error, 'hint'))
   const lines = parseKnownHosts(text.value, file)
-  return lines.length > LINES_MAX ? unreadable(file, `it has more than ${LINES_MAX} lines`) : ok(lines)
+  return lines.length > LINES_MAX ? unreadable(file, t`it has more than ${LINES_MAX} lines`) : ok(lines)
 }
 
-const unreadable = (file: string, reason: string): Lines =>
-  fail('known-hosts-unreadable', `${file} could not be read: ${reason}.`, 'Correct the file, then connect again.')
+const unreadable = (file: string, reason: Text): Lines =>
+  fail('known-hosts-unreadable', t`${file} could not be read: ${reason}.`, t`Correct the file, then connect again.`)

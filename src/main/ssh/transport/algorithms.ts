@@ -4,6 +4,7 @@
  * vulnerable to prefix truncation (Terrapin, CVE-2023-48795).
  */
 import type { Algorithms } from 'ssh2'
+import { t, type Text } from '#core/base'
 
 export const SSH2_ALGORITHMS = {
   kex: [
@@ -34,8 +35,12 @@ export interface NegotiatedAlgorithms {
   readonly mac: string
 }
 
-export const describeAlgorithms = ({ kex, hostKey, cipher, mac }: NegotiatedAlgorithms): string =>
-  `${kex} (${/sntrup|mlkem/.test(kex) ? '' : 'not '}post-quantum), cipher ${cipher}${mac === '' || mac === '<implicit>' ? '' : ` with ${mac}`}, host key ${hostKey}`
+export function describeAlgorithms({ kex, hostKey, cipher, mac }: NegotiatedAlgorithms): Text {
+  const exchange = /sntrup|mlkem/.test(kex) ? t`${kex} (post-quantum)` : t`${kex} (not post-quantum)`
+  return mac === '' || mac === '<implicit>'
+    ? t`${exchange}, cipher ${cipher}, host key ${hostKey}`
+    : t`${exchange}, cipher ${cipher} with ${mac}, host key ${hostKey}`
+}
 
 /** SHA-1 in MACs is not broken, but nothing needs it any more. */
 const WEAK = /sha1\b|sha1-|md5|^ssh-rsa|^ssh-dss|cbc|arcfour|3des/

@@ -1,6 +1,7 @@
 /** The keys offered to a host, in OpenSSH's order: configured keys first, and agent keys before key files. */
 import { stat } from 'node:fs/promises'
 import ssh2, { type KnownPublicKeys, type ParsedKey, type SignCallback, type SigningRequestOptions } from 'ssh2'
+import { t, TextError, textOf, type Text } from '#core/base'
 import { readTextFile } from '../../text-file'
 import type { Prompter } from '../connection'
 import { SSH_LIMITS } from '../limits'
@@ -48,11 +49,11 @@ export class OfferedKey extends BaseAgent<ParsedKey> {
 export interface KeyOffer {
   readonly keys: readonly OfferedKey[]
   /** Describes another key for this host that only the system's `ssh` can use. Null if there is none. */
-  readonly onlySsh: string | null
+  readonly onlySsh: Text | null
 }
 
 /** Called for each unusable key file. */
-export type SkippedKeyListener = (reason: string, isMissing?: boolean) => void
+export type SkippedKeyListener = (reason: Text, isMissing?: boolean) => void
 
 export async function offeredKeys(
   settings: HostSettings,
@@ -60,10 +61,10 @@ export async function offeredKeys(
   onSkipped: SkippedKeyListener,
 ): Promise<KeyOffer> {
   const files: Key[] = []
-  let foreign: string | null = null
+  let foreign: Text | null = null
   for (const file of settings.identityFiles) {
     const key = await loadIdentityFile(file, settings.name, prompter, onSkipped)
-    if (key === 'foreign') foreign ??= `the format of the key ${file}`
+    if (key === 'foreign') foreign ??= t`the format of the key ${file}`
     else if (key !== null) files.push(key)
   }
   const { identityAgent: agent, identitiesOnly } = settings
@@ -103,10 +104,10 @@ function toAgentSigner(socket: string, { publicKey, comment }: AgentKey): readon
       ]
 }
 
-function systemSshReason({ publicKey, comment }: AgentKey): string | null {
+function systemSshReason({ publicKey, comment }: AgentKey): Text | null {
   const type = publicKey.subarray(4, 4 + publicKey.readUInt32BE(0)).toString('latin1')
-  if (/-cert-v\d+@/.test(type)) return `a certificate in the agent (${comment})`
-  return type.startsWith('sk-') ? `a security key in the agent (${comment})` : null
+  if (/-cert-v\d+@/.test(type)) return t`a certificate in the agent (${comment})`
+  return type.startsWith('sk-') ? t`a security key in the agent (${comment})` : null
 }
 
 /** The comment of a key may be in any encoding. */
@@ -138,14 +139,14 @@ async function loadIdentityFile(
     return (
       DEFAULT_IDENTITY_FILE.test(file) ||
         (await readKeyFile(`${file}.pub`)) !== null ||
-        onSkipped(`${file} does not exist.`, true),
+        onSkipped(t`${file} does not exist.`, true),
       null
     )
-  if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(`${file} is too large for a key.`), null)
+  if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(t`${file} is too large for a key.`), null)
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0)
-    return (onSkipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
+    return (onSkipped(t`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
   const text = await readTextFile(file, KEY_FILE)
-  if (!text.ok) return (onSkipped(text.error.message), null)
+  if (!text.ok) return (onSkipped(textOf(text.error, 'message')), null)
   const content = Buffer.from(text.value)
   let key = readPrivateKey(content)
   const open = async (): Promise<ParsedKey | KeyProblem> =>
@@ -154,25 +155,25 @@ async function loadIdentityFile(
   const offeredKey = publicKey ?? (await open())
   if (typeof offeredKey === 'string')
     return (
-      onSkipped(`${file} could not be opened: ${PROBLEMS[offeredKey]}.`), offeredKey === 'foreign' ? offeredKey : null
+      onSkipped(t`${file} could not be opened: ${PROBLEMS[offeredKey]}.`), offeredKey === 'foreign' ? offeredKey : null
     )
   return {
     name: file,
     publicKey: offeredKey,
     sign: (data, { hash }, done) =>
       void open().then((opened) => {
-        if (typeof opened === 'string') return done(new Error(PROBLEMS[opened]))
+        if (typeof opened === 'string') return done(new TextError(PROBLEMS[opened]))
         const signature: unknown = opened.sign(data, hash)
         if (Buffer.isBuffer(signature)) done(null, signature)
-        else done(new Error('it contains no private key'))
+        else done(new TextError(t`it contains no private key`))
       }, done),
   }
 }
 
-const PROBLEMS: Readonly<Record<KeyProblem, string>> = {
-  locked: 'its passphrase was not given',
-  foreign: "only the system's ssh reads its format",
-  'no-key': 'it contains no key',
+const PROBLEMS: Readonly<Record<KeyProblem, Text>> = {
+  locked: t`its passphrase was not given`,
+  foreign: t`only the system's ssh reads its format`,
+  'no-key': t`it contains no key`,
 }
 
 async function decryptKey(

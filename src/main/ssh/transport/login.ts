@@ -3,6 +3,7 @@
  * method.
  */
 import type { AuthHandlerMiddleware, NextAuthHandler, Prompt } from 'ssh2'
+import { t, type Text } from '#core/base'
 import type { Prompter } from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
@@ -14,9 +15,9 @@ export interface LoginOptions {
   /** Returns the methods that the server currently allows, or null before the first request. */
   readonly methodsLeft: () => readonly string[] | null
   /** Reports a credential that only the system's `ssh` can use. Returns false if that fallback is unavailable. */
-  readonly onlySsh: (what: string) => boolean
+  readonly onlySsh: (what: Text) => boolean
   /** Called with the next attempt, or with null if none is left. */
-  readonly onAttempt: (what: string | null) => void
+  readonly onAttempt: (what: Text | null) => void
   readonly skipped: SkippedKeyListener
   /** Called with true when a prompt opens, and with false when it closes. */
   readonly onPrompting: (isPrompting: boolean) => void
@@ -81,13 +82,13 @@ export function loginHandler({
     if (allowedMethods.includes('publickey')) {
       offer ??= await offeredKeys(settings, trackedPrompter, onSkipped)
       const agent = offer.keys[offered++]
-      if (agent !== undefined) return (onAttempt(`key ${agent.name}`), { type: 'agent', username, agent })
+      if (agent !== undefined) return (onAttempt(t`key ${agent.name}`), { type: 'agent', username, agent })
       // A user who has a working key is not prompted for a password.
       if (offer.onlySsh !== null && onlySsh(offer.onlySsh)) return null
     }
     if (isDeclined) return null
     if (allowedMethods.includes('keyboard-interactive') && triesLeft['keyboard-interactive']-- > 0)
-      return (onAttempt('questions of the server'), { type: 'keyboard-interactive', username, prompt })
+      return (onAttempt(t`questions of the server`), { type: 'keyboard-interactive', username, prompt })
     if (allowedMethods.includes('password') && triesLeft.password-- > 0) {
       const password = await trackedPrompter.secret({
         kind: 'password',
@@ -96,7 +97,7 @@ export function loginHandler({
         isVisible: false,
         isRepeated: triesLeft.password < SSH_LIMITS.secretTriesMax - 1,
       })
-      if (password !== null) return (onAttempt('password'), { type: 'password', username, password })
+      if (password !== null) return (onAttempt(t`password`), { type: 'password', username, password })
     }
     return null
   }

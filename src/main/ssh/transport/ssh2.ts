@@ -1,7 +1,7 @@
 /** A connection made with the ssh2 package over any stream: a socket, or a tunnel through a jump host. */
 import type { Duplex } from 'node:stream'
 import { Client, type ClientChannel, type ParsedKey } from 'ssh2'
-import { ok, type Failure, type Result } from '#core/base'
+import { errorText, localize, ok, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import type { SshErrorCode } from '#contract/ssh-connection'
 import {
   traceStep,
@@ -47,7 +47,7 @@ export interface Ssh2Options {
   /** Called with the verified key, and the additional keys that the server has proved to own. */
   readonly onAdditionalKeys: (presented: Buffer, proved: readonly Buffer[]) => void
   /** Called, before the connection fails, with the feature that requires the system's `ssh`. */
-  readonly onlySsh: (what: string) => void
+  readonly onlySsh: (what: Text) => void
   readonly onStep: (step: Step) => void
 }
 
@@ -69,8 +69,8 @@ class Ssh2Session {
   private refusal: Failure<SshErrorCode> | null = null
   /** The host key, once it is verified. */
   private key: Buffer | null = null
-  private attempt: string | null = null
-  private readonly attempts = { accepted: [] as string[], rejected: [] as string[], unusable: [] as string[] }
+  private attempt: Text | null = null
+  private readonly attempts = { accepted: [] as Text[], rejected: [] as Text[], unusable: [] as Text[] }
   private methodsLeft: readonly string[] | null = null
   /** True if the last attempt succeeded, but the server requires another factor. */
   private isPartial = false
@@ -144,13 +144,15 @@ class Ssh2Session {
     if (this.handshakeBytes > SSH_LIMITS.handshakeBytesMax)
       this.abort({
         code: 'no-ssh',
-        message: `${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`,
-        hint: 'Check that an SSH server listens on this address and port.',
+        ...localize({
+          message: t`${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`,
+          hint: t`Check that an SSH server listens on this address and port.`,
+        }),
       })
   }
 
   /** Requests the fallback to the system's `ssh`. Returns false if it is unavailable. */
-  private fallBackToSystemSsh(what: string): boolean {
+  private fallBackToSystemSsh(what: Text): boolean {
     if (process.platform === 'win32') return false
     this.isFallingBack = true
     this.options.onlySsh(what)
@@ -162,14 +164,14 @@ class Ssh2Session {
     this.deadline = setTimeout(() => this.abort(timeoutFailure(this.options.settings, ms, this.stage)), ms)
   }
 
-  private reportStep(step: Step['step'], text: string): void {
+  private reportStep(step: Step['step'], text: Text): void {
     this.options.onStep(traceStep(step, ok(null), text))
   }
 
   private verifyHostKey(key: Buffer): boolean {
     if (this.stage === 'greeting') {
       this.stage = 'key-exchange'
-      this.reportStep('greeting', 'An SSH server responded.')
+      this.reportStep('greeting', t`An SSH server responded.`)
     }
     const verdict = this.options.trust.verify(key)
     if (verdict.ok) {
@@ -182,7 +184,7 @@ class Ssh2Session {
     return false
   }
 
-  private onHandshake(algorithms: string): void {
+  private onHandshake(algorithms: Text): void {
     // Long-lived connections also handshake when they rekey.
     if (this.stage === 'open') return
     this.options.stream.off('data', this.countHandshake)
@@ -191,7 +193,7 @@ class Ssh2Session {
     this.resetDeadline(SSH_LIMITS.loginTimeoutMs)
   }
 
-  private trying(what: string | null): void {
+  private trying(what: Text | null): void {
     if (this.attempt !== null && this.isPartial) {
       this.attempts.accepted.push(this.attempt)
       this.reportStep('login', partialSuccessMessage(this.attempt))
@@ -201,8 +203,7 @@ class Ssh2Session {
         step: 'login',
         ok: false,
         code: null,
-        text: `The server did not accept: ${this.attempt}.`,
-        hint: null,
+        ...localize({ text: t`The server did not accept: ${this.attempt}.`, hint: null }),
       })
     }
     this.attempt = what
@@ -213,7 +214,9 @@ class Ssh2Session {
     clearTimeout(this.deadline)
     this.reportStep(
       'login',
-      `Logged in as ${this.options.settings.user}${this.attempt === null ? '' : ` with ${this.attempt}`}.`,
+      this.attempt === null
+        ? t`Logged in as ${this.options.settings.user}.`
+        : t`Logged in as ${this.options.settings.user} with ${this.attempt}.`,
     )
     this.stage = 'open'
     const rekeying = this.startRekeyTimer()
@@ -238,20 +241,20 @@ class Ssh2Session {
   private onError(error: Error & { readonly level?: string }): void {
     // If a key fails to sign, the next one is tried.
     if (error.level !== 'agent') return this.abort(this.refusal ?? this.toFailure(error))
-    if (this.attempt !== null) this.unusable(signingFailedMessage(this.attempt, error.message))
+    if (this.attempt !== null) this.unusable(signingFailedMessage(this.attempt, errorText(error)))
     this.attempt = null
   }
 
-  private unusable(failure: string, isMissing = false): void {
+  private unusable(failure: Text, isMissing = false): void {
     if (!isMissing) this.attempts.unusable.push(failure)
-    this.options.onStep({ step: 'login', ok: false, code: null, text: failure, hint: null })
+    this.options.onStep({ step: 'login', ok: false, code: null, ...localize({ text: failure, hint: null }) })
   }
 
   private toFailure(error: Error & { readonly level?: string }): Failure<SshErrorCode> {
     const { settings } = this.options
     if (this.stage === 'login' || error.level === 'client-authentication') return loginRejected(settings, this.attempts)
     if (/no matching/i.test(error.message)) {
-      this.fallBackToSystemSsh(`the server's algorithms (${error.message})`)
+      this.fallBackToSystemSsh(t`the server's algorithms (${error.message})`)
       return noCommonAlgorithm(settings, error.message)
     }
     return this.stage === 'greeting'
@@ -322,7 +325,7 @@ class Ssh2Session {
     })
     if (opened.ok) return ok(new ChannelStream(opened.value, this.onFlood))
     return isUnreachable
-      ? { ok: false, error: destinationUnreachable(this.options.settings, opened.error.message) }
+      ? { ok: false, error: destinationUnreachable(this.options.settings, textOf(opened.error, 'message')) }
       : opened
   }
 

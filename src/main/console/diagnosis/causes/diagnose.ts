@@ -126,8 +126,9 @@ function unreadOf({ members }: Capture): UnreadSource[] {
   const all = members.flatMap(({ clusterId, name, unread }) =>
     unread.map((each) => ({ name, source: { clusterId, ...each } })),
   )
-  return [...Map.groupBy(all, ({ source }) => JSON.stringify(source)).values()].flatMap((group) =>
-    group.slice(0, 1).map(({ source }) => ({ ...source, members: [...new Set(group.map(({ name }) => name))] })),
+  return [...Map.groupBy(all, ({ source }) => JSON.stringify({ ...source, localized: undefined })).values()].flatMap(
+    (group) =>
+      group.slice(0, 1).map(({ source }) => ({ ...source, members: [...new Set(group.map(({ name }) => name))] })),
   )
 }
 

@@ -2,7 +2,7 @@
 import { rootCauseOf, type Diagnosis, type Evidence, type SavedMember } from '#contract/diagnosis'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
 import type { Log } from '#contract/ports'
-import { redactFields } from '#core/base'
+import { localize, redactFields, t } from '#core/base'
 import type { ExpectedMember, NodeObservation } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import { engineOf } from '../../engines'
@@ -57,8 +57,12 @@ const LIMITS = {
 /** These alerts state their own cause, and no log adds to it. */
 const SELF_EXPLAINING = /certificate|runs-out|clock|backup|maintenance|low-availability|pending-restart/
 
-const CAPTURE_OFF = { source: 'log', code: 'capture-off', message: 'Capture is turned off for this cluster.' }
-const PENDING = { source: 'host', code: 'pending', message: 'The host has not responded yet.' }
+const CAPTURE_OFF = {
+  source: 'log',
+  code: 'capture-off',
+  ...localize({ message: t`Capture is turned off for this cluster.` }),
+}
+const PENDING = { source: 'host', code: 'pending', ...localize({ message: t`The host has not responded yet.` }) }
 
 type OpenCapture = Omit<Capture, 'members'> & { readonly members: OpenMember[] }
 

@@ -1,7 +1,7 @@
 /** Reads one member's host, logs and sessions, and adds them to what is saved about it. */
 import type { LogEntry, LogExcerpt, LogQuery } from '#contract/logs'
 import type { MemberSessions } from '#contract/sessions'
-import { redactMessage, type Result } from '#core/base'
+import { errorText, localize, mapText, redactMessage, type Result } from '#core/base'
 import type { MemberHostState } from '#core/host'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
@@ -123,8 +123,9 @@ async function readSessions(member: OpenMember, { readers, sinceMs, untilMs, sig
     }
     member.sessions = saved
   } catch (error) {
-    const message = redactMessage(error instanceof Error ? error.message : String(error))
-    if (member.sessions === null) member.unread = [...others(), { source: 'sessions', code: 'failed', message }]
+    const message = mapText(errorText(error), (each) => redactMessage(each))
+    if (member.sessions === null)
+      member.unread = [...others(), { source: 'sessions', code: 'failed', ...localize({ message }) }]
   }
 }
 

@@ -1,6 +1,6 @@
 /** Joins the reader of logs to the other modules, and answers its call. */
 import type { LogEntry, logsContract } from '#contract/logs'
-import { fail, isSameName, ok } from '#core/base'
+import { fail, isSameName, ok, t } from '#core/base'
 import { knownOr, type ExpectedMember } from '#core/observation'
 import type { Handlers } from '#wire/handlers'
 import type { ClustersModule } from '../../clusters/module'
@@ -48,10 +48,10 @@ export const logHandlers = (modules: Needs, logs: Logs): Handlers<typeof logsCon
   'logs.read': async ({ member, ...query }, { signal }) => {
     const { platform, hosts, clusters, engines } = modules
     const { clusterId, sinceMs, untilMs = Infinity } = query
-    if (clusters.registry.get(clusterId) === null) return fail('not-found', 'There is no such cluster.')
+    if (clusters.registry.get(clusterId) === null) return fail('not-found', t`There is no such cluster.`)
     const atMs = platform.options.nowMs()
     if (sinceMs > Math.min(untilMs, atMs + 1_000))
-      return fail('invalid-input', 'The range begins after its end, or in the future.')
+      return fail('invalid-input', t`The range begins after its end, or in the future.`)
     await engines.loaded()
     // A console that has just started learns of members and pods by its first poll.
     if (
@@ -68,8 +68,8 @@ export const logHandlers = (modules: Needs, logs: Logs): Handlers<typeof logsCon
     if (member !== undefined && named === undefined)
       return fail(
         'invalid-input',
-        'There is no such member.',
-        `Name one of: ${members.map(({ name }) => name).join(', ')}.`,
+        t`There is no such member.`,
+        t`Name one of: ${members.map(({ name }) => name).join(', ')}.`,
       )
     const { entries, sources } = await logs.read({ ...query, ...(member && named && { nodeId: named.id }) }, signal)
     const names = new Map(

@@ -1,7 +1,7 @@
 /** The logs on a member's host: files, the journal, a container's output and the kernel's messages. */
 import type { LogProblem, LogSourceKind } from '#contract/logs'
 import type { Service } from '#contract/operation-settings'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { fail, localize, ok, t, type Failure, type Result } from '#core/base'
 import { missingPermission } from '#main/ssh/shell'
 import type { LogLine } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
@@ -31,13 +31,18 @@ function unwrap(kind: LogSourceKind, atMs: number | null, whole: string): LogLin
 function problemOf(name: string, marks: ReadonlyMap<string, string>, errors: string): LogProblem | null {
   const [hint, absent] = [missingPermission(errors), marks.get('absent')]
   if (hint !== null || marks.has('denied'))
-    return { code: 'permission', message: `The SSH user may not read ${name}.`, ...(hint && { hint }) }
-  if (absent !== undefined) return { code: 'missing', message: `${absent} is not available on the host.` }
-  if (marks.has('missing')) return { code: 'missing', message: `${name} does not exist on the host.` }
-  if (marks.has('irregular')) return { code: 'missing', message: `${name} is not a regular file.` }
-  if (marks.has('late')) return { code: 'failed', message: `${name} could not be read to the end in time.` }
+    return {
+      code: 'permission',
+      ...localize({ message: t`The SSH user may not read ${name}.`, ...(hint && { hint }) }),
+    }
+  if (absent !== undefined)
+    return { code: 'missing', ...localize({ message: t`${absent} is not available on the host.` }) }
+  if (marks.has('missing')) return { code: 'missing', ...localize({ message: t`${name} does not exist on the host.` }) }
+  if (marks.has('irregular')) return { code: 'missing', ...localize({ message: t`${name} is not a regular file.` }) }
+  if (marks.has('late'))
+    return { code: 'failed', ...localize({ message: t`${name} could not be read to the end in time.` }) }
   if (!marks.has('failed') && errors === '') return null
-  return { code: 'failed', message: `Reading ${name} failed.`, ...(errors && { hint: errors }) }
+  return { code: 'failed', ...localize({ message: t`Reading ${name} failed.` }), ...(errors && { hint: errors }) }
 }
 
 function parseSection(section: string, offsetMs: number): RawLog {
@@ -119,7 +124,7 @@ export class HostReader {
     if (!ran.ok) return ran
     if (mayRepeat && receivedAtMs - sentAtMs > ROUND_TRIP_MS_MAX) return this.#measureOffset(service, false)
     const atMs = Math.floor(Number.parseFloat(ran.value.output) * 1_000)
-    if (!Number.isSafeInteger(atMs)) return fail('bad-answer', 'The host did not report its time.')
+    if (!Number.isSafeInteger(atMs)) return fail('bad-answer', t`The host did not report its time.`)
     const resolutionMs = /\.\d/.test(ran.value.output) ? 1 : 1_000
     return ok(atMs + resolutionMs >= sentAtMs && atMs <= receivedAtMs ? 0 : atMs - receivedAtMs)
   }

@@ -8,7 +8,18 @@ import {
   type LogQuery,
   type LogSource,
 } from '#contract/logs'
-import { asSentence, oneLine, redactMessage } from '#core/base'
+import {
+  asSentence,
+  bySurface,
+  english,
+  errorText,
+  localize,
+  mapText,
+  oneLine,
+  redactMessage,
+  t,
+  textOf,
+} from '#core/base'
 import type { Engine } from '../../engines/engine'
 import type { EngineLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
@@ -26,15 +37,25 @@ const FUTURE_MS_MAX = 60_000
 
 const NO_HOST: LogProblem = {
   code: 'no-host',
-  message: 'Quorate has no access to the host of this member.',
-  hint: 'Set it up with: quorate cluster service CLUSTER --detect',
+  ...localize({
+    message: t`Quorate has no access to the host of this member.`,
+    hint: bySurface(
+      'Set it up with: quorate cluster service CLUSTER --detect',
+      t`Set up host access to read its logs.`,
+    ),
+  }),
 }
 const NO_SOURCE: LogProblem = {
   code: 'no-source',
-  message: 'No log is known for this member.',
-  hint: 'Add its unit, container or log file to its host access.',
+  ...localize({
+    message: t`No log is known for this member.`,
+    hint: t`Add its unit, container or log file to its host access.`,
+  }),
 }
-const MANAGED: LogProblem = { code: 'missing', message: 'The members of a managed cluster keep no log of messages.' }
+const MANAGED: LogProblem = {
+  code: 'missing',
+  ...localize({ message: t`The members of a managed cluster keep no log of messages.` }),
+}
 
 export interface LogsPorts {
   readonly nowMs: () => number
@@ -72,8 +93,10 @@ const sourceOf = (member: Member, { kind, name, problem, isTruncated }: RawLog):
   isTruncated,
   problem: problem && {
     code: problem.code,
-    message: printable(problem.message),
-    ...(problem.hint && { hint: printable(problem.hint) }),
+    ...localize({
+      message: mapText(textOf(problem, 'message'), printable),
+      ...(problem.hint && { hint: mapText(textOf(problem, 'hint') ?? '', printable) }),
+    }),
   },
 })
 
@@ -176,9 +199,10 @@ export class Logs {
       )
       return [{ ...served, kind: 'engine', name: '', problem: null, offsetMs }]
     } catch (error) {
-      const hint = asSentence(error instanceof Error ? error.message : String(error))
-      const code = !deadline.aborted && /denied|authori[sz]ed|rejects/i.test(hint) ? 'permission' : 'unreachable'
-      return [unreadable('engine', '', { code, message: 'The member did not serve its log.', hint })]
+      const hint = mapText(errorText(error), asSentence)
+      const code =
+        !deadline.aborted && /denied|authori[sz]ed|rejects/i.test(english(hint)) ? 'permission' : 'unreachable'
+      return [unreadable('engine', '', { code, ...localize({ message: t`The member did not serve its log.`, hint }) })]
     }
   }
 }

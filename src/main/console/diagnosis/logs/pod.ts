@@ -1,7 +1,7 @@
 /** The output of a member's container in a pod, and of the one that ran before it. */
 import type { Readable } from 'node:stream'
 import * as v from 'valibot'
-import { ok } from '#core/base'
+import { localize, ok, t } from '#core/base'
 import type { ApiClient, ApiFailure, PodReference } from '#main/kubernetes'
 import { readText } from '#main/kubernetes/client'
 import type { LogLine } from '../../engines/log-format'
@@ -61,19 +61,19 @@ async function readTail(body: Readable, untilMs: number, bytesMax: number, lines
     if ((scanned += chunk.length) > SCANNED_BYTES_MAX)
       return tail({
         code: 'failed',
-        message: 'The range holds too much to read to its end.',
-        hint: 'Choose a shorter range.',
+        ...localize({ message: t`The range holds too much to read to its end.`, hint: t`Choose a shorter range.` }),
       })
   }
   if (open !== '') add(open)
   return tail()
 }
 
-const refused = (name: string, { code, message, hint }: ApiFailure): RawLog =>
+const refused = (name: string, { code, message, hint, localized }: ApiFailure): RawLog =>
   unreadable('pod', name, {
     code: code === 'no-rights' ? 'permission' : code === 'unreachable' ? code : 'failed',
     message,
     ...(hint && { hint }),
+    ...(localized && { localized }),
   })
 
 export async function readPod(
@@ -93,7 +93,12 @@ export async function readPod(
   const containers = pod?.spec.containers ?? []
   const container = containers.find(({ ports }) => ports.some((each) => each.containerPort === port)) ?? containers[0]
   if (container === undefined)
-    return [unreadable('pod', name, { code: 'missing', message: 'The pod was deleted, and its log with it.' })]
+    return [
+      unreadable('pod', name, {
+        code: 'missing',
+        ...localize({ message: t`The pod was deleted, and its log with it.` }),
+      }),
+    ]
   const status = pod?.status?.containerStatuses.find((each) => each.name === container.name)
   const factor = words.length > 0 ? SEARCH_FACTOR : 1
   const linesMax = untilMs === null ? TAIL_LINES * factor : Infinity
@@ -112,7 +117,7 @@ export async function readPod(
     })
     const request = {
       path: `${pods}/${name}/log?${query.toString()}`,
-      privilege: `get pods/log in namespace ${namespace}`,
+      privilege: t`get pods/log in namespace ${namespace}`,
     }
     const tail = await client.stream<Tail>(
       request,

@@ -1,6 +1,6 @@
 /** Reads the sessions of a member on demand. */
 import { SESSIONS_TIMEOUT_MS, type MemberSessions, type sessionsContract } from '#contract/sessions'
-import { fail, ok, redactMessage } from '#core/base'
+import { errorText, fail, mapText, ok, redactMessage, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { ClustersModule } from '../../clusters/module'
 import type { EnginesModule } from '../../engines/module'
@@ -35,16 +35,19 @@ export function sessionsHandlers(modules: Needs): Handlers<typeof sessionsContra
   const reading = new Map<string, Promise<MemberSessions | null>>()
   return {
     'sessions.read': async ({ clusterId, nodeId }) => {
-      if (modules.clusters.registry.get(clusterId) === null) return fail('not-found', 'There is no such cluster.')
+      if (modules.clusters.registry.get(clusterId) === null) return fail('not-found', t`There is no such cluster.`)
       const key = `${clusterId} ${nodeId}`
       const read =
         reading.get(key) ?? readSessions(modules, clusterId, nodeId, AbortSignal.timeout(SESSIONS_TIMEOUT_MS))
       reading.set(key, read)
       try {
         const sessions = await read
-        return sessions ? ok(sessions) : fail('not-supported', 'Quorate does not list the sessions of this engine.')
+        return sessions ? ok(sessions) : fail('not-supported', t`Quorate does not list the sessions of this engine.`)
       } catch (error) {
-        return fail('unavailable', redactMessage((error as Error).message.slice(0, ERROR_CHARACTERS_MAX)))
+        return fail(
+          'unavailable',
+          mapText(errorText(error), (each) => redactMessage(each.slice(0, ERROR_CHARACTERS_MAX))),
+        )
       } finally {
         reading.delete(key)
       }

@@ -1,7 +1,7 @@
 /** Examines the process of a member, and remembers its ids and directories for when it has ended. */
 import { posix } from 'node:path'
 import { dataDirectoryOf, type Service } from '#contract/operation-settings'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import {
   figuresOf,
   isHostPath,
@@ -77,7 +77,7 @@ export class MemberProcesses {
       this.#ports.endpointOf(clusterId, nodeId),
       await this.#ports.signatureOf(clusterId),
     ]
-    if (signature === undefined) return fail('unsupported', 'The processes of this engine cannot be detected.')
+    if (signature === undefined) return fail('unsupported', t`The processes of this engine cannot be detected.`)
     const { address: sshAddress } = await findHost(service.host, service.sshConfig ?? null)
     const sought = { endpoint, signature, sshAddress, configFile: isHostPath(configFile) ? configFile : undefined }
     const read = await this.#ports.hosts.read(service, probeScript(sought), {
@@ -125,7 +125,7 @@ export class MemberProcesses {
   /** Reads the host now. Fails without host access, or if the host does not respond. */
   async state(clusterId: string, nodeId: string, signal?: AbortSignal): Promise<Result<MemberHostState>> {
     const service = this.#ports.hosts.serviceOf(clusterId, nodeId)
-    if (service === null) return fail('no-host-access', 'The member has no host access.')
+    if (service === null) return fail('no-host-access', t`The member has no host access.`)
     const member = { clusterId, nodeId, service }
     const examined = await this.examine(member, { signal })
     if (!examined.ok && examined.error.code !== 'unsupported') return examined

@@ -1,7 +1,7 @@
 /** Turns a member's process into the service to approve, and names the permissions that the SSH user lacks. */
 import type { ServiceProposal } from '#contract/hosts'
 import { isControlled, LOG_FILES_MAX, type Service } from '#contract/operation-settings'
-import { fail, type Failure } from '#core/base'
+import { fail, t, type Failure, type Text } from '#core/base'
 import { missingPermission, shellQuote } from '#main/ssh'
 import type { MemberHosts } from '../member-hosts'
 import type { Layout } from './layout'
@@ -15,11 +15,11 @@ const JOURNAL_GROUP = 'systemd-journal'
 const commandOf = (words: readonly string[]): string =>
   words.map((word) => (/^[\w@./-]+$/.test(word) ? word : shellQuote(word))).join(' ')
 
-const sudoersHint = (login: string, user: string, commands = 'ALL'): string =>
-  `Add to sudoers: ${login} ALL=(${user}) NOPASSWD: ${commands}`
+const sudoersHint = (login: string, user: string, commands = 'ALL'): Text =>
+  t`Add to sudoers: ${login} ALL=(${user}) NOPASSWD: ${commands}`
 
 /** A unit that gives its process capabilities or a user namespace hides its files even from its own user. */
-const openFilesHint = (login: string, process: HostProcess | null): string =>
+const openFilesHint = (login: string, process: HostProcess | null): Text =>
   process?.facts('confined').length
     ? sudoersHint(login, 'root', '/usr/bin/readlink, /usr/bin/ls')
     : sudoersHint(login, process?.user ?? 'root')
@@ -31,30 +31,30 @@ function withoutProcess(service: Service, { finding, probe, sought: { endpoint }
   switch (finding.kind) {
     case 'other-host':
       return refuse(
-        fail('other-host', `${endpoint} is not an address of ${host}.`, 'Name the host that runs the member.'),
+        fail('other-host', t`${endpoint} is not an address of ${host}.`, t`Name the host that runs the member.`),
       )
     case 'other-program':
       return refuse(
         fail(
           'other-program',
-          `On ${host}, no visible process of this engine listens on ${endpoint}.`,
-          'If a pooler or a proxy does, enter the host and the files of the member yourself.',
+          t`On ${host}, no visible process of this engine listens on ${endpoint}.`,
+          t`If a pooler or a proxy does, enter the host and the files of the member yourself.`,
         ),
       )
     case 'hidden':
       return keep(
         fail(
           'no-permission',
-          `The SSH user cannot see which process listens on ${endpoint}.`,
+          t`The SSH user cannot see which process listens on ${endpoint}.`,
           openFilesHint(probe.facts('login')[0] ?? '', finding.process),
         ),
       )
     case 'absent':
       return keep(
-        fail('not-running', `On ${host}, nothing listens on ${endpoint}.`, 'Detect again once the member runs.'),
+        fail('not-running', t`On ${host}, nothing listens on ${endpoint}.`, t`Detect again once the member runs.`),
       )
     default:
-      return keep(fail('unsupported', 'Detection needs Linux, and a member with a TCP port.'))
+      return keep(fail('unsupported', t`Detection needs Linux, and a member with a TCP port.`))
   }
 }
 
@@ -104,29 +104,29 @@ export async function propose(
       problems.push(
         fail(
           'no-permission',
-          'The SSH user may not stop and start the member.',
+          t`The SSH user may not stop and start the member.`,
           sudoersHint(login, control.user, needed.join(', ')),
         ),
       )
   } else if (!isControlled(service))
     problems.push(
-      fail('no-commands', 'The member has no unit or container.', 'For restarts, enter its host commands yourself.'),
+      fail('no-commands', t`The member has no unit or container.`, t`For restarts, enter its host commands yourself.`),
     )
   if (finding.main.facts('cwd').length === 0)
     problems.push(
       fail(
         'no-permission',
-        'The SSH user cannot see the open files of the member.',
+        t`The SSH user cannot see the open files of the member.`,
         openFilesHint(login, finding.main),
       ),
     )
   for (const [at, file] of logFiles.entries()) {
     const remedy = missingPermission(after(`log ${at} `))
-    if (remedy !== null) problems.push(fail('no-permission', `The SSH user cannot read ${file}.`, remedy))
+    if (remedy !== null) problems.push(fail('no-permission', t`The SSH user cannot read ${file}.`, remedy))
   }
   if (service.unit && lines.includes('no-journal') && !isIn('adm', JOURNAL_GROUP, 'wheel'))
     problems.push(
-      fail('no-permission', 'The SSH user cannot read the journal.', `Add ${login} to the group ${JOURNAL_GROUP}.`),
+      fail('no-permission', t`The SSH user cannot read the journal.`, t`Add ${login} to the group ${JOURNAL_GROUP}.`),
     )
   return { service, problems: problems.map(({ error }) => error) }
 }

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
-import { fail, fromJson, ok, toJson } from '#core/base'
+import { fail, fromJson, ok, t, toJson } from '#core/base'
 import { AGENT_LIMITS } from '#contract/agent'
 import { agentArguments } from '#main/installed'
 import type { ForkAgent, ForkedProcess } from '../../fork'
@@ -31,8 +31,8 @@ export function childProcesses({ agentEntry, log }: ChildProcessOptions): ForkAg
         resolve(
           fail(
             'start-failed',
-            `The process of ${name} could not be started: ${error.message}.`,
-            'The system may be out of processes or memory.',
+            t`The process of ${name} could not be started: ${error.message}.`,
+            t`The system may be out of processes or memory.`,
           ),
         ),
       )

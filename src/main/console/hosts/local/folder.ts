@@ -2,7 +2,7 @@ import { createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto'
 import { chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { fail, ok, type Failure } from '#core/base'
+import { fail, ok, t, type Failure } from '#core/base'
 import type { Folder, HostCode } from '../host'
 
 /** Keys and credentials are far smaller. */
@@ -74,8 +74,8 @@ export function localFolder(directory: string): Folder {
       } catch (error) {
         return fail(
           'start-failed',
-          `${directory} could not be removed (${codeOf(error)}).`,
-          'Check that nothing else uses the directory and that it belongs to you, then delete it again.',
+          t`${directory} could not be removed (${codeOf(error)}).`,
+          t`Check that nothing else uses the directory and that it belongs to you, then delete it again.`,
         )
       }
     },
@@ -102,10 +102,10 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 function writeFailure(error: unknown, directory: string): { readonly ok: false; readonly error: Failure<HostCode> } {
   const code = codeOf(error)
   if (code === 'ENOSPC' || code === 'EDQUOT')
-    return fail('no-space', `The disk with ${directory} is full.`, 'Free some space and try again.')
+    return fail('no-space', t`The disk with ${directory} is full.`, t`Free some space and try again.`)
   return fail(
     'start-failed',
-    `${directory} could not be written (${code}).`,
-    'Check that the directory belongs to you and is not read-only.',
+    t`${directory} could not be written (${code}).`,
+    t`Check that the directory belongs to you and is not read-only.`,
   )
 }

@@ -5,7 +5,7 @@
 import { readdir } from 'node:fs/promises'
 import path from 'node:path'
 import type { FromAgent, ToAgent } from '#contract/agent'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import type { ForkAgent, ForkedProcess } from '../../fork'
 import { portOwner } from '../../platform/system/port-owner'
 import type { Agent, AgentExit, AgentSignal, Host } from '../host'
@@ -99,12 +99,12 @@ class LocalAgent implements Agent {
 
   async signal(signal: AgentSignal): ReturnType<Agent['signal']> {
     if (process.platform === 'win32' && signal !== 'SIGKILL')
-      return fail('unsupported', 'Windows cannot pause a process.', 'Cut the links of the node instead.')
+      return fail('unsupported', t`Windows cannot pause a process.`, t`Cut the links of the node instead.`)
     try {
       if (this.exit === null && this.process.kill(signal)) return ok(null)
     } catch {
       // The process has just exited; its exit event is still pending.
     }
-    return fail('wrong-state', 'The process has just exited.')
+    return fail('wrong-state', t`The process has just exited.`)
   }
 }

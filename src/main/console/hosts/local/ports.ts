@@ -1,7 +1,7 @@
 /** Finds free local ports. */
 import { randomInt } from 'node:crypto'
 import { createServer } from 'node:net'
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import type { Host } from '../host'
 
 export const LOOPBACK = '127.0.0.1'
@@ -27,7 +27,7 @@ export async function freePort(host: string, taken: ReadonlySet<number>): Return
   }
   return fail(
     'port-in-use',
-    `No free port was found on ${host} between ${PORT_LOW} and ${PORT_HIGH}.`,
-    'Stop other local clusters or servers and try again.',
+    t`No free port was found on ${host} between ${PORT_LOW} and ${PORT_HIGH}.`,
+    t`Stop other local clusters or servers and try again.`,
   )
 }

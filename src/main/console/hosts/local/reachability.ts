@@ -1,6 +1,6 @@
 /** TCP reachability check from this host, and a temporary listener for checks from other hosts. */
 import { connect, createServer, type Server } from 'node:net'
-import { fail, ok } from '#core/base'
+import { fail, localize, ok, t, type Text } from '#core/base'
 import type { Host, ReachabilityResult } from '../host'
 
 /** A firewall that drops packets sends no error. */
@@ -8,10 +8,10 @@ const CONNECT_TIMEOUT_MS = 3_000
 /** Lifetime of a listener whose console exited without closing it. */
 const HOLD_MS = 15_000
 
-const ERROR_REASONS: Readonly<Record<string, string>> = {
+const ERROR_REASONS: Readonly<Record<string, Text>> = {
   ECONNREFUSED: 'refused',
-  EHOSTUNREACH: 'there is no route to it',
-  ENETUNREACH: 'there is no route to it',
+  EHOSTUNREACH: t`there is no route to it`,
+  ENETUNREACH: t`there is no route to it`,
 }
 
 /** A single connection can be slow on a busy machine, so the fastest of several counts. */
@@ -22,21 +22,21 @@ export async function checkReachability(host: string, port: number): Promise<Rea
   for (let tries = 0; tries < ATTEMPTS; tries += 1) {
     const startedAtMs = performance.now()
     const why = await connectOnce(host, port)
-    if (why !== null) return { why, tookMs: 0 }
+    if (why !== null) return localize({ why, tookMs: 0 })
     tookMs = Math.min(tookMs, performance.now() - startedAtMs)
   }
   return { why: null, tookMs }
 }
 
-const connectOnce = (host: string, port: number): Promise<string | null> =>
+const connectOnce = (host: string, port: number): Promise<Text | null> =>
   new Promise((resolve) => {
     const socket = connect({ host, port })
-    const end = (why: string | null): void => {
+    const end = (why: Text | null): void => {
       clearTimeout(timer)
       socket.destroy()
       resolve(why)
     }
-    const timer = setTimeout(() => end(`no response within ${CONNECT_TIMEOUT_MS / 1000} s`), CONNECT_TIMEOUT_MS)
+    const timer = setTimeout(() => end(t`no response within ${CONNECT_TIMEOUT_MS / 1000} s`), CONNECT_TIMEOUT_MS)
     socket
       .once('connect', () => end(null))
       .once('error', ({ code = 'failed' }: NodeJS.ErrnoException) => end(ERROR_REASONS[code] ?? code))
@@ -57,8 +57,8 @@ export async function holdPort(host: string, port: number, isHeld: boolean): Ret
       resolve(
         fail(
           'port-in-use',
-          `Nothing can listen on ${key}: ${error.message}.`,
-          'Check that the address is one of that host.',
+          t`Nothing can listen on ${key}: ${error.message}.`,
+          t`Check that the address is one of that host.`,
         ),
       ),
     )

@@ -6,7 +6,7 @@
 import { deflateSync, inflateSync } from 'node:zlib'
 import { parseFromAgent, type FromAgent } from '#contract/agent'
 import type { BacklogPage } from '#contract/host-daemon'
-import { fromJson, toJson } from '#core/base'
+import { fromJson, t, toJson, type Text } from '#core/base'
 import { unreachableObservation, type NodeObservation, type Reachability } from '#core/observation'
 import type { Agent, AgentExit } from '../host'
 
@@ -43,7 +43,7 @@ function unpack(packed: string): NodeObservation[] | null {
 }
 
 /** Returns an observation without a response. The console fills in the member's identity. */
-const failedObservation = (reachability: Exclude<Reachability, 'ok'>, reason: string): NodeObservation =>
+const failedObservation = (reachability: Exclude<Reachability, 'ok'>, reason: Text): NodeObservation =>
   unreachableObservation(
     { clusterId: '', nodeId: '', name: '', atMs: 0, source: { endpoint: '', path: 'ssh' } },
     reachability,
@@ -57,7 +57,7 @@ export class Backlog {
   private lastAtMs = -Infinity
   /** Null while no process is ready to be polled; `placeholder` then gives the reason. */
   private request: (() => Promise<FromAgent | null>) | null = null
-  private placeholder = failedObservation('unknown', 'The process is starting.')
+  private placeholder = failedObservation('unknown', t`The process is starting.`)
   private polledAtMs = -Infinity
   private isWaiting = false
   private exitedAtMs = Infinity
@@ -76,7 +76,7 @@ export class Backlog {
   /** Starts recording a new process. `request` resolves with its observation, or with null after it has exited. */
   record(agent: Pick<Agent, 'onMessage' | 'onExit'>, request: () => Promise<FromAgent | null>): void {
     let failure: NodeObservation | null = null
-    this.placeholder = failedObservation('unknown', 'The process is starting.')
+    this.placeholder = failedObservation('unknown', t`The process is starting.`)
     this.exitedAtMs = Infinity
     agent.onMessage((message) => {
       if (message.kind === 'failed')
@@ -121,7 +121,7 @@ export class Backlog {
     if (this.isWaiting)
       return nowMs - this.polledAtMs < BACKLOG_LIMITS.askEveryMs
         ? undefined
-        : this.add(failedObservation('timeout', 'The process did not respond on its own host.'))
+        : this.add(failedObservation('timeout', t`The process did not respond on its own host.`))
     this.isWaiting = true
     this.polledAtMs = nowMs
     void this.request().then((reply) => {
@@ -145,8 +145,8 @@ export class Backlog {
 
 const exitObservation = ({ code, signal }: AgentExit): NodeObservation =>
   code === 0
-    ? failedObservation('stopped', 'The process was stopped.')
-    : failedObservation('ended', `The process exited (${signal ?? `exit code ${code ?? 'unknown'}`}).`)
+    ? failedObservation('stopped', t`The process was stopped.`)
+    : failedObservation('ended', t`The process exited (${signal ?? t`exit code ${code ?? 'unknown'}`}).`)
 
 /** Fetches a page from the host daemon. Resolves with null if the request fails. */
 export type FetchPage = (afterMs: number) => Promise<BacklogPage | null>

@@ -31,10 +31,14 @@ export interface BootstrapRequest {
   readonly files: readonly { readonly name: string; readonly bytes: number; readonly sha256: string }[]
 }
 
+/** This script has no catalogue, so the console words these. */
+export type BootstrapFault = 'corrupted' | 'changed' | 'no-daemon' | 'old-node'
+
 export type BootstrapMessage =
   /** Requests the files, concatenated in order. */
   | { readonly kind: 'send' }
-  | { readonly kind: 'failed'; readonly code: string; readonly text: string }
+  /** With a `fault`, `text` is the file, output or version that it concerns. */
+  | { readonly kind: 'failed'; readonly code: string; readonly text: string; readonly fault?: BootstrapFault }
   /** Everything after this comes from the host daemon. */
   | { readonly kind: 'open'; readonly directory: string; readonly address: string; readonly node: string }
 
@@ -45,8 +49,10 @@ const send = (message: BootstrapMessage): void => void process.stdout.write(`${J
 
 class BootstrapError extends Error {
   readonly code: string
-  constructor(code: string, message: string) {
-    super(message)
+  readonly fault: BootstrapFault
+  constructor(code: string, fault: BootstrapFault, detail: string) {
+    super(detail)
+    this.fault = fault
     this.code = code
   }
 }
@@ -94,7 +100,7 @@ async function installProgram(folder: string, { files }: BootstrapRequest): Prom
     send({ kind: 'send' })
     for (const { name, bytes, sha256 } of files) {
       const content = await readInput(() => bytes)
-      if (hashOf(content) !== sha256) throw new BootstrapError('agent-changed', `${name} was corrupted in transfer.`)
+      if (hashOf(content) !== sha256) throw new BootstrapError('agent-changed', 'corrupted', name)
       const file = openSync(path.join(next, name), 'wx', 0o600)
       for (let at = 0; at < content.length;) at += writeSync(file, content, at)
       fsyncSync(file)
@@ -112,7 +118,7 @@ function checkProgram(folder: string, { files }: BootstrapRequest): void {
   for (const { name, sha256 } of files) {
     const file = path.join(folder, name)
     if (!existsSync(file) || hashOf(readFileSync(file)) !== sha256)
-      throw new BootstrapError('agent-changed', `${file} differs from what Quorate installed. It was not started.`)
+      throw new BootstrapError('agent-changed', 'changed', file)
   }
 }
 
@@ -145,10 +151,7 @@ async function connectOrStartDaemon(root: string, program: string): Promise<Sock
     if (started !== null) return started
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
-  throw new BootstrapError(
-    'start-failed',
-    `The host daemon did not start: ${readFileSync(REMOTE_PATHS.log, 'utf8').slice(-500).trim() || 'it gave no output'}`,
-  )
+  throw new BootstrapError('start-failed', 'no-daemon', readFileSync(REMOTE_PATHS.log, 'utf8').slice(-500).trim())
 }
 
 async function bootstrap(): Promise<void> {
@@ -156,7 +159,7 @@ async function bootstrap(): Promise<void> {
   const request = JSON.parse(line.toString()) as BootstrapRequest
   process.stdout.write(`${request.mark}\n`)
   if (Number(process.versions.node.split('.')[0]) < NODE_MAJOR_MIN)
-    throw new BootstrapError('node-too-old', `Node ${process.versions.node} is too old: ${NODE_MAJOR_MIN} is needed.`)
+    throw new BootstrapError('node-too-old', 'old-node', process.versions.node)
   const root = path.join(os.homedir(), REMOTE_PATHS.root)
   const folder = path.join(root, REMOTE_PATHS.programs, request.version)
   // Created one at a time: a recursive mkdir reports a read-only disk as a missing folder.
@@ -189,7 +192,7 @@ bootstrap().catch((error: unknown) => {
     error instanceof BootstrapError
       ? error.code
       : (CODES[(error as NodeJS.ErrnoException).code ?? ''] ?? 'start-failed')
-  send({ kind: 'failed', code, text: message })
+  send({ kind: 'failed', code, text: message, ...(error instanceof BootstrapError && { fault: error.fault }) })
   process.exitCode = 0
   input.destroy()
 })

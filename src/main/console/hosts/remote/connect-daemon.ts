@@ -3,12 +3,12 @@ import { createHash, randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
-import { fail, ok, type Result } from '#core/base'
+import { fail, mapText, ok, t, type Result, type Text } from '#core/base'
 import type { BootstrapErrorCode, SshErrorCode } from '#contract/ssh-connection'
 import { isPackaged } from '#main/installed'
 import { shellQuote, type Connection } from '#main/ssh'
 import { installNode, type UploadProgress } from './install-node'
-import type { BootstrapMessage, BootstrapRequest } from './bootstrap'
+import type { BootstrapFault, BootstrapMessage, BootstrapRequest } from './bootstrap'
 import { CHANGED_HINT, PROGRAM_FILES, VERSION_CHARACTERS, versionOf } from './integrity'
 import { LineReader } from './line-reader'
 import { REMOTE_PATHS } from './paths'
@@ -60,11 +60,11 @@ export interface DaemonConnection {
   readonly address: string
 }
 
-const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, string>> = {
-  'no-node': 'Install Node 20 or newer there.',
-  'node-too-old': 'Install Node 20 or newer there.',
-  'no-space': 'Free some space in the home directory there.',
-  'read-only': 'The home directory there has to be writable for its user.',
+const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, Text>> = {
+  'no-node': t`Install Node 20 or newer there.`,
+  'node-too-old': t`Install Node 20 or newer there.`,
+  'no-space': t`Free some space in the home directory there.`,
+  'read-only': t`The home directory there has to be writable for its user.`,
   'agent-changed': CHANGED_HINT,
 }
 
@@ -119,16 +119,18 @@ async function runBootstrap(
         return bootstrapFailure(
           stream,
           reported.kind === 'failed' ? reported.code : '',
-          reported.kind === 'failed' ? reported.text : 'It requested the same binary again.',
+          reported.kind === 'failed'
+            ? describeFault(reported.fault, String(reported.text))
+            : t`It requested the same binary again.`,
         )
     }
   } catch (error) {
     if (error instanceof RangeError)
-      return bootstrapFailure(stream, 'start-failed', 'Its login shell does not stop printing.')
+      return bootstrapFailure(stream, 'start-failed', t`Its login shell does not stop printing.`)
     return bootstrapFailure(
       stream,
       'start-failed',
-      `Quorate could not start there. ${stderrTail().trim() || 'The host gave no output.'}`,
+      t`Quorate could not start there. ${stderrTail().trim() || t`The host gave no output.`}`,
     )
   } finally {
     clearTimeout(timer)
@@ -136,11 +138,19 @@ async function runBootstrap(
 }
 
 /** Closes the stream and builds the failure. The code and text from the host are untrusted. */
-function bootstrapFailure(stream: Duplex, reported: string, text: string): Result<never, BootstrapErrorCode> {
+function bootstrapFailure(stream: Duplex, reported: string, text: Text): Result<never, BootstrapErrorCode> {
   stream.destroy()
   const code = (Object.keys(HINTS) as (keyof typeof HINTS)[]).find((each) => each === reported)
-  const message = String(text).slice(0, ERROR_CHARACTERS_MAX)
+  const message = mapText(text, (each) => each.slice(0, ERROR_CHARACTERS_MAX))
   return code === undefined
-    ? fail('start-failed', message, 'Log in there with ssh and check ~/.quorate.')
+    ? fail('start-failed', message, t`Log in there with ssh and check ~/.quorate.`)
     : fail(code, message, HINTS[code])
+}
+
+function describeFault(fault: BootstrapFault | undefined, detail: string): Text {
+  if (fault === 'corrupted') return t`${detail} was corrupted in transfer.`
+  if (fault === 'changed') return t`${detail} differs from what Quorate installed. It was not started.`
+  if (fault === 'no-daemon') return t`The host daemon did not start: ${detail || t`it gave no output`}`
+  if (fault === 'old-node') return t`Node ${detail} is too old: 20 is needed.`
+  return detail
 }

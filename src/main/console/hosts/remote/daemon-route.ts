@@ -2,7 +2,7 @@
  * Checks whether the host daemon is reachable right now. Only then is a missing response evidence against the member
  * itself.
  */
-import type { Failure } from '#core/base'
+import { localize, t, type Failure } from '#core/base'
 import type { HostDaemonContract } from '#contract/host-daemon'
 import type { SshRouteFailure } from '#contract/ssh-connection'
 import type { ClientOf } from '#wire/client'
@@ -49,10 +49,12 @@ export class DaemonRoute implements Route {
     return (
       this.client?.failure ?? {
         code: 'not-reached',
-        message:
-          this.connectedAtMs === -Infinity
-            ? 'The console is connecting to its host.'
-            : `Quorate's host daemon on ${this.host} is not responding.`,
+        ...localize({
+          message:
+            this.connectedAtMs === -Infinity
+              ? t`The console is connecting to its host.`
+              : t`Quorate's host daemon on ${this.host} is not responding.`,
+        }),
       }
     )
   }

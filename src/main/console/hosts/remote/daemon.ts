@@ -2,7 +2,7 @@
  * The host daemon supervises a host's members on behalf of all connected consoles. It serves the machine's local `Host`
  * remotely: its agents outlive a console, and the next console adopts them.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '#contract/agent'
 import type { EndedAgent, HostDaemonContract, HostDaemonEvent, StartedAgent } from '#contract/host-daemon'
 import type { Handlers, StreamSink } from '#wire/handlers'
@@ -131,7 +131,7 @@ export class HostDaemon {
   private async start(name: string, program: string, onlyLooks: boolean): Promise<Result<StartedAgent, HostCode>> {
     let starting = this.starting.get(name)
     const known = this.running.get(name)
-    if (known === undefined && onlyLooks) return fail('start-failed', 'The process has just exited.')
+    if (known === undefined && onlyLooks) return fail('start-failed', t`The process has just exited.`)
     if (known !== undefined) {
       // An earlier console may have paused it.
       if (!onlyLooks) void known.agent.signal('SIGCONT')
@@ -176,7 +176,7 @@ export class HostDaemon {
     if (running === undefined) return processExited()
     const message = parseToAgent(raw)
     if (typeof message === 'string')
-      return fail('wrong-state', `The host does not understand this console: ${message}.`, 'Upgrade the cluster.')
+      return fail('wrong-state', t`The host does not understand this console: ${message}.`, t`Upgrade the cluster.`)
     if (message.kind === 'observe' || message.kind === 'control') {
       const reply = await this.sendRequest(running.agent, message)
       return reply === null ? processExited() : ok({ ...reply, id: message.id })
@@ -231,4 +231,4 @@ export class HostDaemon {
   }
 }
 
-const processExited = () => fail('wrong-state', 'The process has just exited.')
+const processExited = () => fail('wrong-state', t`The process has just exited.`)

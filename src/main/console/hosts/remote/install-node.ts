@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import { constants, gzip } from 'node:zlib'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { fail, joined, ok, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import type { BootstrapErrorCode, SshErrorCode } from '#contract/ssh-connection'
 import type { Connection } from '#main/ssh'
 import { VERSION_CHARACTERS } from './integrity'
@@ -32,7 +32,7 @@ echo "$home"`
 type InstallResult = Result<null, BootstrapErrorCode | SshErrorCode>
 
 /** Receives progress before and during an upload to a host. `share` ranges from 0 to 1. */
-export type UploadProgress = (text: string, share: number) => void
+export type UploadProgress = (text: Text, share: number) => void
 
 /** @param cause what is wrong with the host's Node; returned as the failure if none can be installed */
 export async function installNode(
@@ -45,34 +45,36 @@ export async function installNode(
   if (!found.ok) return found
   const [system = '', library = '', home = ''] = found.value.lines
   const wanted = packageFor(system, library)
+  const why = textOf(cause, 'message')
   if (wanted === null)
-    return {
-      ok: false,
-      error: { ...cause, message: `${cause.message} Quorate has no build that runs there (${system}, ${library}).` },
-    }
+    return fail(
+      cause.code,
+      joined(why, t`Quorate has no build that runs there (${system}, ${library}).`),
+      textOf(cause, 'hint'),
+    )
   if (home === 'noexec')
     return fail(
       cause.code,
-      `${cause.message} Programs in the home directory may not run.`,
-      'Install Node 20 or newer there, or mount the directory without noexec.',
+      joined(why, t`Programs in the home directory may not run.`),
+      t`Install Node 20 or newer there, or mount the directory without noexec.`,
     )
   if (/^unwritable.*(Read-only|denied)/.test(home))
     return fail(
       'read-only',
-      `${cause.message} None can be installed there.`,
-      'The home directory there has to be writable for its user.',
+      joined(why, t`None can be installed there.`),
+      t`The home directory there has to be writable for its user.`,
     )
   const read = await readNode(
     wanted,
-    () => onProgress(`${cause.message} ${wanted.name} is being downloaded.`, 0),
+    () => onProgress(joined(why, t`${wanted.name} is being downloaded.`), 0),
     nodeFile,
   )
-  if (!read.ok) return fail(cause.code, `${cause.message} ${read.error.message}`, read.error.hint)
+  if (!read.ok) return fail(cause.code, joined(why, textOf(read.error, 'message')), textOf(read.error, 'hint'))
   const node = read.value
   const content = await promisify(gzip)(node, { level: constants.Z_BEST_SPEED })
   const reportShare = (share: number): void =>
     onProgress(
-      `${cause.message} Installing Node ${wanted.version}: uploading ${Math.ceil(content.length / MEGABYTE)} MB.`,
+      joined(why, t`Installing Node ${wanted.version}: uploading ${Math.ceil(content.length / MEGABYTE)} MB.`),
       share,
     )
   reportShare(0)
@@ -88,13 +90,13 @@ export async function installNode(
   if (/space|quota/i.test(stderr))
     return fail(
       'no-space',
-      `There is not enough space for Node: ${stderr}`,
-      'Free some space in the home directory there.',
+      t`There is not enough space for Node: ${stderr}`,
+      t`Free some space in the home directory there.`,
     )
   return fail(
     'start-failed',
-    `Node could not be installed there: ${stderr || 'it arrived damaged or does not start'}.`,
-    'Install Node 20 or newer there.',
+    t`Node could not be installed there: ${stderr || t`it arrived damaged or does not start`}.`,
+    t`Install Node 20 or newer there.`,
   )
 }
 
@@ -139,8 +141,8 @@ async function runScript(
   } catch {
     return fail(
       'start-failed',
-      `The host closed the session before it finished. ${stderr().trim()}`,
-      'Try again. If the error persists, install Node 20 or newer there.',
+      t`The host closed the session before it finished. ${stderr().trim()}`,
+      t`Try again. If the error persists, install Node 20 or newer there.`,
     )
   } finally {
     clearTimeout(timer)

@@ -6,14 +6,13 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { REMOTE_PATHS } from './paths'
 
 /** Number of hex digits of the SHA-256 used as a folder name. */
 export const VERSION_CHARACTERS = 16
 export const PROGRAM_FILES = [REMOTE_PATHS.keeper, REMOTE_PATHS.agent] as const
-export const CHANGED_HINT =
-  'If nobody you know changed it, find out who did. Then remove the directory that holds it, and try again.'
+export const CHANGED_HINT = t`If nobody you know changed it, find out who did. Then remove the directory that holds it, and try again.`
 
 /** Computes the version from the hashes of `PROGRAM_FILES`, in that order. */
 export const versionOf = (hashes: readonly string[]): string =>
@@ -31,7 +30,7 @@ function hashOf(file: string): Promise<string> {
 /** Verifies a program version under `root`, and the `node` executable if a console installed it. */
 export async function checkProgram(root: string, version: string, node: string): Promise<Result<null, 'start-failed'>> {
   const changed = (location: string) =>
-    fail('start-failed', `${location} differs from what Quorate installed. It was not started.`, CHANGED_HINT)
+    fail('start-failed', t`${location} differs from what Quorate installed. It was not started.`, CHANGED_HINT)
   const nodeFolder = path.dirname(node)
   const isInstalledByQuorate = path.dirname(nodeFolder) === path.join(root, REMOTE_PATHS.node)
   if (isInstalledByQuorate && (await hashOf(node)).slice(0, VERSION_CHARACTERS) !== path.basename(nodeFolder))

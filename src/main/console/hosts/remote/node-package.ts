@@ -9,7 +9,7 @@ import { createRequire } from 'node:module'
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result, type Text } from '#core/base'
 import { isPackaged } from '#main/installed'
 import { download } from '#main/outgoing'
 
@@ -63,23 +63,26 @@ const fetching = new Map<string, Promise<BinaryResult>>()
 const sha256 = (content: Buffer): string => createHash('sha256').update(content).digest('hex')
 /** Returns the name of the same release on nodejs.org. */
 const releaseOf = (wanted: NodePackage): string => wanted.name.replace('node', `node-v${wanted.version}`)
-const notFetched = (wanted: NodePackage, message: string): BinaryResult =>
+const notFetched = (wanted: NodePackage, message: Text): BinaryResult =>
   fail(
     'not-fetched',
     message,
-    `Specify a copy of ${releaseOf(wanted)}.tar.gz in Settings or with --node-file, or install Node 20 or newer on the host.`,
+    bySurface(
+      `Specify a copy of ${releaseOf(wanted)}.tar.gz in Settings or with --node-file, or install Node 20 or newer on the host.`,
+      t`Specify a copy of ${releaseOf(wanted)}.tar.gz in Settings, or install Node 20 or newer on the host.`,
+    ),
   )
 
 /** Returns the Node binary. `onFetch` is called before a download. */
 export async function readNode(wanted: NodePackage, onFetch: () => void, file = ''): Promise<BinaryResult> {
   if (file !== '') {
     const program = await readBinary(file).catch(() => null)
-    if (program === null) return notFetched(wanted, `No Node can be read from ${file}.`)
+    if (program === null) return notFetched(wanted, t`No Node can be read from ${file}.`)
     const hash = sha256(program)
     if (hash === wanted.sha256) return ok(program)
     // A file for another CPU architecture does not block this host.
     if (![...PACKAGES.values()].some((each) => each.sha256 === hash))
-      return notFetched(wanted, `${file} has the wrong hash for ${releaseOf(wanted)}.`)
+      return notFetched(wanted, t`${file} has the wrong hash for ${releaseOf(wanted)}.`)
   }
   const own = isPackaged ? null : await fromCheckout(wanted).catch(() => null)
   if (own !== null) return ok(own)
@@ -109,7 +112,7 @@ async function fetchNode(wanted: NodePackage): Promise<BinaryResult> {
     const into = (folder = await mkdtemp(path.join(os.tmpdir(), 'quorate-node-')))
     return await fromRegistry(wanted, into).catch(() => fromReleases(wanted, into))
   } catch {
-    return notFetched(wanted, `${wanted.name}@${wanted.version} could not be fetched.`)
+    return notFetched(wanted, t`${wanted.name}@${wanted.version} could not be fetched.`)
   } finally {
     if (folder !== undefined) await rm(folder, { recursive: true, force: true })
   }
@@ -130,7 +133,7 @@ async function fromRegistry(wanted: NodePackage, cwd: string): Promise<BinaryRes
     .digest('base64')}`
   return integrity === wanted.integrity
     ? ok(await readBinary(archive))
-    : notFetched(wanted, `The npm registry sent a ${packageSpec} with the wrong hash.`)
+    : notFetched(wanted, t`The npm registry sent a ${packageSpec} with the wrong hash.`)
 }
 
 /** Downloads from nodejs.org, because a packaged Quorate may be installed without npm. */
@@ -143,5 +146,5 @@ async function fromReleases(wanted: NodePackage, folder: string): Promise<Binary
   const program = await readBinary(archive)
   return sha256(program) === wanted.sha256
     ? ok(program)
-    : notFetched(wanted, `${url.host} sent a ${releaseOf(wanted)} with the wrong hash.`)
+    : notFetched(wanted, t`${url.host} sent a ${releaseOf(wanted)} with the wrong hash.`)
 }

@@ -1,6 +1,7 @@
 /** A remote machine as a `Host`, accessed through its host daemon. Responses are untrusted and are validated. */
 import * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { localizedSchema } from '#contract/texts'
+import { english, fail, localize, ok, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import {
   AGENT_LIMITS,
   parseFromAgent,
@@ -79,8 +80,10 @@ const daemonEventSchema: v.GenericSchema<unknown, HostDaemonEvent> = v.variant('
 const DAEMON_TOO_OLD: FromAgent = {
   kind: 'failed',
   code: 'bad-start',
-  message: 'An older Quorate manages the members on this host, and it does not support shards.',
-  hint: 'Stop the clusters on this host and close their consoles. After a minute its host daemon has exited: start them again.',
+  ...localize({
+    message: t`An older Quorate manages the members on this host, and it does not support shards.`,
+    hint: t`Stop the clusters on this host and close their consoles. After a minute its host daemon has exited: start them again.`,
+  }),
 }
 const startedSchema = v.object({
   pid: count,
@@ -166,9 +169,9 @@ export class RemoteHost implements Host {
     const checked = await this.call(
       'port.try',
       { address, port },
-      v.object({ why: v.nullable(text), tookMs: v.pipe(v.number(), v.minValue(0)) }),
+      v.object({ why: v.nullable(text), localized: localizedSchema, tookMs: v.pipe(v.number(), v.minValue(0)) }),
     )
-    return checked.ok ? checked.value : { why: checked.error.message, tookMs: 0 }
+    return checked.ok ? checked.value : localize({ why: textOf(checked.error, 'message'), tookMs: 0 })
   }
 
   holdPort(port: number, isHeld: boolean): Promise<Result<null, HostCode>> {
@@ -188,7 +191,7 @@ export class RemoteHost implements Host {
       if (connected.ok) connected.value.close()
       else
         return connected.error.code === 'agent-changed'
-          ? fail('start-failed', connected.error.message, connected.error.hint)
+          ? fail('start-failed', textOf(connected.error, 'message'), textOf(connected.error, 'hint'))
           : this.unreachable(connected.error)
     }
     return this.startOrAdopt(name, false)
@@ -198,11 +201,11 @@ export class RemoteHost implements Host {
     const startRecord = await readStartRecord(this, name)
     // An older daemon would start an agent that is not running.
     if (this.exitedBeforeConnect === null || this.running.has(name)) return this.startOrAdopt(name, true)
-    return fail('start-failed', this.whyDown(name, startRecord) ?? 'It was stopped.')
+    return fail('start-failed', this.whyDown(name, startRecord) ?? t`It was stopped.`)
   }
 
   /** Returns why the agent is down, or null if it was stopped on request. */
-  private whyDown(name: string, startRecord: StartRecord | null): string | null {
+  private whyDown(name: string, startRecord: StartRecord | null): Text | null {
     return (
       rebootReason(startRecord, this, this.bootId) ??
       exitReason(
@@ -230,7 +233,7 @@ export class RemoteHost implements Host {
     }
     return remaining().length === 0
       ? ok(null)
-      : this.unreachable({ code: 'unreachable', message: 'a process there did not exit.' })
+      : this.unreachable({ code: 'unreachable', ...localize({ message: t`a process there did not exit.` }) })
   }
 
   private async startOrAdopt(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
@@ -257,7 +260,7 @@ export class RemoteHost implements Host {
         const sent = await this.call('agent.signal', { name, pid, signal }, v.null())
         return sent.ok || !isHostAccessError(sent.error.code)
           ? (sent as Awaited<ReturnType<Agent['signal']>>)
-          : fail('wrong-state', sent.error.message, sent.error.hint)
+          : fail('wrong-state', textOf(sent.error, 'message'), textOf(sent.error, 'hint'))
       },
     })
     this.agents.set(name, agent)
@@ -265,8 +268,10 @@ export class RemoteHost implements Host {
     const build = await this.options.build?.()
     if (build === undefined) return ok(agent)
     if (program !== wanted) agent.newerBuild = newerBuild(await readStartRecord(this, name), program, build)
-    else if (startedWith === null && !onlyLooks)
-      agent.whyDown = this.whyDown(name, await replaceStartRecord(this, name, { bootId: this.bootId, program, build }))
+    else if (startedWith === null && !onlyLooks) {
+      const why = this.whyDown(name, await replaceStartRecord(this, name, { bootId: this.bootId, program, build }))
+      agent.whyDown = why && english(why)
+    }
     return ok(agent)
   }
 
@@ -334,7 +339,10 @@ export class RemoteHost implements Host {
     schema: v.GenericSchema<unknown, Output>,
   ): Promise<Result<Output, HostCode>> {
     if (performance.now() < this.quarantinedUntilMs)
-      return this.unreachable({ code: 'internal', message: 'its host daemon sent an invalid response.' })
+      return this.unreachable({
+        code: 'internal',
+        ...localize({ message: t`its host daemon sent an invalid response.` }),
+      })
     const client = this.ensureClient()
     if (client.state !== 'connected') {
       const reached = await this.lastConnectResult
@@ -348,14 +356,19 @@ export class RemoteHost implements Host {
     const parsed = v.safeParse(schema, response.value, { abortEarly: true })
     return parsed.success
       ? ok(parsed.output)
-      : this.unreachable({ code: 'internal', message: 'its host daemon sent an unexpected response.' })
+      : this.unreachable({
+          code: 'internal',
+          ...localize({ message: t`its host daemon sent an unexpected response.` }),
+        })
   }
 
-  private unreachable({ code, message, hint }: Failure): Result<never, HostAccessCode> {
+  private unreachable(failure: Failure): Result<never, HostAccessCode> {
+    const message = textOf(failure, 'message')
+    const namesHost = failure.message.split(/[ :]/, 1)[0] === this.name
     return fail(
-      isHostAccessError(code) ? code : 'unreachable',
-      message.split(/[ :]/, 1)[0] === this.name ? message : `${this.name}: ${message}`,
-      hint,
+      isHostAccessError(failure.code) ? failure.code : 'unreachable',
+      namesHost ? message : t`${this.name}: ${message}`,
+      textOf(failure, 'hint'),
     )
   }
 
@@ -409,8 +422,8 @@ export class RemoteHost implements Host {
     for (const [name, agent] of [...this.agents]) {
       if (running.some((each) => each.name === name && each.pid === agent.pid)) continue
       const result = ended.find((each) => each.name === name && each.pid === agent.pid)
-      const why = wasRestarted ? `${this.name} was restarted.` : `All processes of Quorate on ${this.name} exited.`
-      this.ended(name, agent, result ?? { code: null, signal: null, why })
+      const why = wasRestarted ? t`${this.name} was restarted.` : t`All processes of Quorate on ${this.name} exited.`
+      this.ended(name, agent, result ?? { code: null, signal: null, why: english(why) })
     }
   }
 

@@ -4,6 +4,7 @@
  */
 import * as v from 'valibot'
 import type { EndedAgent } from '#contract/host-daemon'
+import { t, type Text } from '#core/base'
 import type { Host } from '../host'
 
 const FILE = 'started.json'
@@ -43,11 +44,13 @@ export const newerBuild = (record: StartRecord | null, running: string, own: str
   record?.program === running && record.build.localeCompare(own, 'en', { numeric: true }) > 0 ? record.build : null
 
 /** Returns a message if the host rebooted after the record was written, otherwise null. */
-export const rebootReason = (record: StartRecord | null, host: Host, bootId: string | null): string | null =>
-  bootId !== null && (record?.bootId ?? bootId) !== bootId ? `${host.name} was restarted.` : null
+export const rebootReason = (record: StartRecord | null, host: Host, bootId: string | null): Text | null =>
+  bootId !== null && (record?.bootId ?? bootId) !== bootId ? t`${host.name} was restarted.` : null
 
 /** Describes how a process exited, as far as the daemon knows. Returns null if it was stopped on request. */
-export const exitReason = (ended: EndedAgent | undefined, host: Host): string | null =>
+export const exitReason = (ended: EndedAgent | undefined, host: Host): Text | null =>
   ended?.code === 0
     ? null
-    : `Its process on ${host.name} has exited${ended === undefined ? '' : ` (${ended.signal ?? `exit code ${ended.code}`})`}.`
+    : ended === undefined
+      ? t`Its process on ${host.name} has exited.`
+      : t`Its process on ${host.name} has exited (${ended.signal ?? t`exit code ${String(ended.code)}`}).`

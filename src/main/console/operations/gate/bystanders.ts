@@ -5,7 +5,7 @@ import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import { groupsLedBy, observationOf, responds } from '../restart/readiness'
-import { joined, t } from '#core/base'
+import { joined, remedy, t } from '#core/base'
 import { isSameServer } from './commands'
 import { labelOf, type Server } from './situation'
 
@@ -74,7 +74,7 @@ export class Bystanders {
         t`${names} went down with the stop command of ${String(name)}.`,
         areBack.every(Boolean) ? t`It was started again.` : t`It could not be started again: check it now.`,
       ),
-      advice: t`Correct them with: quorate cluster service`,
+      advice: t`Correct them ${remedy.with('cluster service')}`,
     }
   }
 

@@ -1,11 +1,11 @@
 /** Finds host commands that would stop or start another member, of any cluster. Pure. */
 import { dataDirectoryOf, type ControlledService } from '#contract/operation-settings'
-import { t } from '#core/base'
+import { remedy, t } from '#core/base'
 import { sshHostOf } from '#core/observe'
 import { ofKind } from '../effects'
 import { addressOf, splitEndpoint } from '../repair/address'
 import { reactivationBy } from '../restart/transition'
-import { memberName, text } from '../verb'
+import { memberName } from '../verb'
 import { failureOf, labelOf, readingOf, type Finding, type Rule, type Server, type Situation } from './situation'
 
 const wordsOf = (command: string): string[] =>
@@ -90,7 +90,7 @@ function whyNotOwn(memberId: string, { cluster, hosts }: Situation): Finding[] {
       each !== own && (each.clusterId === own.clusterId || !isSameServer(own, each)) && namesOther(own, service, each),
   )
   const peerName = resident?.name ?? (named?.clusterId === own.clusterId ? named.name : undefined)
-  const other = peerName === undefined ? named && labelOf([named]) : text(peerName, peerName)
+  const other = peerName ?? (named && labelOf([named]))
   if (other === undefined) {
     const reactivation = reactivationBy(readingOf(host)?.sockets ?? [], service)
     return reactivation ? [reactivation] : failureOf(host)
@@ -99,7 +99,7 @@ function whyNotOwn(memberId: string, { cluster, hosts }: Situation): Finding[] {
   return [
     {
       message: t`The host or the commands of ${name} are those of ${other}.`,
-      advice: t`Correct them with: quorate cluster service`,
+      advice: t`Correct them ${remedy.with('cluster service')}`,
     },
   ]
 }

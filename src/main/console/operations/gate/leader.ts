@@ -3,7 +3,7 @@ import type { Explanation } from '#contract/plans'
 import { isUnknown, type GroupObservation } from '#core/observation'
 import { ofKind } from '../effects'
 import { groupsLedBy, responds } from '../restart/readiness'
-import { joined, t } from '#core/base'
+import { bySurface, joined, t } from '#core/base'
 import { memberName, type ClusterSnapshot } from '../verb'
 import { replicasOf } from './replication'
 import type { Rule } from './situation'
@@ -49,7 +49,10 @@ export function whyNotFollow(cluster: ClusterSnapshot, memberId: string, leaderI
     advice:
       isAccepted && names
         ? t`Rejoin ${names} first.`
-        : t`Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary: ${confirm}`,
+        : bySurface(
+            t`Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary: ${confirm}`,
+            t`Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary.`,
+          ),
   }
 }
 

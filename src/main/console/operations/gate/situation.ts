@@ -1,11 +1,11 @@
 /** What the gate knows of a cluster and its surroundings at one time, and the form of its rules. Pure. */
-import type { Translations } from '#core/base'
+import { listed, t, type Translations } from '#core/base'
 import type { Service } from '#contract/operation-settings'
 import type { NodeObservation } from '#core/observation'
 import type { ImpactSubject } from '#core/observe'
 import type { SocketUnit } from '#main/ssh/socket-units'
 import type { Effect } from '../effects'
-import { text, type ClusterSnapshot, type Reason } from '../verb'
+import type { ClusterSnapshot, Reason } from '../verb'
 
 /** A member of any attached cluster. */
 export interface Server {
@@ -91,7 +91,4 @@ export const failureOf = (host: Host | undefined): Finding[] =>
 
 /** "n1 of orders". */
 export const labelOf = (servers: readonly Server[]): Translations =>
-  text(
-    servers.map(({ name, clusterName }) => `${name} of ${clusterName}`).join(', '),
-    servers.map(({ name, clusterName }) => `${clusterName} 的 ${name}`).join('、'),
-  )
+  listed(servers.map(({ name, clusterName }) => t.context('member')`${name} of ${clusterName}`))

@@ -49,7 +49,7 @@ export function whyNotSpared(
     ? t`Writes would stop without ${String(names)}.`
     : losesControl
       ? t`A quorum would be lost without ${String(names)}.`
-      : t.context('spare')`It is not known whether writes go on without ${String(names)}.`
+      : t`It is not known whether writes go on without ${String(names)}.`
   const mayPass = others.length > 0 || outcome === 'unknown' || subject.derivation.state !== 'quorate'
   return {
     message: joined(effect, missing ? t`Already out: ${missing}.` : undefined),

@@ -4,14 +4,14 @@ import { dataDirectoryOf } from '#contract/operation-settings'
 import { missingPermission } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
 import { observationOf } from '../restart/readiness'
-import { joined, t } from '#core/base'
-import { OperationError, text, type Context } from '../verb'
+import { asTranslations, joined, remedy, t } from '#core/base'
+import { OperationError, type Context } from '../verb'
 import type { Repair, Target } from './hook'
 import { asOwner, locked, login, makeHome, proven } from './shell'
 
 type Shell = Pick<Context<unknown>, 'shell'>
 
-export const PLAN_AGAIN = t`Remove the cause, check the member’s host and directory with quorate cluster service, and make a new plan.`
+export const PLAN_AGAIN = t`Remove the cause, check the member’s host and directory ${remedy.using('cluster service')}, and make a new plan.`
 
 const TRY_AGAIN = t`Then continue the operation, or make a new plan.`
 
@@ -24,11 +24,11 @@ export function hostFailure(
   output: string,
   advice = PLAN_AGAIN,
 ): OperationError {
-  const [{ host }, remedy] = [service, missingPermission(output)]
-  if (remedy !== null)
+  const [{ host }, grant] = [service, missingPermission(output)]
+  if (grant !== null)
     return new OperationError({
       message: t`On ${host}, the SSH user may not use the files of ${name}.`,
-      advice: text(remedy, remedy),
+      advice: asTranslations(grant),
     })
   const reason = /^quorate: (.{1,600})/m.exec(output)?.[1]
   const message =
@@ -84,7 +84,7 @@ export function directoryOf(repair: Repair, reported?: string | null): string {
   if (directory && /^\/\P{Cc}+$/u.test(directory)) return directory
   throw new OperationError({
     message: t`The data directory of ${name} is not known.`,
-    advice: t`Give its absolute path: quorate cluster service … --data-dir PATH`,
+    advice: t`Give its absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
   })
 }
 

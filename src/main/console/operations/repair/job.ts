@@ -1,12 +1,12 @@
 /** A long script that runs detached on a host, so that it outlives the connection and the console. */
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { sleep } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { COPIED_KEY } from '../progress'
 import { OperationError, type Context, type Step } from '../verb'
 import type { Target } from './hook'
-import { changeHost, fieldsOf, hostFailure, readHost } from './host'
+import { PLAN_AGAIN, changeHost, fieldsOf, hostFailure, readHost } from './host'
 import { header, piped, RENEW_MARK } from './shell'
 import { HOST_TIMEOUT_MS, hostStep, type Script } from './steps'
 
@@ -89,22 +89,23 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       const output = await ask(context, status)
       silentSinceMs = output === null ? Math.min(silentSinceMs, performance.now()) : Infinity
       if (performance.now() - silentSinceMs > SILENCE_MS_MAX) throw new OperationError(silent().explanation)
-      if (output === null) throw new Error(`${host} does not answer.`)
+      if (output === null) throw new TextError(t`${host} does not answer.`)
       const { state, copied, code } = fieldsOf(output)
       if (state === 'running') {
         if (progress) reportCopied(context, Number(copied) * 1_024, progress.totalBytes)
         // An error keeps the runner from sending the step again.
-        throw new Error('It is still running.')
+        throw new TextError(t`It is still running.`)
       }
       if (progress) context.remember(COPIED_KEY, '')
       if (state === 'done' || code === '0') return true
       // A failure is reported once. After that, a continued run tries again.
       if (context.recall(failedKey) !== 'no') return false
       context.remember(failedKey, 'yes')
-      const reason = code
-        ? output.replace(/\nstate=ended[^]*/, '')
-        : 'quorate: The job was lost, as by a reboot or a full disk.'
-      throw hostFailure(target, Number(code), reason, step.advice)
+      if (code) throw hostFailure(target, Number(code), output.replace(/\nstate=ended[^]*/, ''), step.advice)
+      throw new OperationError({
+        message: t`${target.member.name} on ${host}: The job was lost, as by a reboot or a full disk.`,
+        advice: step.advice ?? PLAN_AGAIN,
+      })
     },
     async send(context) {
       context.remember(failedKey, 'no')

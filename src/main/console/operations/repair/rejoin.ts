@@ -5,16 +5,8 @@ import { whyLeaderGone, whyNotFollow } from '../gate/leader'
 import { firstReason, mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'
 import { groupsLedBy, observationOf, responds } from '../restart/readiness'
-import { joined, t } from '#core/base'
-import {
-  OperationError,
-  text,
-  type ClusterSnapshot,
-  type Context,
-  type Step,
-  type Verb,
-  type VerbRequest,
-} from '../verb'
+import { asTranslations, errorText, joined, t, TextError } from '#core/base'
+import { OperationError, type ClusterSnapshot, type Context, type Step, type Verb, type VerbRequest } from '../verb'
 import type { Rejoin, RejoinPart, RepairHook } from './hook'
 import { MANUAL_STEPS } from './host'
 import { whyNoLeader } from './leader'
@@ -69,17 +61,16 @@ function lastStep<Control>(repair: Rejoin, { whyStuck, hasCaughtUp }: RejoinPart
         if (await (hasCaughtUp ? hasCaughtUp(context) : step.isDone?.(context))) return true
         const view = await context.observe()
         const changed = whyLeaderGone(view, repair.leader.id)
-        if (changed) throw new Error(changed.message.en)
+        if (changed) throw new TextError(changed.message)
         const own = observationOf(view.moment, member.id)
         if (!hasCaughtUp && own !== undefined && own.reachability !== 'ok')
-          throw new Error(`${member.name} does not respond.`)
+          throw new TextError(t`${member.name} does not respond.`)
         failingSinceMs = Infinity
         return false
       } catch (error) {
         failingSinceMs = Math.min(failingSinceMs, performance.now())
         if (error instanceof OperationError || performance.now() - failingSinceMs < DOWN_MS_MAX) throw error
-        const { message } = error as Error
-        throw new OperationError({ message: text(message, message), advice })
+        throw new OperationError({ message: asTranslations(errorText(error)), advice })
       }
     },
   }

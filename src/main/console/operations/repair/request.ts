@@ -1,7 +1,7 @@
 /** What the verbs of a repair derive from their request. Pure. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { remedy, t } from '#core/base'
 import { lacksCommands } from '../restart'
 import { memberName, type ClusterSnapshot, type VerbRequest } from '../verb'
 import { rateOf } from './replace-data'
@@ -24,6 +24,6 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
 }
 
 export function useRejoin({ cluster: { info }, member }: Repair): Explanation['message'] {
-  const command = `quorate plan ${/^[\w.-]+$/.test(info.name) ? info.name : info.id} rejoin ${member.name}`
-  return t`Rejoin it instead, which saves its lost writes first: ${command}`
+  const cluster = /^[\w.-]+$/.test(info.name) ? info.name : info.id
+  return t`Rejoin it instead, which saves its lost writes first${remedy.by('plan', cluster, 'rejoin', member.name)}`
 }

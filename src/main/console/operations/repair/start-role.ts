@@ -3,7 +3,7 @@ import type { Refusal } from '#contract/operations'
 import type { NodeObservation } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
 import { responds } from '../restart/readiness'
-import { joined, t } from '#core/base'
+import { bySurface, joined, remedy, t } from '#core/base'
 import { memberName, OperationError, type ClusterSnapshot, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
 import { directoryOf, readHost, runOnHost } from './host'
@@ -81,7 +81,10 @@ export function wholeConditions<Control>(
 export const unknownConfiguration = ({ member: { name }, service: { host } }: Repair): OperationError =>
   new OperationError({
     message: t`The configuration of ${name} is not known on ${host}, or cannot be read there.`,
-    advice: t`Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH`,
+    advice: bySurface(
+      t`Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH`,
+      t`Name its file ${remedy.using('cluster service')}. The SSH user must be able to read it, also by sudo -n.`,
+    ),
   })
 
 export const foreignConfiguration = (
@@ -90,7 +93,7 @@ export const foreignConfiguration = (
 ): OperationError =>
   new OperationError({
     message: t`The server on ${host} has ${setting}, so it is not ${name}.`,
-    advice: t`Correct its host and files with: quorate cluster service`,
+    advice: t`Correct its host and files ${remedy.with('cluster service')}`,
   })
 
 export interface Preparation<Control> {

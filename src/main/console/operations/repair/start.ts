@@ -4,7 +4,7 @@ import type { RestartHook } from '../restart/hook'
 import { firstReason, mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'
 import { responds } from '../restart/readiness'
-import { joined, t } from '#core/base'
+import { hasRemedy, joined, t } from '#core/base'
 import type { Condition, Verb } from '../verb'
 import type { RepairHook, StartPart } from './hook'
 import { repairOf, useRejoin, whyNoCommands } from './request'
@@ -53,7 +53,7 @@ export const startVerb = <Control>(
       async check(context) {
         const reason = await condition.check(context)
         if (reason === null || !hook?.rejoin || repair.leader === null) return reason
-        return reason.advice?.en.includes(' rejoin ')
+        return hasRemedy(reason.advice, 'plan')
           ? reason
           : { ...reason, advice: joined(reason.advice, useRejoin(repair)) }
       },

@@ -1,7 +1,7 @@
 /** Embeds the engine's switchover in a restart, so that a leader is stopped only after it has handed over. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Explanation } from '#contract/plans'
-import { fromJson, present, t, toJson } from '#core/base'
+import { errorText, fromJson, present, t, TextError, toJson } from '#core/base'
 import { knownOr } from '#core/observation'
 import { retry } from '../../platform/time/wait'
 import {
@@ -71,7 +71,7 @@ export function embed<Control>(
     const procedure = verb.plan(cluster, pinned, (fromJson(facts) as [unknown])[0])
     if ('code' in procedure) throw new OperationError(procedure)
     if (!isDeepStrictEqual(commandsOf(procedure), commandsOf(planned)))
-      throw new Error('The hand-over would need other steps than the plan shows.')
+      throw new TextError(t`The hand-over would need other steps than the plan shows.`)
     latest = { facts, procedure }
     return procedure
   }
@@ -124,8 +124,8 @@ export function embed<Control>(
       const view = await context.observe()
       if (handOverRequest(view, memberId, request) === null) throw new OperationError(leaderChanged(name))
       // A plain Error is retried, and quoted if the step times out.
-      const facts = await prepare(context, view.moment).catch((error: Error) => {
-        throw new Error(error.message)
+      const facts = await prepare(context, view.moment).catch((error: unknown) => {
+        throw new TextError(errorText(error))
       })
       context.remember(factsKey, facts)
       return true

@@ -1,7 +1,7 @@
 /** The verb `restart` for any engine, through the members' host commands. It judges by observations alone. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { bySurface, remedy, t } from '#core/base'
 import { memberName, type ClusterSnapshot, type Condition, type Verb, type VerbRequest } from '../verb'
 import {
   embed,
@@ -41,7 +41,10 @@ const rankByLeadership = ({ moment }: ClusterSnapshot, id: string): number =>
 
 export const lacksCommands = (names: string): Explanation => ({
   message: t`There are no stop and start commands for ${names}.`,
-  advice: t`Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND`,
+  advice: bySurface(
+    t`Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND`,
+    t`Set them ${remedy.with('cluster service')}`,
+  ),
 })
 
 function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly string[]): Condition<Control>[] {

@@ -1,7 +1,7 @@
 /** The steps that stop one member, start it, and wait until it has caught up. */
 import type { ControlledService } from '#contract/operation-settings'
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
@@ -46,7 +46,7 @@ export function stopAndStart<Control>(
     if (result !== null && result.exitCode !== 0 && !(await isUp(context)))
       throw new OperationError(commandFailure({ name, service }, result, service.start))
     const wait = { timeoutMs: START_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal: context.signal }
-    if (!(await waitUntil(() => isUp(context), wait))) throw new Error(`${name} does not respond.`)
+    if (!(await waitUntil(() => isUp(context), wait))) throw new TextError(t`${name} does not respond.`)
   }
 
   /** A start must not overlap with the stop that it reverses. */

@@ -20,7 +20,7 @@ import {
 } from '#contract/operation-settings'
 import type { SecretStore } from '#contract/ports'
 import { commandLine } from '#contract/receivers'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, remedy, t, TextError, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
 import { runScript, sshError, type SshConnectionPool } from '#main/ssh'
@@ -74,11 +74,11 @@ interface ServiceChange {
   readonly service: Service | null
 }
 
-const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+const NO_CLUSTER = fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
 const MANAGED = fail(
   'invalid-input',
-  'A managed cluster needs no logins, host commands or manager.',
-  'Name an attached one.',
+  t`A managed cluster needs no logins, host commands or manager.`,
+  t`Name an attached one.`,
 )
 /** A dialog would not show the command as it runs. */
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u
@@ -156,7 +156,14 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       first.nodeId,
       ...serviceArguments(first.service).flat(),
     ]
-    return fail('not-approved', 'The commands were not approved.', `Run in a terminal: ${commandLine(command)}`)
+    return fail(
+      'not-approved',
+      t`The commands were not approved.`,
+      bySurface(
+        `Run in a terminal: ${commandLine(command)}`,
+        t`Allow them when the desktop app asks. On a server, run: ${commandLine(command)}`,
+      ),
+    )
   }
 
   /** A member that rejoins with a new id at its old address keeps its host. Call it when the members change. */
@@ -208,7 +215,11 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       if (login === null) return null
       const password = await readSecret(this.#ports.secrets, login.password)
       if (password !== null) return { user: login.user, password }
-      throw new Error(`The password of ${login.user} is unavailable. Enter it again with \`quorate cluster operator\`.`)
+      const advice = bySurface(
+        t`Enter it again with \`quorate cluster operator\`.`,
+        t`Enter it again ${remedy.with('cluster operator')}`,
+      )
+      throw new TextError(joined(t`The password of ${login.user} is unavailable.`, advice))
     }
     const { operator, replication } = this.#find(clusterId)
     return { operator: await unseal(operator), replication: await unseal(replication) }
@@ -232,9 +243,9 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     const byId = new Map(changes.map(({ nodeId, service }) => [nodeId, service]))
     const services = [...byId].flatMap(([nodeId, service]) => (service ? { nodeId, service } : []))
     if (!services.every(({ nodeId }) => this.#ports.members(clusterId).some(({ id }) => id === nodeId)))
-      return fail('not-found', 'The cluster has no such member.', 'It may have been removed.')
+      return fail('not-found', t`The cluster has no such member.`, t`It may have been removed.`)
     if (services.some(({ service: { stop, start } }) => (stop === undefined) !== (start === undefined)))
-      return fail('invalid-input', 'Give stop and start together.')
+      return fail('invalid-input', t`Give stop and start together.`)
     const refusal = await this.whyUnapproved({ id: clusterId, name: cluster.name }, services, caller)
     const others = this.#find(clusterId).services.filter(({ nodeId }) => !byId.has(nodeId))
     return refusal ?? this.#changed(clusterId, { services: [...others, ...services] })

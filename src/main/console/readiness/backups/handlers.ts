@@ -1,10 +1,23 @@
 /** Reads each cluster's backups every few minutes, and keeps what jobs report. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
+import { sshError } from '#main/ssh/run-script'
 import type { BackupEvent, Backups, backupsContract, BackupTool } from '#contract/backups'
 import { clusterId as clusterIdSchema, timeMs } from '#contract/fields'
 import type { Run } from '#contract/plans'
-import { fail, isSameName, ok, oneLine, redactMessage, type Result } from '#core/base'
+import {
+  fail,
+  isSameName,
+  localize,
+  mapText,
+  ok,
+  oneLine,
+  redactMessage,
+  t,
+  TextError,
+  textOf,
+  type Result,
+} from '#core/base'
 import type { HealthIssue } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import { missingPermission } from '#main/ssh/shell'
@@ -35,8 +48,8 @@ interface Needs {
 const READ_EVERY_MS = 5 * 60_000
 const TIMEOUT_MS = { member: 8_000, repository: 60_000 }
 const CHARACTERS_MAX = { output: 4 * 1024 * 1024, error: 400 }
-const NO_CLUSTER = fail('not-found', 'There is no such cluster.')
-const WRONG_TOOL = 'This tool does not back up this engine.'
+const NO_CLUSTER = fail('not-found', t`There is no such cluster.`)
+const WRONG_TOOL = t`This tool does not back up this engine.`
 
 const recordSchema = v.object({
   id: v.string(),
@@ -109,7 +122,9 @@ export class ClusterBackups {
       if (found === undefined) return NO_CLUSTER
       const event = { atMs: this.#modules.platform.options.nowMs(), detail: note ? redactMessage(note) : null }
       const saved = this.#record(found.id, report, event)
-      return saved.ok ? ok({ id: found.id, name: found.name }) : fail('internal', saved.error.message, saved.error.hint)
+      return saved.ok
+        ? ok({ id: found.id, name: found.name })
+        : fail('internal', textOf(saved.error, 'message'), textOf(saved.error, 'hint'))
     },
   }
 
@@ -227,7 +242,13 @@ export class ClusterBackups {
     // Earlier versions took snapshots without recording them here.
     if (!this.#checks.has(clusterId)) operations.operations.runsOf(clusterId).forEach((run) => this.#noteSnapshot(run))
     const repository = source && source.tool !== 'job' ? this.#repositoryOf(source) : null
-    const unfit = repository && { newest: null, recoverableUntil: null, findings: [], unchecked: [], error: WRONG_TOOL }
+    const unfit = repository && {
+      newest: null,
+      recoverableUntil: null,
+      findings: [],
+      unchecked: [],
+      ...localize({ error: WRONG_TOOL }),
+    }
     const reading =
       (await driver?.read({
         nowMs,
@@ -237,7 +258,7 @@ export class ClusterBackups {
           const leader = moment.observations.find(
             ({ nodeId }) => responds(moment, nodeId) && groupsLedBy(moment, nodeId).length > 0,
           )
-          if (leader === undefined) throw new Error('No leader responds.')
+          if (leader === undefined) throw new TextError(t`No leader responds.`)
           // A leader without an address is known through a member that relays.
           const { nodeId } = [leader, ...moment.observations].find(({ source }) => source.endpoint !== '') ?? leader
           const signal = AbortSignal.timeout(TIMEOUT_MS.member)
@@ -245,8 +266,13 @@ export class ClusterBackups {
         },
       })) ?? unfit
     if (lifecycle.isStopping() || clusters.registry.get(clusterId) === null) return
-    const error = reading?.error && oneLine(redactMessage(reading.error)).slice(0, CHARACTERS_MAX.error)
-    this.#checks.set(clusterId, { source, atMs: nowMs, reading: reading && { ...reading, ...(error && { error }) } })
+    const reason = reading && textOf(reading, 'error')
+    const error = reason && mapText(reason, (each) => oneLine(redactMessage(each)).slice(0, CHARACTERS_MAX.error))
+    this.#checks.set(clusterId, {
+      source,
+      atMs: nowMs,
+      reading: reading && { ...reading, ...(error && localize({ error })) },
+    })
     if (reading && !error) this.#record(clusterId, 'seen', reading.newest)
   }
 
@@ -255,11 +281,11 @@ export class ClusterBackups {
     const options = { timeoutMs, signal: AbortSignal.timeout(timeoutMs), charactersMax: CHARACTERS_MAX.output }
     const shell = async (script: string): Promise<string> => {
       const result = await this.#modules.hosts.members.read({ ...source, host }, script, options)
-      if (!result.ok) throw new Error([result.error.message, result.error.hint].join(' '))
+      if (!result.ok) throw sshError(result.error)
       const { exitCode, output } = result.value
-      if (output.length >= CHARACTERS_MAX.output) throw new Error('The catalogue is too large to be read.')
+      if (output.length >= CHARACTERS_MAX.output) throw new TextError(t`The catalogue is too large to be read.`)
       if (exitCode !== 0)
-        throw new Error(missingPermission(output) ?? (output.trim().slice(0, 4_096) || `exit ${exitCode}`))
+        throw new TextError(missingPermission(output) ?? (output.trim().slice(0, 4_096) || `exit ${exitCode}`))
       return output
     }
     return { ...source, shell }

@@ -2,10 +2,9 @@
 import { BACKUP_REPORTS, type BackupEvent, type Backups, type BackupSource } from '#contract/backups'
 import type { Finding } from '#contract/readiness'
 import { commandLine } from '#contract/receivers'
-import { t } from '#core/base'
+import { asTranslations, t, textOf } from '#core/base'
 import { formatDuration, type HealthIssue } from '#core/observe'
 import { backupFinding, type BackupsReading } from '../../engines/backups'
-import { text } from '../../operations/verb'
 
 /** `expected`: the source was set. `seen`: the newest backup when its repository was last readable. */
 export const RECORD_KINDS = [...BACKUP_REPORTS, 'expected', 'seen'] as const
@@ -57,7 +56,7 @@ export function statusOf({ clusterName, source, records, reading, nowMs }: Evide
       'backups-unreadable',
       'warning',
       t`The backups on ${String(source.host)} cannot be read`,
-      text(reading.error, reading.error),
+      asTranslations(textOf(reading, 'error') ?? ''),
       '',
     )
   if (isOverdue)
@@ -79,7 +78,7 @@ export function statusOf({ clusterName, source, records, reading, nowMs }: Evide
       'backup-failed',
       'warning',
       t`The last backup job has failed`,
-      failed.detail ? text(failed.detail, failed.detail) : unprotected,
+      failed.detail ? asTranslations(failed.detail) : unprotected,
       reportOk,
       { reported: new Date(failed.atMs).toISOString() },
     )

@@ -1,5 +1,6 @@
 /** The members' parameters side by side. Pure. */
 import { SEVERITY_ORDER, type Finding, type ParameterRow, type Parameters } from '#contract/readiness'
+import { localize, textOf } from '#core/base'
 import { identityOf, type Member, type ReadinessRules } from '../../engines/readiness'
 import { deviates, settingNames } from '../members'
 
@@ -32,12 +33,10 @@ export function parameterTable(
     }
   })
   return {
-    members: members.map(({ id, name, isLeader, sheet }) => ({
-      nodeId: id,
-      name,
-      isLeader,
-      error: sheet.gaps.find(({ isUnread }) => isUnread)?.reason ?? null,
-    })),
+    members: members.map(({ id, name, isLeader, sheet }) => {
+      const gap = sheet.gaps.find(({ isUnread }) => isUnread)
+      return { nodeId: id, name, isLeader, ...localize({ error: gap ? textOf(gap, 'reason') : null }) }
+    }),
     rows: rows.sort((one, other) => rankOf(one) - rankOf(other)),
   }
 }

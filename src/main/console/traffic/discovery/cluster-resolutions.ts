@@ -1,7 +1,7 @@
 /** Runs the resolver on every update of a cluster, and keeps each result as the memory for the next. */
 import type { ClusterQuery } from '#contract/discovery'
 import type { Run } from '#contract/plans'
-import { fail, filterByName, ok, type Result } from '#core/base'
+import { fail, filterByName, ok, t, type Result, type Text } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import {
   answerOf,
@@ -61,7 +61,7 @@ interface Entry {
 
 export type ResolveResult = Result<Answer, 'not-found' | 'group-needed'>
 
-const NO_CLUSTER = fail('not-found', 'There is no such cluster.')
+const NO_CLUSTER = fail('not-found', t`There is no such cluster.`)
 
 const isPolled = ({ expected, observations }: ClusterMoment): boolean =>
   expected.length > 0 && expected.every(({ id }) => observations.some(({ nodeId }) => nodeId === id))
@@ -73,14 +73,14 @@ function groupOf(
 ): Result<string | null, 'not-found' | 'group-needed'> {
   if (group === undefined && (role === 'any' || !needsGroup(input))) return ok(null)
   const ids = resolvableGroupIds(input)
-  const hint = (): string => `Its groups include ${ids.slice(0, GROUPS_HINTED_MAX).join(', ')}.`
-  if (group === undefined) return fail('group-needed', 'The cluster has several groups. Name one.', hint())
+  const hint = (): Text => t`Its groups include ${ids.slice(0, GROUPS_HINTED_MAX).join(', ')}.`
+  if (group === undefined) return fail('group-needed', t`The cluster has several groups. Name one.`, hint())
   // A cluster whose members have never responded may have any group.
   if (ids.length === 0 || ids.includes(group)) return ok(group)
   const [only, ...others] = filterByName(ids, group, (id) => [id, id.slice(id.lastIndexOf('/') + 1)])
   return only !== undefined && others.length === 0
     ? ok(only)
-    : fail('not-found', `The cluster has no group called ${group}.`, hint())
+    : fail('not-found', t`The cluster has no group called ${group}.`, hint())
 }
 
 export class ClusterResolutions {

@@ -1,8 +1,8 @@
 /** The verb by which the user decides on the primary. It changes the answer, and sends nothing to a member. */
 import type { Explanation } from '#contract/plans'
-import { t } from '#core/base'
+import { asTranslations, t, textOf } from '#core/base'
 import type { Resolution } from '#core/observe'
-import { memberName, OperationError, text, type Verb } from '../../operations/verb'
+import { memberName, OperationError, type Verb } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import { FIRST_POLLS_MS, type ClusterResolutions } from './cluster-resolutions'
 
@@ -41,10 +41,7 @@ function consequences(name: string, { incumbent, isIncumbent, isAbandoned }: Fac
   const other = isIncumbent ? null : incumbent
   return {
     warnings: [...(isAbandoned ? [abandoned] : []), unfenced],
-    loss: text(
-      `The writes that ${other ?? 'another primary'} has and ${name} lacks.`,
-      `${other ?? '其他主节点'} 上有而 ${name} 上没有的写入。`,
-    ),
+    loss: t`The writes that ${other ?? t`another primary`} has and ${name} lacks.`,
     undo: t`Confirm another member. The writes to ${name} until then stay only there.`,
   }
 }
@@ -83,7 +80,7 @@ export const confirmVerb = (resolutions: Resolutions): Verb<unknown, Facts> => (
       if (refusal !== null) throw new OperationError(refusal, { hadNoEffect: true })
       const saved = resolutions.confirm(id, member)
       if (!saved.ok)
-        throw new OperationError({ message: text(saved.error.message, saved.error.message) }, { hadNoEffect: true })
+        throw new OperationError({ message: asTranslations(textOf(saved.error, 'message')) }, { hadNoEffect: true })
     }
     return {
       summary: t`Point routes and names to ${name} as the primary.`,

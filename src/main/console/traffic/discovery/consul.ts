@@ -5,7 +5,7 @@
 import { hostname } from 'node:os'
 import * as v from 'valibot'
 import type { DiscoveryName } from '#contract/discovery'
-import { oneLine } from '#core/base'
+import {  errorText , oneLine, t, TextError, type Text } from '#core/base'
 import { readBody, reasonOf, send, TooLargeError } from '#main/outgoing'
 import { publishableEndpoints, type Directory, type RunningPublisher } from './directory'
 
@@ -44,7 +44,7 @@ export interface ConsulPorts {
   readonly isActive: () => boolean
   /** The names that may have entries in the catalog. They outlast the console, so that it can remove them later. */
   readonly published: { get(): readonly string[]; set(names: string[]): void }
-  readonly onError: (message: string | null) => void
+  readonly onError: (message: Text | null) => void
 }
 
 const isMarked = ({ Meta }: Pick<Entry, 'Meta'>): boolean => Meta['external-source'] === MARK['external-source']
@@ -90,14 +90,14 @@ async function request({ url, token, ca }: ConsulTarget, path: string, body?: un
     status: response.statusCode,
     text: String(await readBody(response, RESPONSE_BYTES_MAX)),
   })).catch((error: unknown) => {
-    if (error instanceof TooLargeError) throw new Error(`The response of ${base.host} is too large.`)
-    throw new Error(`Consul at ${base.host} cannot be reached (${reasonOf(error)}).`)
+    if (error instanceof TooLargeError) throw new TextError(t`The response of ${base.host} is too large.`)
+    throw new TextError(t`Consul at ${base.host} cannot be reached (${reasonOf(error)}).`)
   })
   if (status === 403 || /Permission denied/.test(status === 409 ? text : ''))
-    throw new Error('Consul denies the request. Its token needs node:write and service:write.')
+    throw new TextError(t`Consul denies the request. Its token needs node:write and service:write.`)
   if (status !== 200)
-    throw new Error(
-      `${base.host} responded with status ${status}: ${oneLine(text.replaceAll(token ?? '\0', '…').slice(0, 200))}`,
+    throw new TextError(
+      t`${base.host} responded with status ${String(status)}: ${oneLine(text.replaceAll(token ?? '\0', '…').slice(0, 200))}`,
     )
   return v.safeParse(v.pipe(v.string(), v.parseJson()), text).output
 }
@@ -106,9 +106,9 @@ async function request({ url, token, ca }: ConsulTarget, path: string, body?: un
 async function synchronize(target: ConsulTarget, wanted: ReadonlyMap<string, Entry[] | null>): Promise<void> {
   const { node: Node } = target
   const parsed = v.safeParse(nodeSchema, await request(target, `catalog/node/${Node}`))
-  if (!parsed.success) throw new Error(`${new URL(target.url).host} does not respond like Consul.`)
+  if (!parsed.success) throw new TextError(t`${new URL(target.url).host} does not respond like Consul.`)
   if (parsed.output !== null && !isMarked(parsed.output.Node))
-    throw new Error(`Consul has a node ${Node} that Quorate did not register. Choose another node name.`)
+    throw new TextError(t`Consul has a node ${Node} that Quorate did not register. Choose another node name.`)
   const present = new Map(Object.values(parsed.output?.Services ?? {}).map((each) => [each.ID, each]))
   const batches: object[][] = [
     parsed.output ? [] : [{ Node: { Verb: 'set', Node: { Node, Address: hostname(), Meta: MARK } } }],
@@ -162,10 +162,7 @@ export async function startConsul(
     clearTimeout(timer)
     isDue = false
     running = publish(directory.names())
-      .then(
-        () => null,
-        (error: Error) => error.message,
-      )
+      .then(() => null, errorText)
       .then((error) => {
         ;[running, isFailing] = [null, error !== null]
         if (isClosed) return

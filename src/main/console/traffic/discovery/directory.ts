@@ -1,6 +1,7 @@
 /** What DNS, the HTTP checks and Consul read. */
 import { isUnspecifiedHost, parseHostPort, type DiscoveryName, type HostPort, type Query } from '#contract/discovery'
 import { isLoopbackHost } from '#contract/loopback'
+import { t, TextError } from '#core/base'
 import { sshHostOf, type Answer } from '#core/observe'
 import type { ResolveResult } from './cluster-resolutions'
 import type { Named } from './labels'
@@ -33,8 +34,8 @@ export const publishableEndpoints = (answer: Answer): (Answer['endpoints'][numbe
   })
 
 export const listenError = ({ host, port }: HostPort, { code, message }: NodeJS.ErrnoException): Error =>
-  new Error(
+  new TextError(
     code === 'EADDRINUSE'
-      ? `Port ${port} on ${host} is in use.`
-      : `Port ${port} on ${host} cannot be opened (${code ?? message}).`,
+      ? t`Port ${port} on ${host} is in use.`
+      : t`Port ${port} on ${host} cannot be opened (${code ?? message}).`,
   )

@@ -11,7 +11,7 @@ import {
   type Publishing,
 } from '#contract/discovery'
 import type { Log, SecretStore } from '#contract/ports'
-import { fail, ok, type Result } from '#core/base'
+import { english, errorText, fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
 import type { Notices } from '../../platform/system'
@@ -76,9 +76,9 @@ export class Publishers {
         }
         const changed = PUBLISHERS.filter((each) => each in changes)
         if (changed.some((each) => each in this.#ports.flags))
-          return fail('declared', 'A flag of `quorate serve` sets this.', 'Start the server without that flag.')
+          return fail('declared', t`A flag of \`quorate serve\` sets this.`, t`Start the server without that flag.`)
         if (changed.some((each) => each in this.#declared.targets))
-          return declaredError('This setting', this.#declared.file)
+          return declaredError(t`This setting`, this.#declared.file)
         const result = await this.#change(changed, { ...(await this.#targets()), ...changes })
         await this.#apply()
         return result.ok ? ok(this.status()) : result
@@ -149,7 +149,7 @@ export class Publishers {
     const { stored, secrets } = this.#ports
     for (const each of this.#isStarted ? changed : []) {
       const error = await this.#switch(each, targets, true)
-      if (error !== null) return fail('publisher-failed', error, 'The setting was not changed.')
+      if (error !== null) return fail('publisher-failed', error, t`The setting was not changed.`)
     }
     const { token = null, url = '', node = '' } = targets.consul ?? {}
     const consul = changed.includes('consul') && {
@@ -160,7 +160,7 @@ export class Publishers {
       changed.filter((each) => each !== 'consul').map((each) => [each, targets[each]]),
     )
     const saved = stored.set({ ...stored.get(), ...listeners, ...consul })
-    if (!saved.ok) return fail('internal', saved.error.message, saved.error.hint)
+    if (!saved.ok) return fail('internal', textOf(saved.error, 'message'), textOf(saved.error, 'hint'))
     if (consul) this.#token = token
     return ok(null)
   }
@@ -180,7 +180,7 @@ export class Publishers {
   }
 
   /** Returns why the publisher could not start; null if it runs as wanted. */
-  async #switch(name: Publisher, targets: Targets, mustWork: boolean): Promise<string | null> {
+  async #switch(name: Publisher, targets: Targets, mustWork: boolean): Promise<Text | null> {
     const [old, target] = [this.#running.get(name), targets[name]]
     if (isDeepStrictEqual(old?.target ?? null, target)) return null
     this.#running.delete(name)
@@ -196,7 +196,7 @@ export class Publishers {
       else await publisher?.close(false)
       return null
     } catch (error) {
-      return (error as Error).message
+      return errorText(error)
     }
   }
 
@@ -211,20 +211,20 @@ export class Publishers {
           stored.set({ ...stored.get(), consulNames: consulNames.toSorted() })
       },
     }
-    const onError = (error: string | null): void => this.#report(name, error)
+    const onError = (error: Text | null): void => this.#report(name, error)
     return (
       consul && (await import('./consul')).startConsul(consul, { directory, isActive, published, onError }, mustWork)
     )
   }
 
-  #report(name: Publisher, reason: string | null): void {
+  #report(name: Publisher, reason: Text | null): void {
     const { notices } = this.#ports
-    if ((this.#errors[name] ?? null) === reason) return
+    if ((this.#errors[name] ?? null) === (reason && english(reason))) return
     if (reason === null) {
       Reflect.deleteProperty(this.#errors, name)
       return notices.withdraw(`discovery-${name}`)
     }
-    this.#errors[name] = reason
+    this.#errors[name] = english(reason)
     notices.raise(`discovery-${name}`, 'warning', `notice.discovery-${name}`, { reason }, false)
   }
 }

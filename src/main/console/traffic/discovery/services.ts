@@ -8,7 +8,7 @@ import {
   type Instance,
   type InstanceStatus,
 } from '#contract/discovery'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import { UNKNOWN_LAG, type Answer, type Candidate, type Endpoint, type LocalizedMessage } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import type { Collection, Controller } from '../../platform/resources'
@@ -95,7 +95,7 @@ export class Services {
       if (!saved.ok) return saved
       await this.checked(name)
       const current = this.#instance(name, address)
-      return current ? ok(this.#statusOf(current)) : fail('not-found', 'The instance was deregistered meanwhile.')
+      return current ? ok(this.#statusOf(current)) : fail('not-found', t`The instance was deregistered meanwhile.`)
     },
     'services.deregister': ({ name, address }) => {
       const previous = this.#ports.services.get(name)
@@ -109,7 +109,7 @@ export class Services {
       const instance = this.#instance(name, address)
       if (instance === undefined) return this.#notFound(name, address)
       if (instance.check.kind !== 'ttl')
-        return fail('no-ttl', `${address} has no TTL check.`, 'Register it again with a TTL.')
+        return fail('no-ttl', t`${address} has no TTL check.`, t`Register it again with a TTL.`)
       this.#monitors.get(name)?.get(address)?.beat()
       this.#share(instance, this.#ports.nowMs())
       return ok(this.#statusOf(instance))
@@ -211,9 +211,9 @@ export class Services {
 
   #notFound(name: string, address?: string): Result<never, 'not-found'> {
     const what = this.#monitors.has(name)
-      ? `${name} has no instance at ${address}.`
-      : `There is no service called ${name}.`
-    return fail('not-found', what, '`quorate service list` shows the instances.')
+      ? t`${name} has no instance at ${String(address)}.`
+      : t`There is no service called ${name}.`
+    return fail('not-found', what, bySurface('`quorate service list` shows the instances.', ''))
   }
 
   /** The query of a check's address may hold a secret. */
@@ -236,12 +236,12 @@ export class Services {
       .all()
       .flatMap((each) => (each.name === name || services.isDeclared(each) ? [] : each.instances))
     if (!this.has(name) && isClusterLabel(name))
-      return fail('name-taken', `A cluster has the name ${name}.`, 'Choose another name.')
+      return fail('name-taken', t`A cluster has the name ${name}.`, t`Choose another name.`)
     if (others.length + instances.length > INSTANCES_MAX || instances.length > SERVICE_INSTANCES_MAX)
       return fail(
         'too-many',
-        `A console holds at most ${INSTANCES_MAX} instances, and ${SERVICE_INSTANCES_MAX} of one service.`,
-        'Deregister some, or keep a fleet of this size in Consul.',
+        t`A console holds at most ${INSTANCES_MAX} instances, and ${SERVICE_INSTANCES_MAX} of one service.`,
+        t`Deregister some, or keep a fleet of this size in Consul.`,
       )
     return this.#save(service)
   }

@@ -4,6 +4,7 @@
  */
 import { isIP } from 'node:net'
 import { isLoopbackHost } from '#contract/loopback'
+import { t, type Text } from '#core/base'
 import type { Place, ProxyHost } from './ports'
 
 const LOOKUP_AGE_MAX_MS = 10_000
@@ -29,14 +30,14 @@ export class Addresses {
   }
 
   /** Resolves to the reason if the proxy cannot use the address. `origin` is where the console uses it. */
-  async locate(address: string, origin: Place = {}): Promise<IpAddress | string> {
+  async locate(address: string, origin: Place = {}): Promise<IpAddress | Text> {
     const [, name = '', port] = /^\[?([\w.:-]+)\]?:([1-9]\d{0,4})$/.exec(address) ?? []
-    if (!(Number(port) < 2 ** 16)) return 'it has no usable address'
+    if (!(Number(port) < 2 ** 16)) return t`it has no usable address`
     const ip = isIP(name) === 0 ? await this.#lookUp(name) : name
-    if (ip === undefined) return `its name is unknown on ${this.#host.name}`
+    if (ip === undefined) return t`its name is unknown on ${this.#host.name}`
     const other = this.#hostAt(origin)
     // The same port on the proxy's own machine could be another database.
-    if (isLoopbackHost(ip) && !(await this.#isSameMachine(other))) return `it is a loopback address of ${other.name}`
+    if (isLoopbackHost(ip) && !(await this.#isSameMachine(other))) return t`it is a loopback address of ${other.name}`
     return { ip, port: Number(port) }
   }
 

@@ -1,8 +1,8 @@
 /** Whether the routes to a primary can follow an operation that moves it, and whether they did. */
-import { joined, remedy, t, type Translations } from '#core/base'
+import { asTranslations, joined, remedy, t, textOf, type Translations } from '#core/base'
 import type { Route } from '#contract/routes'
 import type { PlannedOperation } from '../../operations'
-import { memberName, OperationError, text, type Condition } from '../../operations/verb'
+import { memberName, OperationError, type Condition } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { failureOf, type Resolution } from './ports'
@@ -28,7 +28,7 @@ async function whyUnmovable(
   const problem =
     reconciler.status().problem ??
     (await reconciler.requireReachable(others.filter(({ id }) => id === candidateId)).then(() => null, failureOf))
-  return problem && text(problem.message, problem.message)
+  return problem && asTranslations(textOf(problem, 'message'))
 }
 
 export const movableCondition = (
@@ -88,8 +88,11 @@ export async function requireFollowed(
   throw new OperationError({
     message: joined(
       t`The cluster was changed, but the route ${name} was not seen to follow. Its clients may be unable to write.`,
-      problem ? text(problem.message, problem.message) : undefined,
+      problem ? asTranslations(textOf(problem, 'message')) : undefined,
     ),
-    advice: t`It follows once the console reaches its proxy, and that reaches the primary. See: quorate route list`,
+    advice: joined(
+      t`It follows once the console reaches its proxy, and that reaches the primary.`,
+      remedy.see('route', 'list'),
+    ),
   })
 }

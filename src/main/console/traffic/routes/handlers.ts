@@ -2,7 +2,7 @@
 import type { ConsoleMessageKey } from '#contract/console-messages'
 import { parseLagLimit, type Query } from '#contract/discovery'
 import type { Route } from '#contract/routes'
-import { fail, ok } from '#core/base'
+import { fail, ok, textOf } from '#core/base'
 import { DEFAULT_LAG_LIMIT, LAG_UNITS, type Answer, type Endpoint } from '#core/observe'
 import { consoleEvent, type NewEvent } from '../../clusters'
 import type { Registry } from '../../clusters/registry'
@@ -199,8 +199,12 @@ export function openRoutes(domains: RoutesDomains): [Routes, Mesh] {
       if (route.callAs !== undefined) return mesh.validate(route)
       const answer = await discovery.handlers['discovery.resolve'](queryOf(route), context)
       if (answer.ok) return ok(route.service ?? registry.get(route.clusterId ?? '')?.name ?? '')
-      const { code, message, hint } = answer.error
-      return fail(code === 'not-found' ? code : 'invalid-input', message, hint)
+      const { code } = answer.error
+      return fail(
+        code === 'not-found' ? code : 'invalid-input',
+        textOf(answer.error, 'message'),
+        textOf(answer.error, 'hint'),
+      )
     },
     onEvent: ({ name, clusterId }, kind, detail) => {
       const severity = kind === 'moved' ? 'info' : 'warning'

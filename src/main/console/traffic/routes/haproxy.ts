@@ -1,9 +1,10 @@
 /** The HAProxy of one route: a daemon in master-worker mode, with a private folder. Nothing ties it to the console. */
 import { createHash } from 'node:crypto'
 import { isUnspecifiedHost, parseHostPort } from '#contract/discovery'
+import { errorText, t, TextError, type Text } from '#core/base'
 import { shellQuote } from '#main/ssh'
 import { retry } from '../../platform/time/wait'
-import { RouteError, type ProxyHost } from './ports'
+import { isReason, RouteError, type ProxyHost } from './ports'
 import { parseProcesses, parseSessions, parseWorker, steeringIdIn, type ProxyState } from './runtime'
 import { MEMORY_FILE, primeCommand } from './steering/script'
 
@@ -97,7 +98,7 @@ export class Haproxy {
   /** Null if it does not run. Throws if it runs and does not answer. */
   async inspect(): Promise<ProxyState | null> {
     const state = await this.#read()
-    if (typeof state !== 'string') return state
+    if (!isReason(state)) return state
     const { folder, socket } = await this.layout()
     const { exitCode } = await this.#host.run(
       `cd ${shellQuote(folder)} 2>/dev/null || exit 1\n${IS_RUNNING}\nis_running && [ -S ${shellQuote(socket)} ]`,
@@ -200,7 +201,7 @@ export class Haproxy {
         `cd / && rm -rf ${shellQuote(folder)}`,
       ].join('\n'),
     )
-    if (exitCode !== 0) throw new Error(`HAProxy could not be stopped on ${this.#host.name}.`)
+    if (exitCode !== 0) throw new TextError(t`HAProxy could not be stopped on ${this.#host.name}.`)
   }
 
   /** Runs lines in the folder, which it creates. */
@@ -213,62 +214,64 @@ export class Haproxy {
     if (exitCode === MISSING) throw this.#notInstalled()
     throw new RouteError(
       'proxy-failed',
-      `HAProxy could not be set up on ${this.#host.name}: ${alertsIn(output)}`,
-      'Quorate needs HAProxy 2.6 or newer, and a writable folder.',
+      t`HAProxy could not be set up on ${this.#host.name}: ${alertsIn(output)}`,
+      t`Quorate needs HAProxy 2.6 or newer, and a writable folder.`,
     )
   }
 
   #notOpened(listen: string, reason: string): RouteError {
     return new RouteError(
       /in use/i.test(reason) ? 'port-in-use' : 'proxy-failed',
-      `${listen} cannot be opened on ${this.#host.name}: ${reason.toLowerCase()}.`,
-      'Choose a free port above 1023, at an address of that machine.',
+      t`${listen} cannot be opened on ${this.#host.name}: ${reason.toLowerCase()}.`,
+      t`Choose a free port above 1023, at an address of that machine.`,
     )
   }
 
   #notInstalled(): RouteError {
     return new RouteError(
       'no-haproxy',
-      `HAProxy is not installed on ${this.#host.name}.`,
-      'Install the package haproxy, 2.6 or newer: apt install haproxy, dnf install haproxy, or brew install haproxy.',
+      t`HAProxy is not installed on ${this.#host.name}.`,
+      t`Install the package haproxy, 2.6 or newer: apt install haproxy, dnf install haproxy, or brew install haproxy.`,
     )
   }
 
   async #loaded(isLoaded: (state: ProxyState) => boolean, timeoutMs = LOAD_WAIT.timeoutMs): Promise<ProxyState> {
-    const isPending = (state: ProxyState | string): boolean => typeof state === 'string' || !isLoaded(state)
+    const isPending = (state: ProxyState | Text): boolean => isReason(state) || !isLoaded(state)
     const state = await retry(() => this.#read(), isPending, { ...LOAD_WAIT, timeoutMs })
-    if (typeof state !== 'string' && isLoaded(state)) return state
+    if (!isReason(state) && isLoaded(state)) return state
     throw new RouteError(
       'proxy-failed',
-      `HAProxy on ${this.#host.name} ${typeof state === 'string' ? `does not answer: ${state}` : 'did not reload.'}`,
-      'If it hangs, kill it: Quorate starts it again. An SSH host must allow the forwarding of UNIX sockets.',
+      isReason(state)
+        ? t`HAProxy on ${this.#host.name} does not answer: ${state}`
+        : t`HAProxy on ${this.#host.name} did not reload.`,
+      t`If it hangs, kill it: Quorate starts it again. An SSH host must allow the forwarding of UNIX sockets.`,
     )
   }
 
   /** Resolves to the reason if it does not answer. */
-  async #read(): Promise<ProxyState | string> {
+  async #read(): Promise<ProxyState | Text> {
     try {
       const processes = parseProcesses(await this.#exchange(['show proc']))
-      if (processes === null) return 'It has no worker.'
+      if (processes === null) return t`It has no worker.`
       const [workerPid, ...formerPids] = processes.workers
       const info = await this.#exchange([`@!${workerPid} show info`])
       // The proxy may decide between the two. In this order, the weights are never older than its decision.
       const shown = [...(steeringIdIn(info) === undefined ? [] : ['steering show']), 'show stat']
       const worker = parseWorker(info + (await this.#exchange(shown.map((each) => `@!${workerPid} ${each}`))))
-      if (worker === null) return 'It reports no statistics.'
+      if (worker === null) return t`It reports no statistics.`
       const former = await Promise.all(
         formerPids.map(async (pid) => parseSessions(await this.#exchange([`@!${pid} show sess`]).catch(() => ''), pid)),
       )
       return { ...worker, masterPid: processes.master, workerPid, formerSessions: former.flat() }
     } catch (error) {
       if (error instanceof RouteError) throw error
-      return (error as Error).message
+      return errorText(error)
     }
   }
 
   async #exchange(commands: readonly string[]): Promise<string> {
     const stream = await this.#host.dial({ path: (await this.layout()).socket })
-    if (typeof stream === 'string') throw new Error(stream)
+    if (isReason(stream)) throw new TextError(stream)
     return new Promise((resolve, reject) => {
       let response = ''
       const end = (error?: Error): void => {
@@ -277,7 +280,7 @@ export class Haproxy {
         if (error) reject(error)
         else resolve(response)
       }
-      const timer = setTimeout(end, RESPONSE_TIMEOUT_MS, new Error('Its socket timed out.'))
+      const timer = setTimeout(end, RESPONSE_TIMEOUT_MS, new TextError(t`Its socket timed out.`))
       stream.setEncoding('utf8').on('data', (text: string) => {
         response += text
         if (response.length > RESPONSE_CHARACTERS_MAX) end()

@@ -10,7 +10,7 @@ import {
   type routesContract,
   type RouteStatus,
 } from '#contract/routes'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, textOf, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import type { CallContext, Handlers } from '#wire/handlers'
 import type { Participant } from '../../operations'
@@ -73,10 +73,11 @@ type ChangeCode = CommonErrorCode | RouteErrorCode | 'standby' | 'name-taken' | 
 
 const STANDBY = fail(
   'standby',
-  'Only the active server changes routes, and this one is not.',
-  'Use the active server, or wait until one is elected.',
+  t`Only the active server changes routes, and this one is not.`,
+  t`Use the active server, or wait until one is elected.`,
 )
-const noSuchRoute = (name: string) => fail('not-found', `There is no route named ${name}.`, 'See: quorate route list')
+const noSuchRoute = (name: string) =>
+  fail('not-found', t`There is no route named ${name}.`, bySurface('See: quorate route list', ''))
 const keyOf = ({ host, folder }: Proxy): string => JSON.stringify([host, folder])
 const withoutId = ({ id: _id, ...route }: StoredRoute): Route => route
 const portOf = (listen: string): string => listen.slice(listen.lastIndexOf(':') + 1)
@@ -139,8 +140,8 @@ export class Routes {
       )
         return fail(
           'invalid-input',
-          `This change would copy a client key to ${entry.host}.`,
-          'Remove copyKey with it, and set that again afterwards.',
+          t`This change would copy a client key to ${entry.host}.`,
+          t`Remove copyKey with it, and set that again afterwards.`,
         )
       const saved = await this.#inTurn(() => this.#put(entry, previous, context))
       return saved.ok ? ok({ entry }) : saved
@@ -323,7 +324,7 @@ export class Routes {
     const isService = fields.service !== undefined
     const mistake =
       isService === (fields.clusterId !== null)
-        ? 'A route leads to either a cluster or a service.'
+        ? t`A route leads to either a cluster or a service.`
         : whyInconsistent(fields, isService)
     if (mistake !== null) return fail('invalid-input', mistake)
     const target = await validate({ name: '', ...fields }, context)
@@ -331,8 +332,12 @@ export class Routes {
     const route = { name: given ?? this.#nameFor(target.value, fields), ...fields }
     const saved = await this.#put({ id: route.name, ...route }, undefined, context)
     if (saved.ok) return ok(this.#statusOf(route))
-    const { code, message, hint } = saved.error
-    return fail(code === 'name-taken' || code === 'stale' ? 'route-exists' : code, message, hint)
+    const { code } = saved.error
+    return fail(
+      code === 'name-taken' || code === 'stale' ? 'route-exists' : code,
+      textOf(saved.error, 'message'),
+      textOf(saved.error, 'hint'),
+    )
   }
 
   #whyRefused(entry: StoredRoute, previous: StoredRoute | undefined): Result<never, ChangeCode> | null {
@@ -341,14 +346,14 @@ export class Routes {
     if (hasPeers() && entry.sshConfig !== undefined && entry.sshConfig !== previous?.sshConfig)
       return fail(
         'invalid-input',
-        'Servers take no file name from each other, so a shared route has no SSH configuration of its own.',
-        "Declare the route in the configuration file, or put its host into each server's ~/.ssh/config.",
+        t`Servers take no file name from each other, so a shared route has no SSH configuration of its own.`,
+        t`Declare the route in the configuration file, or put its host into each server's ~/.ssh/config.`,
       )
     const rival = routes
       .enabled()
       .find(({ name, host, listen }) => name !== previous?.name && host === entry.host && listen === entry.listen)
     return rival && isEnabled(entry)
-      ? fail('port-in-use', `The route ${rival.name} listens on ${entry.listen}.`, 'Choose another port.')
+      ? fail('port-in-use', t`The route ${rival.name} listens on ${entry.listen}.`, t`Choose another port.`)
       : routes.refusal(entry, previous)
   }
 
@@ -402,8 +407,16 @@ export class Routes {
     if (!former?.state || (reconciler.isUpToDate && (reconciler === former || resolve(route).destinations !== null)))
       return ok(null)
     return state === 'stopped'
-      ? fail('proxy-failed', 'Only a running console moves a proxy.', 'Start the window or `quorate serve`.')
-      : fail('member-unreachable', `The console does not see the members of ${route.name}.`, 'Try again once it does.')
+      ? fail(
+          'proxy-failed',
+          t`Only a running console moves a proxy.`,
+          bySurface('Start the window or `quorate serve`.', ''),
+        )
+      : fail(
+          'member-unreachable',
+          t`The console does not see the members of ${route.name}.`,
+          t`Try again once it does.`,
+        )
   }
 
   async #whyUnservable(route: Route, proxy: Proxy): Promise<Result<never, RouteErrorCode> | null> {
@@ -415,7 +428,7 @@ export class Routes {
       if (own?.state && own.route.listen !== route.listen)
         await own.haproxy.requireMovable(own.route.listen, route.listen)
       if (!own && !this.#isRecorded(proxy) && (await trial.haproxy.inspect()) !== null)
-        return fail('port-in-use', `The proxy of another console listens on ${route.listen}.`, 'Choose another port.')
+        return fail('port-in-use', t`The proxy of another console listens on ${route.listen}.`, t`Choose another port.`)
       // Any member may become the one that it leads to.
       await trial.requireReachable(extend?.(route)?.upstreams ?? resolve(withRole(route, 'any')).destinations ?? [])
     } catch (error) {

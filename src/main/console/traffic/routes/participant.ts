@@ -1,6 +1,6 @@
 /** What routes add to operations: new connections wait while writes pause, and a member is drained before a restart. */
 import type { Route } from '#contract/routes'
-import { t } from '#core/base'
+import { remedy, t, textOf } from '#core/base'
 import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../../operations'
 import { ROUTE_IN_DOUBT_KEY } from '../../operations/progress'
 import { memberName, OperationError } from '../../operations/verb'
@@ -119,7 +119,7 @@ async function holdAll(
   const names = reconcilers.flatMap(({ route }, i) => (held[i] ? [] : route.name)).join(', ')
   if (names === '') return
   const message = t`The connections to ${names} could not be held.`
-  if (mayStop) throw new OperationError({ message, advice: t`See: quorate route list` })
+  if (mayStop) throw new OperationError({ message, advice: remedy.see('route', 'list') })
   context.report(message)
 }
 
@@ -185,7 +185,7 @@ async function run(
     }),
   ).finally(() => id === 'release' && pauses.watch(context, () => reconcilers.every(hasFollowed)))
   for (const { name, problem } of reconcilers.map((each) => each.status()))
-    if (problem !== null) throw new OperationError({ message: t`Route ${name}: ${problem.message}` })
+    if (problem !== null) throw new OperationError({ message: t`Route ${name}: ${textOf(problem, 'message')}` })
 }
 
 export function routesParticipant(ports: ParticipantPorts): Participant {

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import type { Verification } from '#contract/engines'
 import type { AuthorityCheck, RoleCheck, Route, RouteErrorCode } from '#contract/routes'
-import type { Failure } from '#core/base'
+import { errorText, isTranslations, localize, TextError, type Failure, type Text } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 
 /** A member or an instance that qualifies. */
@@ -59,28 +59,29 @@ export type Socket = { readonly host: string; readonly port: number } | { readon
 /** The machine of a proxy. Each call throws a RouteError if the machine cannot be reached. */
 export interface ProxyHost {
   /** For messages. */
-  readonly name: string
+  readonly name: Text
   /** Runs a POSIX shell script, which may hold secrets. */
   run(script: string): Promise<{ readonly exitCode: number; readonly output: string }>
   /** Resolves to the reason if the connection fails. */
-  dial(to: Socket): Promise<Duplex | string>
+  dial(to: Socket): Promise<Duplex | Text>
   /** Returns the IP addresses of a name there. */
   lookUp(name: string): Promise<readonly string[]>
 }
 
-export class RouteError extends Error {
+/** Tells why something failed from its result. */
+export const isReason = (outcome: unknown): outcome is Text => typeof outcome === 'string' || isTranslations(outcome)
+
+export class RouteError extends TextError {
   readonly failure: Failure<RouteErrorCode>
 
-  constructor(code: RouteErrorCode, message: string, hint: string) {
+  constructor(code: RouteErrorCode, message: Text, hint: Text) {
     super(message)
-    this.failure = { code, message, hint }
+    this.failure = { code, ...localize({ message, hint }) }
   }
 }
 
 export const failureOf = (error: unknown): Failure<RouteErrorCode> =>
-  error instanceof RouteError
-    ? error.failure
-    : { code: 'proxy-failed', message: error instanceof Error ? error.message : String(error) }
+  error instanceof RouteError ? error.failure : { code: 'proxy-failed', ...localize({ message: errorText(error) }) }
 
 /** A client key may also authorise changes, so it leaves the console's machine only where the route says so. */
 export const isKeyWithheld = ({ host, copyKey }: Route, checks: PrimaryChecks | null): boolean =>

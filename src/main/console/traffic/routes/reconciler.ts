@@ -4,13 +4,14 @@
  */
 import type { Route, RouteErrorCode, RouteStatus } from '#contract/routes'
 import { formatAddress } from '#contract/loopback'
-import { nextBackoff, type Failure } from '#core/base'
+import { english, mapText, nextBackoff, t, TextError, type Failure } from '#core/base'
 import type { RouteFault } from '#core/observation'
 import { Addresses } from './addresses'
 import { assign, type Assignment } from './balancing'
 import { configurationOf, skeletonOf, type Check, type ProxySettings, type RouteExtension } from './configuration'
 import { Haproxy } from './haproxy'
 import {
+  isReason,
   isKeyWithheld,
   failureOf,
   RouteError,
@@ -172,7 +173,7 @@ export class Reconciler {
   /** Returns the open connections to a member. */
   async connectionsTo({ address, origin }: Destination): Promise<number> {
     const located = await this.#addresses.locate(address, origin)
-    if (typeof located === 'string' || !this.#state) return 0
+    if (isReason(located) || !this.#state) return 0
     const isTo = (name: string): boolean => leadsTo(name, formatAddress(located.ip, located.port))
     return this.#state.servers.reduce(
       (sum, { name, traffic }) => sum + (isTo(name) ? traffic.connections : 0),
@@ -199,12 +200,14 @@ export class Reconciler {
     const host = this.#ports.hostAt(this.route)
     const requireOne = async ({ name, origin }: Destination, address: string): Promise<void> => {
       const located = await this.#addresses.locate(address, origin)
-      const dialled = typeof located === 'string' ? located : await host.dial({ host: located.ip, port: located.port })
-      if (typeof dialled !== 'string') return void dialled.destroy()
+      const dialled = isReason(located) ? located : await host.dial({ host: located.ip, port: located.port })
+      if (!isReason(dialled)) return void dialled.destroy()
+      const member = name === address ? name : t.context('address')`${name} at ${address}`
+      const reason = mapText(dialled, (each) => each.replace(/[.。]$/, ''))
       throw new RouteError(
         'member-unreachable',
-        `A proxy on ${host.name} cannot reach ${name === address ? name : `${name} at ${address}`}: ${dialled.replace(/\.$/, '')}.`,
-        "Run the proxy on a host that reaches the members' client addresses.",
+        t`A proxy on ${host.name} cannot reach ${member}: ${reason}.`,
+        t`Run the proxy on a host that reaches the members' client addresses.`,
       )
     }
     const checks =
@@ -372,7 +375,7 @@ export class Reconciler {
       await this.haproxy.send(commands)
       this.#state = await this.haproxy.inspect()
     }
-    if (!this.#state) throw new Error('HAProxy has exited.')
+    if (!this.#state) throw new TextError(t`HAProxy has exited.`)
     return this.#state
   }
 
@@ -410,8 +413,8 @@ export class Reconciler {
       this.#addresses.locate(destination.address, destination.origin),
       endpoint === undefined ? undefined : this.#addresses.locate(endpoint, destination.origin),
     ])
-    if (typeof located === 'string') return { destination, refusal: located }
-    if (typeof checked === 'string') return { destination, refusal: checked }
+    if (isReason(located)) return { destination, refusal: english(located) }
+    if (isReason(checked)) return { destination, refusal: english(checked) }
     const address = formatAddress(located.ip, located.port)
     return { destination, server: { backend, address, weight, ...(checked && { check: checked }) } }
   }

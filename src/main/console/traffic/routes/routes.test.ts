@@ -167,6 +167,8 @@ describe("a member's address", () => {
     ['a"\n server evil 127.0.0.1:1', {}, 'it has no usable address'],
     ['/path/to.sock', {}, 'it has no usable address'],
   ])('%s from %o is %o', async (address, origin, located) =>
-    expect(await addresses.locate(address, origin)).toEqual(located),
+    expect(await addresses.locate(address, origin)).toEqual(
+      typeof located === 'string' ? expect.objectContaining({ en: located }) : located,
+    ),
   )
 })

@@ -2,7 +2,7 @@
  * Parses the log of a connecting `ssh` (LogLevel DEBUG1) into trace steps and failures. Text from the server may be
  * mixed in: it is displayed, but never affects host key decisions.
  */
-import { ok, type Failure } from '#core/base'
+import { localize, ok, t, type Failure, type Text } from '#core/base'
 import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
 import { traceStep, type Step } from '../../connection'
 import {
@@ -55,8 +55,8 @@ export class SshLogParser {
   private isStrict = false
   private presentedKey = ''
   private knownKeyLocation = ''
-  private attempt: string | null = null
-  private readonly attempts = { accepted: [] as string[], rejected: [] as string[], unusable: [] as string[] }
+  private attempt: Text | null = null
+  private readonly attempts = { accepted: [] as Text[], rejected: [] as Text[], unusable: [] as Text[] }
 
   constructor(options: SshLogParserOptions) {
     this.options = options
@@ -72,7 +72,7 @@ export class SshLogParser {
       /^debug1: Remote protocol version/,
       () => {
         this.connected()
-        this.reportStep('greeting', 'An SSH server responded.', 'key-exchange')
+        this.reportStep('greeting', t`An SSH server responded.`, 'key-exchange')
       },
     ],
     [/^debug1: kex: algorithm: (\S+)/, (kex) => (this.negotiated = { ...this.negotiated, kex })],
@@ -106,18 +106,23 @@ export class SshLogParser {
     ],
     [
       /^debug1: Offering public key: (.+) (\S+) SHA256:/,
-      (file, type) => (this.attempt = `key ${file}${type.endsWith('-CERT') ? ' and its certificate' : ''}`),
+      (file, type) => (this.attempt = type.endsWith('-CERT') ? t`key ${file} and its certificate` : t`key ${file}`),
     ],
     [
       /^debug1: Next authentication method: (?!publickey)(\S+)/,
-      (method) => (this.attempt = method === 'keyboard-interactive' ? 'questions of the server' : method),
+      (method) => (this.attempt = method === 'keyboard-interactive' ? t`questions of the server` : method),
     ],
     [
       /^no such identity: (.+): No such file/,
       (file) =>
-        this.options.onStep({ step: 'login', ok: false, code: null, text: `${file} does not exist.`, hint: null }),
+        this.options.onStep({
+          step: 'login',
+          ok: false,
+          code: null,
+          ...localize({ text: t`${file} does not exist.`, hint: null }),
+        }),
     ],
-    [/^Load key "(.+)": (.+)/, (file, reason) => this.unusable(`${file} was not used: ${reason.trim()}.`)],
+    [/^Load key "(.+)": (.+)/, (file, reason) => this.unusable(t`${file} was not used: ${reason.trim()}.`)],
     [
       /^sign_and_send_pubkey: signing failed.*: (.+)/,
       (reason) => this.unusable(signingFailedMessage(this.attempt ?? 'key', reason.trim())),
@@ -137,7 +142,9 @@ export class SshLogParser {
       () =>
         this.reportStep(
           'login',
-          `Logged in as ${this.options.settings.user}${this.attempt === null ? '' : ` with ${this.attempt}`}.`,
+          this.attempt === null
+            ? t`Logged in as ${this.options.settings.user}.`
+            : t`Logged in as ${this.options.settings.user} with ${this.attempt}.`,
           'open',
         ),
     ],
@@ -172,7 +179,7 @@ export class SshLogParser {
     this.errorOutput = `${promptText}\n`
   }
 
-  private reportStep(step: Step['step'], text: string, next = this.stage): void {
+  private reportStep(step: Step['step'], text: Text, next = this.stage): void {
     this.options.onStep(traceStep(step, ok(null), text))
     this.stage = next
   }
@@ -188,21 +195,23 @@ export class SshLogParser {
         step: 'key-exchange',
         ok: false,
         code: null,
-        text: `Weak, but your ssh allows it: ${weak}.`,
-        hint: 'Update the SSH server on that host, then remove the setting that allows it from your SSH configuration.',
+        ...localize({
+          text: t`Weak, but your ssh allows it: ${weak}.`,
+          hint: t`Update the SSH server on that host, then remove the setting that allows it from your SSH configuration.`,
+        }),
       })
   }
 
   private connected(): void {
     const { address, port } = this.options.settings
     if (this.stage === 'connection')
-      this.reportStep('connection', `${address} port ${port} responded to the system's ssh.`, 'greeting')
+      this.reportStep('connection', t`${address} port ${port} responded to the system's ssh.`, 'greeting')
   }
 
-  private unusable(reason: string): void {
+  private unusable(reason: Text): void {
     this.attempts.unusable.push(reason)
     this.attempt = null
-    this.options.onStep({ step: 'login', ok: false, code: null, text: reason, hint: null })
+    this.options.onStep({ step: 'login', ok: false, code: null, ...localize({ text: reason, hint: null }) })
   }
 
   private rejected(): void {
@@ -212,8 +221,7 @@ export class SshLogParser {
       step: 'login',
       ok: false,
       code: null,
-      text: `The server did not accept: ${this.attempt}.`,
-      hint: null,
+      ...localize({ text: t`The server did not accept: ${this.attempt}.`, hint: null }),
     })
     this.attempt = null
   }
@@ -238,8 +246,10 @@ export class SshLogParser {
     if (has(/exec: "?ssh"?: not found/))
       return {
         code: 'needs-system-ssh',
-        message: `${settings.name} can only be reached by the program ssh, which is missing here.`,
-        hint: 'Install the client of OpenSSH.',
+        ...localize({
+          message: t`${settings.name} can only be reached by the program ssh, which is missing here.`,
+          hint: t`Install the client of OpenSSH.`,
+        }),
       }
     if (has(/Host key verification failed|HAS CHANGED!/)) return this.hostKeyFailure()
     if (has(/Permission denied \(|authentication failures|No supported authentication/)) return this.loginFailure
@@ -249,27 +259,33 @@ export class SshLogParser {
     if (has(/Could not resolve hostname/))
       return {
         code: 'host-not-found',
-        message: `${settings.name} was not found: ${reason}.`,
-        hint: 'Check the spelling of HostName in your SSH configuration, and your name server.',
+        ...localize({
+          message: t`${settings.name} was not found: ${reason}.`,
+          hint: t`Check the spelling of HostName in your SSH configuration, and your name server.`,
+        }),
       }
     if (has(/configuration option|Bad owner/))
       return {
         code: 'ssh-failed',
-        message: `ssh did not accept your configuration: ${reason}.`,
-        hint: `Correct it until \`ssh ${settings.name}\` works.`,
+        ...localize({
+          message: t`ssh did not accept your configuration: ${reason}.`,
+          hint: t`Correct it until \`ssh ${settings.name}\` works.`,
+        }),
       }
     if (this.stage === 'greeting') return notAnSshServer(settings, reason)
     return this.stage === 'connection'
       ? {
           code: 'not-reached',
-          message: `${settings.name} is unreachable: ${reason}.`,
-          hint: `Check that it runs, and that \`ssh ${settings.name}\` works.`,
+          ...localize({
+            message: t`${settings.name} is unreachable: ${reason}.`,
+            hint: t`Check that it runs, and that \`ssh ${settings.name}\` works.`,
+          }),
         }
       : connectionBroken(settings, reason)
   }
 
   /** Returns null unless `ssh` names a jump host that it could not connect to. */
-  private jumpHostFailure(reason: string): SshRouteFailure | null {
+  private jumpHostFailure(reason: Text): SshRouteFailure | null {
     const jump = this.options.jumps?.find(({ address, port }) =>
       [`connect to host ${address} port ${port}:`, `resolve hostname ${address}:`].some((text) =>
         this.errorOutput.includes(text),
@@ -280,8 +296,10 @@ export class SshLogParser {
     return {
       host: jump.name,
       code,
-      message: `${jump.name} is unreachable: ${reason}.`,
-      hint: `Check that it runs, and that \`ssh ${jump.name}\` works.`,
+      ...localize({
+        message: t`${jump.name} is unreachable: ${reason}.`,
+        hint: t`Check that it runs, and that \`ssh ${jump.name}\` works.`,
+      }),
     }
   }
 
@@ -311,7 +329,7 @@ export class SshLogParser {
   }
 
   /** Returns the last error line that is not generic. */
-  private lastErrorLine(): string {
+  private lastErrorLine(): Text {
     const lines = this.errorOutput
       .split('\n')
       .map((line) => line.trim().replace(/^ssh: |\.$/g, ''))
@@ -320,6 +338,6 @@ export class SshLogParser {
           line !== '' &&
           !/^(kex_exchange_identification|Connection closed by UNKNOWN|stdio forwarding failed)/.test(line),
       )
-    return (lines.at(-1) ?? 'ssh gave no reason').slice(0, SHOWN_CHARACTERS_MAX)
+    return lines.at(-1)?.slice(0, SHOWN_CHARACTERS_MAX) ?? t`ssh gave no reason`
   }
 }

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect as connectTo, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Failure, type Result } from '#core/base'
 import type { SshErrorCode } from '#contract/ssh-connection'
 import {
   traceStep,
@@ -117,8 +117,8 @@ export function connectBySystemSsh(options: SystemSshOptions): Promise<ConnectRe
       resolve(
         fail(
           'no-socket-files',
-          `No socket file can be created: ${(error as Error).message}.`,
-          'Free space in the temporary directory, or set TMPDIR to another one.',
+          t`No socket file can be created: ${(error as Error).message}.`,
+          t`Free space in the temporary directory, or set TMPDIR to another one.`,
         ),
       )
     }
@@ -314,7 +314,7 @@ class ControlMaster {
     const opened = await this.channel(['-W', `[${to.host}]:${to.port}`])
     if (opened.ok) return ok(opened.value.stream)
     return this.log.channelError.startsWith('connect failed')
-      ? { ok: false, error: destinationUnreachable(this.options.settings, opened.error.message) }
+      ? { ok: false, error: destinationUnreachable(this.options.settings, textOf(opened.error, 'message')) }
       : opened
   }
 

@@ -6,7 +6,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import * as v from 'valibot'
 import type { SharedList } from '#contract/ha'
-import { UNIT_MS, type Result } from '#core/base'
+import { t, TextError, textOf, UNIT_MS, type Result } from '#core/base'
 import { issueCertificate, newKeyPair } from '#trust/certificate'
 import { newAuthority, readAuthority } from '#trust/credentials'
 
@@ -54,7 +54,7 @@ interface Authority {
 }
 
 function requireSaved(saved: Result<null>): void {
-  if (!saved.ok) throw new Error(`The mesh's certificates cannot be saved. ${saved.error.message}`)
+  if (!saved.ok) throw new TextError(t`The mesh's certificates cannot be saved. ${textOf(saved.error, 'message')}`)
 }
 
 export class Certificates {

@@ -5,7 +5,7 @@
 import type { CommonErrorCode } from '#contract/define'
 import type { MeshCall, meshContract, MeshStatus, RuleChange } from '#contract/mesh'
 import type { Route } from '#contract/routes'
-import { fail, ok, UNIT_MS, type Result } from '#core/base'
+import { bySurface, fail, ok, t, UNIT_MS, type Result } from '#core/base'
 import { ANY_IDENTITY, verdictOf, type MeshRule } from '#core/mesh'
 import type { Handlers } from '#wire/handlers'
 import type { Collection, Controller } from '#console/platform/resources'
@@ -126,7 +126,11 @@ export class Mesh {
   validate({ service = '', callAs = '' }: Route): Result<string, 'not-found'> {
     return this.#inbound(service).length > 0
       ? ok(`${callAs} to ${service}`)
-      : fail('not-found', `No route serves as ${service}.`, `Add one first, with --serve-as ${service}.`)
+      : fail(
+          'not-found',
+          t`No route serves as ${service}.`,
+          bySurface(`Add one first, with --serve-as ${service}.`, t`First add a route that serves as ${service}.`),
+        )
   }
 
   close(): void {
@@ -150,8 +154,10 @@ export class Mesh {
   #remove(rule: Omit<MeshRule, 'action'>): Promise<Result<RuleChange, CommonErrorCode | 'standby'>> {
     return this.#change(rule, (rules) => {
       const found = rules.get(ruleKeyOf(rule))
-      const message = `There is no ${rule.audit ? 'audit' : 'enforced'} rule from ${rule.from} to ${rule.to}.`
-      return found ? rules.remove(found) : fail('not-found', message, 'See: quorate route mesh')
+      const message = rule.audit
+        ? t`There is no audit rule from ${rule.from} to ${rule.to}.`
+        : t`There is no enforced rule from ${rule.from} to ${rule.to}.`
+      return found ? rules.remove(found) : fail('not-found', message, bySurface('See: quorate route mesh', ''))
     })
   }
 
@@ -164,7 +170,7 @@ export class Mesh {
     // The reload resets HAProxy's counters.
     await this.#readAll()
     if (authority() === 'watch')
-      return fail('standby', 'Only the active server changes rules, and this one is not.', 'Use the active server.')
+      return fail('standby', t`Only the active server changes rules, and this one is not.`, t`Use the active server.`)
     const saved = edit(rules)
     if (!saved.ok) return saved
     const affected = this.#inbound(pair.to)

@@ -1,7 +1,7 @@
 /** The console's side of a proxy that chooses its primary itself: whom it may ask, and what the console tells it. */
 import { formatAddress } from '#contract/loopback'
 import type { Addresses } from '../addresses'
-import type { Destination, PrimaryChecks, Resolution } from '../ports'
+import { isReason, type Destination, type PrimaryChecks, type Resolution } from '../ports'
 import { leadsTo, type ProxyState } from '../runtime'
 import { steeringSetup, votesNeeded, withoutBrackets, type Peer, type SteeringSetup } from './setup'
 
@@ -26,7 +26,7 @@ export async function steeringOf(
   const peerAt = async (endpoint: string | undefined): Promise<Peer | null> => {
     const located = await addresses.locate(endpoint ?? '', all[0]?.origin)
     const host = withoutBrackets(endpoint ?? '').replace(/:\d+$/, '')
-    return typeof located === 'string' ? null : { ...located, host }
+    return isReason(located) ? null : { ...located, host }
   }
   const watcherIds = checks.authority?.watchers?.ids ?? []
   const watchers = await Promise.all(watcherIds.map((id) => peerAt(checks.members.get(id)?.endpoint)))
