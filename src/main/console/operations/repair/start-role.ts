@@ -1,14 +1,15 @@
 /** For engines whose role at a start comes from a configuration file, and not from an election. */
+import { dataDirectoryOf } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { NodeObservation } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
 import { responds } from '../restart/readiness'
-import { bySurface, joined, remedy, t } from '#core/base'
+import { bySurface, errorText, joined, remedy, t } from '#core/base'
 import { memberName, OperationError, type ClusterSnapshot, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
-import { directoryOf, readHost, runOnHost } from './host'
+import { isContained, readHost, runOnHost } from './host'
 import { repairOf, useRejoin } from './request'
-import { proven } from './shell'
+import { asOwner, proven } from './shell'
 import { HOST_TIMEOUT_MS, hostStep } from './steps'
 
 /** The latest response of each member that this console has heard. */
@@ -44,9 +45,41 @@ export const replacedRefusal = (repair: Repair, leader: string): Refusal => ({
   advice: repair.leader === null ? t`Start ${leader} first, and then rejoin it.` : useRejoin(repair),
 })
 
+export const DATA_COMPLETE = 'data-complete'
+
+/** `is_absent PATH` fails if a directory that may not be searched could hide the path. */
+const IS_ABSENT = `is_absent() {
+  [ ! -e "$1" ] || return 1
+  until [ -e "$1" ]; do set -- "$(dirname "$1")"; done
+  [ -x "$1" ]
+}`
+const PRINT_MARK = '! is_marked || echo "$home/replacing"'
+
+/** Returns the path of the mark, or nothing. Where the SSH user sees that there is none, it needs no privileges. */
+async function readMark<Control>(context: Context<Control>, target: Target): Promise<string> {
+  const directory = shellQuote(target.directory)
+  const read = `${IS_ABSENT}
+is_absent "$home/replacing" || cat "$home/replacing" >/dev/null || fail "Let $(id -un) read $home/replacing."
+${PRINT_MARK}`
+  const script = `${IS_ABSENT}
+dir=$(readlink -m -- ${directory}) || dir=${directory}
+is_absent "\${dir%/}.quorate/replacing" || ${asOwner(target, read)}`
+  return (await runOnHost(context, target, script)).trim()
+}
+
+function unreadMark({ member: { name } }: Repair, error: unknown): OperationError {
+  const grant = error instanceof OperationError ? error.explanation.advice : undefined
+  return new OperationError({
+    message: joined(t`Quorate cannot tell whether a repair has left the data of ${name} incomplete.`, errorText(error)),
+    // Last, so that nothing is pasted into sudoers with it.
+    advice: joined(t`If you know that none has, confirm that with ${remedy.flag('--waive', DATA_COMPLETE)}.`, grant),
+  })
+}
+
 /**
- * Refuses to start a member that a repair has left marked, with or without a leader. Files that cannot be read stop no
- * start. `find` names a directory that its service does not.
+ * Refuses to start a member that a repair has left marked, with or without a leader. If the mark cannot be read, the
+ * status is unknown. No repair touches a container, or a directory that it cannot find. `find` names a directory that
+ * the service does not; its OperationError means that the member's files name none.
  */
 export function wholeConditions<Control>(
   cluster: ClusterSnapshot,
@@ -56,18 +89,26 @@ export function wholeConditions<Control>(
   const repair = repairOf(cluster, { member: memberId, waive: [] })
   if ('code' in repair || responds(cluster.moment, memberId)) return []
   const { name } = repair.member
-  const command = '! is_marked || echo "$home/replacing"'
   async function findMark(context: Context<Control>, found: Repair): Promise<string> {
-    const target = { ...found, directory: directoryOf(found, await find?.(context)), proof: '' }
-    return (await readHost(context, target, command)).trim()
+    if (isContained(found)) return ''
+    const directory =
+      dataDirectoryOf(found.service) ??
+      (await find?.(context).catch((error: unknown) => {
+        if (error instanceof OperationError) return undefined
+        throw error
+      }))
+    return directory?.startsWith('/') ? readMark(context, { ...found, directory, proof: '' }) : ''
   }
   const condition: Condition<Control> = {
-    code: 'data-complete',
+    code: DATA_COMPLETE,
     text: t`No repair has left the data of ${name} incomplete`,
-    command,
+    command: PRINT_MARK,
+    canWaive: true,
     timeoutMs: HOST_TIMEOUT_MS,
     async check(context) {
-      const mark = await findMark(context, repair).catch(() => '')
+      const mark = await findMark(context, repair).catch((error: unknown) => {
+        throw unreadMark(repair, error)
+      })
       if (mark === '') return null
       return {
         message: t`A repair has left the data of ${name} incomplete.`,

@@ -8,6 +8,7 @@ import { hasRemedy, joined, t } from '#core/base'
 import type { Condition, Verb } from '../verb'
 import type { RepairHook, StartPart } from './hook'
 import { repairOf, useRejoin, whyNoCommands } from './request'
+import { DATA_COMPLETE } from './start-role'
 import { HOST_TIMEOUT_MS, startStep } from './steps'
 
 interface Facts {
@@ -60,7 +61,13 @@ export const startVerb = <Control>(
     })
     const conditions = mergeConditions(parts.flatMap((each) => each.conditions ?? [])).map(withRejoin)
     // A run may be continued long after its checks.
-    const rechecked = conditions.filter(({ code, canWaive }) => !(canWaive && request.waive.includes(code)))
+    const rechecked = conditions.flatMap((each): Condition<Control>[] => {
+      if (!(each.canWaive && request.waive.includes(each.code))) return [each]
+      // Its waiver covers a mark that cannot be read, never one that is there.
+      return each.code === DATA_COMPLETE
+        ? [{ ...each, check: (context) => firstReason([each], context).catch(() => null) }]
+        : []
+    })
     // Without a leader, it may have to wait for the next member to be started.
     const canCatchUp = repair.leader !== null || state === 'quorate' || state === 'at-risk'
     return {
