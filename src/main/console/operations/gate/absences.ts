@@ -2,6 +2,7 @@
 import { listFirstNames, t } from '#core/base'
 import { lossOf } from '#core/observe'
 import { membersIn, ofKind, type Effect, type EffectOf } from '../effects'
+import { namesOf } from '../members'
 import { costOfStopping, groupsLedBy, responds } from '../restart/readiness'
 import { noSpareReason, SPARE_REPLICAS } from '../spare-replicas'
 import { memberName, type ClusterSnapshot } from '../verb'
@@ -28,9 +29,6 @@ const placesOf = (absence: Absence, { moment }: ClusterSnapshot): string[] =>
   membersIn(absence).map(
     (id) => (absence.kind !== 'replaces-data' && groupsLedBy(moment, id).length > 0 && absence.successors?.[id]) || id,
   )
-
-const namesOf = (cluster: ClusterSnapshot, ids: readonly string[]): string =>
-  ids.map((id) => memberName(cluster, id)).join(', ')
 
 /** A member that only the console has lost goes on serving the others. */
 function whyUnseenNeeded({ cluster, subject }: Situation, id: string): Finding | null {
@@ -168,8 +166,8 @@ export const ROUTES_SERVED: Rule = {
           memberIds.some((id) => places.includes(id)) && memberIds.every((id) => places.includes(id) || out.has(id)),
       )
       if (emptied.length === 0) return []
-      const names = emptied.map(({ name }) => name).join(', ')
-      const gone = namesOf(cluster, membersIn(absence))
+      const names = namesOf(emptied)
+      const gone = namesOf(membersIn(absence).map((id) => ({ name: memberName(cluster, id) })))
       return {
         message: t`Without ${gone}, ${names} would lead nowhere.`,
         advice: t`Bring another replica back, or let the route fall back to the primary.`,
