@@ -9,11 +9,11 @@ const GOOD: NegotiatedAlgorithms = {
 }
 
 it('what was agreed on is told whole', () => {
-  expect(describeAlgorithms(GOOD)).toBe(
+  expect(describeAlgorithms(GOOD).en).toBe(
     'curve25519-sha256 (not post-quantum), cipher aes256-gcm@openssh.com, host key ssh-ed25519',
   )
   expect(
-    describeAlgorithms({ ...GOOD, kex: 'mlkem768x25519-sha256', cipher: 'aes128-ctr', mac: 'hmac-sha2-256' }),
+    describeAlgorithms({ ...GOOD, kex: 'mlkem768x25519-sha256', cipher: 'aes128-ctr', mac: 'hmac-sha2-256' }).en,
   ).toBe('mlkem768x25519-sha256 (post-quantum), cipher aes128-ctr with hmac-sha2-256, host key ssh-ed25519')
 })
 

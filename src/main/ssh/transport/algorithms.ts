@@ -4,7 +4,7 @@
  * vulnerable to prefix truncation (Terrapin, CVE-2023-48795).
  */
 import type { Algorithms } from 'ssh2'
-import { t, type Text } from '#core/base'
+import { t, type Translations } from '#core/base'
 
 export const SSH2_ALGORITHMS = {
   kex: [
@@ -35,7 +35,7 @@ export interface NegotiatedAlgorithms {
   readonly mac: string
 }
 
-export function describeAlgorithms({ kex, hostKey, cipher, mac }: NegotiatedAlgorithms): Text {
+export function describeAlgorithms({ kex, hostKey, cipher, mac }: NegotiatedAlgorithms): Translations {
   const exchange = /sntrup|mlkem/.test(kex) ? t`${kex} (post-quantum)` : t`${kex} (not post-quantum)`
   return mac === '' || mac === '<implicit>'
     ? t`${exchange}, cipher ${cipher}, host key ${hostKey}`
