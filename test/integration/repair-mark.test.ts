@@ -21,6 +21,7 @@ async function check(setUp: string, service: object = {}, waive: string[] = []) 
   }
   const cluster = {
     info: { name: 'db' },
+    derivation: { groups: [] },
     moment: { atMs: 0, expected: [{ id: 'n1', name: 'n1' }], observations: [] },
     services: { n1: { host: 'db1', start: '', stop: '', dataDir: `${cwd}/lib/data`, runAs: 'postgres', ...service } },
   } as never

@@ -1,7 +1,8 @@
 /** Runs a shell script on an SSH host, and returns its exit code and the end of its output. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { joined, t, TextError, textOf, type Failure } from '#core/base'
+import { messageWithHint } from '#contract/failure'
+import { joined, t, TextError, type Failure } from '#core/base'
 import type { Connection, RemoteProcess } from './connection'
 import { shellQuote } from './shell'
 
@@ -27,8 +28,7 @@ const frame = (script: string, marker: string): string =>
     `{ exec 3<&0; { trap '' PIPE HUP TERM; cat; exec cat >/dev/null; } <&3 2>/dev/null & }`,
   ].join('\n')
 
-export const sshError = (failure: Failure): Error =>
-  new TextError(joined(textOf(failure, 'message'), textOf(failure, 'hint')))
+export const sshError = (failure: Failure): Error => new TextError(messageWithHint(failure))
 
 /** The SSH server starts each command in a process group of its own. */
 async function terminate(connection: Pick<Connection, 'run'>, processGroup: string): Promise<void> {

@@ -8,7 +8,7 @@ import { controlledServices } from '#contract/operation-settings'
 import { HA_CONDITION } from '#contract/ha'
 import type { Refusal } from '#contract/operations'
 import { isRunning, PLAN_LIFETIME_MS, type Explanation } from '#contract/plans'
-import { bySurface, remedy, t, TextError, toJson } from '#core/base'
+import { bySurface, remedy, t, TextError, textOf, toJson, type Text } from '#core/base'
 import { waitUntil } from '../platform/time/wait'
 import { NO_FENCE, type Fence } from './fence'
 import type { JournalHeader, PlanBasis } from './journal'
@@ -33,7 +33,7 @@ export const TERM_ENDED: Refusal = {
   advice: t`The next active server may take the run over. Check that ${remedy.with('operations')}`,
 }
 
-const isolated = (reason: string | null): Explanation => ({
+const isolated = (reason: Text | null): Explanation => ({
   message: t`Another server may be changing this cluster: the election is out of reach. ${reason ?? ''}`,
   advice: t`Make sure that none is, then waive this condition: ${remedy.waive(HA_CONDITION)}`,
 })
@@ -42,7 +42,7 @@ const isolated = (reason: string | null): Explanation => ({
 export function whyNotActive(ha: Coordinator): Refusal | null {
   const status = ha.status()
   if (status === null || status.role === 'active') return null
-  if (status.role === 'isolated') return { code: 'conditions-not-met', ...isolated(status.reason) }
+  if (status.role === 'isolated') return { code: 'conditions-not-met', ...isolated(textOf(status, 'reason')) }
   const active = status.peers?.find(({ isActive }) => isActive)
   if (active === undefined) return { code: 'standby', ...ELECTING }
   const server = active.url === null ? active.name : `${active.name} (${active.url})`
@@ -75,7 +75,8 @@ export function electionConditions(ports: OperationsPorts, clusterId: string): C
       timeoutMs: ELECTION_WAIT.timeoutMs + 1_000,
       async check() {
         if (!(await elected(ha))) return ELECTING
-        if (ha.role() === 'isolated') throw new OperationError(isolated(ha.status()?.reason ?? null))
+        const status = ha.status()
+        if (ha.role() === 'isolated') throw new OperationError(isolated(status && textOf(status, 'reason')))
         return null
       },
     },

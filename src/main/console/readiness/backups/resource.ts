@@ -1,8 +1,10 @@
 /** Where a cluster's backups are, and how old the newest may be. A cluster has at most one source. */
 import * as v from 'valibot'
+import { saying } from '#contract/issues'
 import { BACKUP_TOOLS } from '#contract/backups'
 import { clusterId } from '#contract/fields'
 import { marked } from '#contract/marks'
+import { t } from '#core/base'
 import { checkKeys, clusterReference, duration, filePath, optional, required, type Source } from '#main/config/fields'
 import { defineResource, listSection } from '../../platform/resources'
 
@@ -14,7 +16,7 @@ const DESCRIPTION = 'Where the backups of clusters are, and how old they may be.
 
 /** It is safe as a word of a shell command. */
 const word = marked(
-  v.pipe(v.string(), v.regex(/^\w[\w.-]{0,99}$/, 'Use only letters, digits, dots and dashes.')),
+  v.pipe(v.string(), v.regex(/^\w[\w.-]{0,99}$/, saying(t`Use only letters, digits, dots and dashes.`))),
   'audited',
 )
 const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))
@@ -38,7 +40,7 @@ const schema = (source: Source) =>
     checkKeys((entries) => {
       const isRead = BACKUP_TOOLS.some((each) => each !== 'job' && each === entries['tool'])
       return ['host', 'stanza'].flatMap((key) =>
-        isRead && !(key in entries) ? [[key, 'This tool needs it.'] as const] : [],
+        isRead && !(key in entries) ? [[key, t`This tool needs it.`] as const] : [],
       )
     }),
   )
@@ -58,7 +60,7 @@ export const backupSourceResource = defineResource<v.InferOutput<ReturnType<type
       v.maxLength(SOURCES_MAX),
       v.checkItems(
         (each, at, all) => all.findIndex(({ cluster }) => cluster === each.cluster) === at,
-        'This cluster has a source already.',
+        saying(t`This cluster has a source already.`),
       ),
     ),
   ),

@@ -1,7 +1,7 @@
 /** Runs the resolver on every update of a cluster, and keeps each result as the memory for the next. */
 import type { ClusterQuery } from '#contract/discovery'
 import type { Run } from '#contract/plans'
-import { fail, filterByName, ok, t, type Result, type Text } from '#core/base'
+import { fail, filterByName, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import {
   answerOf,
@@ -37,7 +37,7 @@ export interface ClusterPorts extends IncumbentPorts {
   /** True while this server may yet receive what the others remember. */
   readonly isJoining: () => boolean
   /** Called with the reason when the memory cannot be stored, and with null once it can. */
-  readonly onUnsaved: (clusterId: string, reason: string | null) => void
+  readonly onUnsaved: (clusterId: string, reason: Text | null) => void
 }
 
 export interface Update {
@@ -268,7 +268,7 @@ export class ClusterResolutions {
     if (resolution === null) return null
     const saved = this.#incumbents.save(input.moment, resolution, settled, true)
     if (saved.ok === (entry.isUnsaved === true))
-      this.#ports.onUnsaved(input.moment.clusterId, saved.ok ? null : saved.error.message)
+      this.#ports.onUnsaved(input.moment.clusterId, saved.ok ? null : textOf(saved.error, 'message'))
     entry.isUnsaved = !saved.ok
     return resolution
   }

@@ -1,5 +1,7 @@
 /** A service of the user's own: a name with its instances. */
 import * as v from 'valibot'
+import { messageWithHint } from '#contract/failure'
+import { saying } from '#contract/issues'
 import {
   CHECK_DURATION,
   checkThreshold,
@@ -14,7 +16,7 @@ import {
 import type { SharedList } from '#contract/ha'
 import { marked } from '#contract/marks'
 import { STORED, type Spec } from '#contract/resources'
-import { fail, formatExactly, ok, type Result } from '#core/base'
+import { fail, formatExactly, ok, t, TextError, type Result } from '#core/base'
 import { checkKeys, converting, duration, optional, required } from '#main/config/fields'
 import { isMapping } from '#main/config/keys'
 import { compact, type Mapping } from '#main/config/write'
@@ -55,7 +57,7 @@ const instance = v.pipe(
   instanceKeys,
   converting(({ ttl, interval, timeout, ...rest }: v.InferOutput<typeof instanceKeys>) => {
     const parsed = parseInstance({ ...rest, name: 'service', ttlMs: ttl, intervalMs: interval, timeoutMs: timeout })
-    return parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
+    return parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))
   }),
 )
 
@@ -88,7 +90,7 @@ const services = v.pipe(
   v.array(service),
   v.check(
     (all) => all.flatMap(({ instances }) => instances).length <= INSTANCES_MAX,
-    `Give at most ${INSTANCES_MAX} instances in all.`,
+    saying(t`Give at most ${INSTANCES_MAX} instances in all.`),
   ),
 )
 
@@ -135,8 +137,8 @@ export function withStoredQueries(given: Service, previous: Service | undefined)
     else
       return fail(
         'invalid-input',
-        `No query is stored for this check of ${each.address}.`,
-        'Give the whole address of the check.',
+        t`No query is stored for this check of ${each.address}.`,
+        t`Give the whole address of the check.`,
       )
   }
   return ok({ ...given, instances })

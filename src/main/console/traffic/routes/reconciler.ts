@@ -4,7 +4,7 @@
  */
 import type { Route, RouteErrorCode, RouteStatus } from '#contract/routes'
 import { formatAddress } from '#contract/loopback'
-import { english, mapText, nextBackoff, t, TextError, type Failure } from '#core/base'
+import { english, mapText, nextBackoff, t, TextError, textOf, type Failure, type Text } from '#core/base'
 import type { RouteFault } from '#core/observation'
 import { Addresses } from './addresses'
 import { assign, type Assignment } from './balancing'
@@ -60,7 +60,7 @@ export interface ReconcilerPorts {
   readonly extend?: (route: Route) => RouteExtension | null
   readonly isDraining: (route: Route, memberId: string) => boolean
   readonly authority: () => Authority
-  readonly onEvent: (route: Route, kind: RouteEventKind, detail: string) => void
+  readonly onEvent: (route: Route, kind: RouteEventKind, detail: Text) => void
 }
 
 export class Reconciler {
@@ -235,7 +235,7 @@ export class Reconciler {
         this.#state = undefined
       }
       if (problem.code !== this.#problem?.code && this.#ports.authority() === 'run')
-        this.#ports.onEvent(this.route, 'failed', problem.message)
+        this.#ports.onEvent(this.route, 'failed', textOf(problem, 'message'))
       this.#problem = problem
     }
     this.#ports.witness(this.route, witnessOf(this.#findings))

@@ -1,5 +1,6 @@
 /** A route: a port of HAProxy that leads to a cluster's members or a service's instances. */
 import * as v from 'valibot'
+import { saying } from '#contract/issues'
 import { LISTEN_RULE } from '#contract/discovery'
 import { marked } from '#contract/marks'
 import {
@@ -11,6 +12,7 @@ import {
   whyInconsistent,
   type Route,
 } from '#contract/routes'
+import { t, TextError } from '#core/base'
 import {
   checkKeys,
   clusterReference,
@@ -31,8 +33,8 @@ const DESCRIPTION = 'Ports of HAProxy that lead to the right member.'
 
 const flag = marked(v.boolean(), 'audited')
 const listen = v.pipe(
-  marked(v.union([v.string(), v.number()], LISTEN_RULE), 'audited'),
-  converting((given: string | number) => parseListen(String(given)) ?? new Error(LISTEN_RULE)),
+  marked(v.union([v.string(), v.number()], saying(LISTEN_RULE)), 'audited'),
+  converting((given: string | number) => parseListen(String(given)) ?? new TextError(LISTEN_RULE)),
 )
 
 const route = (source: Source) =>
@@ -60,7 +62,7 @@ const route = (source: Source) =>
     checkKeys((entries) => {
       const mistake =
         'cluster' in entries && 'service' in entries
-          ? 'Give either cluster or service.'
+          ? t`Give either cluster or service.`
           : whyInconsistent(entries, 'service' in entries)
       return mistake === null ? [] : [[null, mistake]]
     }),
@@ -75,7 +77,7 @@ const routesSection = (source: Source) =>
         !isEnabled(each) ||
         all.findIndex((other) => isEnabled(other) && other.listen === each.listen && other.host === each.host) ===
           index,
-      'Another route listens on the same address.',
+      saying(t`Another route listens on the same address.`),
     ),
   )
 
