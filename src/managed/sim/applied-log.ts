@@ -2,6 +2,8 @@
  * The global sequence of applied commands, with the safety checks that hold for any protocol. The first node to reach a
  * position defines its command and reply, and every other node must match both (State Machine Safety: Ongaro and
  * Ousterhout 2014, figure 3).
+ *
+ * A command's `order` is its position, and a fingerprint is a hash of its bytes. Checks return null if they pass.
  */
 import { fingerprint } from './trace-hash'
 

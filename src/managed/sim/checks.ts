@@ -1,4 +1,9 @@
-/** Runs the protocol's invariant checks during one simulation, and reports their failures to the cluster. */
+/**
+ * Runs the protocol's invariant checks during one simulation, and reports their failures to the cluster.
+ *
+ * A check returns a description of the violation, or null. The event `forgot` means that a node lost acknowledged
+ * entries.
+ */
 import type { MachineEvent, Position } from '../core/machine'
 import type { LeaderlessOperation } from '../core/replication/keys'
 import type { InvariantCheck, World } from './invariant'
@@ -13,7 +18,7 @@ export interface CheckedCluster {
   readonly trace: Trace
   readonly nowMs: number
   node(id: string): SimulatedNode
-  fail(broken: InvariantFailure, nodeId: string | null): void
+  fail(failure: InvariantFailure, nodeId: string | null): void
 }
 
 export class Checks {

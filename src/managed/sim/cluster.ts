@@ -2,6 +2,11 @@
  * The simulated cluster: starts, crashes and pauses nodes, and executes queued events (ticks, messages, disk
  * completions, client requests) against their real drivers. It does not decide on faults, client load or the stages of
  * a run. A "turn" is one iteration of a node's event loop: a batch of inputs, then one flush of the driver.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. A driver connects a protocol's state machine
+ * to storage and network, and its flush carries out the pending writes and sends. Twins are two copies of a node under
+ * one identity. `configuration` is the membership service of primary-backup and chain replication, and `plan.rest`
+ * enables quiescence (idle members slow their ticks).
  */
 import { AssertionError, present } from '#core/base'
 import type { MachineEvent } from '../core/machine'
@@ -60,7 +65,7 @@ export class Cluster {
   readonly #byId = new Map<string, SimulatedNode>()
   readonly checks = new Checks(this)
   /** Nodes that have run at least once. */
-  readonly #started: SimulatedNode[] = []
+  readonly #startedNodes: SimulatedNode[] = []
   #isBootstrapped = false
   readonly #stateMachines = new StateMachineMonitor(this)
   /** Describes a command for the trace. The workload replaces it, since it knows its own commands. */
@@ -97,9 +102,11 @@ export class Cluster {
   bootstrap(): void {
     for (const node of this.nodes)
       if (node.index < this.plan.nodes || this.configuration?.witnesses.includes(node.id)) this.start(node)
-    this.checks.begin({ nodes: this.#started, configuration: this.configuration }, (name) => isWatched(this.plan, name))
+    this.checks.begin({ nodes: this.#startedNodes, configuration: this.configuration }, (name) =>
+      isWatched(this.plan, name),
+    )
     this.#isBootstrapped = true
-    for (const node of this.#started)
+    for (const node of this.#startedNodes)
       this.#guarded(node, () => {
         this.finishTurn(node)
       })
@@ -139,10 +146,10 @@ export class Cluster {
     return present(this.#byId.get(id), 'a node that is named is in the plan')
   }
 
-  fail(broken: InvariantFailure, nodeId: string | null): void {
-    if (this.violation !== null || !isWatched(this.plan, broken.invariant)) return
-    this.violation = { ...broken, atMs: this.nowMs, nodeId }
-    this.trace.hash.text(broken.invariant)
+  fail(failure: InvariantFailure, nodeId: string | null): void {
+    if (this.violation !== null || !isWatched(this.plan, failure.invariant)) return
+    this.violation = { ...failure, atMs: this.nowMs, nodeId }
+    this.trace.hash.text(failure.invariant)
     this.trace.emit({ kind: 'violated', atMs: this.nowMs, violation: this.violation })
   }
 
@@ -171,6 +178,7 @@ export class Cluster {
     }
   }
 
+  /** For ticks, turns and disk completions, `event.a` is the incarnation (process) that they are meant for. */
   #dispatch(node: SimulatedNode, event: Scheduled<SimulatedNode>): void {
     switch (event.kind) {
       case EVENTS.deliver:
@@ -216,6 +224,7 @@ export class Cluster {
   }
 
   start(node: SimulatedNode): void {
+    // A node with a corrupt disk (`isRotten`), or one removed for good (`isGone`), stays down.
     if (node.isUp || node.isRotten || node.isGone) return
     this.#guarded(node, () => {
       this.#start(node)
@@ -239,8 +248,9 @@ export class Cluster {
     node.application = application
     this.quiescence?.started(node)
     this.configuration?.started(node)
+    // The offsets distinguish starts and crashes from ticks in the trace hash.
     this.trace.hash.number(node.index + 1_000)
-    if (isFirst) this.#started.push(node)
+    if (isFirst) this.#startedNodes.push(node)
     else {
       this.trace.counts.restarts++
       this.trace.emit({ kind: 'restart', atMs: this.nowMs, node: node.id, records: recovered.value.length })

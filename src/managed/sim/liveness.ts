@@ -2,6 +2,11 @@
  * The liveness phase. Faults end and a random quorum, the "core", is healed; the other nodes stay down, partitioned or
  * unchanged. Within time bounds a new request must complete (Progress), leadership must stabilise (Bounded Elections),
  * and after clients stop, the whole core must reach the same state (Convergence).
+ *
+ * `plan.store` is set only for a leaderless group. `cluster.configuration` is the membership service of primary-backup
+ * and chain replication, whose `roster` lists all nodes that should hold data. A node `isDamaged` if its disk is
+ * corrupt, `isRotten` once it has detected that, and `isGone` if removed for good. An application's `order` counts its
+ * applied commands.
  */
 import type { Cluster } from './cluster'
 import type { Nemesis } from './nemesis'
@@ -325,11 +330,11 @@ export class Liveness {
     let best: SimulatedNode | undefined
     for (const node of this.core)
       if (best === undefined || node.machine.status().committedIndex > best.machine.status().committedIndex) best = node
-    const holding = new Set(
+    const dataMemberIds = new Set(
       this.#cluster.configuration?.roster ??
         best?.machine.members.filter((member) => member.voter && member.witness !== true).map(({ id }) => id),
     )
-    return this.core.filter((node) => holding.has(node.id))
+    return this.core.filter((node) => dataMemberIds.has(node.id))
   }
 
   /**
@@ -361,8 +366,8 @@ export class Liveness {
       return why
     }
     const nodes = this.#members()
-    let states = ''
-    let applied = ''
+    let commonHash = ''
+    let commonCommitIndex = ''
     let leaderAndTerm = ''
     for (const node of nodes) {
       if (!node.isUp || node.application === null) return `${node.id} is down.`
@@ -379,13 +384,14 @@ export class Liveness {
       if (appliedIndex < committedIndex)
         return `${node.id} has committed ${committedIndex} and applied ${appliedIndex}.`
       const hash = node.application.hash()
-      if (states !== '' && states !== hash) return `${node.id} is in state ${hash}, another one in ${states}.`
-      if (applied !== '' && applied !== String(committedIndex))
-        return `${node.id} has committed ${committedIndex}, another one ${applied}.`
-      states = hash
-      applied = String(committedIndex)
+      if (commonHash !== '' && commonHash !== hash)
+        return `${node.id} is in state ${hash}, another one in ${commonHash}.`
+      if (commonCommitIndex !== '' && commonCommitIndex !== String(committedIndex))
+        return `${node.id} has committed ${committedIndex}, another one ${commonCommitIndex}.`
+      commonHash = hash
+      commonCommitIndex = String(committedIndex)
     }
-    this.stateHash = states === '' ? null : states
+    this.stateHash = commonHash === '' ? null : commonHash
     return null
   }
 

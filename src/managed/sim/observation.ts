@@ -34,7 +34,7 @@ const ifWitness = <Fields>({ configuration }: Cluster, id: string, fields: Field
   configuration?.witnesses.includes(id) ? fields : null
 
 function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
-  const about = {
+  const identity = {
     clusterId: SIMULATED_CLUSTER,
     nodeId: node.id,
     name: node.id,
@@ -43,12 +43,12 @@ function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
   }
   if (!node.isUp || node.driver === null) {
     return node.isRotten
-      ? unreachableObservation(about, 'damaged', 'Its disk is damaged, and it does not start.')
-      : unreachableObservation(about, 'ended', 'Its process has ended.')
+      ? unreachableObservation(identity, 'damaged', 'Its disk is damaged, and it does not start.')
+      : unreachableObservation(identity, 'ended', 'Its process has ended.')
   }
-  if (node.isPaused) return unreachableObservation(about, 'timeout', 'It is paused.')
+  if (node.isPaused) return unreachableObservation(identity, 'timeout', 'It is paused.')
   return {
-    ...about,
+    ...identity,
     rttMs: unknown('not-measured'),
     reachability: 'ok',
     groups: [

@@ -1,4 +1,11 @@
-/** Opens the real driver over the simulated ports. */
+/**
+ * Opens the real driver over the simulated ports.
+ *
+ * The driver connects a protocol's state machine to storage, network and application. Callbacks of an earlier
+ * incarnation (process) of the node are ignored. `founders` are the initial members, and `copy` distinguishes Byzantine
+ * twins. `plan.store` is set only for a leaderless group. `plan.rest` enables quiescence. A lineage identifies a log's
+ * history, which a forced recovery replaces.
+ */
 import type { Result } from '#core/base'
 import type { LogRecord, MachineEvent } from '../core/machine'
 import type { ReportedMember } from '#core/observation'

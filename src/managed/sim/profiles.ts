@@ -1,6 +1,9 @@
 /**
  * The table of profiles. A profile biases plan generation towards one area, by fault weights, triggers and settings. To
  * add one, add its name to plan.ts, an entry here, and a label and hint to each language of the UI.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. A trigger is an event that a fault waits for,
+ * a sequence is a few faults with fixed relative timing, and spares are nodes that may join later.
  */
 import type { Random } from '#core/base'
 import type { ProtocolName } from '../core/machine'

@@ -1,6 +1,8 @@
 /**
  * Runs the real quiescence logic (ADR 27) in each simulated node, and delivers failure hints ("this peer is down"),
  * which here can also be lost, late or false. Checks that no member stays quiescent while a peer is silent or busy.
+ *
+ * Quiescence means that idle members slow their ticks. Its coverage counter is named `rest`.
  */
 import type { Random } from '#core/base'
 import { Quiescence } from '../runtime/driver'
@@ -19,7 +21,7 @@ const UNCONFIRMED_PULSES_MAX = 4
 interface World extends GroupEnvironment {
   readonly configuration: ConfigurationService | null
   readonly trace: Trace
-  fail(broken: InvariantFailure, nodeId: string): void
+  fail(failure: InvariantFailure, nodeId: string): void
 }
 
 interface NodeState {

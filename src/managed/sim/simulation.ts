@@ -1,4 +1,10 @@
-/** One deterministic run of a plan: wires up the cluster, clients, nemesis and checks, and steps the event queue. */
+/**
+ * One deterministic run of a plan: wires up the cluster, clients, nemesis and checks, and steps the event queue.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. Faults end at `durationMs`; then a healed
+ * quorum (the "core") must progress and converge. `plan.store` is set only for a leaderless group. A Byzantine member
+ * is a `liar` with a scripted behaviour, or twins: two copies under one identity, whose routing is reshuffled.
+ */
 import type { ClusterMoment } from '#core/observation'
 import { Cluster } from './cluster'
 import { Meter } from './compare/meter'

@@ -1,6 +1,9 @@
 /**
  * Creates each node's state machine, and checks and traces the commands it applies and the snapshots it takes or
  * installs.
+ *
+ * `order` counts applied commands, and `appliedLog` is the global sequence that all nodes must match. `trace.cover`
+ * counts an event for test coverage.
  */
 import { CountedMachine } from './application'
 import type { CheckedCluster } from './checks'
@@ -57,11 +60,11 @@ export class StateMachineMonitor {
     if (node.isByzantine) return
     const cluster = this.#cluster
     const { appliedLog, trace } = cluster
-    const broken =
+    const failure =
       appliedLog.applied(node.id, order, command, reply, isEvictedReply) ??
       (appliedLog.isHashDue(order) || cluster.plan.script ? appliedLog.checkState(node.id, order, hash()) : null)
     if (appliedLog.isRepeated) trace.cover('duplicate-reply')
-    if (broken !== null) cluster.fail(broken, node.id)
+    if (failure !== null) cluster.fail(failure, node.id)
     if (trace.hasListener)
       trace.emit({
         kind: 'applied',
@@ -113,7 +116,7 @@ export class StateMachineMonitor {
     const { appliedLog, trace } = this.#cluster
     trace.hash.number(order)
     if (node.isByzantine) return
-    const broken =
+    const failure =
       order > appliedLog.length
         ? {
             invariant: 'State Machine Safety',
@@ -121,6 +124,6 @@ export class StateMachineMonitor {
             message: `${node.id} restored a state of ${order} commands; only ${appliedLog.length} were ever applied.`,
           }
         : appliedLog.checkState(node.id, order, application.hash())
-    if (broken !== null) this.#cluster.fail(broken, node.id)
+    if (failure !== null) this.#cluster.fail(failure, node.id)
   }
 }

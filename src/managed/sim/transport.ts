@@ -1,5 +1,7 @@
 /**
  * Carries messages between nodes: the network model decides whether and when each arrives, and the trace records it.
+ *
+ * Twins are two copies of a Byzantine node under one identity, of which only one receives each message.
  */
 import { EVENTS } from './events'
 import type { Delivery, Network } from './network'

@@ -2,6 +2,10 @@
  * The nightly campaigns (batches of seeds) of each protocol. Together they must hit every cell of the coverage matrix
  * and every coverage event, which each nightly run verifies. The swarm campaign finds the unexpected; the others target
  * what it rarely or never reaches.
+ *
+ * Coverage counts notable events, and each cell: a fault kind in a phase of the cluster, such as an election. A profile
+ * is a named focus, such as `reads`, that biases the generated settings and faults. `kills` enumerates a crash of each
+ * process at each step of a sharded cluster.
  */
 import type { ProtocolName } from '../../core/machine'
 import type { Profile } from '../plan'

@@ -1,4 +1,9 @@
-/** The coverage events and the cells of the coverage matrix (fault kind by phase) that each protocol can reach. */
+/**
+ * The coverage events and the cells of the coverage matrix (fault kind by phase) that each protocol can reach.
+ *
+ * Coverage counts notable events, and each cell: a fault kind in a phase of the cluster, such as an election. `rest` is
+ * quiescence, `refill` is a rebuild from an empty disk, and a hint reports a peer as down.
+ */
 import type { ProtocolName } from '../../core/machine'
 import { CONFIGURATION_GROUP_PROTOCOLS } from '../configuration/settings'
 import { FAULT_KINDS, PHASES, type FaultKind, type Phase } from '../plan'

@@ -1,4 +1,9 @@
-/** Runs one seed of a campaign (a batch of simulations) and condenses its report. */
+/**
+ * Runs one seed of a campaign (a batch of simulations) and condenses its report.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. A profile is a named focus, such as `reads`,
+ * that biases the generated settings and faults.
+ */
 import type { ProtocolName } from '../../core/machine'
 import { generatePlan } from '../generate'
 import type { PlanOverrides, Profile } from '../plan'

@@ -1,4 +1,9 @@
-/** Aggregates the outcomes of a campaign's seeds. The result does not depend on the order in which they finish. */
+/**
+ * Aggregates the outcomes of a campaign's seeds. The result does not depend on the order in which they finish.
+ *
+ * A campaign is a batch of simulations. Coverage counts notable events, and each cell: a fault kind in a phase of the
+ * cluster, such as an election. The report calls the event counts `deeds`.
+ */
 import type { ProtocolName } from '../../core/machine'
 import { PHASES, type FaultKind, type Phase } from '../plan'
 import { isShardProfile } from '../shards'

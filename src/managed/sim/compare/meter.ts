@@ -2,6 +2,8 @@
  * Clients that measure a protocol for the side-by-side comparison. Each writer writes new keys sequentially. Each
  * reader reads the most recently acknowledged key, and a miss counts as a stale read. All use the protocol's strongest
  * level, can reach every member, and stay with one until a request fails.
+ *
+ * `plan.store` is set only for a leaderless group. `cluster.call` schedules a callback in virtual time.
  */
 import { decodeReply, encodeQuery, encodeReply, type Reply } from '../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'
@@ -57,7 +59,8 @@ export class Meter {
   metrics: ComparisonMetrics | null = null
   readonly #cluster: Cluster
   readonly #value: Uint8Array
-  readonly #demand
+  /** The consistency level sent with each request to a leaderless group. `after: null` requires no earlier write. */
+  readonly #requirement
   readonly #written: { readonly key: string; readonly atMs: number; readonly tookMs: number }[] = []
   readonly #staleAtMs: number[] = []
   #keys = 0
@@ -68,7 +71,7 @@ export class Meter {
     const { durationMs, faults, store } = cluster.plan
     this.#cluster = cluster
     this.#value = new Uint8Array(valueBytes).fill(0x78)
-    this.#demand = store && { level: store.level, after: null }
+    this.#requirement = store && { level: store.level, after: null }
     cluster.call(METERED_FROM_MS, () => {
       for (let at = 0; at < writers; at++)
         this.#write({ at, home: at, leftAtMs: 0 }, new ClientSession(FIRST_CLIENT + at), cluster.nowMs)
@@ -98,7 +101,7 @@ export class Meter {
     this.#send(
       target,
       (driver, done) => {
-        driver.propose(command, done, undefined, this.#demand)
+        driver.propose(command, done, undefined, this.#requirement)
       },
       (reply) => {
         session.settled(session.number, sequence)
@@ -118,7 +121,7 @@ export class Meter {
       this.#send(
         target,
         (driver, done) => {
-          driver.read(encodeQuery({ kind: 'get', key }), done, undefined, this.#demand)
+          driver.read(encodeQuery({ kind: 'get', key }), done, undefined, this.#requirement)
         },
         (reply) => {
           if (reply !== null) this.#reads++

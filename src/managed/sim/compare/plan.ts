@@ -1,6 +1,9 @@
 /**
  * The plan of the side-by-side comparison. Load and faults are the same for all protocols; the cluster is sized to
  * tolerate the same number of failures.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. `store` has the settings of a leaderless
+ * group, `configuration` those of an external membership service, and `meter` those of the measuring clients.
  */
 import type { ProtocolName } from '../../core/machine'
 import { levelsOf, PROTOCOLS } from '../../core/protocols'

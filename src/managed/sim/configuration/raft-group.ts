@@ -1,6 +1,9 @@
 /**
  * The configuration group as in production: a Raft replica in every node, with its own disk, on the data group's
  * network.
+ *
+ * The configuration group decides the membership for primary-backup and chain replication, by compare-and-swap on one
+ * key. `callIn` schedules a callback in a node's process.
  */
 import { assert } from '#core/base'
 import type { Reconfiguration } from '../../core/machine'

@@ -1,6 +1,9 @@
 /**
  * Models the configuration group as one compare-and-swap register, reachable only from the majority side of a
  * partition.
+ *
+ * The register holds the membership for primary-backup and chain replication. `cluster.call` schedules a callback in
+ * virtual time.
  */
 import { present, toHex } from '#core/base'
 import type { Reconfiguration } from '../../core/machine'
@@ -63,6 +66,7 @@ export class Register extends ConfigurationService {
     )
   }
 
+  /** True with probability `share`, and never after the period of faults has ended. */
   #happens(share: number): boolean {
     return this.#random.next() < share && this.cluster.nowMs < this.cluster.plan.durationMs
   }

@@ -1,4 +1,10 @@
-/** Generates a plan's settings for the configuration group of primary-backup and chain replication. */
+/**
+ * Generates a plan's settings for the configuration group of primary-backup and chain replication.
+ *
+ * That group decides the membership, and runs as real Raft or as a modelled register. Witnesses vote in it but hold no
+ * data. The profile is the run's focus: `calm` has no faults, `groups` tests real Raft, `rests` quiescence, `splits`
+ * partitions, and `joins` rejoining members.
+ */
 import type { ProtocolName } from '../../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import type { ConfigurationPlan, SimulationPlan } from '../plan'

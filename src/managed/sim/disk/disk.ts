@@ -40,6 +40,7 @@ interface File {
 const SEGMENT_BYTES = 32 * 1024
 
 export class SimulatedDisk implements Disk {
+  /** The disk's name, which is also the node id in its log. */
   readonly place: string
   readonly crc32 = crc32
   readonly counts = { tornWrites: 0, lostWrites: 0 }
@@ -267,6 +268,7 @@ export class SimulatedDisk implements Disk {
     }, ended)
   }
 
+  /** Runs at the end of the current event-loop turn. */
   soon(run: () => void): void {
     this.#soon.push(run)
   }

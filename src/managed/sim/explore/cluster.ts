@@ -7,6 +7,10 @@
  *
  * As in a TLA+ model, delivery does not remove a message, so it may arrive at any time, any number of times, or never.
  * That covers loss, delay, duplication and reordering. Replies that change no node are sent eagerly: see `#saturate`.
+ *
+ * The scope is the bounds of the search. An epoch is a term, ballot round or view. A node's height is the longest path
+ * to its state. In a transition, `after` is the new node state and `broken` the violated invariant, or null.
+ * `isWriteLost` means that the node crashes before the step's write is durable.
  */
 import { assert, present } from '#core/base'
 import type { ProtocolMachine } from '../../core/machine'
@@ -79,16 +83,16 @@ export class Cluster<Machine extends ProtocolMachine> {
   readonly #deliveriesMemo = new PairMemo()
   readonly #deliveries: Deliveries[] = []
 
-  constructor(subject: Subject<Machine>, scope: ExploreScope, without: readonly Reduction[]) {
-    assert(scope.proposalsMax + scope.termsMax <= ENTRIES_MAX, 'limits of machines are far')
+  constructor(subject: Subject<Machine>, scope: ExploreScope, disabledReductions: readonly Reduction[]) {
+    assert(scope.proposalsMax + scope.termsMax <= ENTRIES_MAX, 'the scope stays below the limits of the machines')
     this.#scope = scope
-    this.#isReduced = !without.includes('covering')
+    this.#isReduced = !disabledReductions.includes('covering')
     this.ids = Array.from({ length: scope.nodes }, (_, i) => `n${i + 1}`)
     const twins = (scope.twins ?? []).map((id) => this.ids.indexOf(id))
     this.instances = [...this.ids.keys(), ...twins]
-    const isSymmetric = subject.isSymmetric && twins.length === 0 && !without.includes('symmetry')
+    const isSymmetric = subject.isSymmetric && twins.length === 0 && !disabledReductions.includes('symmetry')
     const permutations = symmetriesOf(this.ids, isSymmetric, (order) => this.#preservesScope(order))
-    this.messages = new Messages(permutations, without.includes('spent') ? () => null : subject.expiry)
+    this.messages = new Messages(permutations, disabledReductions.includes('spent') ? () => null : subject.expiry)
     this.sets = new MessageSets(this.messages, permutations.length)
     this.nodes = new NodeStates(subject, this.ids, permutations, this.messages, scope)
     this.symmetry = new Symmetry(permutations, this.instances.length, this.nodes, this.sets)
@@ -244,6 +248,7 @@ export class Cluster<Machine extends ProtocolMachine> {
     }
   }
 
+  /** Visits the steps other than deliveries: election timeouts, proposals, heartbeats and crashes. */
   #eachInput(state: Int32Array, instance: number, node: NodeState, visit: (transition: Transition) => void): void {
     const { termsMax, proposalsMax, crashesMax, beatsMax, candidates } = this.#scope
     const { proposals, crashes, heartbeats } = this.#usedIn(state)
@@ -288,7 +293,7 @@ export class Cluster<Machine extends ProtocolMachine> {
 
   /** The second instance of a twin has a prime: n1'. */
   #idAt(instance: number): string {
-    const id = present(this.ids[this.instances[instance] as number], 'a seat is of a member')
+    const id = present(this.ids[this.instances[instance] as number], 'every instance belongs to a member')
     return instance < this.ids.length ? id : `${id}'`
   }
 

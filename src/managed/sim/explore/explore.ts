@@ -2,6 +2,11 @@
  * An explicit-state model checker for the real protocol machines: it visits every reachable state of a small cluster,
  * and checks the safety invariants in each. The default order is breadth first, so the first violation has a shortest
  * trace. docs/internals/exhaustive.md explains the reductions.
+ *
+ * A state is a tuple of integers: the node state and inbox of each instance (running copy of a member), and the budget
+ * of proposals, crashes and heartbeats `used`. A state covers another if it has the same nodes and at least its
+ * messages, so the other need not be explored. A search by progress expands the least advanced states first. `broken`
+ * is a violated invariant.
  */
 import { assert, grown, present } from '#core/base'
 import type { ProtocolMachine } from '../../core/machine'
@@ -78,11 +83,11 @@ class Search<Machine extends ProtocolMachine> {
     const cluster = this.#cluster
     this.#addState(cluster.start(), -1)
     let isStopped = false
-    let taken = 0
+    let dequeued = 0
     for (let at = this.#queue.take(); at !== null; at = this.#violation ? null : this.#queue.take()) {
       if (
         this.#count >= scope.statesMax ||
-        (taken++ % PROGRESS_STATES === 0 && onProgress?.(this.#count, this.#queue.level) === true)
+        (dequeued++ % PROGRESS_STATES === 0 && onProgress?.(this.#count, this.#queue.level) === true)
       ) {
         isStopped = true
         break
@@ -161,6 +166,7 @@ class Search<Machine extends ProtocolMachine> {
     return this.#covering.keyOf(this.#key)
   }
 
+  /** Whether a visited state covers this one, under any permutation of members that ties for the canonical form. */
   #isSubsumed(state: Int32Array, key: number): boolean {
     const { symmetry } = this.#cluster
     for (let tie = 0; tie < symmetry.ties; tie++) {
@@ -171,7 +177,7 @@ class Search<Machine extends ProtocolMachine> {
   }
 
   /** Breadth first, a covered state of a lower depth is still expanded: a trace through its cover might be longer. */
-  #markVisited(state: Int32Array, key: number, number, steps: number): void {
+  #markVisited(state: Int32Array, key: number, number: number, steps: number): void {
     this.#cluster.symmetry.writeInboxes(state, 0, this.#inboxes)
     this.#covering.add(key, this.#inboxes, number, (covered) => {
       if (this.#isByProgress || (this.#depths[covered] as number) >= steps) this.#isCovered[covered] = 1
@@ -240,6 +246,6 @@ class Search<Machine extends ProtocolMachine> {
       if (found === null && transition.state.every((value, i) => value === wanted[i])) found = transition.trace()
     })
     assert(found !== null, 'a state was reached from the one before it')
-    return present<readonly TraceStep[]>(found, 'a step has words')
+    return present<readonly TraceStep[]>(found, 'the transition has a trace')
   }
 }

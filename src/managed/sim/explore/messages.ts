@@ -1,6 +1,10 @@
 /**
  * Interns messages and sets of messages, so that the model checker stores all messages in flight to a member as one
  * small integer.
+ *
+ * A permutation renames members, for symmetry reduction. A message's `expiry` names the last epoch (term, ballot round
+ * or view) in which it can change state; null if there is none. With `getsReply` it is still rejected later, and with
+ * `isForCandidates` only a candidate handles it.
  */
 import { grown, present, toHex } from '#core/base'
 import { PairMemo } from './pair-memo'

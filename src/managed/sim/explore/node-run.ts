@@ -1,6 +1,9 @@
 /**
  * Drives one protocol machine through a sequence of inputs, with an in-memory log as its disk. The model checker
  * restores a node's state by replaying its inputs here from the first start.
+ *
+ * The `Subject` adapts a protocol. Its `campaignMessages` make a member campaign, `preVoteReply` grants pre-votes at
+ * once, and `isTrusting` means that a follower still ignores candidates.
  */
 import { assert, present, utf8Encode, type Random } from '#core/base'
 import type {
@@ -80,7 +83,7 @@ export class NodeRun<Machine extends ProtocolMachine> {
       members: ids.map((id) => ({ id, name: id, address: id, voter: true })),
       timing: { tickMs: 1, electionTicks: subject.electionTicks, heartbeatTicks: HEARTBEAT_TICKS },
       random: LARGEST,
-      storage: { read: (location) => present(this.#records[location], 'a location is of a record') },
+      storage: { read: (location) => present(this.#records[location], 'a record exists at the location') },
       snapshots: NO_SNAPSHOTS,
       limits: LIMITS,
     }
@@ -104,6 +107,7 @@ export class NodeRun<Machine extends ProtocolMachine> {
     return finished.value
   }
 
+  /** Executes one step and all its effects. */
   take({ input, isWriteLost }: NodeStep): void {
     this.sent = []
     this.hasWritten = false
@@ -146,7 +150,7 @@ export class NodeRun<Machine extends ProtocolMachine> {
     }
     if (!preVoteReply) return
     const effects = this.machine.drain()
-    assert(effects.persist === null, 'who asks first writes nothing')
+    assert(effects.persist === null, 'a pre-vote writes nothing')
     for (const { to, kind, bytes } of effects.send) {
       const reply = preVoteReply(kind, bytes)
       if (reply) this.machine.receive(to, reply)
@@ -157,7 +161,7 @@ export class NodeRun<Machine extends ProtocolMachine> {
   #expireStickiness(): void {
     const ticksMax = 2 * this.#config.timing.electionTicks
     for (let ticks = 0; this.machine.status().role === 'follower' && this.#subject.isTrusting(this.machine); ticks++) {
-      assert(ticks < ticksMax, 'trust ends with an election timeout')
+      assert(ticks < ticksMax, 'leader stickiness ends with an election timeout')
       this.machine.tick()
       this.#drain(false)
     }
@@ -174,7 +178,7 @@ export class NodeRun<Machine extends ProtocolMachine> {
    */
   #drain(isWriteLost: boolean): void {
     for (let turns = 0, isDue = true; isDue; turns++) {
-      assert(turns < TURNS_MAX, 'a machine comes to rest')
+      assert(turns < TURNS_MAX, 'a machine runs out of effects')
       const { persist, send, apply, install, events } = this.machine.drain()
       assert(install === null, 'there are no snapshots in this scope')
       this.sent.push(...send)

@@ -1,6 +1,10 @@
 /**
  * The state graph of single nodes, built lazily for the model checker. States are interned by fingerprint and
  * transitions are memoised, so each step runs on a real machine once, however many cluster states contain it.
+ *
+ * A fingerprint serialises all state that determines a node's behaviour. The `Subject` adapts a protocol. A claim is a
+ * binding statement, such as a vote, whose topic is `about`. `led` lists the terms that a node has led, and `broken` is
+ * a violated invariant, or null. With `isWriteLost`, the node crashes before the step's write is durable.
  */
 import { AssertionError, present, toHex } from '#core/base'
 import type { ProtocolMachine } from '../../core/machine'
@@ -99,7 +103,7 @@ export class NodeStates<Machine extends ProtocolMachine> {
 
   /** Returns the full text of a fingerprint id. */
   fingerprintOf(key: number): string {
-    return present(this.#texts[key], 'a name is known by its number')
+    return present(this.#texts[key], 'the fingerprint exists')
   }
 
   first(member: number): NodeState {
@@ -127,7 +131,7 @@ export class NodeStates<Machine extends ProtocolMachine> {
         this.#addEdge(state.number, transition.after.number)
       return this.#transitions.push(transition) - 1
     })
-    return present(this.#transitions[number], 'a move is known by its number')
+    return present(this.#transitions[number], 'the transition exists')
   }
 
   #run(state: NodeState, step: NodeStep): NodeTransition {
@@ -195,9 +199,9 @@ export class NodeStates<Machine extends ProtocolMachine> {
     const known = log.slice(0, status.committedIndex)
     const id = this.#ids[member] as string
     const epoch = this.#subject.epochOf(status.term)
-    const { claims, broken: contradicts } = this.#claimsOf(run, id, before, epoch)
+    const { claims, broken: contradiction } = this.#claimsOf(run, id, before, epoch)
     const broken =
-      contradicts ??
+      contradiction ??
       (before && (termsOnlyRise(id, before.epoch, epoch) ?? committedIsFinal(id, before.committed, known)))
     const committed = known.length > (before?.committed.length ?? 0) ? known : (before?.committed ?? [])
     const fingerprints = this.#fingerprintsOf(run, `${led.join('.')}#${committed.join('.')}`, claims)

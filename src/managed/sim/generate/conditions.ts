@@ -1,4 +1,9 @@
-/** The settings that profiles override, before the rest of a plan is generated, to create special conditions. */
+/**
+ * The settings that profiles override, before the rest of a plan is generated, to create special conditions.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. A profile is a named focus, such as `reads`,
+ * that biases the generated settings and faults. `oneOf` picks an argument at random, so a repeated one is likelier.
+ */
 import type { Random } from '#core/base'
 import type { ByzantinePlan, BaseSettings, PlanOverrides } from '../plan'
 import { oneOf } from '../streams'
@@ -94,6 +99,7 @@ export function quiescenceSettings(
   random: Random,
 ): PlanOverrides {
   return {
+    // Clients alternate between sending for `askMs` and idling for `stillMs`. A false hint reports a live peer as down.
     rest: {
       askMs: oneOf(random, 500, 2_000),
       stillMs: oneOf(random, 4_000, 8_000, 16_000),

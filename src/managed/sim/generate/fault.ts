@@ -1,4 +1,10 @@
-/** Generates one random fault of a given kind: its target, parameters, duration and trigger. */
+/**
+ * Generates one random fault of a given kind: its target, parameters, duration and trigger.
+ *
+ * A fault's trigger (`when`) delays it until an event or phase, such as an election. A profile is a named focus, such
+ * as `reads`, that biases the generated settings and faults. Damage is permanent disk corruption. Spares are nodes that
+ * may join later. The literal probabilities only shape the mix of faults.
+ */
 import type { Random } from '#core/base'
 import type { MemberChange, ProtocolName } from '../../core/machine'
 import {
@@ -156,20 +162,20 @@ function generatePartition(
       ...timed,
     }
   if (draw < 0.65) {
-    const mixed = shuffled(random, all)
+    const shuffledIds = shuffled(random, all)
     const cut = random.next() < 0.5 ? Math.floor(all.length / 2) : random.integer(1, all.length)
     return {
       kind: 'partition',
       shape: 'groups',
-      groups: [mixed.slice(0, cut).sort(), mixed.slice(cut).sort()],
+      groups: [shuffledIds.slice(0, cut).sort(), shuffledIds.slice(cut).sort()],
       ...timed,
     }
   }
   if (draw < 0.85) {
-    const mixed = shuffled(random, all)
+    const shuffledIds = shuffled(random, all)
     const cut = random.integer(1, all.length)
-    const from = random.next() < 0.4 ? ['leader'] : mixed.slice(0, cut).sort()
-    return { kind: 'partition', shape: 'one-way', from, to: mixed.slice(cut).sort(), ...timed }
+    const from = random.next() < 0.4 ? ['leader'] : shuffledIds.slice(0, cut).sort()
+    return { kind: 'partition', shape: 'one-way', from, to: shuffledIds.slice(cut).sort(), ...timed }
   }
   return draw < 0.92 || all.length < 4
     ? { kind: 'partition', shape: 'bridge', bridge: pick(random, all) as string, ...timed }

@@ -1,4 +1,10 @@
-/** Generates a plan's fault schedule: by swarm testing (Groce et al. 2012), or targeted if the profile names phases. */
+/**
+ * Generates a plan's fault schedule: by swarm testing (Groce et al. 2012), or targeted if the profile names phases.
+ *
+ * A profile is a named focus, such as `reads`, that biases the generated settings and faults. A phase is what the
+ * cluster is doing, such as an election. A fault sequence is a few faults with fixed relative timing. Damage is
+ * permanent disk corruption, and `MIXED` lists every fault kind.
+ */
 import type { FaultEvent, FaultKind } from '../plan'
 import { MIXED, traitsOf, type SwarmTraits } from '../profiles'
 import { exponential, shuffled, streamOf } from '../streams'
@@ -31,14 +37,14 @@ function generateSwarm(
   ) as [FaultKind, number][]
   // Removed voters plus damaged disks could destroy the quorum, which is not under test. With damage, only learners
   // change.
-  const isChanging = random.next() < 0.5
+  const changesVoters = random.next() < 0.5
   weights = weights.filter(([kind]) =>
-    isChanging ? !DAMAGING.includes(kind) : kind !== 'change-members' || context.spares.length > 0,
+    changesVoters ? !DAMAGING.includes(kind) : kind !== 'change-members' || context.spares.length > 0,
   )
-  const isLearnersOnly = !isChanging && context.damageMax > 0
+  const isLearnersOnly = !changesVoters && context.damageMax > 0
   const total = weights.reduce((sum, [, weight]) => sum + weight, 0)
   if (total === 0) return []
-  const everyMs =
+  const meanIntervalMs =
     context.durationMs / (context.profile === 'mixed' ? 2 + random.integer(0, 14) : 4 + random.integer(0, 20))
   const damageable = shuffled(
     random,
@@ -47,7 +53,7 @@ function generateSwarm(
   const alreadyDamaged = new Set<string>()
   const events: FaultEvent[] = []
   // This usually leaves time for the first election.
-  for (let atMs = random.next() * 3 * context.electionMs; ; atMs += exponential(random, everyMs)) {
+  for (let atMs = random.next() * 3 * context.electionMs; ; atMs += exponential(random, meanIntervalMs)) {
     if (atMs > context.durationMs * 0.92) break
     const sequenceDraw = random.next()
     const sequence =

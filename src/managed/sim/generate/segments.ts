@@ -2,6 +2,9 @@
  * Turns a plan into one whose log segments hold only a few entries. A node then restarts from a log that can begin
  * anywhere: right after its snapshot, or among the entries it appended as a deposed leader. Ordinary segments hold
  * hundreds of entries and almost never begin there.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. A fault's trigger (`when`) delays it until an
+ * event or phase, such as an election.
  */
 import { WAL_LIMITS } from '../../runtime/wal/limits'
 import type { FaultEvent, SimulationPlan } from '../plan'
@@ -18,12 +21,12 @@ export function withShortSegments(plan: SimulationPlan): SimulationPlan {
   for (let fromMs = 3 * electionMs; fromMs < plan.durationMs * 0.9; fromMs += ROUND_ELECTIONS * electionMs) {
     const node = `n${random.integer(1, plan.nodes + 1)}`
     const at = (elections: number): number => Math.round(fromMs + elections * electionMs)
-    const back = 4 + 2 * random.next()
+    const healAfterElections = 4 + 2 * random.next()
     faults.push(
       { kind: 'transfer-leadership', to: node, atMs: at(0) },
-      { kind: 'partition', shape: 'isolate', node, atMs: at(1), untilMs: at(back) },
-      { kind: 'crash', node, when: 'snapshot', atMs: at(back), untilMs: at(back) + 1 },
-      { kind: 'power-loss', atMs: at(back + 1), untilMs: at(back + 1) + 1 },
+      { kind: 'partition', shape: 'isolate', node, atMs: at(1), untilMs: at(healAfterElections) },
+      { kind: 'crash', node, when: 'snapshot', atMs: at(healAfterElections), untilMs: at(healAfterElections) + 1 },
+      { kind: 'power-loss', atMs: at(healAfterElections + 1), untilMs: at(healAfterElections + 1) + 1 },
     )
   }
   return {

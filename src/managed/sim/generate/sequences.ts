@@ -1,6 +1,10 @@
 /**
  * Fault sequences: a few faults with a specific order and timing. Each fault is also generated alone, but chance would
  * rarely combine them like this.
+ *
+ * A fault lasts from `atMs` to `untilMs`. A fault's trigger (`when`) delays it until an event or phase, such as an
+ * election. `electionMs` is the election timeout, `delayMs` the mean message delay, and spares are nodes that may join
+ * later. A `clog` holds back a link's messages.
  */
 import type { Random } from '#core/base'
 import type { MemberChange } from '../../core/machine'
@@ -112,11 +116,11 @@ const leftBehind: FaultSequence = (atMs, { electionMs, ids }, random) => {
   const node = pick(random, ids) ?? 'n1'
   const backAtMs = ms(atMs + electionMs * (2 + 4 * random.next()))
   const nextMs = ms(backAtMs + electionMs * random.next())
-  const away: FaultEvent =
+  const outage: FaultEvent =
     random.next() < 0.5
       ? { kind: 'crash', node, atMs, untilMs: backAtMs }
       : { kind: 'partition', shape: 'isolate', node, atMs, untilMs: backAtMs }
-  const meanwhile: FaultEvent =
+  const secondFault: FaultEvent =
     random.next() < 0.5
       ? {
           kind: 'crash',
@@ -133,7 +137,7 @@ const leftBehind: FaultSequence = (atMs, { electionMs, ids }, random) => {
           atMs: backAtMs,
           untilMs: ms(nextMs + electionMs),
         }
-  return [away, meanwhile]
+  return [outage, secondFault]
 }
 
 /** All nodes lose power right after a commit, or during a write. */

@@ -1,4 +1,11 @@
-/** Generates a plan's sizes, rates and options. Each group of settings has its own random stream. */
+/**
+ * Generates a plan's sizes, rates and options. Each group of settings has its own random stream.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. A profile is a named focus, such as `reads`,
+ * that biases the generated settings and faults. A targeted profile times its faults to hit phases such as state
+ * transfer, and `options` stresses limits. "Swarm" settings are the random defaults. `oneOf` picks an argument at
+ * random, so a repeated one is likelier.
+ */
 import type { Random } from '#core/base'
 import type { ProtocolName } from '../../core/machine'
 import type {
@@ -101,13 +108,13 @@ export function generateClocks(
   seed: number,
 ): readonly ClockPlan[] {
   const random = streamOf(seed, 'draw clocks')
-  const isEven = random.next() < 0.3
+  const areClocksExact = random.next() < 0.3
   // With leases, clocks stay within the drift bound that the leases assume.
   const driftMax = options.readMode === 'lease' ? options.clockDriftMax / 2 : oneOf(random, 0.001, 0.05, 0.3)
   return ids.map((node) => ({
     node,
-    rate: isEven ? 1 : rounded(1 + between(random, -driftMax, driftMax)),
-    skewMs: isEven ? 0 : random.integer(0, 3 * tickMs),
+    rate: areClocksExact ? 1 : rounded(1 + between(random, -driftMax, driftMax)),
+    skewMs: areClocksExact ? 0 : random.integer(0, 3 * tickMs),
   }))
 }
 
@@ -246,7 +253,10 @@ const BEHAVIOURS: readonly ByzantineBehaviour[] = [
   'foresee',
 ]
 
-/** Generates at most f Byzantine members, including twins. */
+/**
+ * Generates at most f Byzantine members, including twins. Twins are two correct copies under one identity, and a `liar`
+ * follows one of `BEHAVIOURS`.
+ */
 export function generateByzantine(
   protocol: ProtocolName,
   profile: Profile,

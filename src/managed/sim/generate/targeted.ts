@@ -2,6 +2,9 @@
  * Generates fault schedules that target cells of the coverage matrix (fault kind by phase) about evenly. Each step
  * provokes a phase and adds a fault that waits for it. Purely random schedules miss the rarest cells for thousands of
  * seeds.
+ *
+ * A phase is what the cluster is doing, such as an election. Spares are nodes that may join later, and damage is
+ * permanent disk corruption.
  */
 import type { Random } from '#core/base'
 import type { MemberChange, ProtocolName } from '../../core/machine'
@@ -38,18 +41,22 @@ interface TargetedContext extends ScheduleContext {
   /** Disks may be damaged, so only learners are added and removed. */
   readonly isLearnersOnly: boolean
   /** The spares that are members by now, if all changes succeeded. */
-  readonly present: Set<string>
+  readonly joinedSpares: Set<string>
 }
 
 export function generateTargeted(targets: readonly Phase[], base: ScheduleContext): readonly FaultEvent[] {
   const random = streamOf(base.seed, `draw ${base.profile}`)
-  const isChanging = random.next() < 0.5 && base.protocol !== 'pbft'
-  const context: TargetedContext = { ...base, isLearnersOnly: !isChanging && base.damageMax > 0, present: new Set() }
+  const changesVoters = random.next() < 0.5 && base.protocol !== 'pbft'
+  const context: TargetedContext = {
+    ...base,
+    isLearnersOnly: !changesVoters && base.damageMax > 0,
+    joinedSpares: new Set(),
+  }
   // As in swarm schedules, voters do not change if disks may be damaged.
   const mayChange = !context.isLearnersOnly || base.spares.length > 0
   const kinds = FAULT_KINDS.filter(
     (kind) =>
-      isPossible(kind, base) && !(isChanging && DAMAGING.includes(kind)) && (mayChange || kind !== 'change-members'),
+      isPossible(kind, base) && !(changesVoters && DAMAGING.includes(kind)) && (mayChange || kind !== 'change-members'),
   )
   const weighted = kinds.flatMap((kind) =>
     RARE.includes(kind) ? Array.from({ length: RARE_WEIGHT }, () => kind) : [kind],
@@ -88,18 +95,18 @@ function generateStep(
 ): readonly FaultEvent[] {
   const fault = generateFault(kind, atMs, context, random, damageable, alreadyDamaged)
   if (fault === null) return []
-  const reading = fault.kind === 'misdirected-read' ? generateMisdirectedRead(fault, phase, context, random) : [fault]
-  const waiting = reading.map((each): FaultEvent => ({ ...each, when: `in-${phase}` }))
+  const faults = fault.kind === 'misdirected-read' ? generateMisdirectedRead(fault, phase, context, random) : [fault]
+  const triggeredFaults = faults.map((each): FaultEvent => ({ ...each, when: `in-${phase}` }))
   switch (phase) {
     case 'idle':
     case 'snapshot':
-      return waiting
+      return triggeredFaults
     case 'election':
-      return [...waiting, provokeElection(kind, atMs, context, random)]
+      return [...triggeredFaults, provokeElection(kind, atMs, context, random)]
     case 'reconfiguration':
-      return [...waiting, ...generateChanges(atMs, context, random)]
+      return [...triggeredFaults, ...generateChanges(atMs, context, random)]
     case 'state-transfer':
-      return provokeStateTransfer(waiting, atMs, context, random)
+      return provokeStateTransfer(triggeredFaults, atMs, context, random)
   }
 }
 
@@ -152,21 +159,21 @@ function provokeElection(
 
 /** Several membership changes in a row, since a leader refuses one while it is new or has another in flight. */
 function generateChanges(atMs: number, context: TargetedContext, random: Random): readonly FaultEvent[] {
-  const every = context.electionMs * (0.3 + random.next())
+  const intervalMs = context.electionMs * (0.3 + random.next())
   return Array.from({ length: 1 + random.integer(0, 3) }, (_, i) =>
-    generateSpareChange(Math.round(atMs + 1 + i * every), context, random),
+    generateSpareChange(Math.round(atMs + 1 + i * intervalMs), context, random),
   )
 }
 
 /** Adds or removes a spare, or sometimes makes an arbitrary membership change. */
 function generateSpareChange(atMs: number, context: TargetedContext, random: Random): FaultEvent {
-  const { spares, present, isLearnersOnly } = context
+  const { spares, joinedSpares, isLearnersOnly } = context
   const id = pick(random, spares)
   if (id === undefined || (!isLearnersOnly && random.next() < 0.2)) return generateChange(atMs, {}, context, random)
   const isWitness = id === witnessOf(context)
-  const isJoining = !present.has(id)
-  if (isJoining) present.add(id)
-  else present.delete(id)
+  const isJoining = !joinedSpares.has(id)
+  if (isJoining) joinedSpares.add(id)
+  else joinedSpares.delete(id)
   const member = isWitness ? 'witness' : isLearnersOnly || random.next() < 0.3 ? 'learner' : 'voter'
   const change: MemberChange = isJoining
     ? { kind: 'set', id, address: id, member, promote: !isLearnersOnly && random.next() < 0.5 }
@@ -180,7 +187,7 @@ function generateSpareChange(atMs: number, context: TargetedContext, random: Ran
  * its return, or a new member is added.
  */
 function provokeStateTransfer(
-  waiting: readonly FaultEvent[],
+  triggeredFaults: readonly FaultEvent[],
   atMs: number,
   context: TargetedContext,
   random: Random,
@@ -188,7 +195,7 @@ function provokeStateTransfer(
   const { ids, spares, electionMs } = context
   const spare = pick(random, spares)
   if (spare !== undefined && spare !== witnessOf(context) && random.next() < 0.3)
-    return [...waiting, ...generateChanges(atMs, context, random)]
+    return [...triggeredFaults, ...generateChanges(atMs, context, random)]
   const node = pick(random, ids) ?? 'n1'
   const backAtMs = Math.round(atMs + electionMs * (1.5 + 2.5 * random.next()))
   const away: FaultEvent =
@@ -198,7 +205,7 @@ function provokeStateTransfer(
   const isAtReceiver = random.next() < RECEIVER_SHARE
   return [
     away,
-    ...waiting.map((fault) =>
+    ...triggeredFaults.map((fault) =>
       delayedAndRedirected(fault, backAtMs - atMs, isAtReceiver && fault.kind !== 'misdirected-read' ? node : null),
     ),
   ]
@@ -208,6 +215,12 @@ function provokeStateTransfer(
  * Delays a fault and redirects it to `node`. Disk damage is not redirected: its victims are fixed for the whole plan.
  */
 function delayedAndRedirected(fault: FaultEvent, byMs: number, node: string | null): FaultEvent {
-  const later = { ...fault, atMs: fault.atMs + byMs, ...('untilMs' in fault ? { untilMs: fault.untilMs + byMs } : {}) }
-  return node !== null && 'node' in later && !DAMAGING.includes(later.kind) ? { ...later, node } : later
+  const delayedFault = {
+    ...fault,
+    atMs: fault.atMs + byMs,
+    ...('untilMs' in fault ? { untilMs: fault.untilMs + byMs } : {}),
+  }
+  return node !== null && 'node' in delayedFault && !DAMAGING.includes(delayedFault.kind)
+    ? { ...delayedFault, node }
+    : delayedFault
 }

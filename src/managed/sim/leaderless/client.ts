@@ -1,6 +1,11 @@
 /**
  * A client of a leaderless group. It sends one request at a time to any member, at the run's level, and never retries a
  * write.
+ *
+ * A session's position records the writes that it has observed. Replies report it in `standing`, and `demand` builds
+ * the next request's consistency requirement from it, which a member may reject as `unmet`. An `Intent` describes a
+ * write for the checker: the value that it adds, the values that it `saw` and replaces, and whether it removes unread
+ * ones (`isBlind`). `cluster.call` schedules a callback in virtual time.
  */
 import { utf8Encode, type Random } from '#core/base'
 import { SessionPositions } from '../../core/machine'
@@ -116,7 +121,7 @@ export class LeaderlessClient {
     if (this.#member === null || this.#random.next() < MOVE_SHARE)
       this.#member = pick(this.#random, cluster.founders)?.id ?? 'n1'
     const node = cluster.node(this.#member)
-    const demand = this.#positions.demand(history.level)
+    const requirement = this.#positions.demand(history.level)
     const complete = history.invoke(`c${this.#index + 1}.${this.#session}`, key, intent, node.id)
     let isEnded = false
     const end = (outcome: Outcome): void => {
@@ -124,7 +129,7 @@ export class LeaderlessClient {
       isEnded = true
       const reply = 'reply' in outcome ? decodeReply(outcome.reply) : null
       if (reply?.kind === 'needs-agreement' || (outcome.kind === 'unmet' && outcome.why === 'level-refused'))
-        history.refused(demand.level)
+        history.refused(requirement.level)
       complete(reply ?? (outcome.kind === 'unknown' && intent ? 'unknown' : 'fail'))
       this.#onOutcome(key, outcome, reply)
     }
@@ -146,8 +151,8 @@ export class LeaderlessClient {
       0,
       `c${this.#index + 1}`,
       ({ driver }: SimulatedNode) => {
-        if (operation) driver?.propose(bytes, done, undefined, demand)
-        else driver?.read(bytes, done, undefined, demand)
+        if (operation) driver?.propose(bytes, done, undefined, requirement)
+        else driver?.read(bytes, done, undefined, requirement)
       },
     )
     // Longer than two rounds between members take.

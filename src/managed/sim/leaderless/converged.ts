@@ -10,10 +10,11 @@ export function whyNotConverged(nodes: readonly SimulatedNode[]): string | null 
     if (driver === null) return `${id} is down.`
     if (driver.state.hash() !== hash)
       return `${id} is in state ${driver.state.hash()}, another one in ${hash ?? 'none'}.`
+    // `refill` is a rebuild in progress, and `store.kept` counts what is retained for peers.
     const { refill, peers, store } = driver.describe()
     if (refill !== undefined) return `${id} is still being filled.`
-    const behind = peers.find(({ lag }) => lag.entries !== 0n)
-    if (behind) return `${id} does not know that ${behind.id} holds all its writes.`
+    const laggard = peers.find(({ lag }) => lag.entries !== 0n)
+    if (laggard) return `${id} does not know that ${laggard.id} holds all its writes.`
     if (store && store.kept.updates > 0)
       return `${id} still keeps ${store.kept.updates} updates or deletions for the others.`
   }

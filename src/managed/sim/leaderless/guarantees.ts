@@ -20,7 +20,7 @@ export interface RecordedWrite {
 
 type MustBeVisible = (write: RecordedWrite) => boolean
 
-const broken = (invariant: string, message: string): InvariantFailure => ({
+const failure = (invariant: string, message: string): InvariantFailure => ({
   invariant,
   source: 'docs/internals/simulator.md, stores',
   message,
@@ -37,7 +37,7 @@ export function checkCounter(
   const [least, most] = [sum(writes.filter(mustBeVisible)), sum(writes)]
   return count >= least && count <= most
     ? null
-    : broken('Every Change Once', `Counter ${key} shows ${count}; its changes add up to between ${least} and ${most}.`)
+    : failure('Every Change Once', `Counter ${key} shows ${count}; its changes add up to between ${least} and ${most}.`)
 }
 
 /** `isOrdered`: a removal has seen every add that was acknowledged before it began. */
@@ -57,13 +57,13 @@ export function checkSet(
       removals(add).every(({ ackedAtMs }) => ackedAtMs < add.invokedAtMs),
   )
   if (lost)
-    return broken('Add Wins', `Set ${key} lacks ${String(lost.value)}, which was added after every removal of it.`)
+    return failure('Add Wins', `Set ${key} lacks ${String(lost.value)}, which was added after every removal of it.`)
   const isRemoved = (add: RecordedWrite): boolean =>
     isOrdered && removals(add).some((removal) => mustBeVisible(removal) && add.ackedAtMs < removal.invokedAtMs)
   const resurrected = shown.find((element) => writes.every((add) => add.value !== element || isRemoved(add)))
   return resurrected === undefined
     ? null
-    : broken('Add Wins', `Set ${key} shows ${resurrected}, which was removed after every add of it.`)
+    : failure('Add Wins', `Set ${key} shows ${resurrected}, which was removed after every add of it.`)
 }
 
 /** A read shows no value that a visible write replaced, and every required value that no write replaced. */
@@ -80,7 +80,7 @@ export function checkSiblings(
     for (const value of write.saw) {
       replaced.add(value)
       if (shown.includes(value) && (mustBeVisible(write) || shown.includes(String(write.value)))) {
-        return broken(
+        return failure(
           'Siblings Concurrent',
           `Key ${key} still shows ${value}, although the writer of ${write.value ?? 'a deletion'} had seen it.`,
         )
@@ -96,7 +96,7 @@ export function checkSiblings(
       !shown.includes(String(write.value)),
   )
   return lost
-    ? broken(
+    ? failure(
         'Nothing Lost',
         `Key ${key} lacks ${String(lost.value)}, which was acknowledged and which no writer had seen.`,
       )
@@ -112,5 +112,5 @@ export function checkOrigin(
   const invented = shown.find((each) => !writes.some(({ value }) => value === each))
   return invented === undefined
     ? null
-    : broken('Nothing Invented', `Key ${key} shows ${invented}, whose write was refused or never made.`)
+    : failure('Nothing Invented', `Key ${key} shows ${invented}, whose write was refused or never made.`)
 }

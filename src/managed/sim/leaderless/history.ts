@@ -1,4 +1,9 @@
-/** Records the client history of a leaderless group, and checks it against the run's consistency level. */
+/**
+ * Records the client history of a leaderless group, and checks it against the run's consistency level.
+ *
+ * A key's first letter gives its type: c counter, s set, r register, d register with deletions. `broken` is a
+ * violation, or null.
+ */
 import { utf8Decode } from '#core/base'
 import { HistoryRecorder, type Value } from '../../core/checker'
 import { LEVELS, type Level } from '../../core/machine'
@@ -11,6 +16,7 @@ import type { Workload } from '../workload'
 import { checkAtLevel } from '../workload/levels'
 import { checkCounter, checkOrigin, checkSet, checkSiblings, type RecordedWrite } from './guarantees'
 
+/** What a write adds, the values that it replaces, and whether it also removes unread ones. */
 export type Intent = Pick<RecordedWrite, 'value' | 'saw' | 'isBlind'>
 
 const REFUSALS = new Set<Reply['kind']>(['needs-agreement', 'limit-reached', 'bad-context'])
@@ -56,6 +62,7 @@ export class LeaderlessHistory {
     return this.#cluster.nodes.reduce((sum, { rebuilds }) => sum + rebuilds, 0) >= this.#plan.write
   }
 
+  /** Falls back to the next weaker level after a member has refused this one. */
   refused(level: Level): void {
     if (level === this.level) this.level = LEVELS[LEVELS.indexOf(level) + 1] ?? level
   }
@@ -74,8 +81,13 @@ export class LeaderlessHistory {
     const f =
       intent === null ? 'read' : queryOf(key).kind === 'versions' ? 'write' : intent.value === null ? 'remove' : 'add'
     const input = (f === 'remove' ? intent?.saw[0] : intent?.value) ?? null
-    const about = { client: process, operation: this.#recorder.invoke(process, f, key, input, invokedAtMs), f, key }
-    if (trace.hasListener) trace.emit({ kind: 'invoked', atMs: invokedAtMs, ...about, value: formatValue(input) })
+    const eventFields = {
+      client: process,
+      operation: this.#recorder.invoke(process, f, key, input, invokedAtMs),
+      f,
+      key,
+    }
+    if (trace.hasListener) trace.emit({ kind: 'invoked', atMs: invokedAtMs, ...eventFields, value: formatValue(input) })
     return (end) => {
       const outcome = typeof end === 'string' ? end : REFUSALS.has(end.kind) ? 'fail' : 'ok'
       const output =
@@ -84,11 +96,18 @@ export class LeaderlessHistory {
       if (write && outcome === 'ok') write.ackedAtMs = cluster.nowMs
       if (outcome === 'ok')
         this.#workload.completedInvokedAtMs = Math.max(this.#workload.completedInvokedAtMs, invokedAtMs)
-      this.#recorder.complete(about.operation, outcome === 'unknown' ? 'info' : outcome, output, cluster.nowMs)
+      this.#recorder.complete(eventFields.operation, outcome === 'unknown' ? 'info' : outcome, output, cluster.nowMs)
       trace.counts[outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown']++
       trace.hash.text(formatValue(output) ?? outcome)
       if (trace.hasListener)
-        trace.emit({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value: formatValue(output), node })
+        trace.emit({
+          kind: 'completed',
+          atMs: cluster.nowMs,
+          ...eventFields,
+          outcome,
+          value: formatValue(output),
+          node,
+        })
     }
   }
 

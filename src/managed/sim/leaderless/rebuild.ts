@@ -1,4 +1,9 @@
-/** The simulated operator of a leaderless group rebuilds a damaged member from an empty disk, under the same name. */
+/**
+ * The simulated operator of a leaderless group rebuilds a damaged member from an empty disk, under the same name.
+ *
+ * `isDamaged` means that a disk is corrupt, `isRotten` that recovery has detected it, and `downBy` counts the faults
+ * that hold a node down.
+ */
 import type { Cluster } from '../cluster'
 import type { SimulatedNode } from '../node'
 

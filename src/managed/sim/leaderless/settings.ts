@@ -1,5 +1,9 @@
 /**
  * Generates the plan settings of a leaderless group: R, W, the conflict policy, the consistency level and clock skews.
+ *
+ * A profile is a named focus, such as `reads`, that biases the generated settings and faults. A fault's trigger
+ * (`when`) delays it until an event or phase, such as an election. `oneOf` picks an argument at random, so a repeated
+ * one is likelier.
  */
 import type { Level, ProtocolName } from '../../core/machine'
 import { PROTOCOLS } from '../../core/protocols'

@@ -1,4 +1,10 @@
-/** The nemesis, as in Jepsen: injects each fault of the plan at its time or trigger, and undoes it when it ends. */
+/**
+ * The nemesis, as in Jepsen: injects each fault of the plan at its time or trigger, and undoes it when it ends.
+ *
+ * A fault's trigger (`when`) delays it until an event or phase, such as an election. An `in-` trigger requires the
+ * phase under which test coverage counts the fault. Explicit faults occur only in hand-written plans. `downBy` and
+ * `pausedBy` count a node's overlapping faults. `cluster.call` schedules a callback in virtual time.
+ */
 import { unreachable } from '#core/base'
 import type { Cluster } from '../cluster'
 import { NetworkFaultInjector } from '../network'
@@ -23,6 +29,7 @@ export class Nemesis {
   #waiting: { readonly fault: FaultEvent; readonly index: number; readonly sinceMs: number }[] = []
   readonly #networkFaults: NetworkFaultInjector
   isStopped = false
+  /** Elections and commits since a fault last began to wait for its trigger. */
   #elections = 0
   #commits = 0
 
@@ -146,6 +153,7 @@ export class Nemesis {
     for (const index of [...this.#active.keys()]) this.#end(index)
   }
 
+  /** Resolves an id, `leader` or `follower`. Null if no node matches. */
   #node(name: NodeName): SimulatedNode | null {
     const cluster = this.#cluster
     const up = cluster.nodes.filter((node) => node.isUp && node.copy === 0)

@@ -1,4 +1,9 @@
-/** The simulated operator: sends leadership transfers and membership changes to the leader, as the console does. */
+/**
+ * The simulated operator: sends leadership transfers and membership changes to the leader, as the console does.
+ *
+ * Like other fault injectors, both actions return an undo function (here a no-op), or null if they could not be
+ * attempted.
+ */
 import type { MemberChange } from '../../core/machine'
 import type { Cluster } from '../cluster'
 import type { SimulatedNode } from '../node'

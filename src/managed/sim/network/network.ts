@@ -1,6 +1,8 @@
 /**
  * The simulated network. Every ordered pair of nodes is a link with its own random stream. A link is FIFO, like a
  * connection, except for messages picked for reordering. Cutting a link also loses its in-flight messages.
+ *
+ * A share is a probability. A clogged link holds its messages back until a given time.
  */
 import { present, type Random } from '#core/base'
 import type { DelayShape, ExplicitFault, NetworkPlan, Synchrony } from '../plan'
@@ -173,6 +175,7 @@ const PARTITIONED = { kind: 'lost', why: 'partition' } as const
 const DROPPED = { kind: 'lost', why: 'dropped' } as const
 const LOST = { kind: 'lost', why: 'loss' } as const
 
+/** Counts a message against the pending `drop` faults. True if one of them drops it. */
 function takeDrop(link: Link): boolean {
   let isHit = false
   for (const drop of link.drops) if (--drop.left === 0) isHit = true

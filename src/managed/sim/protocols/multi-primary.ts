@@ -1,4 +1,8 @@
-/** The simulator's adapter for multi-primary replication. */
+/**
+ * The simulator's adapter for multi-primary replication.
+ *
+ * `store` has the run's conflict policy. `issued` and `behave` are hooks for Byzantine protocols, unused here.
+ */
 import { present } from '#core/base'
 import { multiPrimaryProtocol } from '../../core/replication/multi-primary'
 import { MULTI_PRIMARY_INVARIANTS } from '../invariants/multi-primary'
@@ -10,7 +14,7 @@ export const multiPrimaryAdapter: Adapter = {
   name: 'multi-primary',
   begin: ({ store }) => ({
     open: (_id, _copy, isRebuild) =>
-      multiPrimaryProtocol({ ...present(store, 'the plan is of a store'), isRefill: isRebuild }),
+      multiPrimaryProtocol({ ...present(store, 'the plan has leaderless settings'), isRefill: isRebuild }),
     issued: () => undefined,
     behave: () => undefined,
   }),

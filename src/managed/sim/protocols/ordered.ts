@@ -1,4 +1,9 @@
-/** The simulator's adapter for primary-backup and chain replication. */
+/**
+ * The simulator's adapter for primary-backup and chain replication.
+ *
+ * A separate configuration group decides their membership, and joiners are members that are catching up. `issued` and
+ * `behave` are hooks for Byzantine protocols, unused here.
+ */
 import { orderedProtocol, type OrderedMachine, type OrderedName } from '../../core/replication/ordered'
 import { ORDERED_INVARIANTS } from '../invariants/ordered'
 import type { Adapter } from './adapter'

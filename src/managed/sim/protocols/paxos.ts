@@ -1,4 +1,8 @@
-/** The simulator's adapter for Multi-Paxos. */
+/**
+ * The simulator's adapter for Multi-Paxos.
+ *
+ * `issued` and `behave` are hooks for Byzantine protocols, unused here.
+ */
 import type { Protocol, ProtocolMachine } from '../../core/machine'
 import { ordinalOf, paxosProtocol, roundOf, type PaxosMachine } from '../../core/paxos'
 import { paxosInvariants } from '../invariants/paxos'

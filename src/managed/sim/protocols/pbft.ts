@@ -1,4 +1,9 @@
-/** The simulator's adapter for PBFT: simulated signatures, Byzantine replicas, and the clients' tally of replies. */
+/**
+ * The simulator's adapter for PBFT: simulated signatures, Byzantine replicas, and the clients' tally of replies.
+ *
+ * A `liar` is a replica with a scripted Byzantine behaviour. `isWatched` makes replicas record their actions for the
+ * invariants, and `weakSize` is f + 1.
+ */
 import { toHex } from '#core/base'
 import type { Protocol } from '../../core/machine'
 import { byzantineProtocol, pbftProtocol, ReplyQuorum, REQUEST_WINDOW, type ByzantineMachine } from '../../core/pbft'

@@ -1,4 +1,9 @@
-/** The simulator's adapter for Dynamo-style quorum replication. */
+/**
+ * The simulator's adapter for Dynamo-style quorum replication.
+ *
+ * `store` has the run's quorum sizes and conflict policy. `issued` and `behave` are hooks for Byzantine protocols,
+ * unused here.
+ */
 import { present } from '#core/base'
 import { quorumProtocol } from '../../core/replication/quorum'
 import { QUORUM_INVARIANTS } from '../invariants/quorum'
@@ -10,7 +15,7 @@ export const quorumAdapter: Adapter = {
   name: 'quorum',
   begin: ({ store }) => ({
     open: (_id, _copy, isRebuild) =>
-      quorumProtocol({ ...present(store, 'the plan is of a store'), isRefill: isRebuild }),
+      quorumProtocol({ ...present(store, 'the plan has leaderless settings'), isRefill: isRebuild }),
     issued: () => undefined,
     behave: () => undefined,
   }),

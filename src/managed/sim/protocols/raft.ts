@@ -1,4 +1,8 @@
-/** The simulator's adapter for Raft. */
+/**
+ * The simulator's adapter for Raft.
+ *
+ * `issued` and `behave` are hooks for Byzantine protocols, unused here.
+ */
 import { RAFT_OPTIONS, raftProtocol, type RaftMachine } from '../../core/raft'
 import type { Protocol, ProtocolMachine } from '../../core/machine'
 import { RAFT_INVARIANTS } from '../invariants/raft'

@@ -116,7 +116,7 @@ export class RaftRecorder {
     const kind = message === null ? undefined : KINDS[message.kind]
     const traced = this.#traced.get(bytes)?.get(this.#id)
     if (kind !== undefined)
-      this.#event(`Receive${kind[1]}`, this.#state, present(traced, `a message of ${from} was told when it was sent`))
+      this.#event(`Receive${kind[1]}`, this.#state, present(traced, `a message of ${from} was traced when it was sent`))
   }
 
   /** Call after any input, to trace the resulting state changes. */

@@ -1,6 +1,9 @@
 /**
  * Builds the plan of a scripted run: a reliable network, fast disks and exact clocks, unless the scenario overrides
  * them.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. `store` has the settings of a leaderless
+ * group, and `configuration` those of an external membership service.
  */
 import { PROTOCOLS } from '../../core/protocols'
 import {

@@ -1,4 +1,10 @@
-/** Runs scripted clients, which perform fixed reads and writes for the theory scenarios, and records their history. */
+/**
+ * Runs scripted clients, which perform fixed reads and writes for the theory scenarios, and records their history.
+ *
+ * A session's position records the writes that it has observed. Replies report it in `standing`, and `demand` builds
+ * the next request's consistency requirement from it, which a member may reject as `unmet`. `plan.store` is set only
+ * for a leaderless group. `patienceMs` is the request timeout. `cluster.call` schedules a callback in virtual time.
+ */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { HistoryRecorder, formatValue, type Operation, type Value } from '../../core/checker'
 import { SessionPositions, type Level } from '../../core/machine'
@@ -90,7 +96,7 @@ export class Script {
             f === 'add' ? { kind: 'add', key, delta: 1 } : { kind: 'put', key, value: utf8Encode(String(input)) },
             0,
           )
-    const about = {
+    const eventFields = {
       client: actor.plan.name,
       operation: this.#recorder.invoke(actor.plan.name, f, key, input, cluster.nowMs),
       f,
@@ -101,7 +107,12 @@ export class Script {
       cluster.appliedLog.proposed(bytes)
       this.#commands.set(fingerprint(bytes), `${f} ${key} ${input}`)
     }
-    cluster.trace.emit({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input === null ? null : String(input) })
+    cluster.trace.emit({
+      kind: 'invoked',
+      atMs: cluster.nowMs,
+      ...eventFields,
+      value: input === null ? null : String(input),
+    })
     const request: Request = {
       step,
       bytes,
@@ -113,7 +124,7 @@ export class Script {
       end: (outcome, value = null) => {
         if (request.isEnded) return
         request.isEnded = true
-        this.#recorder.complete(about.operation, outcome === 'unknown' ? 'info' : outcome, value, cluster.nowMs)
+        this.#recorder.complete(eventFields.operation, outcome === 'unknown' ? 'info' : outcome, value, cluster.nowMs)
         cluster.trace.counts[
           outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown'
         ]++
@@ -121,7 +132,7 @@ export class Script {
         cluster.trace.emit({
           kind: 'completed',
           atMs: cluster.nowMs,
-          ...about,
+          ...eventFields,
           outcome,
           value: value === null ? null : formatValue(value),
           node: request.responses.node,
@@ -183,12 +194,12 @@ class Actor {
       plan: { store, timing },
     } = cluster
     const attempt = ++request.attempt
-    const at = request.step.at ?? ids[this.#leader % ids.length] ?? 'n1'
-    request.responses.node = at
+    const memberId = request.step.at ?? ids[this.#leader % ids.length] ?? 'n1'
+    request.responses.node = memberId
     // Under BFT the request goes to all members. Of twins, it reaches the copy that the client's own member is routed
     // to.
-    for (const id of this.#repliesNeeded > 1 ? ids : [at])
-      this.#send(request, attempt, cluster.twins.receiver(cluster.node(id), at, 0))
+    for (const id of this.#repliesNeeded > 1 ? ids : [memberId])
+      this.#send(request, attempt, cluster.twins.receiver(cluster.node(id), memberId, 0))
     // No resend: a leaderless group would apply a write twice.
     if (store) return
     cluster.call(cluster.nowMs + RESEND_ELECTIONS * timing.electionTicks * timing.tickMs, () => {
@@ -215,10 +226,10 @@ class Actor {
     // A process that is down refuses the connection.
     if (!node.isUp) return done({ kind: 'busy' })
     const positions = this.plan.hasSession === false ? new SessionPositions() : this.#positions
-    const demand = this.#repliesNeeded > 1 ? undefined : positions.demand(request.level)
+    const requirement = this.#repliesNeeded > 1 ? undefined : positions.demand(request.level)
     cluster.queue.push(arrivesAtMs, EVENTS.request, node, 0, 0, this.plan.name, ({ driver }: SimulatedNode) => {
-      if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
-      else driver?.propose(request.bytes, done, undefined, demand)
+      if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, requirement)
+      else driver?.propose(request.bytes, done, undefined, requirement)
     })
   }
 

@@ -20,7 +20,7 @@ export interface SessionEnvironment {
     readonly network: Network
     readonly trace: Trace
     call(atMs: number, run: () => void): void
-    fail(broken: InvariantFailure, nodeId: null): void
+    fail(failure: InvariantFailure, nodeId: null): void
   }
   readonly kind: 'leader' | 'quorum' | 'shards'
   readonly memberIds: readonly string[]

@@ -1,4 +1,9 @@
-/** The server side of the production client's simulated connections, for a single group and for a sharded cluster. */
+/**
+ * The server side of the production client's simulated connections, for a single group and for a sharded cluster.
+ *
+ * A `demand` is a request's consistency requirement. `issued` and `proposed` register a command as a real client's, for
+ * authentication and the Validity check.
+ */
 import { encodeReply } from '../../core/statemachine'
 import type { ClientReply } from '../../core/wire'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'

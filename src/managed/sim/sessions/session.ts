@@ -2,6 +2,9 @@
  * Drives the production client (core/client), alongside the workload's adversarial clients. It increments counters and
  * reads them at one consistency level, with several requests in flight. Sequence numbers, retries and the session's
  * position are left to the client under test.
+ *
+ * A position records how much of the log a session has observed. A `Counter` models one key, and supplies the check for
+ * each reply.
  */
 import { present, type Random } from '#core/base'
 import {
@@ -127,7 +130,7 @@ export class RealSession {
       repeatable: true,
       deadlineMs: client.nowMs() + DEADLINE_MS,
       done: (outcome) => {
-        this.#ended(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome, check)
+        this.#onOutcome(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome, check)
       },
     })
   }
@@ -148,11 +151,11 @@ export class RealSession {
           notExactlyOnce(`An addition to ${counter.key} ended before its deadline: ${outcome.message}`),
           null,
         )
-      this.#ended(outcome, check)
+      this.#onOutcome(outcome, check)
     })
   }
 
-  #ended(outcome: OperationOutcome, check: (value: number) => InvariantFailure | null): void {
+  #onOutcome(outcome: OperationOutcome, check: (value: number) => InvariantFailure | null): void {
     const { cluster } = this.#environment
     const { counts, hash } = cluster.trace
     this.#inFlight--
@@ -161,10 +164,10 @@ export class RealSession {
       return void counts[outcome.kind === 'failed' ? 'operationsFailed' : 'operationsUnknown']++
     counts.operationsOk++
     const { reply } = outcome
-    const broken =
+    const failure =
       reply.kind === 'number'
         ? check(reply.value)
         : notExactlyOnce(`A request for a counter was answered ${reply.kind}.`)
-    if (broken !== null) cluster.fail(broken, null)
+    if (failure !== null) cluster.fail(failure, null)
   }
 }

@@ -1,6 +1,9 @@
 /**
  * One incarnation of a client process of a sharded cluster: the real router and leader discovery, on the simulated
  * network.
+ *
+ * `Calls` sends a request to a group's leader and matches the reply. The router maps keys to groups by the shard table,
+ * which the configuration group stores. A `Procedure` is a generator that yields its requests and pauses to a runner.
  */
 import { assert } from '#core/base'
 import {
@@ -53,12 +56,13 @@ export class Caller {
     cluster.clients.set(address, (from, frame) => {
       if (this.#isAlive) calls.receive(from, frame)
     })
-    const ask: Environment['sendRequest'] = (request, withinMs, done) => {
+    const sendRequest: Environment['sendRequest'] = (request, withinMs, done) => {
       const { group, kind, payload } = request
       assert(
         kind !== 'propose' || group === CONFIGURATION_GROUP || !isForMembersOnly(payload),
         'a client sends no step that is for members only',
       )
+      // In three-phase commit, a pre-commit to a participant shows that all voted yes. Faults may wait for that moment.
       const step = decodeLedgerRequest(payload)
       const coordinator = step?.kind === 'pre-commit' ? coordinatorOf(step.id) : group
       if (coordinator !== group) cluster.steps.happened('voted', { coordinator, participant: group, stepping: group })
@@ -66,7 +70,7 @@ export class Caller {
     }
     this.#io = environmentWhile(
       {
-        sendRequest: ask,
+        sendRequest,
         random,
         after: (ms, then) => {
           calls.after(ms, then)

@@ -1,4 +1,10 @@
-/** The fault-free, idle plan of a sharded cluster, on which scripted scenarios and generated plans build. */
+/**
+ * The fault-free, idle plan of a sharded cluster, on which scripted scenarios and generated plans build.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults. `pageBytes` sizes the batches of a slot move,
+ * `rushMs` is how long clients skip their pauses after a step of one, `patienceMs` is their timeout, and `filled` the
+ * preloaded keys.
+ */
 import type { ShardOverrides, ShardPlan, ShardProfile } from './plan'
 
 /** By this time the groups of a calm plan have leaders. */

@@ -1,6 +1,10 @@
 /**
  * The clients of a sharded simulation: the random workload, and the operator, which also preloads keys and runs the
  * script.
+ *
+ * A `Caller` is one client process, and the oracle is the checker that replays all logs. A `Procedure` is a generator
+ * that yields its requests and pauses to a runner. `filled` means preloaded keys, and `patienceMs` is the request
+ * timeout.
  */
 import { assert, utf8Encode } from '#core/base'
 import { all, ownerOf, parseSaga, parseTransaction, pause, type Procedure } from '../../core/shards'
@@ -120,6 +124,7 @@ export class Clients implements World {
     const requests = new Requests(this, client)
     const total = REQUEST_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0)
     for (;;) {
+      // The pause is cut short within `rushMs` of a slot move's last step, so that requests race with the move.
       const untilMs = this.cluster.nowMs + exponential(client.random, thinkMs)
       do
         yield* pause(

@@ -1,4 +1,10 @@
-/** The processes of a sharded cluster, and the network between them and their clients. */
+/**
+ * The processes of a sharded cluster, and the network between them and their clients.
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. A fault hits its target (`whom`) at a time, or `after` a named step of a slot move, commit or saga. A
+ * turn is one iteration of a node's event loop, and `founders` are a group's initial members.
+ */
 import { AssertionError, assert, type Random } from '#core/base'
 import type { MachineEvent } from '../../core/machine'
 import type { ReportedMember, ShardTable } from '#core/observation'
@@ -84,15 +90,15 @@ export class ShardCluster {
     this.queue.push(quantise(Math.max(atMs, this.nowMs)), 0, null, 0, 0, '', run)
   }
 
-  emit(kind: ShardEvent['kind'], text: string, about?: Omit<ShardEvent, 'kind' | 'atMs' | 'text'>): void {
+  emit(kind: ShardEvent['kind'], text: string, details?: Omit<ShardEvent, 'kind' | 'atMs' | 'text'>): void {
     this.trace.hash.text(text)
-    this.#onEvent?.({ kind, atMs: this.nowMs, text, ...about })
+    this.#onEvent?.({ kind, atMs: this.nowMs, text, ...details })
   }
 
-  fail(broken: InvariantFailure, nodeId: string | null = null): void {
-    if (this.violations.some(({ invariant }) => invariant === broken.invariant)) return
-    this.violations.push({ ...broken, atMs: this.nowMs, nodeId })
-    this.emit('violated', `${broken.invariant} does not hold: ${broken.message}`)
+  fail(failure: InvariantFailure, nodeId: string | null = null): void {
+    if (this.violations.some(({ invariant }) => invariant === failure.invariant)) return
+    this.violations.push({ ...failure, atMs: this.nowMs, nodeId })
+    this.emit('violated', `${failure.invariant} does not hold: ${failure.message}`)
   }
 
   /** Reports an exception in a node or a client as a violation. */

@@ -1,4 +1,8 @@
-/** English descriptions of the plans and faults of sharded clusters. */
+/**
+ * English descriptions of the plans and faults of sharded clusters.
+ *
+ * A fault hits its target (`whom`) at a time, or `after` a named step of a slot move, commit or saga.
+ */
 import { CONFIGURATION_GROUP } from '../../core/shards'
 import { describeFault } from '../nemesis'
 import type { ShardFault, ShardPlan, TableChangeRequest, Timed, FaultTarget } from './plan'

@@ -1,6 +1,12 @@
 /**
  * Generates the plan of a sharded cluster from a seed. Overrides are applied first, so that the generated parts fit
  * them.
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. A fault hits its target (`whom`) at a time, or `after` a named step of a slot move, commit or saga.
+ * The profile is the run's focus: `shards` tests moves, `transactions` and `three-phase` commits, and `kills`
+ * enumerates crashes. A bounded plan keeps the synchrony that three-phase commit assumes. `oneOf` picks an argument at
+ * random, so a repeated one is likelier.
  */
 import type { Random } from '#core/base'
 import { rangesOf, slotOf, SLOTS } from '#core/observation/slots'
@@ -37,7 +43,7 @@ export function generateShardPlan(profile: ShardProfile, seed: number, overrides
   if (profile === 'kills') return calmPlan(profile, seed, { ...killOf(seed), ...overrides })
   const random = streamOf(seed, `draw ${profile}`)
   const isThreePhase = profile === 'three-phase' || (profile === 'transactions' && random.next() < THREE_PHASE_SHARE)
-  const sized = calmPlan(profile, seed, {
+  const basePlan = calmPlan(profile, seed, {
     nodes: profile === 'shards' ? oneOf(random, 3, 4, 4, 5) : oneOf(random, 3, 5, 5),
     groups: profile === 'shards' ? oneOf(random, 1, 2, 2, 3) : oneOf(random, 2, 2, 3),
     commit: isThreePhase ? 'three-phase' : 'two-phase',
@@ -53,25 +59,25 @@ export function generateShardPlan(profile: ShardProfile, seed: number, overrides
   })
   const staysBounded =
     overrides.synchrony === undefined ? random.next() < 0.5 : overrides.synchrony.kind === 'synchronous'
-  const isBounded = sized.commit === 'three-phase' && staysBounded
+  const isBounded = basePlan.commit === 'three-phase' && staysBounded
   const faults = streamOf(seed, 'draw faults')
-  const sequence = isBounded ? NO_SEQUENCE : generateSequence(sized, streamOf(seed, 'draw scene'))
-  const sessionMove = generateSessionMove(sized, streamOf(seed, 'draw crossing'))
+  const sequence = isBounded ? NO_SEQUENCE : generateSequence(basePlan, streamOf(seed, 'draw scene'))
+  const sessionMove = generateSessionMove(basePlan, streamOf(seed, 'draw crossing'))
   const byTime = (first: Timed, second: Timed): number => first.atMs - second.atMs
   return {
-    ...sized,
-    ...(isBounded ? {} : generateConditions(sized, streamOf(seed, 'draw conditions'))),
+    ...basePlan,
+    ...(isBounded ? {} : generateConditions(basePlan, streamOf(seed, 'draw conditions'))),
     changes: [
-      ...generateChanges(sized, streamOf(seed, 'draw changes')),
+      ...generateChanges(basePlan, streamOf(seed, 'draw changes')),
       ...sequence.changes,
       ...sessionMove.changes,
     ].sort(byTime),
     faults: (isBounded
-      ? generateBoundedFaults(sized, faults)
-      : [...generateFaults(sized, faults), ...sequence.faults, ...sessionMove.faults]
+      ? generateBoundedFaults(basePlan, faults)
+      : [...generateFaults(basePlan, faults), ...sequence.faults, ...sessionMove.faults]
     ).sort(byTime),
     ...overrides,
-    workload: sized.workload,
+    workload: basePlan.workload,
   }
 }
 
@@ -92,7 +98,7 @@ function generateSessionMove({ workload, groups }: ShardPlan, random: Random): P
 }
 
 function generateWorkload(profile: ShardProfile, random: Random): Partial<ShardWorkload> {
-  const some = (): number => oneOf(random, 0, 1, 2)
+  const randomWeight = (): number => oneOf(random, 0, 1, 2)
   const common = {
     clients: oneOf(random, 2, 3, 4),
     rushMs: oneOf(random, 40, 80),
@@ -104,15 +110,21 @@ function generateWorkload(profile: ShardProfile, random: Random): Partial<ShardW
       ...common,
       thinkMs: oneOf(random, 150, 400),
       keys: oneOf(random, 3, 5),
-      mix: { 'list-append': 1 + some(), bank: some(), saga: some(), counter: oneOf(random, 0, 0, 1) },
+      mix: {
+        'list-append': 1 + randomWeight(),
+        bank: randomWeight(),
+        saga: randomWeight(),
+        counter: oneOf(random, 0, 0, 1),
+      },
     }
   }
+  // Relative weights. `filled` reads a preloaded key, `thinning` deletes one, and `level` uses weaker consistency.
   const mix = {
-    register: 1 + some(),
-    kv: some(),
-    queue: some(),
-    counter: some(),
-    level: some(),
+    register: 1 + randomWeight(),
+    kv: randomWeight(),
+    queue: randomWeight(),
+    counter: randomWeight(),
+    level: randomWeight(),
     filled: 0.3,
     thinning: 0.7,
     scan: oneOf(random, 0, 0.3),
@@ -184,7 +196,7 @@ function generateChanges(plan: ShardPlan, random: Random): (Timed & TableChangeR
 function generateTableChange(plan: ShardPlan, random: Random): TableChangeRequest {
   const nth = random.integer(0, 6)
   const first = random.integer(0, SLOTS / 2)
-  const busy = shuffled(random, keysOf(plan.workload).map(slotOf))
+  const usedSlots = shuffled(random, keysOf(plan.workload).map(slotOf))
   return oneOf<TableChangeRequest>(
     random,
     { kind: 'add' },
@@ -193,8 +205,8 @@ function generateTableChange(plan: ShardPlan, random: Random): TableChangeReques
     { kind: oneOf(random, 'balance', 'undo', 'continue') },
     { kind: 'balance', without: plan.nodes > 3 ? [`n${random.integer(1, plan.nodes + 1)}`] : [] },
     { kind: 'move', nth, slots: `${first}-${first + random.integer(0, SLOTS / 2)}` },
-    { kind: 'move', nth, slots: rangesOf(busy) },
-    { kind: 'move', nth, slots: rangesOf(busy.slice(0, 4)) },
+    { kind: 'move', nth, slots: rangesOf(usedSlots) },
+    { kind: 'move', nth, slots: rangesOf(usedSlots.slice(0, 4)) },
   )
 }
 

@@ -1,6 +1,9 @@
 /**
  * Enumerates kill -9 of every process at every step of a slot move, a cancelled move, a commit and a saga. The seed,
  * modulo the number of cases, selects one.
+ *
+ * A fault hits its target (`whom`) at a time, or `after` a named step of a slot move, commit or saga. `filled` keys are
+ * preloaded, and a `blackout` is a power loss of all nodes.
  */
 import { STARTED_MS } from './calm'
 import {

@@ -1,6 +1,10 @@
 /**
  * The liveness conditions of a sharded cluster. After the last fault, all moves and transactions must finish, no key
  * may stay locked, and all replicas must converge.
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. The oracle has the newest state of every group. The table's `plan` is its current rebalancing,
+ * `wanted` a group's target members, and a `ledger` its transaction records.
  */
 import { CONFIGURATION_GROUP, isPlanRunning, ownerOf } from '../../core/shards'
 import { SLOTS } from '#core/observation/slots'

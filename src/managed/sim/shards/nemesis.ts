@@ -1,4 +1,9 @@
-/** The nemesis of a sharded simulation: injects each fault at its time or protocol step, and undoes it when it ends. */
+/**
+ * The nemesis of a sharded simulation: injects each fault at its time or protocol step, and undoes it when it ends.
+ *
+ * A fault hits its target (`whom`) at a time, or `after` a named step of a slot move, commit or saga. A target is a
+ * node id, or a group and `who` of its members. `cluster.call` schedules a callback in virtual time.
+ */
 import { NetworkFaultInjector } from '../network'
 import type { ShardCluster } from './cluster'
 import type { ShardNode } from './node'
@@ -43,14 +48,14 @@ export class ShardNemesis {
       nodes.map(({ id }) => id),
     )
     const group = 'whom' in fault && typeof fault.whom !== 'string' ? cluster.steps.groupOf(fault.whom.group) : null
-    const about = group === null ? {} : { group, fault: { kind: fault.kind, nodes: nodes.map(({ id }) => id) } }
-    cluster.emit('fault', description, about)
+    const details = group === null ? {} : { group, fault: { kind: fault.kind, nodes: nodes.map(({ id }) => id) } }
+    cluster.emit('fault', description, details)
     const undo = this.#begin(fault, index, nodes)
     if (undo === null || !('untilMs' in fault)) return
     const endsAtMs = cluster.nowMs + fault.untilMs - fault.atMs
     this.endsAtMs = Math.max(this.endsAtMs, endsAtMs)
     cluster.call(endsAtMs, () => {
-      cluster.emit('healed', `This is over: ${description}`, about)
+      cluster.emit('healed', `This is over: ${description}`, details)
       undo()
     })
   }
@@ -61,13 +66,13 @@ export class ShardNemesis {
     const group = cluster.steps.groupOf(whom.group)
     if (group === null) return []
     const leader = cluster.leaderOf(group)
-    const groupsOf = ({ member }: ShardNode): number =>
+    const groupCountOf = ({ member }: ShardNode): number =>
       member?.table.groups.filter(({ id }) => member.driverOf(id) !== undefined).length ?? 0
     // Prefer members of few groups, so that the fault affects other groups as little as possible.
     const followers = cluster
       .votersOf(group)
       .filter((node) => node !== leader)
-      .sort((one, other) => groupsOf(one) - groupsOf(other))
+      .sort((one, other) => groupCountOf(one) - groupCountOf(other))
     const all = leader === null ? followers : [leader, ...followers]
     switch (whom.who) {
       case 'leader':

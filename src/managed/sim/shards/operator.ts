@@ -1,6 +1,10 @@
 /**
  * The simulated operator changes the shard table as the console does: conditional on the latest plan's id, and retrying
  * after an unknown outcome.
+ *
+ * The table's `plan` is its latest rebalancing, whose id a change names in `after`. `cluster.plan` is the simulation's
+ * input. `nth` picks a group, and `without` lists nodes to vacate. A `Procedure` is a generator that yields its
+ * requests and pauses to a runner.
  */
 import type { ShardTable } from '#core/observation'
 import {

@@ -1,6 +1,9 @@
 /**
  * The plan of one run of a sharded cluster: plain JSON that holds all that the run depends on. Nodes are called n1, n2,
  * ..., clients c1, c2, ...
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. A profile is the focus of a generated plan. A page is one batch of a move's keys.
  */
 import type { Timing } from '../../core/machine'
 import type { ShardTable, SlotRanges } from '#core/observation'

@@ -2,6 +2,11 @@
  * The random requests of a sharded workload: single-key operations, scans, Jepsen's list-append and bank transactions,
  * and sagas. Each records its invocation and outcome. Written values contain a "mark", a unique token by which the
  * oracle detects lost and repeated writes.
+ *
+ * A `Procedure` is a generator that yields its requests and pauses to a runner. A history entry ends as `ok`, `fail`,
+ * `info` (unknown) or `void` (omitted). Boolean results say whether the request was answered. A session's position
+ * records the writes that it has observed. Replies report it in `standing`, and `demand` builds the next request's
+ * consistency requirement from it, which a member may reject as `unmet`.
  */
 import { utf8Encode, type Random } from '#core/base'
 import type { Value } from '../../core/checker'

@@ -1,4 +1,9 @@
-/** One run of a sharded cluster: a pure function of its plan. */
+/**
+ * One run of a sharded cluster: a pure function of its plan.
+ *
+ * The plan has the settings, workload and faults. The oracle replays all groups' logs and checks them. After the faults
+ * end, all work must finish and the replicas converge.
+ */
 import { unreachableObservation, unknown, type ClusterMoment, type NodeObservation } from '#core/observation'
 import { CONFIGURATION_GROUP } from '../../core/shards'
 import type { LinearizabilityVerdict, Violation } from '../types'
@@ -85,6 +90,7 @@ export class ShardSimulation {
     const { trace, violations } = this.#cluster
     const { table, commits, contents } = this.#oracle
     const first: Violation | null = violations[0] ?? null
+    // Three-phase commit is atomic only under bounded delays.
     const isExpected =
       first?.invariant === 'Atomic' && plan.commit === 'three-phase' && plan.synchrony.kind !== 'synchronous'
     return {
@@ -130,18 +136,18 @@ export class ShardSimulation {
 
   #observe({ id, member, activeFaults }: ShardNode): NodeObservation {
     const { nodes, network } = this.#cluster
-    const about = {
+    const identity = {
       clusterId: CLUSTER_ID,
       nodeId: id,
       name: id,
       atMs: this.nowMs,
       source: { endpoint: id, path: 'simulated' as const },
     }
-    if (member === null) return unreachableObservation(about, 'ended', 'Its process has ended.')
-    if (activeFaults.paused > 0) return unreachableObservation(about, 'timeout', 'It is paused.')
+    if (member === null) return unreachableObservation(identity, 'ended', 'Its process has ended.')
+    if (activeFaults.paused > 0) return unreachableObservation(identity, 'timeout', 'It is paused.')
     const [none, unsupported] = [unknown('not-measured'), unknown('not-supported')]
     return {
-      ...about,
+      ...identity,
       rttMs: none,
       reachability: 'ok',
       groups: member.describe(),
@@ -164,11 +170,11 @@ export class ShardSimulation {
 
   #awaitConvergence(untilMs: number): void {
     const [cluster, oracle] = [this.#cluster, this.#oracle]
-    const open = findUnfinished(cluster, oracle, this.#clients)
-    const stuck = open ?? (this.#hasReadAll ? null : 'a new client cannot read all keys')
+    const unfinished = findUnfinished(cluster, oracle, this.#clients)
+    const stuck = unfinished ?? (this.#hasReadAll ? null : 'a new client cannot read all keys')
     const divergence = stuck === null ? findDivergence(cluster, oracle) : null
     if ((stuck ?? divergence) !== null && this.nowMs < untilMs) {
-      if (open === null && !this.#hasReadAll)
+      if (unfinished === null && !this.#hasReadAll)
         this.#clients.readAll((allSucceeded) => {
           this.#hasReadAll = allSucceeded
         })

@@ -1,6 +1,8 @@
 /**
  * Shrinks a failing plan. Each candidate is run, and adopted if it violates the same invariant. Every node, link,
  * client and disk has its own random stream, so removing one thing leaves the other random choices unchanged.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults.
  */
 import type { FaultEvent, SimulationPlan } from '../plan'
 import { Simulation } from '../simulation'
@@ -48,6 +50,9 @@ class Shrinker {
     return this.#runs >= this.#budget.runsMax
   }
 
+  /**
+   * A heuristic cost, dominated by faults. Shrinking repeats while it falls, and each adopted step lowers it slightly.
+   */
   #size(): number {
     const { faults, workload, nodes, network, durationMs } = this.#plan
     return (

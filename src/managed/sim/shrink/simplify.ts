@@ -1,4 +1,8 @@
-/** Named simplifications of a plan. The shrinker tries each in turn, and adopts it if the violation remains. */
+/**
+ * Named simplifications of a plan. The shrinker tries each in turn, and adopts it if the violation remains.
+ *
+ * A plan is the input of a simulation: its settings, workload and faults.
+ */
 import type { FaultEvent, ModelKind, SimulationPlan } from '../plan'
 
 export interface Simplification {
@@ -51,9 +55,9 @@ function option<Name extends keyof SimulationPlan['options']>(
 
 /** Reduces the plan to its first `to` nodes. Returns null if a fault refers to a removed node. */
 function withFirst(to: number, plan: SimulationPlan): SimulationPlan | null {
-  const gone = Array.from({ length: plan.nodes + plan.spares - to }, (_, i) => `"n${to + 1 + i}"`)
+  const removedIds = Array.from({ length: plan.nodes + plan.spares - to }, (_, i) => `"n${to + 1 + i}"`)
   const faults = JSON.stringify(plan.faults)
-  return gone.some((id) => faults.includes(id))
+  return removedIds.some((id) => faults.includes(id))
     ? null
     : { ...plan, nodes: Math.min(plan.nodes, to), spares: 0, clocks: plan.clocks.slice(0, to) }
 }

@@ -1,6 +1,8 @@
 /**
  * A workload client. It sends one request at a time, follows leader hints, and retries with the same sequence number
  * until it gets a reply. So each request takes effect at most once, and the history records its outcome.
+ *
+ * `requesters` is the number of clients that share a session. A "single" operation is sent without a session.
  */
 import { present, type Random } from '#core/base'
 import { encodeCommand, type Operation } from '../../core/statemachine'
@@ -39,7 +41,7 @@ interface InFlight {
   /** The members that sent each reply, by its fingerprint, across all attempts. */
   readonly replies: Map<number, Set<string>>
   /** Used instead of `replies` under tentative execution. */
-  count: ReplyCount | null
+  tally: ReplyCount | null
 }
 
 export class Client {
@@ -69,12 +71,12 @@ export class Client {
   }
 
   begin(): void {
-    this.#later(this.#thinkMs(), () => {
+    this.#schedule(this.#thinkMs(), () => {
       this.#wake()
     })
   }
 
-  #later(ms: number, run: () => void): void {
+  #schedule(ms: number, run: () => void): void {
     this.#cluster.call(this.#cluster.nowMs + ms, run)
   }
 
@@ -85,6 +87,7 @@ export class Client {
       plan: { rest, durationMs },
     } = this.#cluster
     const thinkMs = exponential(this.#random, (clients * 1000) / operationsPerSecond)
+    // To let members quiesce (`rest`), clients alternate between sending for `askMs` and idling for `stillMs`.
     if (rest === undefined || nowMs >= durationMs) return thinkMs
     const leftMs = rest.askMs + rest.stillMs - (nowMs % (rest.askMs + rest.stillMs))
     return thinkMs + (leftMs > rest.stillMs ? 0 : Math.min(leftMs, durationMs - nowMs))
@@ -96,7 +99,7 @@ export class Client {
     const { closeShare, expireShare, requesters = 1 } = this.#cluster.plan.workload
     if (!session.isOpen) {
       if (session.isOpening)
-        this.#later(this.#thinkMs(), () => {
+        this.#schedule(this.#thinkMs(), () => {
           this.#wake()
         })
       else this.#run(null, { bytes: session.open(), isQuery: false })
@@ -168,12 +171,12 @@ export class Client {
       invokedAtMs: this.#cluster.nowMs,
       attempt: 0,
       replies: new Map(),
-      count: isQuery ? null : this.#newCount(),
+      tally: isQuery ? null : this.#newTally(),
     }
     this.#attempt(this.#inFlight)
   }
 
-  #newCount(): ReplyCount | null {
+  #newTally(): ReplyCount | null {
     return this.#cluster.adapted.countReplies?.() ?? null
   }
 
@@ -181,9 +184,10 @@ export class Client {
     if (this.#inFlight !== inFlight) return
     const attempt = ++inFlight.attempt
     if (attempt > 1) this.#cluster.trace.cover('client-retry')
-    if (inFlight.count?.isSplit === true) inFlight.count = this.#newCount()
+    // No reply can reach a quorum any more, so the tally starts again.
+    if (inFlight.tally?.isSplit === true) inFlight.tally = this.#newTally()
     for (const node of this.#targets(inFlight, attempt)) this.#send(inFlight, attempt, node)
-    this.#later(this.#cluster.plan.workload.timeoutMs, () => {
+    this.#schedule(this.#cluster.plan.workload.timeoutMs, () => {
       if (this.#inFlight !== inFlight || inFlight.attempt !== attempt) return
       // The member did not respond, so try a random one.
       this.#leader = null
@@ -207,6 +211,7 @@ export class Client {
     return [this.#copyOf(id)]
   }
 
+  /** The node with this id, or a random one of its two copies if it runs as Byzantine twins. */
   #copyOf(id: string): SimulatedNode {
     const copies = this.#cluster.twins.copies(this.#cluster.node(id))
     return copies.length === 1
@@ -229,17 +234,17 @@ export class Client {
     const respond = (outcome: ProposalOutcome | ReadOutcome): void => {
       const replyMs = this.#oneWayMs()
       if (replyMs !== null)
-        this.#later(replyMs, () => {
+        this.#schedule(replyMs, () => {
           this.#onOutcome(inFlight, attempt, node.id, outcome)
         })
     }
     const onTentative: OnTentative | undefined =
-      inFlight.count === null
+      inFlight.tally === null
         ? undefined
         : (reply, term) => {
             const replyMs = this.#oneWayMs()
             if (replyMs !== null)
-              this.#later(replyMs, () => {
+              this.#schedule(replyMs, () => {
                 this.#onTentativeReply(inFlight, node.id, reply, term)
               })
           }
@@ -255,11 +260,11 @@ export class Client {
         else at.driver?.propose(inFlight.bytes, respond, onTentative)
       },
     )
-    const late = this.#random.next()
-    if (inFlight.isQuery || late >= cluster.network.conditions.duplicationShare) return
+    const duplicateDraw = this.#random.next()
+    if (inFlight.isQuery || duplicateDraw >= cluster.network.conditions.duplicationShare) return
     // A duplicate arrives late, perhaps long after the reply. Its result is ignored.
     cluster.queue.push(
-      quantise(cluster.nowMs + requestMs + (late / cluster.network.conditions.duplicationShare) * LATE_MS_MAX),
+      quantise(cluster.nowMs + requestMs + (duplicateDraw / cluster.network.conditions.duplicationShare) * LATE_MS_MAX),
       EVENTS.request,
       node,
       0,
@@ -279,17 +284,17 @@ export class Client {
     this.#leader = hint === nodeId ? null : hint
     // Invalidates this attempt's timeout.
     inFlight.attempt++
-    this.#later(this.#leader === null ? BACKOFF_MS * (1 + this.#random.next()) : 0, () => {
+    this.#schedule(this.#leader === null ? BACKOFF_MS * (1 + this.#random.next()) : 0, () => {
       this.#attempt(inFlight)
     })
   }
 
   #onTentativeReply(inFlight: InFlight, nodeId: string, reply: Uint8Array, term: number): void {
     if (this.#inFlight !== inFlight) return
-    const decided = inFlight.count?.addTentative(nodeId, reply, term) ?? null
+    const decided = inFlight.tally?.addTentative(nodeId, reply, term) ?? null
     if (decided === null) return
     this.#cluster.trace.cover('tentative-reply')
-    if (inFlight.count?.hasQuorum === false) {
+    if (inFlight.tally?.hasQuorum === false) {
       const message = `${this.name} took a result for decided that no quorum gave in one view.`
       this.#cluster.fail(
         {
@@ -304,11 +309,12 @@ export class Client {
   }
 
   #onReply(inFlight: InFlight, nodeId: string, reply: Uint8Array): void {
-    if (inFlight.count !== null) {
-      const decided = inFlight.count.add(nodeId, reply)
+    if (inFlight.tally !== null) {
+      const decided = inFlight.tally.add(nodeId, reply)
       if (decided !== null) this.#complete(inFlight, nodeId, decided)
       return
     }
+    // The worst case for reads: Byzantine members echo whatever a correct member replies.
     if (inFlight.isQuery && this.#cluster.adapted.byzantineIds?.includes(nodeId)) return
     const digest = fingerprint(reply)
     const senders = inFlight.replies.get(digest) ?? new Set()
@@ -333,7 +339,7 @@ export class Client {
         // The client polls until it gets the lock, and the operation stays open. To give up, it abandons its session.
         const { operation } = request
         if (operation !== null && !this.#workload.isStopped)
-          return this.#later(LOCK_POLL_MS, () => {
+          return this.#schedule(LOCK_POLL_MS, () => {
             this.#run(request, { ...this.#session.operate(operation), isQuery: false }, inFlight.operation)
           })
         this.#forget(inFlight.session)
@@ -355,7 +361,7 @@ export class Client {
         result,
       )
     }
-    this.#later(this.#thinkMs(), () => {
+    this.#schedule(this.#thinkMs(), () => {
       this.#wake()
     })
   }

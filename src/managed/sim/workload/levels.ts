@@ -1,6 +1,10 @@
 /**
  * Extra client sessions that test each consistency level. They read at any member, even an isolated one, and never
  * retry. Each level has its own keys and history, because a guarantee covers only operations made at that level.
+ *
+ * A session's position records the writes that it has observed. Replies report it in `standing`, and `demand` builds
+ * the next request's consistency requirement from it, which a member may reject as `unmet`. A lineage identifies a
+ * log's history. A forced recovery starts a new one, which rejects older positions.
  */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { checkConsistency, checkLinearizable, HistoryRecorder, type History } from '../../core/checker'
@@ -175,11 +179,11 @@ class LevelSession {
 
   #read(nodeId: string, key: string): void {
     const complete = this.#invoke('read', key, null, nodeId)
-    const demand = this.#positions.demand(this.#context.level)
+    const requirement = this.#positions.demand(this.#context.level)
     this.#send(
       nodeId,
       (driver, done) => {
-        driver.read(encodeQuery({ kind: 'get', key }), done, undefined, demand)
+        driver.read(encodeQuery({ kind: 'get', key }), done, undefined, requirement)
       },
       (outcome) => {
         if (outcome?.kind === 'unmet' && outcome.why === 'other-lineage') this.#restart()
@@ -208,13 +212,13 @@ class LevelSession {
   }
 
   #propose(nodeId: string, command: Uint8Array, then: (outcome: Outcome | null) => void): void {
-    const demand = this.#positions.demand(this.#context.level)
+    const requirement = this.#positions.demand(this.#context.level)
     this.#context.cluster.adapted.issued(command)
     this.#context.cluster.appliedLog.proposed(command)
     this.#send(
       nodeId,
       (driver, done) => {
-        driver.propose(command, done, undefined, demand)
+        driver.propose(command, done, undefined, requirement)
       },
       (outcome) => {
         this.#leader = outcome?.kind === 'applied' ? nodeId : outcome?.kind === 'not-leader' ? outcome.leaderId : null
@@ -270,12 +274,12 @@ class LevelSession {
     const client = this.#name
     const id = recorder.invoke(client, f, key, input, cluster.nowMs)
     // Negative, so that it collides with no other operation id in the trace.
-    const about = { client, operation: -1 - id * LEVELS.length - LEVELS.indexOf(this.#context.level), f, key }
-    cluster.trace.emit({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input })
+    const eventFields = { client, operation: -1 - id * LEVELS.length - LEVELS.indexOf(this.#context.level), f, key }
+    cluster.trace.emit({ kind: 'invoked', atMs: cluster.nowMs, ...eventFields, value: input })
     return (outcome, value) => {
       recorder.complete(id, outcome === 'unknown' ? 'info' : outcome, value, cluster.nowMs)
       cluster.trace.hash.text(value ?? outcome)
-      cluster.trace.emit({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value, node })
+      cluster.trace.emit({ kind: 'completed', atMs: cluster.nowMs, ...eventFields, outcome, value, node })
     }
   }
 }

@@ -1,6 +1,9 @@
 /**
  * The client side of the state machine's exactly-once sessions: assigns ids and sequence numbers, and encodes commands.
  * It opens one session after another, and several workload clients may share it.
+ *
+ * The state machine numbers ended sessions and remembers only the latest. Opening commands and sessionless operations
+ * carry a recent such number in `after`, so that late duplicates of forgotten ones can be rejected.
  */
 import { decodeReply, encodeCommand, type Operation, type SingleOperation } from '../../core/statemachine'
 

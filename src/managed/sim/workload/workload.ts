@@ -98,8 +98,8 @@ export class Workload {
   }
 
   /**
-   * The `after` value that a client fetches before a sessionless operation. Any running member may supply it, however
-   * stale.
+   * The position in the sequence of ended sessions, which a client fetches before a sessionless operation. Any running
+   * member may supply it, however stale.
    */
   sessionHorizon(): number {
     const application = this.#members.map((id) => this.#cluster.node(id).application).find((each) => each !== null)
@@ -120,6 +120,7 @@ export class Workload {
     this.#excludedKeys.add(key)
   }
 
+  /** Records the invocation of a lock release that closing a session implies. Returns its id for `released`. */
   releasing(process: string, key: string): number {
     return this.#recorder.invoke(process, 'release', key, null, this.#cluster.nowMs)
   }
@@ -128,6 +129,7 @@ export class Workload {
     this.#recorder.complete(operation, 'ok', null, this.#cluster.nowMs)
   }
 
+  /** Records an invocation, and returns its id in the history. */
   invoked(process: string, request: WorkloadRequest, bytes: Uint8Array): number {
     const { trace, nowMs } = this.#cluster
     const operation = this.#recorder.invoke(process, request.f, request.key, request.value, nowMs)
@@ -141,6 +143,7 @@ export class Workload {
     return operation
   }
 
+  /** Records a completion. `broken` is an impossible reply, and `expired` means that the session had ended. */
   completed(
     client: string,
     request: WorkloadRequest,

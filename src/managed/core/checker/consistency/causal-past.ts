@@ -1,6 +1,9 @@
 /**
  * The causal (happens-before) order of a history, as vector clocks: the transitive closure of program order and
  * reads-from. A read whose writer cannot be identified adds no edge.
+ *
+ * An `Access` is an operation with the value that it `read` or has `written` (undefined if none). `Writers` finds the
+ * write that a read saw.
  */
 import type { ProcessId } from '../history'
 import type { Access, Writers } from './report'
@@ -16,11 +19,11 @@ export function effectiveAccesses(accesses: readonly Access[], writers: Writers)
 }
 
 /** Null if the history is too large. */
-export function causalPastOf(present: readonly Access[], writers: Writers): CausalPast | null {
+export function causalPastOf(effective: readonly Access[], writers: Writers): CausalPast | null {
   const lanes = new Set(
-    present.map((access) => (access.operation.outcome === 'ok' ? access.operation.process : access)),
+    effective.map((access) => (access.operation.outcome === 'ok' ? access.operation.process : access)),
   ).size
-  return present.length * lanes > CLOCKS_MAX ? null : new CausalPast(present, writers)
+  return effective.length * lanes > CLOCKS_MAX ? null : new CausalPast(effective, writers)
 }
 
 /**
@@ -33,7 +36,7 @@ interface Lane {
   /** By key, the indexes of its writes in `accesses`. */
   readonly writes: Map<string, number[]>
   /** For an operation of unknown outcome: the preceding operation of its process. */
-  readonly after: Access | undefined
+  readonly predecessor: Access | undefined
 }
 
 /** For each operation, how many operations of each lane are in its causal past, itself included. */
@@ -51,12 +54,12 @@ export class CausalPast {
     for (const access of accesses) {
       const { process, outcome } = access.operation
       const name = outcome === 'ok' ? process : access
-      const after = outcome === 'ok' ? undefined : this.#lanes.get(process)?.accesses.at(-1)
+      const predecessor = outcome === 'ok' ? undefined : this.#lanes.get(process)?.accesses.at(-1)
       const lane = this.#lanes.get(name) ?? {
         number: this.#lanes.size,
         accesses: [],
         writes: new Map<string, number[]>(),
-        after,
+        predecessor,
       }
       this.#lanes.set(name, lane)
       this.#positions.set(access, { lane: lane.number, at: lane.accesses.length })
@@ -77,13 +80,13 @@ export class CausalPast {
     const waiting = new Map<Access, number[]>()
     const ready = lanes.map((_, i) => i)
     for (let number = ready.pop(); number !== undefined; number = ready.pop()) {
-      const { accesses, after } = lanes[number] as Lane
+      const { accesses, predecessor } = lanes[number] as Lane
       for (
         let access = accesses[next[number] as number];
         access !== undefined;
         access = accesses[next[number] as number]
       ) {
-        const source = [this.#writers.sourceOf(access), after].find(
+        const source = [this.#writers.sourceOf(access), predecessor].find(
           (each) => each !== undefined && each !== access && !this.#clocks.has(each),
         )
         if (source !== undefined) {
@@ -103,13 +106,13 @@ export class CausalPast {
     )
   }
 
-  #clockOf(access: Access, { accesses, after, number }: Lane, at: number, size: number): Int32Array {
-    const before = at === 0 ? after : accesses[at - 1]
+  #clockOf(access: Access, { accesses, predecessor, number }: Lane, at: number, size: number): Int32Array {
+    const before = at === 0 ? predecessor : accesses[at - 1]
     const clock = before === undefined ? new Int32Array(size) : (this.#clocks.get(before) as Int32Array).slice()
     const source = this.#writers.sourceOf(access)
-    const theirs = source === undefined ? undefined : this.#clocks.get(source)
-    if (theirs !== undefined)
-      for (let i = 0; i < size; i++) clock[i] = Math.max(clock[i] as number, theirs[i] as number)
+    const sourceClock = source === undefined ? undefined : this.#clocks.get(source)
+    if (sourceClock !== undefined)
+      for (let i = 0; i < size; i++) clock[i] = Math.max(clock[i] as number, sourceClock[i] as number)
     clock[number] = at + 1
     return clock
   }
@@ -129,7 +132,7 @@ export class CausalPast {
     const later = new Map<Access, { readonly access: Access; readonly isProgramOrder: boolean } | null>([[to, null]])
     for (const access of later.keys()) {
       if (access === from) break
-      const before = this.#before(access)
+      const before = this.#previousInProcess(access)
       if (before !== undefined && !later.has(before)) later.set(before, { access, isProgramOrder: true })
       const source = this.#writers.sourceOf(access)
       if (source !== undefined && !later.has(source)) later.set(source, { access, isProgramOrder: false })
@@ -142,15 +145,15 @@ export class CausalPast {
     return chain
   }
 
-  #before(access: Access): Access | undefined {
+  #previousInProcess(access: Access): Access | undefined {
     const { lane, at } = this.#positions.get(access) as { lane: number; at: number }
-    const { accesses, after } = this.#byNumber[lane] as Lane
-    return at === 0 ? after : accesses[at - 1]
+    const { accesses, predecessor } = this.#byNumber[lane] as Lane
+    return at === 0 ? predecessor : accesses[at - 1]
   }
 
   /** The direct predecessors: the previous operation of the process, and the write that it read. */
   causesOf(access: Access): Access[] {
-    return [this.#before(access), this.#writers.sourceOf(access)].filter((each) => each !== undefined)
+    return [this.#previousInProcess(access), this.#writers.sourceOf(access)].filter((each) => each !== undefined)
   }
 
   /** Returns each process's last write to the key in the causal past of a read. */

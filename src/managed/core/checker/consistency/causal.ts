@@ -3,6 +3,9 @@
  * Bouajjani, Enea, Guerraoui and Hamza, "On Verifying Causal Consistency" (POPL 2017), prove to be the only violations.
  * An operation's causal past follows program order and reads-from. No read may return a value that another write in its
  * causal past has overwritten.
+ *
+ * An `Access` is an operation with the value that it `read` or has `written` (undefined if none). `Writers` finds the
+ * write that a read saw.
  */
 import { anyCycle } from '../cycles'
 import type { History } from '../history'
@@ -43,8 +46,8 @@ export function checkCausal(history: History, check: 'causal' | 'causal-converge
     return inconclusive(check, `Who wrote ${ambiguous.written ?? ''} cannot be told: it was written more than once.`)
   const thinAir = thinAirRead(all, writers, check)
   if (thinAir !== null) return thinAir
-  const present = effectiveAccesses(all, writers)
-  const past = causalPastOf(present, writers)
+  const effective = effectiveAccesses(all, writers)
+  const past = causalPastOf(effective, writers)
   if (past === null) return inconclusive(check, TOO_LARGE)
   if (past.cycle !== null) {
     return violated(check, `${describeOperation(past.cycle.operation)}: it is in its own causal past.`, [
@@ -52,7 +55,7 @@ export function checkCausal(history: History, check: 'causal' | 'causal-converge
       ...writers.of(past.cycle).map(({ operation }) => operation),
     ])
   }
-  for (const access of present) {
+  for (const access of effective) {
     const overwriter = access.read === undefined ? null : past.overwriterOf(access)
     if (overwriter === null) continue
     const source = writers.sourceOf(access)
@@ -65,7 +68,7 @@ export function checkCausal(history: History, check: 'causal' | 'causal-converge
       chain.map(({ operation }) => operation),
     )
   }
-  return (check === 'causal' ? null : divergence(present, past, writers)) ?? satisfied(check)
+  return (check === 'causal' ? null : divergence(effective, past, writers)) ?? satisfied(check)
 }
 
 interface Edge {
@@ -73,18 +76,18 @@ interface Edge {
   readonly to: number
   readonly kind: 'cause' | 'conflict'
   /** For a conflict: the read that had both writes in its causal past, and returned the second. */
-  readonly by: Access
+  readonly reader: Access
 }
 
 /** Causal convergence requires one order of writes for all processes: causal and conflict edges must form no cycle. */
-function divergence(present: readonly Access[], past: CausalPast, writers: Writers): ConsistencyReport | null {
-  const indexes = new Map(present.map((access, at) => [access, at]))
-  const graph = present.map((): Edge[] => [])
-  const link = (earlier: Access, later: Access, kind: Edge['kind'], by: Access): void => {
+function divergence(effective: readonly Access[], past: CausalPast, writers: Writers): ConsistencyReport | null {
+  const indexes = new Map(effective.map((access, at) => [access, at]))
+  const graph = effective.map((): Edge[] => [])
+  const link = (earlier: Access, later: Access, kind: Edge['kind'], reader: Access): void => {
     const from = indexes.get(earlier) as number
-    graph[from]?.push({ from, to: indexes.get(later) as number, kind, by })
+    graph[from]?.push({ from, to: indexes.get(later) as number, kind, reader })
   }
-  for (const access of present) {
+  for (const access of effective) {
     for (const cause of past.causesOf(access)) link(cause, access, 'cause', access)
     const source = writers.sourceOf(access)
     if (source === undefined) continue
@@ -93,14 +96,15 @@ function divergence(present: readonly Access[], past: CausalPast, writers: Write
   }
   const conflicts = anyCycle(graph)
     ?.filter(({ kind }) => kind === 'conflict')
-    .map(({ from, to, by }) => ({ lost: present[from] as Access, won: present[to] as Access, by }))
+    .map(({ from, to, reader }) => ({ loser: effective[from] as Access, winner: effective[to] as Access, reader }))
   if (conflicts === undefined) return null
   const steps = conflicts.map(
-    ({ lost, by }) => `${describeOperation(by.operation)} although it knew of ${describeOperation(lost.operation)}`,
+    ({ loser, reader }) =>
+      `${describeOperation(reader.operation)} although it knew of ${describeOperation(loser.operation)}`,
   )
-  const evidence = conflicts.flatMap(({ lost, won, by }, i) => [
-    ...past.chain(lost, by),
-    ...past.chain(won, conflicts[(i + 1) % conflicts.length]?.lost ?? won),
+  const evidence = conflicts.flatMap(({ loser, winner, reader }, i) => [
+    ...past.chain(loser, reader),
+    ...past.chain(winner, conflicts[(i + 1) % conflicts.length]?.loser ?? winner),
   ])
   return violated(
     'causal-convergence',

@@ -1,6 +1,9 @@
 /**
  * Checks eventual convergence: once writes stop, all processes read the same value of each key, and that value was
  * written.
+ *
+ * An `Access` is an operation with the value that it `read` or has `written` (undefined if none). `Writers` finds the
+ * write that a read saw. A thin-air read returns a value that was never written.
  */
 import type { History } from '../history'
 import { describeOperation } from '../linearizability/describe'

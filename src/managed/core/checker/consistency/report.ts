@@ -69,14 +69,14 @@ export function accessesOf({ operations }: History): readonly Access[] | null {
   for (const operation of operations) {
     const { f, input, output, outcome } = operation
     if (outcome === 'fail') continue
-    const about = { operation, key: canonical(operation.key), read: undefined, written: undefined }
+    const base = { operation, key: canonical(operation.key), read: undefined, written: undefined }
     if (READS.includes(f)) {
-      if (outcome === 'ok') accesses.push({ ...about, read: text(output) })
+      if (outcome === 'ok') accesses.push({ ...base, read: text(output) })
     } else if (WRITES.includes(f))
-      accesses.push({ ...about, written: text(input === null && outcome === 'ok' ? output : input) })
+      accesses.push({ ...base, written: text(input === null && outcome === 'ok' ? output : input) })
     else if (f === 'cas' && isList(input))
       accesses.push({
-        ...about,
+        ...base,
         read: outcome === 'ok' ? text(input[0] ?? null) : undefined,
         written: text(input[1] ?? null),
       })

@@ -3,6 +3,10 @@
  * order and explains every response. Real time is ignored. The problem is NP-complete even when linearizability is
  * easy, so two shortcuts precede the backtracking search: a linearizable history is sequential, and one that is not
  * causal is not.
+ *
+ * `machine` is the sequential specification: `step` returns the next state, or a negative number if the operation is
+ * illegal, and `pure` marks reads. A lane is one process's operations. `unknownSet` identifies the set of indeterminate
+ * operations ordered so far.
  */
 import { Tuples } from '#core/base'
 import type { History, Operation } from '../history'
@@ -65,6 +69,7 @@ function problemOf(history: History, model: ModelName): Problem {
 interface Choice {
   readonly lane: number
   readonly indeterminate: number
+  /** A greedily ordered read, which has no alternative to try. */
   readonly forced: boolean
   readonly object: number
   readonly state: number
@@ -206,10 +211,10 @@ class SequentialSearch {
 
 /** Yields the number of steps since the last yield. To cancel, stop iterating. */
 export function* sequentialCheck(history: History, model: ModelName): Generator<number, ConsistencyReport> {
-  const strong = linearizabilityCheck(history, model, { budget: QUICK_STEPS, explainBudget: 0 })
-  let turn = strong.next()
-  for (; turn.done !== true; turn = strong.next()) yield SLICE_STEPS
-  if (turn.value.verdict === 'linearizable') return satisfied(CHECK)
+  const linearizability = linearizabilityCheck(history, model, { budget: QUICK_STEPS, explainBudget: 0 })
+  let slice = linearizability.next()
+  for (; slice.done !== true; slice = linearizability.next()) yield SLICE_STEPS
+  if (slice.value.verdict === 'linearizable') return satisfied(CHECK)
   if (model === 'register' || model === 'kv') {
     const causal = checkCausal(history, 'causal')
     if (causal.verdict === 'violated')
@@ -232,9 +237,9 @@ const EVIDENCE_STEPS = 100_000
 /** Returns null if the budget runs out. */
 function hasOrder(history: History, model: ModelName): boolean | null {
   const searching = searchOrder(history, model)
-  for (let turn = searching.next(), steps = 0; steps < EVIDENCE_STEPS; turn = searching.next()) {
-    if (turn.done === true) return turn.value
-    steps += turn.value
+  for (let slice = searching.next(), steps = 0; steps < EVIDENCE_STEPS; slice = searching.next()) {
+    if (slice.done === true) return slice.value
+    steps += slice.value
   }
   return null
 }
@@ -265,9 +270,9 @@ function* searchOrder(history: History, model: ModelName): Generator<number, boo
 export function checkSequential(history: History, model: ModelName, budget: number): ConsistencyReport {
   const checking = sequentialCheck(history, model)
   let steps = 0
-  for (let turn = checking.next(); ; turn = checking.next()) {
-    if (turn.done === true) return turn.value
-    steps += turn.value
+  for (let slice = checking.next(); ; slice = checking.next()) {
+    if (slice.done === true) return slice.value
+    steps += slice.value
     if (steps > budget) return inconclusive(CHECK, 'The budget ran out.')
   }
 }

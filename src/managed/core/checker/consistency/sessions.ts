@@ -3,6 +3,9 @@
  * 1994), as far as a history of reads and writes reveals them. A session is a process. A version is older than another
  * only if it causally precedes it. Real time is ignored, since concurrent writes may take effect in either order. So a
  * causally consistent history violates no guarantee. A read with an ambiguous writer never counts as a violation.
+ *
+ * An `Access` is an operation with the value that it `read` or has `written` (undefined if none). `Writers` finds the
+ * write that a read saw. A version is represented by its write.
  */
 import type { History } from '../history'
 import { describeOperation } from '../linearizability/describe'
@@ -92,11 +95,11 @@ function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName)
         ),
       )
     }
-    const learnt = check === 'monotonic-reads' ? version : written === undefined ? undefined : access
-    if (learnt)
+    const observed = check === 'monotonic-reads' ? version : written === undefined ? undefined : access
+    if (observed)
       known.set(sessionKey, [
-        ...before.filter((each) => each.version !== learnt && !past.isBefore(each.version, learnt)),
-        { version: learnt, by: access },
+        ...before.filter((each) => each.version !== observed && !past.isBefore(each.version, observed)),
+        { version: observed, by: access },
       ])
   }
   return null

@@ -31,7 +31,8 @@ interface Reader {
   /** The acknowledged writes that it is not yet required to see: those of the key from index `next`, and `pending`. */
   next: number
   pending: readonly Write[]
-  own: readonly Write[]
+  /** Its latest acknowledged writes. */
+  ownWrites: readonly Write[]
   last: { readonly read: Operation; readonly visible: readonly Write[] } | null
 }
 interface Key {
@@ -62,6 +63,7 @@ function replacedBy(visible: readonly Write[], sought: readonly Write[]): Readon
   return found
 }
 
+/** Returns a required write that is neither visible nor replaced by a visible one. */
 function findMissing(visible: readonly Write[], required: readonly Write[]): Write | undefined {
   const hidden = required.filter((each) => !visible.includes(each))
   const replaced = replacedBy(visible, hidden)
@@ -87,10 +89,14 @@ class Siblings {
     this.#check = check
   }
 
-  #of(operation: Operation): { readonly key: Key; readonly reader: Reader; readonly past: Map<ProcessId, number> } {
+  #stateFor(operation: Operation): {
+    readonly key: Key
+    readonly reader: Reader
+    readonly past: Map<ProcessId, number>
+  } {
     const name = canonical(operation.key)
     const key: Key = this.keys.get(name) ?? { writes: new Map(), acknowledged: [], readers: new Map(), lastWriteAt: 0 }
-    const reader = key.readers.get(operation.process) ?? { next: 0, pending: [], own: [], last: null }
+    const reader = key.readers.get(operation.process) ?? { next: 0, pending: [], ownWrites: [], last: null }
     const past = new Map(this.#pasts.get(operation.process))
     this.keys.set(name, key)
     key.readers.set(operation.process, reader)
@@ -98,9 +104,9 @@ class Siblings {
     return { key, reader, past }
   }
 
-  /** False if its value was written before. */
+  /** Records a write. Returns false if its value was written before. */
   write(operation: Operation): boolean {
-    const { key, reader, past } = this.#of(operation)
+    const { key, reader, past } = this.#stateFor(operation)
     const { input, outcome, process, invoked, completed } = operation
     const value = canonical(fieldOf(input, 'value') ?? null)
     if (key.writes.has(value)) return false
@@ -113,12 +119,13 @@ class Siblings {
     key.lastWriteAt = Math.max(key.lastWriteAt, outcome === 'ok' ? completed : invoked)
     if (outcome !== 'ok') return true
     key.acknowledged.push(write)
-    reader.own = [...reader.own, write].slice(-OWN_WRITES_MAX)
+    reader.ownWrites = [...reader.ownWrites, write].slice(-OWN_WRITES_MAX)
     return true
   }
 
+  /** Checks a read. Returns the violation, or null. */
   read(read: Operation): Finding | null {
-    const { key, reader, past } = this.#of(read)
+    const { key, reader, past } = this.#stateFor(read)
     const values = listOf(read.output)
     const visible = values.flatMap((each) => key.writes.get(canonical(each)) ?? [])
     if (visible.length < values.length) return [`${describeOperation(read)}: nobody wrote that.`, [read]]
@@ -144,7 +151,7 @@ class Siblings {
    */
   #required({ acknowledged }: Key, reader: Reader, read: Operation, past: Past): readonly Write[] {
     if (this.#check === 'eventual-convergence') return []
-    if (this.#check === 'read-your-writes') return reader.own
+    if (this.#check === 'read-your-writes') return reader.ownWrites
     const isRequired = ({ operation: { process, invoked, completed } }: Write): boolean =>
       invoked <= (past.get(process) ?? -1) || (this.#check === 'linearizable' && completed < read.invoked)
     const open = [...reader.pending, ...acknowledged.slice(reader.next)]

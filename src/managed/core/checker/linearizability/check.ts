@@ -1,6 +1,8 @@
 /**
  * The entry point of the linearizability checker. It partitions a history by key, since a history is linearizable if
  * and only if that of each object is (Herlihy and Wing, 1990).
+ *
+ * A model is an object's sequential specification. The culprit is the first operation without a linearization point.
  */
 import type { History, Operation } from '../history'
 import { MODELS, type Model, type ModelName } from '../models'
@@ -97,19 +99,19 @@ export function* linearizabilityCheck(
       continue
     }
     const deciding = decide(model, operations)
-    let turn = deciding.next()
-    for (; turn.done !== true; turn = deciding.next()) {
-      steps += turn.value
+    let slice = deciding.next()
+    for (; slice.done !== true; slice = deciding.next()) {
+      steps += slice.value
       stopped = steps > budget || isCancelled()
       if (stopped) break
       yield { steps, partitionsDone, partitions: parts.length, phase: 'searching' }
     }
-    if (turn.done !== true || turn.value.kind === 'undecided') undecided.push(key)
+    if (slice.done !== true || slice.value.kind === 'undecided') undecided.push(key)
     else {
       partitionsDone++
-      methods[turn.value.method]++
-      if (turn.value.kind !== 'not-linearizable') continue
-      const { culprit } = turn.value
+      methods[slice.value.method]++
+      if (slice.value.kind !== 'not-linearizable') continue
+      const { culprit } = slice.value
       const sentence = describeFailure(model.name, key, null, [])
       failure = { key, prefix: null, culprit: null, smallest: [], isMinimal: false, possible: [], sentence }
       yield { steps, partitionsDone, partitions: parts.length, phase: 'explaining', verdict: report() }
@@ -140,7 +142,7 @@ export function checkLinearizable(
   options: LinearizabilityOptions = {},
 ): LinearizabilityReport {
   const checking = linearizabilityCheck(history, model, options)
-  let turn = checking.next()
-  while (turn.done !== true) turn = checking.next()
-  return turn.value
+  let slice = checking.next()
+  while (slice.done !== true) slice = checking.next()
+  return slice.value
 }

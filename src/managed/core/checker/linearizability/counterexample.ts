@@ -2,6 +2,9 @@
  * Explains why a history is not linearizable. It finds the longest linearizable prefix, the operation whose completion
  * ends that prefix, and a minimal counterexample (delta debugging, Zeller and Hildebrandt, 2002). Only sub-histories
  * that are closed under the model's `Closure` are tried, so a violation in one proves a violation in the whole.
+ *
+ * Closed means that no retained operation depends on a removed one. The generators yield the search steps spent since
+ * their last yield.
  */
 import type { Operation } from '../history'
 import type { Model } from '../models'
@@ -44,6 +47,7 @@ export function cutAfter(operations: readonly Operation[], position: number): Op
     )
 }
 
+/** Checks sub-histories, each within its own step budget. */
 class Trials {
   readonly #model: Model
   readonly shouldStop: () => boolean
@@ -60,17 +64,17 @@ class Trials {
     let steps = 0
     yield operations.length * STEPS_PER_OPERATION
     for (;;) {
-      const turn = deciding.next()
-      if (turn.done === true) {
-        if (turn.value.kind === 'undecided') this.gaveUp = true
-        return turn.value.kind === 'not-linearizable'
+      const slice = deciding.next()
+      if (slice.done === true) {
+        if (slice.value.kind === 'undecided') this.gaveUp = true
+        return slice.value.kind === 'not-linearizable'
       }
-      steps += turn.value
+      steps += slice.value
       if (steps > STEPS_PER_TRIAL + operations.length || this.shouldStop()) {
         this.gaveUp = true
         return false
       }
-      yield turn.value
+      yield slice.value
     }
   }
 }
@@ -80,39 +84,39 @@ class Trials {
  * linearizable history is linearizable.
  */
 function* culpritByBisection(trials: Trials, operations: readonly Operation[]): Generator<number, Operation | null> {
-  const ended = operations.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completed - b.completed)
+  const byCompletion = operations.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completed - b.completed)
   let low = 0
-  let high = ended.length - 1
+  let high = byCompletion.length - 1
   while (low < high) {
     if (trials.shouldStop()) return null
     const middle = (low + high) >> 1
-    const violated = yield* trials.isViolated(cutAfter(operations, (ended[middle] as Operation).completed))
+    const violated = yield* trials.isViolated(cutAfter(operations, (byCompletion[middle] as Operation).completed))
     if (trials.gaveUp) return null
     if (violated) high = middle
     else low = middle + 1
   }
-  return ended[low] ?? null
+  return byCompletion[low] ?? null
 }
 
 /**
- * Finds the same completion in one breadth-first pass. Returns null if the machine looks ahead, or if the model's fast
- * path applies, which makes the binary search quicker.
+ * Finds the same completion in one breadth-first pass. Returns null if the model prunes by later responses (and so may
+ * fail too early), or if the model's fast path applies, which makes the binary search quicker.
  */
 function* culpritByFrontier(
   model: Model,
   operations: readonly Operation[],
-  known: Operation | null,
+  knownCulprit: Operation | null,
 ): Generator<number, Operation | null> {
   const problem = problemOf(model, operations)
   if (problem.machine.looksAhead) return null
-  if (known !== null) return known
+  if (knownCulprit !== null) return knownCulprit
   if (model.fastPath(operations) !== null) return null
   const searching = deadEndOf(problem)
   let steps = 0
-  for (let turn = searching.next(); steps < STEPS_FOR_FRONTIER; turn = searching.next()) {
-    if (turn.done === true) return turn.value === null ? null : (problem.operations[turn.value.operation] ?? null)
-    steps += turn.value
-    yield turn.value
+  for (let slice = searching.next(); steps < STEPS_FOR_FRONTIER; slice = searching.next()) {
+    if (slice.done === true) return slice.value === null ? null : (problem.operations[slice.value.operation] ?? null)
+    steps += slice.value
+    yield slice.value
   }
   return null
 }
@@ -122,6 +126,7 @@ class Shrinker {
   readonly #model: Model
   readonly #operations: readonly Operation[]
   readonly #trials: Trials
+  /** 1 for each operation of the current counterexample. */
   retained: Uint8Array
 
   constructor(model: Model, operations: readonly Operation[], trials: Trials) {
@@ -154,6 +159,7 @@ class Shrinker {
     }
   }
 
+  /** Delta debugging: removes ever smaller chunks while the violation remains. */
   *remove(): Generator<number, void> {
     let chunks = 2
     for (let members = this.members; members.length > 1 && !this.#trials.shouldStop();) {
@@ -173,17 +179,18 @@ class Shrinker {
   }
 }
 
+/** `knownCulprit` is null unless the search that found the violation has named it. */
 export function* explainFailure(
   model: Model,
   key: Value,
   all: readonly Operation[],
-  known: Operation | null,
+  knownCulprit: Operation | null,
   shouldStop: () => boolean,
 ): Generator<number, LinearizabilityFailure> {
   const operations = all.filter(({ outcome }) => outcome !== 'fail')
   const trials = new Trials(model, shouldStop)
   const culprit =
-    (yield* culpritByFrontier(model, operations, known)) ?? (yield* culpritByBisection(trials, operations))
+    (yield* culpritByFrontier(model, operations, knownCulprit)) ?? (yield* culpritByBisection(trials, operations))
   const upTo = culprit === null ? operations : cutAfter(operations, culprit.completed)
   const shrinker = new Shrinker(model, upTo, trials)
   trials.gaveUp = false
@@ -215,19 +222,21 @@ export function* explainFailure(
   }
 }
 
+/** Describes the responses that the culprit could legally have had. Empty if they cannot be determined. */
 function* possibilities(
   model: Model,
   part: readonly Operation[],
   culprit: Operation | null,
 ): Generator<number, string[]> {
+  // Without look-ahead, so that the search fails exactly at the culprit.
   const problem = problemOf(model, part, false)
   const searching = deadEndOf(problem)
-  let turn = searching.next()
-  for (let steps = 0; turn.done !== true && steps < STEPS_FOR_POSSIBILITIES; turn = searching.next()) {
-    steps += turn.value
-    yield turn.value
+  let slice = searching.next()
+  for (let steps = 0; slice.done !== true && steps < STEPS_FOR_POSSIBILITIES; slice = searching.next()) {
+    steps += slice.value
+    yield slice.value
   }
-  const end = turn.done === true ? turn.value : null
+  const end = slice.done === true ? slice.value : null
   if (end === null || culprit === null || problem.operations[end.operation]?.index !== culprit.index) return []
   return [...new Set(end.states.map((state) => problem.machine.possible(state, end.operation)))].slice(0, POSSIBLE_MAX)
 }

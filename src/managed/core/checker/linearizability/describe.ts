@@ -42,6 +42,7 @@ export function describeOperation(operation: Operation): string {
 
 const isRead = (f: string): boolean => f === 'read' || f === 'get' || f === 'dequeue'
 
+/** `culprit` has no linearization point (null if not identified). `possible` lists its legal responses. */
 export function describeFailure(
   model: ModelName,
   key: Value,

@@ -4,6 +4,10 @@
  * that are already linearized. After each completion, the frontier has every configuration that the history so far
  * allows, and no older ones are stored. If it becomes empty, the earlier events are the longest linearizable prefix,
  * and the operation that just completed has no linearization point.
+ *
+ * `machine` is the sequential specification: `step` returns the next state, or a negative number if the operation is
+ * illegal, and `pure` marks reads. A slot is the bit assigned to an in-flight operation. `Tuples` is a set of integer
+ * rows.
  */
 import { Tuples } from '#core/base'
 import { NEVER, type Problem } from './problem'
@@ -54,7 +58,7 @@ class Frontier {
   }
 
   begin(operation: number): void {
-    if (this.#problem.returned[operation] === NEVER) this.#unknownInvoked++
+    if (this.#problem.completions[operation] === NEVER) this.#unknownInvoked++
     else (this.#problem.machine.pure[operation] === 1 ? this.#reads : this.#updates).add(operation)
   }
 
@@ -95,7 +99,7 @@ class Frontier {
     return [...states]
   }
 
-  #has(operation: number): boolean {
+  #isLinearized(operation: number): boolean {
     const slot = this.#problem.slots[operation] as number
     return ((this.#row[SLOTS + (slot >> 5)] as number) & (1 << (slot & 31))) !== 0
   }
@@ -114,10 +118,10 @@ class Frontier {
     const state = this.#row[STATE] as number
     for (const read of this.#reads) {
       this.steps++
-      if (!this.#has(read) && machine.step(state, read) === state) this.#flip(read)
+      if (!this.#isLinearized(read) && machine.step(state, read) === state) this.#flip(read)
     }
     this.steps++
-    if (!this.#has(target)) {
+    if (!this.#isLinearized(target)) {
       this.#expanded.add(this.#row)
       return
     }
@@ -125,28 +129,30 @@ class Frontier {
     this.#survivors.add(this.#row)
   }
 
+  /** Extends an intermediate configuration by each legal update. `target` is the completing operation. */
   #expand(row: number, target: number): void {
-    const { machine, unknown, called } = this.#problem
+    const { machine, unknown, invocations } = this.#problem
     this.#expanded.read(row, this.#row)
     const state = this.#row[STATE] as number
     const set = this.#row[UNKNOWN] as number
     for (const operation of this.#updates) {
       this.steps++
       this.#expanded.read(row, this.#row)
-      if (this.#has(operation)) continue
+      if (this.#isLinearized(operation)) continue
       const next = machine.step(state, operation)
       if (next < 0) continue
       this.#row[STATE] = next
       this.#flip(operation)
       this.#enter(target)
     }
+    // Operations of unknown outcome, numbered in invocation order. Of equivalent ones, the oldest goes first.
     for (let ordinal = 0; ordinal < this.#unknownInvoked; ordinal++) {
       const operation = unknown.members[ordinal] as number
       const equivalent = unknown.previousEquivalent[ordinal] as number
       if (
         unknown.has(set, ordinal) ||
         (equivalent >= 0 && !unknown.has(set, equivalent)) ||
-        (called[operation] as number) < 0
+        (invocations[operation] as number) < 0
       )
         continue
       this.steps++
@@ -192,22 +198,23 @@ class Frontier {
 
 /** Yields the number of steps taken since the last yield. */
 export function* searchFrontier(problem: Problem): Generator<number, FrontierOutcome> {
-  const { size, called, returned, byReturn } = problem
+  const { size, invocations, completions, byReturn } = problem
   const frontier = new Frontier(problem)
   let reported = 0
-  let begun = 0
+  let invokedCount = 0
   for (const operation of byReturn) {
-    const endsAt = returned[operation] as number
-    for (; begun < size && (called[begun] as number) < endsAt; begun++) frontier.begin(begun)
+    const endsAt = completions[operation] as number
+    for (; invokedCount < size && (invocations[invokedCount] as number) < endsAt; invokedCount++)
+      frontier.begin(invokedCount)
     const ending = frontier.end(operation)
-    for (let turn = ending.next(); ; turn = ending.next()) {
-      if (turn.done === true) {
-        if (turn.value === 'too-large') return { kind: 'too-large' }
-        if (turn.value !== null) return { kind: 'dead-end', end: turn.value }
+    for (let slice = ending.next(); ; slice = ending.next()) {
+      if (slice.done === true) {
+        if (slice.value === 'too-large') return { kind: 'too-large' }
+        if (slice.value !== null) return { kind: 'dead-end', end: slice.value }
         break
       }
-      yield turn.value
-      reported += turn.value
+      yield slice.value
+      reported += slice.value
     }
     if (frontier.steps - reported >= SLICE_STEPS) {
       yield frontier.steps - reported

@@ -1,4 +1,9 @@
-/** Compiles one object's operations into the integer arrays that both linearizability searches use. */
+/**
+ * Compiles one object's operations into the integer arrays that both linearizability searches use.
+ *
+ * A `Machine` is the model (sequential specification) with integer states. An operation is redundant if its outcome is
+ * unknown and no linearization needs it. `lookAhead` lets the machine prune by later responses.
+ */
 import type { Operation } from '../history'
 import type { Machine, Model } from '../models'
 
@@ -9,9 +14,9 @@ export interface Problem {
   readonly operations: readonly Operation[]
   readonly machine: Machine
   readonly size: number
-  /** Event positions of each invocation and completion. `returned` is NEVER for an unknown outcome. */
-  readonly called: Int32Array
-  readonly returned: Int32Array
+  /** Event positions of each invocation and completion. The latter is NEVER for an unknown outcome. */
+  readonly invocations: Int32Array
+  readonly completions: Int32Array
   /** The completed operations, in order of completion. */
   readonly byReturn: Int32Array
   /**
@@ -30,24 +35,24 @@ export function problemOf(model: Model, operations: readonly Operation[], lookAh
   const relevant = redundant.includes(1) ? notFailed.filter((_, i) => redundant[i] === 0) : notFailed
   const machine = model.compile(relevant, lookAhead)
   const size = relevant.length
-  const called = Int32Array.from(relevant, ({ invoked }) => invoked)
-  const returned = Int32Array.from(relevant, ({ completed }) => (completed === Infinity ? NEVER : completed))
-  const known = Int32Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] !== NEVER)
-  const byReturn = known.slice().sort((a, b) => (returned[a] as number) - (returned[b] as number))
+  const invocations = Int32Array.from(relevant, ({ invoked }) => invoked)
+  const completions = Int32Array.from(relevant, ({ completed }) => (completed === Infinity ? NEVER : completed))
+  const known = Int32Array.from({ length: size }, (_, i) => i).filter((i) => completions[i] !== NEVER)
+  const byReturn = known.slice().sort((a, b) => (completions[a] as number) - (completions[b] as number))
   const slots = new Int32Array(size).fill(-1)
   const free: number[] = []
   let slotCount = 0
   let ended = 0
   for (const i of known) {
-    for (; (returned[byReturn[ended] as number] as number) < (called[i] as number); ended++)
+    for (; (completions[byReturn[ended] as number] as number) < (invocations[i] as number); ended++)
       free.push(slots[byReturn[ended] as number] as number)
     slots[i] = free.pop() ?? slotCount++
   }
   const unknown = new UnknownSets(
-    Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] === NEVER),
+    Array.from({ length: size }, (_, i) => i).filter((i) => completions[i] === NEVER),
     machine.classes,
   )
-  return { operations: relevant, machine, size, called, returned, byReturn, slots, slotCount, unknown }
+  return { operations: relevant, machine, size, invocations, completions, byReturn, slots, slotCount, unknown }
 }
 
 /** Interns sets of linearized operations of unknown outcome. Each set is a number, and 0 is the empty set. */

@@ -9,6 +9,10 @@
  * - Operations of unknown outcome are tried last, and equivalent ones oldest first.
  * - The linearized set is encoded as the earliest pending completion and one parity bit for each slot. That suffices
  *   because, of a slot's operations invoked before that completion, all but the last are linearized.
+ *
+ * `machine` is the sequential specification: `step` returns the next state, or a negative number if the operation is
+ * illegal, and `pure` marks reads. A slot is a number that overlapping operations never share. An operation of unknown
+ * outcome completes `NEVER`.
  */
 import { Tuples } from '#core/base'
 import type { Machine } from '../models'
@@ -83,11 +87,11 @@ class Search {
   steps = 0
 
   constructor(problem: Problem) {
-    const { size, machine, returned, byReturn, unknown, slotCount } = problem
+    const { size, machine, completions, byReturn, unknown, slotCount } = problem
     this.#problem = problem
     this.#machine = machine
     this.#state = machine.initial
-    const known = Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] !== NEVER)
+    const known = Array.from({ length: size }, (_, i) => i).filter((i) => completions[i] !== NEVER)
     this.#reads = new OperationList(
       size,
       known.filter((i) => machine.pure[i] === 1),
@@ -122,7 +126,7 @@ class Search {
 
   /** The earliest pending completion. No operation invoked after it can come next. */
   get #bound(): number {
-    return this.#problem.returned[this.#completions.first] as number
+    return this.#problem.completions[this.#completions.first] as number
   }
 
   #flip(operation: number): void {
@@ -132,11 +136,11 @@ class Search {
   }
 
   #linearize(operation: number, next: number, forced: boolean): void {
-    const { operation: operations, state, unknownSet, forced: all } = this.#choices
+    const { operation: operations, state, unknownSet, forced: forcedFlags } = this.#choices
     operations[this.#depth] = operation
     state[this.#depth] = this.#state
     unknownSet[this.#depth] = this.#unknownSet
-    all[this.#depth++] = Number(forced)
+    forcedFlags[this.#depth++] = Number(forced)
     this.#state = next
     const ordinal = this.#ordinals[operation] as number
     if (ordinal >= 0) {
@@ -167,14 +171,14 @@ class Search {
   }
 
   linearizeReads(): void {
-    const { called } = this.#problem
+    const { invocations } = this.#problem
     const { next, head } = this.#reads
     for (let again = true; again && !this.isDone;) {
       again = false
       const bound = this.#bound
       for (
         let read = next[head] as number;
-        read !== head && (called[read] as number) < bound;
+        read !== head && (invocations[read] as number) < bound;
         read = next[read] as number
       ) {
         this.steps++
@@ -187,14 +191,14 @@ class Search {
 
   /** Linearizes the next legal candidate after `after` (-1 to start with the first). Returns false if there is none. */
   advance(after: number): boolean {
-    const { called } = this.#problem
+    const { invocations } = this.#problem
     const bound = this.#bound
     const wasUnknown = after >= 0 && (this.#ordinals[after] as number) >= 0
     if (!wasUnknown) {
       const { next, head } = this.#updates
       for (
         let each = next[after < 0 ? head : after] as number;
-        each !== head && (called[each] as number) < bound;
+        each !== head && (invocations[each] as number) < bound;
         each = next[each] as number
       ) {
         if (this.#try(each)) return true
@@ -208,7 +212,7 @@ class Search {
       ordinal = next[ordinal] as number
     ) {
       const each = members[ordinal] as number
-      if ((called[each] as number) > bound) return false
+      if ((invocations[each] as number) > bound) return false
       const equivalent = previousEquivalent[ordinal] as number
       if (equivalent >= 0 && !this.#problem.unknown.has(this.#unknownSet, equivalent)) continue
       if (this.#try(each)) return true

@@ -2,6 +2,9 @@
  * A faster model for a string that is only appended to and read. Every read must be a prefix of the longest read, so a
  * state is just a prefix length, and an append that does not continue the prefix is rejected immediately. Otherwise a
  * search would try every order of the concurrent appends up to the next read.
+ *
+ * States and operations are small integers. `pure` marks read-only operations, `redundant` ignorable ones of unknown
+ * outcome, and `classes` those with equal effects. `possible` describes the legal response for an error message.
  */
 import { canonical, formatValue, type Value } from '../values'
 import type { Access } from './access'

@@ -1,4 +1,10 @@
-/** The sequential model of a counter that starts at 0: add (any integer), increment, decrement and read. */
+/**
+ * The sequential model of a counter that starts at 0: add (any integer), increment, decrement and read.
+ *
+ * States and operations are small integers. `pure` marks read-only operations, `redundant` ignorable ones of unknown
+ * outcome, and `classes` those with equal effects. `possible` describes the legal response for an error message. The
+ * closure tells which operations must go together when a counterexample is shrunk.
+ */
 import type { Value } from '../values'
 import type { Operation } from '../history'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'

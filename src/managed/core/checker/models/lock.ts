@@ -1,6 +1,10 @@
 /**
  * The sequential model of a mutex: acquire and release. It is not re-entrant, and only its holder may release it. If an
  * acquire without an argument returns a number, that is a fencing token, which must increase with each holder.
+ *
+ * States and operations are small integers. `pure` marks read-only operations, `redundant` ignorable ones of unknown
+ * outcome, and `classes` those with equal effects. `possible` describes the legal response for an error message. The
+ * closure tells which operations must go together when a counterexample is shrunk.
  */
 import type { Operation, ProcessId } from '../history'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
@@ -35,6 +39,7 @@ class LockMachine implements Machine {
   /** The rank of each operation's token, from 1; 0 if it has none. */
   readonly #ranks: Int32Array
   readonly #tokens: readonly (number | bigint)[]
+  /** By state: the holder, and the rank of the highest token so far. */
   readonly #holders: number[] = [FREE]
   readonly #lastRanks: number[] = [0]
   readonly #states = new Map<number, number>([[0, 0]])

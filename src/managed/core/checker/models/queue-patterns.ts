@@ -23,6 +23,7 @@ export interface QueueAccess {
 interface Item {
   inFrom: number
   inUntil: number
+  /** Its enqueue was acknowledged. */
   certain: boolean
   /** Infinity if no dequeue returned it. */
   outFrom: number
@@ -146,14 +147,15 @@ function emptyMoments(
     bump(change, inUntil, 1)
     bump(change, outFrom, -1)
   }
-  const left = new Int32Array(length + 1)
-  for (const inUntil of unreturnedEnds) bump(left, inUntil, 1)
-  for (const begun of unknownDequeues) bump(left, begun, -1)
+  /** The same for values that no dequeue returned, minus the unknown dequeues that may have removed them. */
+  const unreturnedChange = new Int32Array(length + 1)
+  for (const inUntil of unreturnedEnds) bump(unreturnedChange, inUntil, 1)
+  for (const invocation of unknownDequeues) bump(unreturnedChange, invocation, -1)
   const canBeEmpty = new Uint8Array(length)
-  for (let i = 0, inside = 0, over = 0; i < length; i++) {
-    inside += change[i] as number
-    over += left[i] as number
-    canBeEmpty[i] = Number(inside === 0 && over <= 0)
+  for (let i = 0, queued = 0, surplus = 0; i < length; i++) {
+    queued += change[i] as number
+    surplus += unreturnedChange[i] as number
+    canBeEmpty[i] = Number(queued === 0 && surplus <= 0)
   }
   const moments: number[] = []
   for (const { from, until } of empties) {

@@ -1,4 +1,10 @@
-/** The sequential model of a FIFO queue: enqueue and dequeue. A dequeue from an empty queue returns null or "empty". */
+/**
+ * The sequential model of a FIFO queue: enqueue and dequeue. A dequeue from an empty queue returns null or "empty".
+ *
+ * States and operations are small integers. `pure` marks read-only operations, `redundant` ignorable ones of unknown
+ * outcome, and `classes` those with equal effects. `possible` describes the legal response for an error message. The
+ * closure tells which operations must go together when a counterexample is shrunk.
+ */
 import type { Operation } from '../history'
 import { canonical, formatValue, ValueTable } from '../values'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
@@ -43,11 +49,11 @@ class QueueMachine implements Machine {
     )
     this.pure = Uint8Array.from(accesses, ({ effect, value }) => Number(effect === 'dequeue' && value === null))
     this.classes = classify(accesses.map(({ effect }, i) => `${effect} ${String(this.#values[i])}`))
-    const taken = new Set(
+    const dequeuedValues = new Set(
       accesses.flatMap(({ effect }, i) => (effect === 'dequeue' ? [this.#values[i] as number] : [])),
     )
     this.redundant = Uint8Array.from(accesses, ({ effect }, i) =>
-      Number(effect === 'enqueue' && unknown(i) && !taken.has(this.#values[i] as number)),
+      Number(effect === 'enqueue' && unknown(i) && !dequeuedValues.has(this.#values[i] as number)),
     )
   }
 
@@ -100,6 +106,7 @@ class QueueMachine implements Machine {
  * unknown outcome also removes the values that it may have dequeued.
  */
 class QueueClosure implements Closure {
+  /** By value: its operations, and its enqueues minus its dequeues. */
   readonly #groups = new Map<string, { members: number[]; surplus: number }>()
   readonly #unknown: number[] = []
 

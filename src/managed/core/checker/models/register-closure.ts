@@ -3,6 +3,8 @@
  * only if no retained operation may have observed it: none saw its value, or a retained write lies strictly between the
  * two. Any linearization of the whole history then restricts to one of the sub-history, so a violation in the
  * sub-history proves a violation in the whole.
+ *
+ * Operations are given by index. An observer is a read or cas, and a `certain` writer is an acknowledged one.
  */
 import type { Operation } from '../history'
 import { canonical } from '../values'
@@ -35,10 +37,10 @@ class RegisterClosure implements Closure {
     accesses.forEach((access, i) => {
       this.#index(access, i)
     })
-    this.#overwrites.sort((a, b) => this.#of(a).completed - this.#of(b).completed)
+    this.#overwrites.sort((a, b) => this.#operationAt(a).completed - this.#operationAt(b).completed)
   }
 
-  #of(at: number): Operation {
+  #operationAt(at: number): Operation {
     return this.#operations[at] as Operation
   }
 
@@ -47,7 +49,7 @@ class RegisterClosure implements Closure {
   }
 
   #index({ effect, written }: Access, at: number): void {
-    const { completed, outcome } = this.#of(at)
+    const { completed, outcome } = this.#operationAt(at)
     if (effect === 'read' || effect === 'cas') this.#observers.push(at)
     if (effect === 'read') return
     if ((effect === 'write' || effect === 'cas') && outcome === 'ok') this.#overwrites.push(at)
@@ -60,6 +62,7 @@ class RegisterClosure implements Closure {
     } else writers.unknown.push(at)
   }
 
+  /** `retained` has 1 for each operation that stays. Also removes the observers that may depend on a removed write. */
   close(retained: Uint8Array): void {
     for (let changed = true; changed;) {
       changed = false
@@ -79,8 +82,8 @@ class RegisterClosure implements Closure {
     const beginnings: number[] = []
     for (const at of this.#overwrites) {
       if (retained[at] === 0) continue
-      ends.push(this.#of(at).completed)
-      beginnings.push(Math.max(this.#of(at).invoked, beginnings.at(-1) ?? -1))
+      ends.push(this.#operationAt(at).completed)
+      beginnings.push(Math.max(this.#operationAt(at).invoked, beginnings.at(-1) ?? -1))
     }
     return { ends, beginnings }
   }
@@ -90,19 +93,19 @@ class RegisterClosure implements Closure {
     retained: Uint8Array,
     { ends, beginnings }: { ends: number[]; beginnings: number[] },
   ): boolean {
-    const { invoked, completed } = this.#of(observer)
+    const { invoked, completed } = this.#operationAt(observer)
     const writers = this.#writers.get(this.#keyOf((this.#accesses[observer] as Access).seen))
     if (writers === undefined) return false
     const overwrittenBefore = beginnings[firstFrom(ends.length, (i) => (ends[i] as number) >= invoked) - 1] ?? -1
     const suspect = (at: number): boolean =>
       at !== observer &&
       retained[at] === 0 &&
-      this.#of(at).completed >= overwrittenBefore &&
-      this.#of(at).invoked < completed
+      this.#operationAt(at).completed >= overwrittenBefore &&
+      this.#operationAt(at).invoked < completed
     if (writers.unknown.some(suspect)) return true
     const { certain, latestEnd } = writers
     for (
-      let i = firstFrom(certain.length, (each) => this.#of(certain[each] as number).invoked >= completed) - 1;
+      let i = firstFrom(certain.length, (each) => this.#operationAt(certain[each] as number).invoked >= completed) - 1;
       i >= 0;
       i--
     ) {

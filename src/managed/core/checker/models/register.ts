@@ -1,6 +1,10 @@
 /**
  * The sequential models of a register (read, write, compare-and-set) and of one key of a key-value store, which adds
  * get, put, string append and delete.
+ *
+ * States and operations are small integers. `pure` marks read-only operations, `redundant` ignorable ones of unknown
+ * outcome, and `classes` those with equal effects. `possible` describes the legal response for an error message. `seen`
+ * is the value that a read returned or a cas expected.
  */
 import type { Operation } from '../history'
 import { isList, formatValue, ValueTable } from '../values'
@@ -46,17 +50,18 @@ class RegisterMachine implements Machine {
   readonly #accesses: readonly Access[]
   readonly #seen: Int32Array
   readonly #written: Int32Array
+  /** By operation: 0 read, 1 write, 2 cas, 3 append. */
   readonly #effects: Uint8Array
   /** A key that was never written: reads find null or, for key-value, the empty string. */
   readonly #absent: number
   readonly #empty: number
   readonly #appended = new Map<number, number>()
 
-  constructor(accesses: readonly Access[], unknown: (at: number) => boolean, strings: boolean) {
+  constructor(accesses: readonly Access[], isUnknown: (at: number) => boolean, isKeyValue: boolean) {
     const table = this.#table
     this.#accesses = accesses
     this.#absent = table.id(null)
-    this.#empty = strings ? table.id('') : this.#absent
+    this.#empty = isKeyValue ? table.id('') : this.#absent
     this.initial = this.#absent
     this.#seen = Int32Array.from(accesses, ({ seen }) => table.id(seen))
     this.#written = Int32Array.from(accesses, ({ written }) => table.id(written))
@@ -65,15 +70,15 @@ class RegisterMachine implements Machine {
     this.classes = classify(
       accesses.map(({ effect }, i) => `${effect} ${String(this.#seen[i])} ${String(this.#written[i])}`),
     )
-    this.redundant = this.#findRedundant(unknown)
+    this.redundant = this.#findRedundant(isUnknown)
   }
 
   /**
    * A write of unknown outcome whose value was never observed can be ignored, unless the history has appends. Ignoring
    * a cas may leave more values unobserved, so this iterates to a fixed point.
    */
-  #findRedundant(unknown: (at: number) => boolean): Uint8Array {
-    const redundant = Uint8Array.from(this.#accesses, ({ effect }, i) => Number(effect === 'read' && unknown(i)))
+  #findRedundant(isUnknown: (at: number) => boolean): Uint8Array {
+    const redundant = Uint8Array.from(this.#accesses, ({ effect }, i) => Number(effect === 'read' && isUnknown(i)))
     if (this.#accesses.some(({ effect }) => effect === 'append')) return redundant
     const observers = new Map<number, number>()
     this.#accesses.forEach(({ effect }, i) => {
@@ -87,7 +92,7 @@ class RegisterMachine implements Machine {
     for (let changed = true; changed;) {
       changed = false
       this.#accesses.forEach(({ effect }, i) => {
-        if (redundant[i] === 1 || !unknown(i) || isObserved(this.#written[i] as number)) return
+        if (redundant[i] === 1 || !isUnknown(i) || isObserved(this.#written[i] as number)) return
         redundant[i] = 1
         const seen = this.#seen[i] as number
         if (effect === 'cas') observers.set(seen, (observers.get(seen) ?? 1) - 1)
@@ -141,7 +146,7 @@ const expectsOf =
   }
 
 function registerModel(name: 'register' | 'kv', functions: Readonly<Record<string, Effect>>): Model {
-  const strings = name === 'kv'
+  const isKeyValue = name === 'kv'
   const accesses = (operations: readonly Operation[]): Access[] =>
     operations.map((operation) => accessOf(functions, operation))
   return {
@@ -150,11 +155,11 @@ function registerModel(name: 'register' | 'kv', functions: Readonly<Record<strin
     expects: expectsOf(functions),
     compile: (operations, lookAhead = true) => {
       const all = accesses(operations)
-      const unknown = (at: number): boolean => operations[at]?.outcome === 'unknown'
-      return (lookAhead ? appendOnlyMachine(all, unknown) : null) ?? new RegisterMachine(all, unknown, strings)
+      const isUnknown = (at: number): boolean => operations[at]?.outcome === 'unknown'
+      return (lookAhead ? appendOnlyMachine(all, isUnknown) : null) ?? new RegisterMachine(all, isUnknown, isKeyValue)
     },
     closure: (operations) => registerClosure(accesses(operations), operations),
-    fastPath: (operations) => checkZones(accesses(operations), operations, strings),
+    fastPath: (operations) => checkZones(accesses(operations), operations, isKeyValue),
   }
 }
 

@@ -24,10 +24,10 @@ const INITIAL_KEY = 'initial'
 export function checkZones(
   accesses: readonly Access[],
   operations: readonly Operation[],
-  strings: boolean,
+  isEmptyStringInitial: boolean,
 ): boolean | null {
   const clusters = new Map<string, Cluster>()
-  const isInitial = (value: Access['seen']): boolean => value === null || (strings && value === '')
+  const isInitial = (value: Access['seen']): boolean => value === null || (isEmptyStringInitial && value === '')
   const clusterOf = (value: Access['seen']): Cluster => {
     const key = isInitial(value) ? INITIAL_KEY : canonical(value)
     let cluster = clusters.get(key)
@@ -44,6 +44,7 @@ export function checkZones(
     }
     return cluster
   }
+  // The initial value counts as written before the first event, whose position is 0.
   Object.assign(clusterOf(null), { written: { invoked: -2 }, earliestEnd: -1, latestBeginning: -2 })
   for (const [i, { effect, seen, written }] of accesses.entries()) {
     const { invoked, completed, outcome } = operations[i] as Operation
@@ -64,6 +65,7 @@ export function checkZones(
   return zonesAgree([...clusters.values()].filter(({ unknown, reads }) => !unknown || reads > 0))
 }
 
+/** True if no read precedes its write, no forward zones overlap, and no other zone lies within one. */
 function zonesAgree(clusters: readonly Cluster[]): boolean {
   if (clusters.some(({ written, earliestReadEnd }) => written === null || earliestReadEnd < written.invoked))
     return false
@@ -77,8 +79,8 @@ function zonesAgree(clusters: readonly Cluster[]): boolean {
   /** A cluster whose operations all overlap in [latestBeginning, earliestEnd] must not lie within a forward zone. */
   return clusters.every(({ earliestEnd, latestBeginning }) => {
     if (earliestEnd < latestBeginning) return true
-    const around = lastBefore(forwardZones, latestBeginning)
-    return around === undefined || earliestEnd > around.latestBeginning
+    const enclosingZone = lastBefore(forwardZones, latestBeginning)
+    return enclosingZone === undefined || earliestEnd > enclosingZone.latestBeginning
   })
 }
 

@@ -33,6 +33,7 @@ export const describeTransaction = ({ operation }: Transaction): string => descr
 export class AnomalyList {
   readonly #found = new Map<AnomalyName, Anomaly>()
 
+  /** With `isBetter`, this example replaces the stored one. */
   add(name: AnomalyName, because: readonly string[], transactions: readonly Transaction[], isBetter = false): void {
     const known = this.#found.get(name)
     const count = (known?.count ?? 0) + 1

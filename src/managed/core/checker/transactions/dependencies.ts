@@ -1,4 +1,9 @@
-/** Builds Adya's dependency graph of transactions: write (ww), read (wr) and anti-dependencies (rw), and real time. */
+/**
+ * Builds Adya's dependency graph of transactions: write (ww), read (wr) and anti-dependencies (rw), and real time.
+ *
+ * For each key, `order` is the longest list read, and `later` has the committed elements that no read returned. An
+ * external read omits the reader's own appends.
+ */
 import { externalReads, type Transaction } from './transaction'
 import type { Versions, Writers } from './versions'
 

@@ -1,4 +1,10 @@
-/** Adapts Multi-Paxos to the model checker. Ballots order the members, so symmetry reduction would be unsound. */
+/**
+ * Adapts Multi-Paxos to the model checker. Ballots order the members, so symmetry reduction would be unsound.
+ *
+ * `expiry` says after which epoch a message can be dropped (null: never). `claims` extracts the statements that a
+ * member must never contradict. `isTrusting` means that it still ignores candidates, and `lostKinds` are never
+ * delivered.
+ */
 import { toHex } from '#core/base'
 import { decodeMessage, encodeMessage, paxosProtocol, roundOf, type PaxosMachine } from '#managed/core/paxos'
 import type { InboundMessage, Subject } from '../types'

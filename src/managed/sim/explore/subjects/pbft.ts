@@ -1,6 +1,10 @@
 /**
  * Adapts PBFT to the model checker. The order of member ids determines the primary, and frames contain ids and
  * signatures, so symmetry reduction would be unsound.
+ *
+ * `expiry` says after which epoch a message can be dropped (null: never). `claims` extracts the statements that a
+ * member must never contradict. `isTrusting` means that it still ignores candidates, and `lostKinds` are never
+ * delivered.
  */
 import { toHex } from '#core/base'
 import { decodeFrame, encodeBody, encodeStatementFrame, pbftProtocol, type PbftMachine } from '#managed/core/pbft'

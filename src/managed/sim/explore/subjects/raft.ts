@@ -1,4 +1,10 @@
-/** Adapts Raft to the model checker. */
+/**
+ * Adapts Raft to the model checker.
+ *
+ * `expiry` says after which epoch a message can be dropped (null: never). `claims` extracts the statements that a
+ * member must never contradict. `isTrusting` means that it still ignores candidates, and `lostKinds` are never
+ * delivered.
+ */
 import { decodeMessage, encodeMessage, raftProtocol, type RaftMachine } from '#managed/core/raft'
 import type { Subject } from '../types'
 

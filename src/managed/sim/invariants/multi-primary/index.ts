@@ -1,6 +1,10 @@
 /**
  * Invariants of multi-primary replication: causal delivery and CRDT convergence. A dot is an update's (writer, number).
  * Client-visible guarantees are checked in sim/leaderless.
+ *
+ * An update's `after` is the version vector of its causes, `stamp` its timestamp, and a null `change` purges a
+ * tombstone. The journal collects all updates from the members' disks, and `journal.applied` has those of the last
+ * step. Checks run after a simulated node's step, and return a description of the violation, or null.
  */
 import { toHex } from '#core/base'
 import {
@@ -37,8 +41,8 @@ const invariant = (name: string, begin: (journal: Journal, nodes: readonly Node[
 
 function firstOf<Item>(items: Iterable<Item>, check: (item: Item) => string | null): string | null {
   for (const item of items) {
-    const broken = check(item)
-    if (broken !== null) return broken
+    const failure = check(item)
+    if (failure !== null) return failure
   }
   return null
 }
@@ -169,30 +173,32 @@ const convergence = invariant('Convergence', (journal) => {
  * update that was dropped early. Only a member that applies something may have to evict.
  */
 const retainedForAll = invariant('Kept for All', (journal, nodes) => {
-  const last = new LastSeen<{ readonly applied: Vector; readonly count: number; readonly forgotten: Vector }>()
+  const last = new LastSeen<{ readonly applied: Vector; readonly count: number; readonly purged: Vector }>()
   const everDurable = new Map<string, Vector>()
   return afterStepAndRestart((node) => {
-    const [held, durable] = [everDurable.get(node.id) ?? EMPTY_VECTOR, journal.durable(node)]
-    if (held !== durable) everDurable.set(node.id, join(durable, held))
+    const [previouslyDurable, durable] = [everDurable.get(node.id) ?? EMPTY_VECTOR, journal.durable(node)]
+    if (previouslyDurable !== durable) everDurable.set(node.id, join(durable, previouslyDurable))
     const {
       applied,
-      backlog: { count, purged: forgotten },
+      backlog: { count, purged },
     } = replicaOf(node)
-    const before = last.replace(node, { applied, count, forgotten })
-    const lacking = (dot: Update['dot']): string | null =>
+    const before = last.replace(node, { applied, count, purged })
+    const checkHeldByAll = (dot: Update['dot']): string | null =>
       firstOf(nodes, (other) =>
         other === node || covers(everDurable.get(other.id) ?? EMPTY_VECTOR, dot)
           ? null
           : `${node.id} forgot ${dotText(dot)}, which ${other.id} has never held.`,
       )
+    // The backlog of updates for peers shrank although nothing was applied, so this was no forced eviction.
     if (before?.applied === applied && count < before.count)
-      return firstOf(forgotten, ([writer, number]) =>
-        number > numberOf(before.forgotten, writer) ? lacking({ writer, number }) : null,
+      return firstOf(purged, ([writer, number]) =>
+        number > numberOf(before.purged, writer) ? checkHeldByAll({ writer, number }) : null,
       )
+    // A member may purge a tombstone only after all have held the key's earlier updates.
     return firstOf(journal.applied, ({ update: { change, name, after, dot } }) =>
       change || memberOf(dot.writer) !== node.id
         ? null
-        : firstOf(journal.updatesOf(name, after), (each) => (each.change ? lacking(each.dot) : null)),
+        : firstOf(journal.updatesOf(name, after), (each) => (each.change ? checkHeldByAll(each.dot) : null)),
     )
   })
 })

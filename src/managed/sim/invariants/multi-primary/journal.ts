@@ -1,4 +1,8 @@
-/** All multi-primary updates of one run, read from the members' durable records. Shared by the invariants. */
+/**
+ * All multi-primary updates of one run, read from the members' durable records. Shared by the invariants.
+ *
+ * A dot is an update's (writer, number), a vector is a version vector, and a `name` is a key with its data type.
+ */
 import { ByteReader } from '#core/base'
 import { covers, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '#managed/core/clock'
 import type { LeaderlessHost } from '#managed/core/machine'
@@ -16,7 +20,7 @@ export type Node = NodeView<LeaderlessHost<MultiPrimaryMachine>>
 export const replicaOf = (node: Node) => node.machine.store.member.replica
 
 interface Disk {
-  read: number
+  recordsRead: number
   vector: Vector
   /** Keys that have changed since the member last had everything persisted. */
   readonly touched: Set<string>
@@ -45,27 +49,29 @@ export class Journal {
   }
 
   restart(node: Node): void {
-    this.#disks.set(node.id, { read: 0, vector: replicaOf(node).applied, touched: new Set(this.#byName.keys()) })
+    this.#disks.set(node.id, { recordsRead: 0, vector: replicaOf(node).applied, touched: new Set(this.#byName.keys()) })
     this.step(node)
     // Their order cannot be checked, since a snapshot contains an unknown subset of them.
     this.applied = []
   }
 
+  /** Reads the node's new durable records, and sets `applied` and `settledKeys`. */
   step(node: Node): void {
     const { id, durable = [] } = node
-    const disk = this.#disks.get(id) ?? { read: 0, vector: EMPTY_VECTOR, touched: new Set<string>() }
+    const disk = this.#disks.get(id) ?? { recordsRead: 0, vector: EMPTY_VECTOR, touched: new Set<string>() }
     this.#disks.set(id, disk)
     this.applied = []
     this.settledKeys = []
-    for (let record; (record = durable[disk.read]); disk.read++) {
+    for (let record; (record = durable[disk.recordsRead]); disk.recordsRead++) {
       const reader = new ByteReader(record.payload)
       // Skip the record's number and time.
       reader.varint()
       reader.varint()
       if (record.type === RECORDS.update) this.#record(disk, readUpdate(reader).update)
-      const part = record.type === RECORDS.part ? decodeMessage(reader.raw(reader.left)) : null
-      if (part?.kind !== 'state' || !part.isLast) continue
-      disk.vector = join(disk.vector, part.vector)
+      // A chunk of a state transfer. The last one adds the sender's whole vector.
+      const chunk = record.type === RECORDS.part ? decodeMessage(reader.raw(reader.left)) : null
+      if (chunk?.kind !== 'state' || !chunk.isLast) continue
+      disk.vector = join(disk.vector, chunk.vector)
       for (const name of this.#byName.keys()) disk.touched.add(name)
     }
     if (disk.touched.size === 0 || node.machine.status().persistedIndex < node.machine.status().lastIndex) return

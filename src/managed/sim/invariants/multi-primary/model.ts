@@ -1,6 +1,9 @@
 /**
  * Reference model of the CRDTs: the value that a key must have after a list of updates, computed without the production
  * merge. The list is in causal order.
+ *
+ * A dot is an update's (writer, number). An update's `after` is the version vector of its causes, `stamp` its
+ * timestamp, and a null `change` purges a tombstone. A write's `seen` is the context that its client supplied, if any.
  */
 import { toHex } from '#core/base'
 import { covers, dotText, EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'

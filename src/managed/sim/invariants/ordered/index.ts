@@ -1,4 +1,11 @@
-/** Safety invariants of primary-backup (PacificA) and chain replication, whose epochs follow Vertical Paxos. */
+/**
+ * Safety invariants of primary-backup (PacificA) and chain replication, whose epochs follow Vertical Paxos.
+ *
+ * An entry's `term` is its epoch. In a member's `epoch`, `first` is the primary or head, `sender` its predecessor, and
+ * `matched` the index up to which its log matches the first's. `log.version` rises at each truncation. Checks run after
+ * a simulated node's step, and return a description of the violation, or null. `LastSeen.replace` stores a node's value
+ * and returns the previous one, or undefined after a restart.
+ */
 import type { Entry } from '#managed/core/log'
 import type { OrderedMachine } from '#managed/core/replication/ordered'
 import { eachStep, LastSeen, type Invariant, type World } from '../../invariant'
@@ -68,8 +75,8 @@ const eachAppended = (
         index++
       ) {
         const entry = log.inMemory(index)
-        const broken = entry && check(node, entry, before.epoch)
-        if (broken) return broken
+        const failure = entry && check(node, entry, before.epoch)
+        if (failure) return failure
       }
       return null
     }

@@ -1,6 +1,10 @@
 /**
  * Paxos safety: only one value is chosen in a slot, and only chosen values are learned (Paxos Made Simple, section
  * 2.1).
+ *
+ * A fact is an action that a member reports, such as learning that a value is `chosen`. In an `accepted` fact, `asked`
+ * is the ballot of the accept message. Checks run after a simulated node's step, and return a description of the
+ * violation, or null.
  */
 import type { Accepted, PaxosMachine } from '#managed/core/paxos'
 import type { Invariant, NodeView } from '../../invariant'
@@ -78,7 +82,7 @@ export const learnedIsChosen: Invariant<PaxosMachine> = {
         configuration.isQuorum((id) => acceptors.has(id)),
       )
     }
-    const learned = (id: string, entry: Accepted): void => {
+    const recordLearned = (id: string, entry: Accepted): void => {
       if (entry.slot <= configurations.chosen || unproven.has(entry.slot)) return
       if (!isProven(entry.slot))
         unproven.set(entry.slot, { by: id, entry, unseen: new Set(configurations.at(entry.slot)?.quorum.voters) })
@@ -99,14 +103,14 @@ export const learnedIsChosen: Invariant<PaxosMachine> = {
         configurations.begin(node.machine)
         const facts = cursor.unread(node)
         for (const fact of facts) if (fact.kind === 'accepted') count(node.id, fact.entry.slot, fact.asked)
-        for (const fact of facts) if (fact.kind === 'chosen') learned(node.id, fact.entry)
+        for (const fact of facts) if (fact.kind === 'chosen') recordLearned(node.id, fact.entry)
         return unproven.size === 0 ? null : checkUnproven(node)
       },
       afterRestart(node) {
         // A crash may fall between a durable write and the fact that reports it.
         for (const slot of unproven.keys()) {
-          const held = node.machine.inspect.accepted(slot)
-          if (held) count(node.id, slot, held.ballot)
+          const acceptedEntry = node.machine.inspect.accepted(slot)
+          if (acceptedEntry) count(node.id, slot, acceptedEntry.ballot)
         }
         return unproven.size === 0 ? null : checkUnproven(node)
       },

@@ -1,4 +1,10 @@
-/** Multi-Paxos invariants on execution order, log trimming and the configuration in force. */
+/**
+ * Multi-Paxos invariants on execution order, log trimming and the configuration in force.
+ *
+ * A fact is an action that a member reports, such as learning that a value is `chosen`. Checks run after a simulated
+ * node's step, and return a description of the violation, or null. `LastSeen.replace` stores a node's value and returns
+ * the previous one, or undefined after a restart.
+ */
 import type { MachineStatus } from '#managed/core/machine'
 import type { Accepted, PaxosMachine } from '#managed/core/paxos'
 import { eachStep, LastSeen, type Invariant, type NodeView } from '../../invariant'
@@ -13,14 +19,14 @@ export const executedPrefix = eachStep<PaxosMachine>(
     const lastSlots = new LastSeen<number>()
     return (node) => {
       const { firstIndex, committedIndex } = node.machine.status()
-      let at = lastSlots.replace(node, committedIndex)
+      let lastSlot = lastSlots.replace(node, committedIndex)
       for (const fact of cursor.unread(node)) {
         if (fact.kind !== 'chosen') continue
         const { entry } = fact
         // Installing a snapshot skips many slots.
-        if (at !== undefined && entry.slot !== at + 1 && entry.slot !== firstIndex)
-          return `${node.id} goes from slot ${at} to slot ${entry.slot}.`
-        at = entry.slot
+        if (lastSlot !== undefined && entry.slot !== lastSlot + 1 && entry.slot !== firstIndex)
+          return `${node.id} goes from slot ${lastSlot} to slot ${entry.slot}.`
+        lastSlot = entry.slot
         const before = chosen.get(entry.slot)
         if (!before) chosen.set(entry.slot, entry)
         else if (!isSameValue(before, entry))
@@ -85,11 +91,14 @@ export const configurationInForce = eachStep<PaxosMachine>(
         }
       }
       const slot = committedIndex + 1
-      const ours = history.at(slot).quorum.voters
-      const theirs = slot > decided.chosen + 1 ? undefined : decided.at(slot)?.quorum.voters
-      if (theirs === undefined || (ours.length === theirs.length && ours.every((id, i) => id === theirs[i])))
+      const actualVoters = history.at(slot).quorum.voters
+      const expectedVoters = slot > decided.chosen + 1 ? undefined : decided.at(slot)?.quorum.voters
+      if (
+        expectedVoters === undefined ||
+        (actualVoters.length === expectedVoters.length && actualVoters.every((id, i) => id === expectedVoters[i]))
+      )
         return null
-      return `${node.id} has the voters ${ours.join(', ')} in slot ${slot}, where the chosen values say ${theirs.join(', ')}.`
+      return `${node.id} has the voters ${actualVoters.join(', ')} in slot ${slot}, where the chosen values say ${expectedVoters.join(', ')}.`
     }
   },
 )

@@ -1,6 +1,10 @@
 /**
  * The acceptor's rule P1a (Paxos Made Simple, section 2.2), including that promises and accepted values survive
  * crashes.
+ *
+ * A fact is an action that a member reports, such as learning that a value is `chosen`. `granted` means that an accept
+ * message of ballot `asked` was admitted, and `accepted` that it is durable. Checks run after a simulated node's step,
+ * and return a description of the violation, or null.
  */
 import { decodeHardState, type Accepted, type PaxosMachine } from '#managed/core/paxos'
 import type { Invariant, NodeView } from '../../invariant'
@@ -25,15 +29,15 @@ export const promiseRule: Invariant<PaxosMachine> = {
     }
     return {
       afterStep(node) {
-        const { promised: now, leaseBallot: grants } = node.machine.inspect
+        const { promised, leaseBallot } = node.machine.inspect
         const history = historyOf(node.id)
         for (const fact of cursor.unread(node)) {
           if (fact.kind === 'promised') history.promised = Math.max(history.promised, fact.ballot)
           else if (fact.kind === 'accepted') history.accepted.set(fact.entry.slot, fact.entry)
           else if (fact.kind === 'chosen') history.accepted.delete(fact.entry.slot)
           // Accepting a value in a ballot implies a promise for that ballot.
-          if ((fact.kind === 'accepted' || fact.kind === 'chosen') && fact.entry.ballot > now) {
-            return `${node.id} holds ${describeValue(fact.entry)}, and has promised no more than ballot ${now}.`
+          if ((fact.kind === 'accepted' || fact.kind === 'chosen') && fact.entry.ballot > promised) {
+            return `${node.id} holds ${describeValue(fact.entry)}, and has promised no more than ballot ${promised}.`
           }
           if (fact.kind === 'promised' && promiseInSnapshot(node.machine) < fact.ballot) {
             return `${node.id} has promised ballot ${fact.ballot}, which a snapshot would not keep.`
@@ -42,10 +46,10 @@ export const promiseRule: Invariant<PaxosMachine> = {
             return `${node.id} accepts in ballot ${fact.asked}, and has promised ballot ${fact.promised}.`
           }
         }
-        if (grants > now)
-          return `${node.id} grants a lease in ballot ${grants}, and has promised no more than ballot ${now}.`
-        return now < history.promised
-          ? `${node.id} has promised ballot ${history.promised}, and goes back to ${now}.`
+        if (leaseBallot > promised)
+          return `${node.id} grants a lease in ballot ${leaseBallot}, and has promised no more than ballot ${promised}.`
+        return promised < history.promised
+          ? `${node.id} has promised ballot ${history.promised}, and goes back to ${promised}.`
           : null
       },
       afterRestart: (node) => checkRecovered(node, historyOf(node.id)),

@@ -1,4 +1,10 @@
-/** Invariants of Paxos proposers: unique ballots, one value per ballot, phase 1 before phase 2, and P2b. */
+/**
+ * Invariants of Paxos proposers: unique ballots, one value per ballot, phase 1 before phase 2, and P2b.
+ *
+ * A fact is an action that a member reports, such as learning that a value is `chosen`. `asked` means that a prepare
+ * was sent, `prepared` that a quorum promised, and `proposed` starts phase 2. Checks run after a simulated node's step,
+ * and return a description of the violation, or null.
+ */
 import type { Accepted } from '#managed/core/paxos'
 import { DecidedConfigurations, eachFact, isSameValue, describeValue } from './value'
 

@@ -47,8 +47,8 @@ export const eachFact = (
     const check = begin(world)
     return (node) => {
       for (const fact of cursor.unread(node)) {
-        const broken = check(fact, node)
-        if (broken !== null) return broken
+        const failure = check(fact, node)
+        if (failure !== null) return failure
       }
       return null
     }

@@ -1,4 +1,10 @@
-/** Checks PBFT's prepared, commit and new-view certificates against the messages that replicas really signed. */
+/**
+ * Checks PBFT's prepared, commit and new-view certificates against the messages that replicas really signed.
+ *
+ * Each replica records its actions in a trace. `entered` is the entry into a new view, and `relayed` a message accepted
+ * from someone other than its signer. Checks run after a simulated node's step, and return a description of the
+ * violation, or null.
+ */
 import type { PbftMachine, TraceEntry } from '#managed/core/pbft'
 import type { Invariant, NodeView } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
@@ -49,6 +55,7 @@ export const certificates: Invariant<PbftMachine> = {
     }
     const checkCertificate = (node: NodeView<PbftMachine>, entry: Certified): string | null => {
       const { kind, view, sequence, digest, signers, primary } = entry
+      // The primary's pre-prepare stands in for its prepare.
       const needed = node.machine.quorum.size - (kind === 'prepared' ? 1 : 0)
       const distinct = new Set(signers)
       if (distinct.size < needed) {
@@ -74,7 +81,7 @@ export const certificates: Invariant<PbftMachine> = {
       afterStep(node) {
         collect(node)
         for (const entry of cursor.unread(node)) {
-          const broken =
+          const failure =
             entry.kind === 'relayed'
               ? `${node.id} took a statement of ${entry.sender} from the hands of ${entry.from}.`
               : entry.kind === 'entered'
@@ -82,7 +89,7 @@ export const certificates: Invariant<PbftMachine> = {
                 : entry.kind === 'prepared' || entry.kind === 'committed'
                   ? checkCertificate(node, entry)
                   : null
-          if (broken !== null) return broken
+          if (failure !== null) return failure
         }
         return null
       },

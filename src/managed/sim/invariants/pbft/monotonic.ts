@@ -1,4 +1,10 @@
-/** PBFT invariants: a correct replica's view and watermarks never decrease. */
+/**
+ * PBFT invariants: a correct replica's view and watermarks never decrease.
+ *
+ * Each replica records its actions in a trace. A replica `isSilent` while it must not vote, after losing its disk.
+ * Checks run after a simulated node's step, and return a description of the violation, or null. `LastSeen.replace`
+ * stores a node's value and returns the previous one, or undefined after a restart.
+ */
 import type { PbftMachine } from '#managed/core/pbft'
 import { eachStep, LastSeen } from '../../invariant'
 import { TraceCursor } from './trace-cursor'

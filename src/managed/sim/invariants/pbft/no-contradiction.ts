@@ -1,4 +1,10 @@
-/** Checks that correct PBFT replicas never equivocate. */
+/**
+ * Checks that correct PBFT replicas never equivocate.
+ *
+ * Each replica records its actions in a trace. `opened` means that a primary sent its new-view, and `proposed` that a
+ * pre-prepare was accepted. A replica `isSilent` while it must not vote, after losing its disk. Checks run after a
+ * simulated node's step, and return a description of the violation, or null.
+ */
 import type { PbftMachine, TraceEntry } from '#managed/core/pbft'
 import type { Invariant, NodeView } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
@@ -19,15 +25,15 @@ export const noContradiction: Invariant<PbftMachine> = {
     const statements = new Map<string, Map<number, SignedStatement[]>>()
     const newViews = new Map<string, number>()
     const check = (node: NodeView<PbftMachine>): string | null => {
-      let own = statements.get(node.id)
-      if (!own) statements.set(node.id, (own = new Map<number, SignedStatement[]>()))
+      let ownStatements = statements.get(node.id)
+      if (!ownStatements) statements.set(node.id, (ownStatements = new Map<number, SignedStatement[]>()))
       for (const entry of cursor.unread(node)) {
         if (entry.kind === 'opened') newViews.set(node.id, Math.max(newViews.get(node.id) ?? 0, entry.view))
         if (entry.kind !== 'said') continue
         const { view, sequence, digest, statement } = entry
-        const atSequence = own.get(sequence) ?? []
+        const atSequence = ownStatements.get(sequence) ?? []
         const known = atSequence.find((each) => each.view === view && each.statement === statement)
-        if (known === undefined) own.set(sequence, [...atSequence, entry])
+        if (known === undefined) ownStatements.set(sequence, [...atSequence, entry])
         else if (known.digest !== digest)
           return `${node.id} signed two different ${statement}s for view ${view}, sequence number ${sequence}.`
       }

@@ -1,4 +1,10 @@
-/** PBFT invariants on the ordering and execution of requests, across all correct replicas. */
+/**
+ * PBFT invariants on the ordering and execution of requests, across all correct replicas.
+ *
+ * Each replica records its actions in a trace. `proposed` is an accepted pre-prepare, and `installed` a state transfer.
+ * `entered` is a new view, whose `chosen` certificates were selected from those `given` in the view changes. Checks run
+ * after a simulated node's step, and return a description of the violation, or null.
+ */
 import { toHex } from '#core/base'
 import { REQUEST_WINDOW } from '#managed/core/pbft/limits'
 import { LastSeen } from '../../invariant'

@@ -1,4 +1,10 @@
-/** Checks PBFT's tentative execution (Castro and Liskov, OSDI 1999, section 5.1.2). */
+/**
+ * Checks PBFT's tentative execution (Castro and Liskov, OSDI 1999, section 5.1.2).
+ *
+ * Each replica records its actions in a trace. `said` is a signed message, `proposed` an accepted pre-prepare, and
+ * `installed` a state transfer. Checks run after a simulated node's step, and return a description of the violation, or
+ * null.
+ */
 import type { PbftMachine } from '#managed/core/pbft'
 import type { Invariant, InvariantCheck, NodeView, World } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
@@ -31,13 +37,13 @@ class TentativeExecution implements InvariantCheck<PbftMachine> {
     for (const entry of this.#cursor.unread(node)) {
       if (entry.kind === 'executed' || entry.kind === 'installed')
         this.#last.set(node.id, { incarnation: node.incarnation, sequence: entry.sequence })
-      const broken =
+      const failure =
         entry.kind === 'executed-tentatively'
           ? this.#checkExecution(node, entry)
           : entry.kind === 'proposed' || entry.kind === 'committed'
             ? this.#checkProposal(node.id, entry)
             : null
-      if (broken !== null) return broken
+      if (failure !== null) return failure
     }
     return null
   }

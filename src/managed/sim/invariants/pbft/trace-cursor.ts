@@ -34,8 +34,8 @@ export const eachEntry = (
     const check = begin(world)
     return (node) => {
       for (const entry of cursor.unread(node)) {
-        const broken = check(entry, node)
-        if (broken !== null) return broken
+        const failure = check(entry, node)
+        if (failure !== null) return failure
       }
       return null
     }

@@ -1,6 +1,9 @@
 /**
  * Tracks what the disks of a Dynamo-style quorum group hold and have ever held, from their durable records. Shared by
  * the invariants of one run.
+ *
+ * A key's state has its sibling versions and a causal context (a version vector). `seen` joins all its contexts, and
+ * `stamp` is its highest timestamp. A rebuild gives a node a new, empty disk.
  */
 import { ByteReader } from '#core/base'
 import { EMPTY_VECTOR, join, type Vector } from '#managed/core/clock'
@@ -37,7 +40,7 @@ export class Disks {
   stored: Stored[] = []
   readonly #writes = new Map<string, Map<number, Write>>()
   readonly #keys = new Map<string, Map<string, KeyHistory>>()
-  readonly #read = new Map<string, number>()
+  readonly #recordsRead = new Map<string, number>()
 
   static of({ nodes }: World): Disks {
     const disks = SHARED.get(nodes) ?? new Disks()
@@ -58,7 +61,7 @@ export class Disks {
   /** The states that have become durable since the last step of the node. */
   unread({ id, durable = [] }: Node): readonly Pick<Stored, 'name' | 'state'>[] {
     return durable
-      .slice(this.#read.get(id) ?? 0)
+      .slice(this.#recordsRead.get(id) ?? 0)
       .filter(({ type }) => type === RECORDS.state)
       .map(({ payload }) => {
         const reader = new ByteReader(payload)
@@ -71,16 +74,16 @@ export class Disks {
   step(node: Node): void {
     const count = node.durable?.length ?? 0
     this.stored = []
-    if (this.#read.get(node.id) === count) return
+    if (this.#recordsRead.get(node.id) === count) return
     for (const { name, state } of this.unread(node)) this.#record(node, name, state)
-    this.#read.set(node.id, count)
+    this.#recordsRead.set(node.id, count)
   }
 
   /** Records that were not yet known to be durable may have survived the crash. */
   restart(node: Node): void {
     const { keys } = node.machine.store.member.replica
     this.stored = []
-    this.#read.set(node.id, node.durable?.length ?? 0)
+    this.#recordsRead.set(node.id, node.durable?.length ?? 0)
     for (const name of keys.names()) this.#record(node, name, keys.get(name))
   }
 

@@ -1,6 +1,12 @@
 /**
  * Invariants of Dynamo-style quorum replication. A dot is a write's (writer, number). Client-visible guarantees are
  * checked in sim/leaderless.
+ *
+ * A replica's `holds` is the version vector of the writes that it reflects, and `floor` that of its purged tombstones.
+ * `base(name)` is a key's state, with the floor as context if it is absent. `disks.stored` has the key states that the
+ * last step made durable. A version's `by` identifies its client. Checks run after a simulated node's step, and return
+ * a description of the violation, or null. `LastSeen.replace` stores a node's value and returns the previous one, or
+ * undefined after a restart.
  */
 import {
   compareDots,
@@ -66,7 +72,7 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
   const isOn = (node: Node, name: string, dot: Dot): boolean =>
     [0, node.rebuilds].some((disk) => covers(disks.keys(node, disk).get(name)?.seen ?? EMPTY_VECTOR, dot))
   const confirmed: { readonly name: string; readonly dot: Dot; readonly holders: readonly Node[] }[] = []
-  const served = new LastSeen<boolean>()
+  const wasServing = new LastSeen<boolean>()
   return {
     afterAcknowledged: (node, operation, vector) => {
       const [name, dot] = [nameOfOperation(operation), { writer: node.id, number: numberOf(vector, node.id) }]
@@ -84,7 +90,7 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
     // Checked whenever the node starts serving, after a restart or a rebuild.
     afterStep: (node) => {
       const { isServing } = node.machine.store.member
-      if (served.replace(node, isServing) === true || !isServing) return null
+      if (wasServing.replace(node, isServing) === true || !isServing) return null
       const lost = confirmed.find(
         ({ name, dot, holders }) => holders.includes(node) && !covers(replicaOf(node).base(name).context, dot),
       )
@@ -97,10 +103,11 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
 
 /** A member has every write that its version vector covers. */
 const noGaps = invariant('No Gaps', (disks) => {
-  const held = new LastSeen<Vector>()
+  const lastVectors = new LastSeen<Vector>()
   return afterStepAndRestart((node) => {
     const replica = replicaOf(node)
-    const before = replica.stage === 'serving' ? (held.replace(node, replica.holds) ?? EMPTY_VECTOR) : replica.holds
+    const before =
+      replica.stage === 'serving' ? (lastVectors.replace(node, replica.holds) ?? EMPTY_VECTOR) : replica.holds
     if (before === replica.holds) return null
     for (const [writer, upTo] of replica.holds) {
       for (let number = numberOf(before, writer) + 1; number <= upTo; number++) {
@@ -133,11 +140,11 @@ const timestampsFollowCausality = invariant('Seen Loses', (disks) => {
   return {
     afterStep: (node) => {
       for (const { name, before, state } of disks.stored) {
-        const own = state.versions.find(({ dot }) => dot.writer === node.id && !covers(before.seen, dot))
+        const ownVersion = state.versions.find(({ dot }) => dot.writer === node.id && !covers(before.seen, dot))
         // A rebuilt member gets its old writes back.
-        if (!own || (node.rebuilds && own.dot.number <= (rebuiltUpTo.get(node.id) ?? Infinity))) continue
-        if (own.stamp <= before.stamp)
-          return `${node.id} gave ${dotText(own.dot)} of ${keyOf(name)} a stamp that loses to a write that it had seen.`
+        if (!ownVersion || (node.rebuilds && ownVersion.dot.number <= (rebuiltUpTo.get(node.id) ?? Infinity))) continue
+        if (ownVersion.stamp <= before.stamp)
+          return `${node.id} gave ${dotText(ownVersion.dot)} of ${keyOf(name)} a stamp that loses to a write that it had seen.`
       }
       if (node.rebuilds && node.machine.store.member.isServing && !rebuiltUpTo.has(node.id))
         rebuiltUpTo.set(node.id, node.machine.store.member.number)
@@ -152,9 +159,11 @@ const tombstonesRetained = invariant('Forgotten Only When Held by All', (disks, 
   return afterStepAndRestart((node) => {
     const { floor, keys } = replicaOf(node)
     if (floors.replace(node, floor) === floor) return null
-    const behind = nodes.find((each) => replicaOf(each).stage === 'serving' && !coversAll(replicaOf(each).holds, floor))
-    if (behind)
-      return `${node.id} has forgotten deletions up to ${vectorText(floor)}, and ${behind.id} holds only ${vectorText(replicaOf(behind).holds) || 'nothing'}.`
+    const laggard = nodes.find(
+      (each) => replicaOf(each).stage === 'serving' && !coversAll(replicaOf(each).holds, floor),
+    )
+    if (laggard)
+      return `${node.id} has forgotten deletions up to ${vectorText(floor)}, and ${laggard.id} holds only ${vectorText(replicaOf(laggard).holds) || 'nothing'}.`
     for (const [name, { stamp }] of disks.keys(node)) {
       if (keys.get(name) !== NO_STATE || !isIn('register', name)) continue
       const loser = nodes
@@ -171,10 +180,10 @@ const tombstonesRetained = invariant('Forgotten Only When Held by All', (disks, 
 const oneIncarnationPerDisk = invariant('One Life for Each Disk', () => {
   const incarnations = new Map<string, number>()
   return afterStepAndRestart((node) => {
-    const { isServing, incarnation: life } = node.machine.store.member
+    const { isServing, incarnation } = node.machine.store.member
     const disk = `${node.id} ${node.rebuilds ?? 0}`
-    if (isServing && !incarnations.has(disk)) incarnations.set(disk, life)
-    return (incarnations.get(disk) ?? life) === life
+    if (isServing && !incarnations.has(disk)) incarnations.set(disk, incarnation)
+    return (incarnations.get(disk) ?? incarnation) === incarnation
       ? null
       : `${node.id} found that it has lost data, although its disk is whole.`
   })

@@ -1,4 +1,9 @@
-/** Raft invariants on committed entries, applied entries and reads, across all members. */
+/**
+ * Raft invariants on committed entries, applied entries and reads, across all members.
+ *
+ * Checks run after a simulated node's step, and return a description of the violation, or null. `LastSeen.replace`
+ * stores a node's value and returns the previous one, or undefined after a restart.
+ */
 import type { RaftInspector, RaftMachine } from '#managed/core/raft'
 import { eachStep, LastSeen, type Invariant, type NodeView } from '../../invariant'
 import { fingerprintOf } from './logs'
@@ -205,19 +210,20 @@ export const readIndex = eachStep<RaftMachine>('Read Index', 'Ongaro 2014 (thesi
     id,
     incarnation,
     machine: {
-      inspect: { readCount: readsAsked, servedReads, committed },
+      inspect: { readCount, servedReads, committed },
     },
   }) => {
     let reads = seen.get(id)
     if (reads?.incarnation !== incarnation) seen.set(id, (reads = { incarnation, requested: 0, bounds: [] }))
-    if (readsAsked > reads.requested) {
+    if (readCount > reads.requested) {
       // What this very step committed was not committed when its reads came in.
       reads.bounds.push({ requested: reads.requested + 1, committed: newest })
-      reads.requested = readsAsked
+      reads.requested = readCount
     }
     newest = Math.max(newest, committed)
-    for (const { index, readCount: requested } of servedReads) {
-      const bound = reads.bounds.findLast((each) => each.requested <= requested)?.committed ?? 0
+    for (const served of servedReads) {
+      const { index } = served
+      const bound = reads.bounds.findLast((each) => each.requested <= served.readCount)?.committed ?? 0
       if (index < bound) return `${id} answers a read at ${index}; entry ${bound} was committed before it was asked for`
     }
     if (servedReads.length > 0 && reads.bounds.length > BOUNDS_MAX) reads.bounds = reads.bounds.slice(-BOUNDS_MAX / 2)

@@ -1,6 +1,9 @@
 /**
  * Raft invariants: committed and acknowledged entries are durable. Majorities are counted here independently, so that a
  * bug in core/quorum cannot hide.
+ *
+ * `outgoing` is C_old during joint consensus, and otherwise null. `logVersion` rises at each truncation. Checks run
+ * after a simulated node's step, and return a description of the violation, or null.
  */
 import type { Configuration, Member, PeerView, RaftInspector, RaftMachine } from '#managed/core/raft'
 import { eachStep, type Invariant, type NodeView } from '../../invariant'
@@ -8,23 +11,23 @@ import { DurableLog } from './durable-log'
 
 type Has = (id: string) => boolean
 
-const count = (members: readonly Member[], has: Has): { voters: number; having: number } => {
+const count = (members: readonly Member[], has: Has): { voters: number; holders: number } => {
   const voters = members.filter(({ kind }) => kind !== 'learner')
-  return { voters: voters.length, having: voters.filter(({ id }) => has(id)).length }
+  return { voters: voters.length, holders: voters.filter(({ id }) => has(id)).length }
 }
 
 /** True if `has` holds for a majority of the voters, in both halves of a joint configuration. */
 const majorityHas = ({ members, outgoing }: Configuration, has: Has): boolean =>
-  [members, outgoing ?? members].every((half) => {
-    const { voters, having } = count(half, has)
-    return having * 2 > voters
+  [members, outgoing ?? members].every((memberSet) => {
+    const { voters, holders } = count(memberSet, has)
+    return holders * 2 > voters
   })
 
 /** True if `has` holds for some member of every quorum. */
 const everyQuorumHas = ({ members, outgoing }: Configuration, has: Has): boolean =>
-  [members, outgoing ?? members].some((half) => {
-    const { voters, having } = count(half, has)
-    return (voters - having) * 2 <= voters
+  [members, outgoing ?? members].some((memberSet) => {
+    const { voters, holders } = count(memberSet, has)
+    return (voters - holders) * 2 <= voters
   })
 
 /** A follower's log is durable up to the leader's match index for it, as long as it is in the leader's term. */
@@ -38,11 +41,11 @@ export const acknowledgedIsDurable = eachStep<RaftMachine>(
       for (const peer of inspect.peers) {
         if (matches.get(peer) === peer.match) continue
         matches.set(peer, peer.match)
-        const theirs = world.nodes.find((node) => node.id === peer.id)?.machine.inspect
+        const follower = world.nodes.find((node) => node.id === peer.id)?.machine.inspect
         // A follower in a later term may have replaced what it acknowledged in this one.
-        if (theirs?.term !== inspect.term) continue
-        if (theirs.persisted < peer.match)
-          return `${id} takes ${peer.id} to hold ${peer.match}, of which only ${theirs.persisted} is on its disk`
+        if (follower?.term !== inspect.term) continue
+        if (follower.persisted < peer.match)
+          return `${id} takes ${peer.id} to hold ${peer.match}, of which only ${follower.persisted} is on its disk`
       }
       return null
     }

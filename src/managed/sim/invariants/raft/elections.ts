@@ -1,4 +1,9 @@
-/** Raft invariants on elections and leadership. */
+/**
+ * Raft invariants on elections and leadership.
+ *
+ * `outgoing` is C_old during joint consensus, and otherwise null. A witness votes but stores no data. Checks run after
+ * a simulated node's step, and return a description of the violation, or null.
+ */
 import type { RaftMachine } from '#managed/core/raft'
 import { eachStep, type Invariant, type NodeView, type World } from '../../invariant'
 
@@ -109,12 +114,16 @@ export const electionRestriction = eachStep<RaftMachine>(
       seen.set(id, { term, vote })
       if (vote === null || vote === id) return null
       const candidate = world.nodes.find((node) => node.id === vote)
-      const theirs = candidate?.machine.inspect
+      const candidateState = candidate?.machine.inspect
       // The candidate's log matches its vote request only while it is still a candidate of this term.
-      if (candidate?.isUp !== true || theirs?.term !== term || theirs.role !== 'candidate') return null
-      const [own, other] = [inspect.termOf(inspect.lastIndex) ?? 0, theirs.termOf(theirs.lastIndex) ?? 0]
-      if (other > own || (other === own && theirs.lastIndex >= inspect.lastIndex)) return null
-      return `${id}, whose log ends at ${inspect.lastIndex} in term ${own}, voted for ${vote}, whose log ends at ${theirs.lastIndex} in term ${other}`
+      if (candidate?.isUp !== true || candidateState?.term !== term || candidateState.role !== 'candidate') return null
+      const [voterLastTerm, other] = [
+        inspect.termOf(inspect.lastIndex) ?? 0,
+        candidateState.termOf(candidateState.lastIndex) ?? 0,
+      ]
+      if (other > voterLastTerm || (other === voterLastTerm && candidateState.lastIndex >= inspect.lastIndex))
+        return null
+      return `${id}, whose log ends at ${inspect.lastIndex} in term ${voterLastTerm}, voted for ${vote}, whose log ends at ${candidateState.lastIndex} in term ${other}`
     }
   },
 )

@@ -1,4 +1,10 @@
-/** Raft invariants on the contents of logs and on replication progress. */
+/**
+ * Raft invariants on the contents of logs and on replication progress.
+ *
+ * `logVersion` rises at each truncation. A `stripped` entry is a witness's copy, without data. Checks run after a
+ * simulated node's step, and return a description of the violation, or null. `LastSeen.replace` stores a node's value
+ * and returns the previous one, or undefined after a restart.
+ */
 import type { Entry, PeerView, RaftMachine } from '#managed/core/raft'
 import { eachStep, LastSeen } from '../../invariant'
 
@@ -81,14 +87,14 @@ export const logMatching = eachStep<RaftMachine>(
       // After exactly one truncation, recheck from there; after several, recheck the whole log.
       else if (before && before.logVersion + 1 === logVersion) from = Math.min(before.lastIndex + 1, replacedFrom)
       for (let index = Math.max(from, firstIndex); index <= lastIndex; index++) {
-        const broken = check(
+        const failure = check(
           node.id,
           index,
           inspect.termOf(index) ?? 0,
           inspect.termOf(index - 1) ?? 0,
           inspect.entryInMemory(index),
         )
-        if (broken !== null) return broken
+        if (failure !== null) return failure
       }
       return null
     }

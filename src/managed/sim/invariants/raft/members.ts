@@ -1,4 +1,10 @@
-/** Raft invariants on membership changes. */
+/**
+ * Raft invariants on membership changes.
+ *
+ * `membership` is the configuration in force, with its log index. `outgoing` is C_old during joint consensus, and
+ * otherwise null. `logVersion` rises at each truncation. Checks run after a simulated node's step, and return a
+ * description of the violation, or null.
+ */
 import { encodeConfiguration, type RaftMachine } from '#managed/core/raft'
 import { eachStep } from '../../invariant'
 import { CommittedEntries } from './committed'
@@ -54,7 +60,10 @@ export const configurationsMatchLog = eachStep<RaftMachine>(
   () => {
     const committed = new CommittedEntries()
     const configurations: SeenConfiguration[] = []
-    const seen = new Map<string, { readonly placed: object; readonly logVersion: number; readonly lastIndex: number }>()
+    const seen = new Map<
+      string,
+      { readonly membership: object; readonly logVersion: number; readonly lastIndex: number }
+    >()
     const committedUpTo = (index: number): SeenConfiguration | undefined =>
       configurations
         .filter((each) => each.index <= index && committed.at(each.index)?.term === each.term)
@@ -66,18 +75,23 @@ export const configurationsMatchLog = eachStep<RaftMachine>(
         machine: { inspect },
       } = node
       committed.observe(node)
-      const { membership: placed, logVersion, lastIndex } = inspect
-      const { index, configuration } = placed
+      const { membership, logVersion, lastIndex } = inspect
+      const { index, configuration } = membership
       const before = seen.get(id)
-      seen.set(id, { placed, logVersion, lastIndex })
-      const isAsBefore = before?.placed === placed && before.logVersion === logVersion
+      seen.set(id, { membership, logVersion, lastIndex })
+      const isAsBefore = before?.membership === membership && before.logVersion === logVersion
       // One step may append several: the newest counts.
-      for (let later = Math.max(index, isAsBefore ? before.lastIndex : 0) + 1; later <= lastIndex; later++) {
-        if (inspect.entryInMemory(later)?.kind === 'configuration')
-          return `${id} holds to the configuration of entry ${index}, and entry ${later} has a newer one`
+      for (
+        let laterIndex = Math.max(index, isAsBefore ? before.lastIndex : 0) + 1;
+        laterIndex <= lastIndex;
+        laterIndex++
+      ) {
+        if (inspect.entryInMemory(laterIndex)?.kind === 'configuration')
+          return `${id} holds to the configuration of entry ${index}, and entry ${laterIndex} has a newer one`
       }
       if (isAsBefore) return null
       const key = String(encodeConfiguration(configuration))
+      // The log has no older configuration, so `index` may be that of a snapshot.
       if (inspect.isConfigurationOldest) {
         const expected = committedUpTo(index)
         return expected === undefined || expected.key === key

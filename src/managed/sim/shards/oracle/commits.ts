@@ -1,4 +1,10 @@
-/** Checks atomic commit (2PC and 3PC) by following each cross-group transaction through the logs of all its groups. */
+/**
+ * Checks atomic commit (2PC and 3PC) by following each cross-group transaction through the logs of all its groups.
+ *
+ * A ledger request is a log entry of the commit protocol. A `part` is one group's share of a transaction, and the reply
+ * `transacted` is a yes vote. `resolve` applies the decision at a participant, and `seal` and `pass-on` belong to 3PC's
+ * termination protocol. A `Name` is an object's type and key.
+ */
 import { decodeLedgerReply, type LedgerReply, type LedgerRequest, type ShardMachine } from '#managed/core/shards'
 import { decodeReply, encodeQuery, type Transaction, type TransactionWrite } from '#managed/core/statemachine'
 import type { ShardCluster } from '../cluster'
@@ -41,7 +47,7 @@ function afterWrite(write: TransactionWrite, before: string | null): string | nu
 export class Commits {
   readonly #cluster: ShardCluster
   readonly #transactions = new Map<string, TrackedTransaction>()
-  #holds: Locks[] = []
+  #locks: Locks[] = []
   #blockedMsMax = 0
 
   constructor(cluster: ShardCluster) {
@@ -50,8 +56,8 @@ export class Commits {
 
   /** Describes a transaction that still holds locks; null if none does. */
   get unresolved(): string | null {
-    const [hold] = this.#holds
-    return hold ? `transaction ${hold.transaction.id} still holds keys of group ${hold.group}` : null
+    const [locks] = this.#locks
+    return locks ? `transaction ${locks.transaction.id} still holds keys of group ${locks.group}` : null
   }
 
   get metrics(): Pick<ShardRunMetrics, 'transactions' | 'blockedMsMax'> {
@@ -60,7 +66,7 @@ export class Commits {
       outcomes.filter((each) => 'commit' in each === commits && 'abort' in each === aborts).length
     const blockedMsMax = Math.max(
       this.#blockedMsMax,
-      ...this.#holds.map(({ sinceMs }) => this.#cluster.nowMs - sinceMs),
+      ...this.#locks.map(({ sinceMs }) => this.#cluster.nowMs - sinceMs),
     )
     return {
       transactions: { committed: count(true, false), aborted: count(false, true), mixed: count(true, true) },
@@ -70,7 +76,7 @@ export class Commits {
 
   /** Returns the objects that prepared transactions would write in this group. */
   pendingIn(group: number): readonly Name[] {
-    return this.#holds.flatMap((hold) => (hold.group === group ? writtenBy(hold.part) : []))
+    return this.#locks.flatMap((locks) => (locks.group === group ? writtenBy(locks.part) : []))
   }
 
   acknowledgedCommit(id: string, client: string): void {
@@ -78,13 +84,18 @@ export class Commits {
     if (tracked) this.#recordOutcome(tracked, 'commit', `${client} was told that it is committed`)
   }
 
-  /** `seen` has every object that the entry could have changed. */
-  applied(machine: ShardMachine, request: LedgerRequest | null, replyBytes: Uint8Array, seen: readonly Change[]): void {
+  /** Checks one applied log entry. `changes` has every object that the entry could have changed. */
+  applied(
+    machine: ShardMachine,
+    request: LedgerRequest | null,
+    replyBytes: Uint8Array,
+    changes: readonly Change[],
+  ): void {
     const { group } = machine
     const reply = request && decodeLedgerReply(replyBytes)
-    if (request && reply) this.#handle(group, request, reply, seen)
-    for (const { transaction, part } of this.#holds.filter((hold) => hold.group === group)) {
-      const changed = seen.find(({ name, before, after }) => before !== after && usedBy(part).includes(name))
+    if (request && reply) this.#handle(group, request, reply, changes)
+    for (const { transaction, part } of this.#locks.filter((locks) => locks.group === group)) {
+      const changed = changes.find(({ name, before, after }) => before !== after && usedBy(part).includes(name))
       if (changed)
         this.#fail(
           'Locked Until Resolved',
@@ -103,7 +114,7 @@ export class Commits {
     }
   }
 
-  #handle(group: number, request: LedgerRequest, reply: LedgerReply, seen: readonly Change[]): void {
+  #handle(group: number, request: LedgerRequest, reply: LedgerReply, changes: readonly Change[]): void {
     const stage = reply.kind === 'stages' ? reply.stages[0] : undefined
     const tracked = 'id' in request ? this.#transactions.get(request.id) : undefined
     if (request.kind === 'begin' && reply.kind === 'begun') {
@@ -118,7 +129,7 @@ export class Commits {
       this.#transactions.set(reply.id, begun)
       this.#step('begin', group, begun, `begins transaction ${reply.id} over the groups ${request.groups.join(', ')}`)
     } else if (request.kind === 'resolve')
-      for (const { id, outcome } of request.resolutions) this.#resolve(group, id, outcome, seen)
+      for (const { id, outcome } of request.resolutions) this.#resolve(group, id, outcome, changes)
     else if (request.kind === 'forget')
       for (const each of request.ids.flatMap((id) => this.#transactions.get(id) ?? []))
         this.#step('end', group, each, `forgets ${each.id}`)
@@ -133,26 +144,26 @@ export class Commits {
       })
     else if (request.kind === 'decide' && (stage === 'commit' || stage === 'abort')) {
       this.#decide(tracked, stage)
-      this.#resolve(group, tracked.id, stage, seen)
+      this.#resolve(group, tracked.id, stage, changes)
     }
   }
 
   #prepare(group: number, transaction: TrackedTransaction, part: Transaction, replyKind: string): void {
-    const others = this.#holds.filter((hold) => hold.group === group)
-    if (others.some((hold) => hold.transaction === transaction)) return
+    const others = this.#locks.filter((locks) => locks.group === group)
+    if (others.some((locks) => locks.transaction === transaction)) return
     if (replyKind !== 'transacted')
       return this.#cluster.emit('step', `Group ${group} says no to ${transaction.id}: ${replyKind}`, { group })
     const conflicting = others.find(
-      (hold) =>
-        writtenBy(hold.part).some((name) => usedBy(part).includes(name)) ||
-        writtenBy(part).some((name) => usedBy(hold.part).includes(name)),
+      (locks) =>
+        writtenBy(locks.part).some((name) => usedBy(part).includes(name)) ||
+        writtenBy(part).some((name) => usedBy(locks.part).includes(name)),
     )
     if (conflicting)
       this.#fail(
         'Locked Until Resolved',
         `Group ${group} prepares ${transaction.id} on keys that ${conflicting.transaction.id} holds.`,
       )
-    this.#holds.push({ transaction, group, part, sinceMs: this.#cluster.nowMs })
+    this.#locks.push({ transaction, group, part, sinceMs: this.#cluster.nowMs })
     transaction.yesVotes.add(group)
     const keys = [...new Set(usedBy(part).map(keyIn))]
     this.#step('prepare', group, transaction, `prepares ${transaction.id}: it locks ${keys.join(', ')} and says yes`, {
@@ -172,51 +183,52 @@ export class Commits {
     this.#recordOutcome(tracked, outcome, `its coordinator, group ${coordinator}, decided to ${outcome}`)
   }
 
-  #resolve(group: number, id: string, outcome: Outcome, seen: readonly Change[]): void {
-    const hold = this.#holds.find((each) => each.group === group && each.transaction.id === id)
-    if (hold === undefined) return
-    this.#holds = this.#holds.filter((each) => each !== hold)
-    const heldMs = this.#cluster.nowMs - hold.sinceMs
+  #resolve(group: number, id: string, outcome: Outcome, changes: readonly Change[]): void {
+    const locks = this.#locks.find((each) => each.group === group && each.transaction.id === id)
+    if (locks === undefined) return
+    this.#locks = this.#locks.filter((each) => each !== locks)
+    const heldMs = this.#cluster.nowMs - locks.sinceMs
     this.#blockedMsMax = Math.max(this.#blockedMsMax, heldMs)
     if (heldMs > IN_DOUBT_MS) this.#cluster.trace.cover('in-doubt')
     this.#step(
-      group === hold.transaction.coordinator ? null : 'resolve',
+      group === locks.transaction.coordinator ? null : 'resolve',
       group,
-      hold.transaction,
+      locks.transaction,
       `${outcome}s ${id}, and unlocks its keys`,
       { outcome },
     )
     this.#recordOutcome(
-      hold.transaction,
+      locks.transaction,
       outcome,
       `group ${group} has ${outcome === 'commit' ? 'committed' : 'aborted'} it`,
     )
-    if (outcome === 'commit' && hold.transaction.decided === null && this.#cluster.plan.commit === 'two-phase')
+    if (outcome === 'commit' && locks.transaction.decided === null && this.#cluster.plan.commit === 'two-phase')
       this.#fail('Atomic', `Group ${group} commits ${id} before its coordinator has decided.`)
-    for (const write of hold.part.write) {
-      const { name, before = null, after = null } = seen.find((each) => each.name === nameOf(write)) ?? {}
+    for (const write of locks.part.write) {
+      const { name, before = null, after = null } = changes.find((each) => each.name === nameOf(write)) ?? {}
       if (after !== (outcome === 'commit' ? afterWrite(write, before) : before))
         this.#fail('Atomic', `Group ${group} ${outcome}s ${id}, and ${name} goes from ${before} to ${after}.`)
     }
   }
 
-  #recordOutcome({ id, groups, yesVotes, outcomes }: TrackedTransaction, outcome: Outcome, who: string): void {
-    outcomes[outcome] ??= who
+  #recordOutcome({ id, groups, yesVotes, outcomes }: TrackedTransaction, outcome: Outcome, description: string): void {
+    outcomes[outcome] ??= description
     const missingVote = groups.find((group) => !yesVotes.has(group))
     if (outcome === 'commit' && missingVote !== undefined)
-      this.#fail('Every Yes', `Transaction ${id}: ${who}, and the log of group ${missingVote} has no yes.`)
+      this.#fail('Every Yes', `Transaction ${id}: ${description}, and the log of group ${missingVote} has no yes.`)
     if (outcomes.commit !== undefined && outcomes.abort !== undefined)
       this.#fail('Atomic', `Transaction ${id}: ${outcomes.commit}, and ${outcomes.abort}.`)
   }
 
+  /** Adds a line to the transcript and, unless `step` is null, fires the faults that wait for that step. */
   #step(
     step: Step | null,
     group: number,
     { coordinator, groups }: TrackedTransaction,
     text: string,
-    about?: Pick<ShardEvent, 'keys' | 'outcome'>,
+    details?: Pick<ShardEvent, 'keys' | 'outcome'>,
   ): void {
-    this.#cluster.emit('step', `Group ${group} ${text}`, { group, ...about, ...(step && { step }) })
+    this.#cluster.emit('step', `Group ${group} ${text}`, { group, ...details, ...(step && { step }) })
     if (step)
       this.#cluster.steps.happened(step, {
         stepping: group,

@@ -1,6 +1,9 @@
 /**
  * The oracle's model of each key's value and each slot's owner. Checks that slot moves lose, resurrect and repeat no
  * write.
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. The oracle is the checker that replays all groups' logs.
  */
 import { utf8Decode } from '#core/base'
 import { slotOf, SLOTS } from '#core/observation/slots'

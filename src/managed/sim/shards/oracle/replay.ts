@@ -1,6 +1,10 @@
 /**
  * The oracle of a sharded simulation. It replays each log entry on a shadow state machine as soon as the first member
  * applies it, and passes the changes to the checkers of contents, commits, sagas and tables.
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. A move copies pages of keys, freezes the source and hands over; `refuse` and `thaw` roll it back. A
+ * ledger request is a log entry of a transaction or saga. A mark is a unique token in a written value.
  */
 import { present } from '#core/base'
 import type { ShardTable } from '#core/observation'
@@ -80,7 +84,7 @@ export class Oracle implements Watcher {
     const cluster = this.#cluster
     const log = this.#logOf(group)
     const [digest, replyDigest] = [fingerprint(command), fingerprint(reply)]
-    const differs = (what: string): void => {
+    const reportMismatch = (what: string): void => {
       cluster.fail(
         {
           invariant: 'State Machine Safety',
@@ -91,15 +95,16 @@ export class Oracle implements Watcher {
       )
     }
     const known = log.digests.get(index)
-    if (known?.command === digest) return known.reply === replyDigest ? undefined : differs('gives another answer to')
-    if (known !== undefined) differs('applies another command as')
+    if (known?.command === digest)
+      return known.reply === replyDigest ? undefined : reportMismatch('gives another answer to')
+    if (known !== undefined) reportMismatch('applies another command as')
     cluster.trace.counts.invariantEvaluations++
     log.digests.set(index, { command: digest, reply: replyDigest })
     const shadowReply =
       log.machine instanceof ShardMachine
         ? this.#applyToShard(log.machine, command, reply)
         : this.#applyToTable(log.machine, command)
-    if (fingerprint(shadowReply) !== replyDigest) differs('gives another answer to')
+    if (fingerprint(shadowReply) !== replyDigest) reportMismatch('gives another answer to')
     // A group whose disks lost acknowledged flushes has resumed from an earlier state.
     if (known !== undefined || fingerprint(shadowReply) !== replyDigest)
       log.machine.restore(present(node.machines.get(group), 'the group runs').snapshot())
@@ -117,6 +122,7 @@ export class Oracle implements Watcher {
     return log
   }
 
+  /** Under the fault `late-copies`, proposes the command again later, to test idempotence. */
   #reproposeLate(group: number, command: Uint8Array): void {
     const cluster = this.#cluster
     const lateMs = cluster.sampleExtraDelayMs('late-copies')

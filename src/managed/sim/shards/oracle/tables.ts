@@ -1,6 +1,10 @@
 /**
  * Checks and traces each change of the shard table: one owner per slot, bounded load and minimal moves. The bounds are
  * computed independently of the production code.
+ *
+ * Keys hash to slots. The shard table, stored by the configuration group, assigns slots to Raft groups, and a move
+ * transfers some. `table.plan` is the current rebalancing, whereas `cluster.plan` is the simulation's input.
+ * `taken-back` means rolled back.
  */
 import type { Move, MoveFailure, ShardTable } from '#core/observation'
 import { CONFIGURATION_GROUP } from '#managed/core/shards'
@@ -9,6 +13,7 @@ import type { ShardCluster } from '../cluster'
 import type { Step } from '../plan'
 import { SOURCE } from './contents'
 
+/** The name by which a fault can wait for a move to enter each state. */
 const STEPS: Readonly<Record<Move['state'], Step>> = {
   waiting: 'plan',
   moving: 'start',
@@ -20,6 +25,7 @@ const STEPS: Readonly<Record<Move['state'], Step>> = {
 /** Clients can outrun a move whose pages are this small. */
 const SLOW_PAGE_BYTES = 100
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0)
+/** The most slots that a group may own: 10% above the mean. */
 const boundOf = (groups: number): number => Math.ceil((11 * SLOTS) / (10 * groups))
 
 export class Tables {
@@ -35,10 +41,10 @@ export class Tables {
     const cluster = this.#cluster
     this.#checkOwners(table)
     const isNewPlan = table.plan.id !== before.plan.id
-    if (isNewPlan) this.#planned(before, table)
+    if (isNewPlan) this.#checkNewPlan(before, table)
     for (const move of table.moves) {
-      const was = before.moves.find(({ id }) => id === move.id)
-      if (was !== undefined && was.state !== move.state) this.#advanced(move)
+      const previous = before.moves.find(({ id }) => id === move.id)
+      if (previous !== undefined && previous.state !== move.state) this.#checkMoveState(move)
     }
     for (const { id, members } of before.groups) {
       const now = table.groups.find((group) => group.id === id)?.members
@@ -61,7 +67,7 @@ export class Tables {
     })
   }
 
-  #planned(before: ShardTable, table: ShardTable): void {
+  #checkNewPlan(before: ShardTable, table: ShardTable): void {
     const moves = table.moves.filter(({ state }) => state === 'waiting')
     const descriptions = moves.map(
       ({ id, slots, from, to }) => `move ${id} takes ${slotsIn(slots).length} slots from group ${from} to group ${to}`,
@@ -77,6 +83,7 @@ export class Tables {
     this.#checkLoad(table)
     const counts = table.groups.filter(({ isLeaving }) => !isLeaving).map(({ slots }) => slotsIn(slots).length)
     const mean = SLOTS / counts.length
+    // Slots that must leave removed or overloaded groups; `deficit` is what new or underloaded groups must gain.
     const excess = SLOTS - sum(counts) + sum(counts.map((count) => Math.max(0, count - boundOf(counts.length))))
     const deficit =
       added !== null
@@ -89,7 +96,7 @@ export class Tables {
       this.#fail('Least Moves', `The plan to ${kind} moves ${moved} slots, and ${Math.max(excess, deficit)} would do.`)
   }
 
-  #advanced(move: Move): void {
+  #checkMoveState(move: Move): void {
     const { plan, trace } = this.#cluster
     const { id, state, failure } = move
     this.#step(STEPS[state], `move ${id} is ${state}${failure === null ? '' : ` (${failure})`}`, move)
