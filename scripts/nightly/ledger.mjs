@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { SetupFailure } from '../setup/failure.mjs'
 
+export const LEDGER = 'test/nightly/ledger.json'
 const RESULTS = ['passed', 'failed', 'skipped']
 const PART_MINUTES_MAX = 20
 /** An interrupted entry gets this much more time, so that it does not use up the same budget again and again. */
@@ -42,14 +43,25 @@ export function oldestFirst(entries, ledger) {
   return entries.toSorted((one, other) => lastMs(one) - lastMs(other))
 }
 
-/** Returns 0 if nothing is known, so that the entry is tried. */
-export const secondsNeeded = ({ name }, ledger) =>
-  Math.max(ledger[name]?.seconds ?? 0, (ledger[name]?.interrupted?.seconds ?? 0) * RETRY_FACTOR)
+/** A run that failed or skipped may have ended early. Returns 0 if nothing is known, so that the entry is tried. */
+export function usualSeconds({ name, estimatedSeconds = 0 }, ledger) {
+  const { result, seconds = 0 } = ledger[name] ?? {}
+  return result === 'passed' ? seconds : Math.max(seconds, estimatedSeconds)
+}
+
+export const totalSeconds = (entries, ledger) => entries.reduce((sum, entry) => sum + usualSeconds(entry, ledger), 0)
+
+export const secondsNeeded = (entry, ledger) =>
+  Math.max(usualSeconds(entry, ledger), (ledger[entry.name]?.interrupted?.seconds ?? 0) * RETRY_FACTOR)
 
 export const formatSeconds = (seconds) => (seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`)
 
-function rowOf(name, { result = 'never run', seconds, date = '', commit, isDirty, tests, interrupted } = {}) {
+function rowOf(
+  { name, reason },
+  { result = 'never run', seconds, date = '', commit, isDirty, tests, interrupted } = {},
+) {
   const notes = [
+    reason,
     isDirty && 'dirty',
     tests?.skipped > 0 && `${tests.skipped} of ${tests.passed + tests.failed + tests.skipped} tests skipped`,
     seconds > PART_MINUTES_MAX * 60 && `over ${PART_MINUTES_MAX} min`,
@@ -59,20 +71,31 @@ function rowOf(name, { result = 'never run', seconds, date = '', commit, isDirty
   return [name, result, duration, date.slice(0, 10), String(commit ?? ''), notes.filter(Boolean).join('; ')]
 }
 
-export function formatLedger(entries, ledger) {
+function formatTable(entries, ledger) {
   const rows = [
     ['PART', 'RESULT', 'DURATION', 'DATE', 'COMMIT', 'NOTES'],
-    ...entries.map(({ name }) => rowOf(name, ledger[name])),
+    ...entries.map((entry) => rowOf(entry, ledger[entry.name])),
   ]
   const widths = rows[0].map((_title, column) => Math.max(...rows.map((row) => row[column].length)))
-  const lines = rows.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column]))
-      .join('  ')
-      .trimEnd(),
-  )
+  return rows
+    .map((row) =>
+      row
+        .map((cell, column) => cell.padEnd(widths[column]))
+        .join('  ')
+        .trimEnd(),
+    )
+    .join('\n')
+}
+
+export function formatLedger(entries, ledger) {
+  const results = entries.map(({ name }) => ledger[name]?.result ?? 'never run')
   const totals = [...RESULTS, 'never run'].map(
-    (result) => `${rows.filter((row) => row[1] === result).length} ${result}`,
+    (result) => `${results.filter((each) => each === result).length} ${result}`,
   )
-  return [...lines, '', totals.join(', ')].join('\n')
+  return `${formatTable(entries, ledger)}\n\n${totals.join(', ')}`
+}
+
+export function formatDue(entries, ledger) {
+  if (entries.length === 0) return 'Nothing is due.'
+  return `${formatTable(entries, ledger)}\n\n${entries.length} due, about ${formatSeconds(totalSeconds(entries, ledger))}`
 }

@@ -1,18 +1,25 @@
 // The command line of `npm run nightly`.
 import { parseArgs } from 'node:util'
+import { GATE } from './gate.mjs'
 
 export const USAGE = `Usage: npm run nightly -- [PART [ENGINE ...] ...] [OPTION ...]
-  --ledger             Print the last results, and run nothing
-  --stale --minutes N  Run what has never run, then the oldest, within N minutes
-  --seed N,N           Repeat these rounds of the part nemesis`
+  --changed    Run the parts whose guarded paths have changed since their last clean pass
+  --gate       Run what the release gate still needs on this commit; exit code 0 once all have passed
+  --stale      Run what has never run, then the oldest; needs --minutes
+  --minutes N  With one of those three, run only what fits into N minutes
+  --ledger     Run nothing: print the last results, or what --changed or --gate would run
+  --seed N,N   Repeat these rounds of the part nemesis`
 
 const OPTIONS = {
   help: { type: 'boolean', short: 'h' },
   ledger: { type: 'boolean' },
+  changed: { type: 'boolean' },
+  gate: { type: 'boolean' },
   stale: { type: 'boolean' },
   minutes: { type: 'string' },
   seed: { type: 'string' },
 }
+const MODES = ['changed', 'gate', 'stale']
 const MINUTES_MAX = 7 * 24 * 60
 /** The variables that make tests run fewer cases, other ones, or other code. */
 const NARROWING =
@@ -54,11 +61,19 @@ export function parseOptions(args, entries, env) {
     if ((OPTIONS[name].type === 'string') !== (value !== undefined))
       throw new Error(`${rawName} ${value === undefined ? 'needs a' : 'takes no'} value.`)
   }
-  const { help = false, ledger = false, stale = false, minutes, seed } = values
+  const { help = false, ledger = false, minutes, seed } = values
+  const [mode, otherMode] = MODES.filter((name) => values[name])
+  if (otherMode) throw new Error(`--${mode} and --${otherMode} each choose what runs. Give one of them.`)
+  if (mode === 'gate' && positionals.length > 0)
+    throw new Error('--gate is a fixed set, and takes no part. Run a piece of it with --gate --minutes 30')
   if (minutes !== undefined && !(/^\d*\.?\d+$/.test(minutes) && Number(minutes) > 0 && Number(minutes) <= MINUTES_MAX))
     throw new Error(`--minutes takes a number above 0 and up to ${MINUTES_MAX}, not "${minutes}".`)
-  if (stale !== (minutes !== undefined)) throw new Error('--stale and --minutes go together: --stale --minutes 30')
-  if (ledger && (stale || seed !== undefined)) throw new Error('--ledger runs nothing, and takes no other option.')
+  if (!mode && minutes !== undefined)
+    throw new Error('--minutes and one of --changed, --gate or --stale go together: --gate --minutes 30')
+  if (mode === 'stale' && minutes === undefined)
+    throw new Error('--stale and --minutes go together: --stale --minutes 30')
+  if (ledger && (minutes !== undefined || seed !== undefined))
+    throw new Error('--ledger runs nothing, and combines only with --changed or --gate.')
   if (
     seed !== undefined &&
     !(positionals.some((word) => word.startsWith('nemesis')) && /^\d{1,9}(,\d{1,9})*$/.test(seed))
@@ -70,8 +85,9 @@ export function parseOptions(args, entries, env) {
     ...(seed === undefined ? [] : ['--seed']),
     ...Object.keys(env).filter((name) => NARROWING.test(name)),
   ]
-  if (stale && narrowedBy.length > 0)
-    throw new Error(`--stale runs whole parts. Run it without ${narrowedBy.join(', ')}.`)
-  const budgetSeconds = stale ? Number(minutes) * 60 : null
-  return { help, ledger, budgetSeconds, seed, narrowedBy, entries: select(positionals, entries) }
+  if (mode && !ledger && narrowedBy.length > 0)
+    throw new Error(`--${mode} runs whole parts. Run it without ${narrowedBy.join(', ')}.`)
+  const budgetSeconds = minutes === undefined ? null : Number(minutes) * 60
+  const selected = select(mode === 'gate' ? GATE : positionals, entries)
+  return { help, ledger, mode, budgetSeconds, seed, narrowedBy, entries: selected }
 }

@@ -1,15 +1,36 @@
 // The parts of `npm run nightly`. Each is one entry of the ledger, or one for each of its engines.
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { MANAGED_STORIES } from '../e2e.mjs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
 import { NEEDS, requireNeeds } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.mjs'
 import { AGREEMENT_REPORT } from './agreement.mjs'
+import {
+  ALL_DRIVERS,
+  BED,
+  core,
+  DATABASES,
+  drivers,
+  driversNamedIn,
+  HOSTS,
+  LOOPBACK,
+  main,
+  MANAGED,
+  MEMBERS,
+  modules,
+  OBSERVING,
+  OPERATING,
+  ROUTING,
+  SERVING,
+  SIMULATOR,
+  WINDOW,
+} from './guards.mjs'
 
 export const VITEST = inRoot('node_modules', 'vitest', 'vitest.mjs')
 const E2E = inRoot('scripts', 'e2e.mjs')
 const vitest = (...files) => [VITEST, 'run', ...files]
+const startingWith = (prefix) => globSync(`${prefix}*`, { cwd: inRoot() }).map((file) => file.replaceAll('\\', '/'))
 const testsIn = (folder, recursive = false) =>
   readdirSync(inRoot(folder), { recursive })
     .filter((file) => file.endsWith('.test.ts'))
@@ -25,28 +46,45 @@ const withVariants = (folder, recursive) =>
     .filter((file) => readFileSync(inRoot(file), 'utf8').includes("/variants'"))
 
 const enginesIn = (folder) => testsIn(`test/nightly/${folder}`).map((file) => file.replace('.test.ts', ''))
+const supportIn = (folder) =>
+  readdirSync(inRoot('test/nightly', folder))
+    .filter((name) => !name.endsWith('.test.ts'))
+    .map((name) => `test/nightly/${folder}/${name}`)
 /** A part with one entry for each file in its folder, which is usually an engine. */
-const byFile = (folder, rest = {}) => ({
+const byFile = (folder, { guards, ...rest }) => ({
   engines: enginesIn(folder),
-  of: (engine) => ({ argv: vitest('--project=nightly', `test/nightly/${folder}/${engine}.test.ts`), env: {}, ...rest }),
+  of: (engine) => ({ argv: vitest('--project=nightly', `test/nightly/${folder}/${engine}.test.ts`) }),
+  guards: [guards, supportIn(folder)],
+  ...rest,
 })
 /** End-to-end tests, in Playwright's shards. */
-const inShards = (count, options, rest = {}) => ({
+const inShards = (count, options, rest) => ({
   engines: Array.from({ length: count }, (_, at) => String(at + 1)),
-  of: (shard) => ({ argv: [E2E, ...options, `--shard=${shard}/${count}`], env: {}, ...rest }),
+  of: (shard) => ({ argv: [E2E, ...options, `--shard=${shard}/${count}`] }),
+  ...rest,
 })
 /** More beds of these at once overload a small machine. */
 const BEDS_MAX = { kafka: '1', opensearch: '1', rabbitmq: '2' }
 const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
 
-/** A new part is a line here: what Node runs, and the environment that makes it long. */
+/**
+ * - `argv` is what Node runs, and `env` makes it long. With `engines`, `of` returns what differs for each.
+ * - `guards` are the paths whose change makes an entry due, and `guardsOf` has further ones by engine. The paths in its
+ *   `argv` and the drivers in its name count too. Imports could not tell, since most parts reach the whole console.
+ * - `estimatedSeconds` stands in until the ledger has a duration.
+ */
 const PARTS = {
-  agreement: byFile('agreement', { env: { ...CURRENT, AGREEMENT_REPORT }, before: ensurePlatforms }),
+  agreement: byFile('agreement', {
+    guards: [OBSERVING, LOOPBACK],
+    env: { ...CURRENT, AGREEMENT_REPORT },
+    before: ensurePlatforms,
+  }),
   faults: {
+    guards: [OBSERVING, modules('alerting'), BED, 'test/bed/progress'],
     // An engine that stores no users' data has no generic faults.
     engines: enginesIn('agreement').filter((engine) => !['docker', 'k8s'].includes(engine)),
     of: (engine) => ({
-      argv: vitest('--project=nightly', 'test/nightly/agreement/generic/'),
+      argv: vitest('--project=nightly', 'test/nightly/agreement/generic'),
       env: {
         ...CURRENT,
         AGREEMENT_REPORT,
@@ -56,122 +94,295 @@ const PARTS = {
       before: ensureCurrentEngines,
     }),
   },
-  operations: byFile('operations'),
-  verbs: byFile('verbs', { before: () => ensureCurrentEngines(['kafka', 'opensearch']) }),
-  readiness: byFile('readiness', { reporter: 'verbose' }),
-  rejoin: byFile('rejoin', { before: () => ensureCurrentEngines(['mysql-client']) }),
-  nemesis: byFile('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
-  backups: { argv: vitest('--project=nightly', 'test/nightly/backups'), env: {} },
-  maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
-  systemd: byFile('systemd', { before: () => requireNeeds(NEEDS.systemd, 'Booting Debian') }),
+  operations: byFile('operations', { guards: [OPERATING, LOOPBACK] }),
+  verbs: byFile('verbs', {
+    guards: [OPERATING, LOOPBACK],
+    guardsOf: {
+      managed: MANAGED,
+      managers: [OBSERVING, drivers('postgres', 'mariadb', 'redis')],
+      restart: drivers('rabbitmq', 'redis', 'zookeeper'),
+      kafka: BED,
+      opensearch: BED,
+    },
+    before: () => ensureCurrentEngines(['kafka', 'opensearch']),
+  }),
+  readiness: byFile('readiness', { guards: [modules('readiness'), OBSERVING, BED], reporter: 'verbose' }),
+  rejoin: byFile('rejoin', {
+    guards: [OPERATING, HOSTS, BED],
+    guardsOf: { bootstrap: drivers('mariadb', 'mysql') },
+    estimatedSeconds: 300,
+    before: () => ensureCurrentEngines(['mysql-client']),
+  }),
+  nemesis: byFile('nemesis', {
+    guards: [OPERATING, OBSERVING, ROUTING, BED, 'test/bed/nemesis'],
+    env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'plain' },
+    reporter: 'verbose',
+  }),
+  'nemesis-installations': byFile('nemesis', {
+    guards: [OPERATING, HOSTS, BED, 'test/bed/nemesis'],
+    estimatedSeconds: 540,
+    engines: ['mariadb', 'mysql', 'patroni', 'postgres', 'sentinel'],
+    env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'drawn' },
+    reporter: 'verbose',
+    before: () => ensureCurrentEngines(['mysql-client']),
+  }),
+  backups: {
+    guards: [modules('readiness'), drivers('patroni', 'etcd'), BED],
+    argv: vitest('--project=nightly', 'test/nightly/backups'),
+  },
+  maintenance: {
+    guards: [OPERATING, HOSTS, drivers('patroni', 'etcd', 'redis'), BED],
+    argv: vitest('--project=nightly', 'test/nightly/maintenance'),
+  },
+  systemd: byFile('systemd', {
+    guards: [OPERATING, HOSTS, 'resources/linux', BED, 'test/bed/systemd'],
+    guardsOf: { 'slow-units': drivers('postgres', 'redis') },
+    estimatedSeconds: 600,
+    before: () => requireNeeds(NEEDS.systemd, 'Booting Debian'),
+  }),
   causes: {
+    guards: [modules('diagnosis', 'alerting'), OBSERVING, BED, 'test/bed/causes'],
     engines: [...enginesIn('nemesis'), 'kafka'],
     of: (engine) => ({
-      argv: vitest('--project=nightly', 'test/nightly/causes/causes'),
+      argv: vitest('--project=nightly', 'test/nightly/causes'),
       env: { BED_DRIVERS: engine },
       reporter: 'verbose',
     }),
   },
-  sessions: { argv: vitest('--project=nightly', 'test/nightly/sessions'), env: {} },
-  cases: byFile('cases'),
-  'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
+  sessions: {
+    guards: [modules('diagnosis', 'alerting'), OBSERVING, OPERATING, DATABASES, LOOPBACK],
+    argv: vitest('--project=nightly', 'test/nightly/sessions'),
+  },
+  cases: byFile('cases', {
+    guards: [BED],
+    guardsOf: {
+      answers: [ROUTING, drivers('postgres', 'redis')],
+      gate: [OPERATING, drivers('postgres', 'mariadb', 'mysql')],
+      hosts: [HOSTS, DATABASES, drivers('etcd')],
+      'late-commands': [OPERATING, drivers('postgres', 'mariadb', 'redis')],
+      logs: [modules('diagnosis'), HOSTS, DATABASES, drivers('etcd', 'nats', 'zookeeper')],
+      'lost-epochs': [ROUTING, drivers('redis')],
+      'mysql-roles': [OPERATING, drivers('mariadb')],
+      'patroni-store': [OBSERVING, ROUTING],
+      'redis-restart': OPERATING,
+      routes: [ROUTING, OPERATING, drivers('patroni', 'redis')],
+      secrets: [
+        core('base'),
+        modules('access', 'diagnosis', 'readiness'),
+        OBSERVING,
+        drivers('postgres', 'mariadb', 'mongodb'),
+      ],
+      'slow-commands': [OPERATING, drivers('postgres')],
+    },
+    estimatedSeconds: 300,
+  }),
+  'current-engines': {
+    guards: [OBSERVING, drivers('patroni', 'rabbitmq', 'redis'), LOOPBACK, 'test/integration/engines'],
+    argv: vitest('--project=engines'),
+    env: CURRENT,
+    before: ensureCurrentEngines,
+  },
   'old-engines': {
+    guards: [
+      OBSERVING,
+      drivers('etcd', 'nats', 'patroni'),
+      LOOPBACK,
+      startingWith('test/integration/**/*{etcd,nats,patroni}'),
+    ],
     argv: vitest('--project=engines', '--project=integration', '--project=together', 'etcd', 'nats', 'patroni'),
     env: { ENGINE_VERSIONS: 'debian' },
   },
-  damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
-  properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
-  disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
-  engines: byFile('engines'),
-  platforms: byFile('platforms', { before: ensurePlatforms }),
+  damage: { guards: [MEMBERS], argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
+  properties: {
+    guards: ['src', 'test/properties.ts'],
+    argv: vitest('src/', ...startingWith('test/integration/wal')),
+    env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) },
+  },
+  disturbances: {
+    guards: [OBSERVING, modules('alerting'), drivers('etcd'), MANAGED, 'test/nightly/*'],
+    argv: vitest('--project=nightly', 'test/nightly/disturbances.test.ts'),
+  },
+  engines: byFile('engines', {
+    guards: [OBSERVING, LOOPBACK],
+    guardsOf: {
+      found: drivers('mariadb', 'nats', 'patroni', 'rabbitmq', 'zookeeper'),
+      'many-queues': drivers('rabbitmq'),
+      prometheus: [core('series'), drivers('etcd', 'patroni', 'rabbitmq')],
+      recovery: drivers('mysql', 'redis'),
+      'through-hosts': [HOSTS, ALL_DRIVERS],
+    },
+  }),
+  platforms: byFile('platforms', {
+    guards: [OBSERVING, OPERATING, LOOPBACK],
+    guardsOf: { kubelets: [main('kubernetes'), drivers('k8s', 'etcd')], kubernetes: main('kubernetes') },
+    before: ensurePlatforms,
+  }),
   container: {
+    guards: ['Containerfile', 'resources/compose', 'resources/helm', main('config', 'serve')],
     argv: vitest('--project=nightly', 'test/nightly/container'),
-    env: {},
     before: async () => {
       await ensureCurrentEngines(['kubernetes-helm', 'kubernetes-server'])
       if (areRootTestsWanted()) await requireNeeds(NEEDS.image, 'Building the image')
     },
   },
-  routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
-  service: byFile('service'),
-  upgrade: byFile('upgrade', { env: { TEST_CONCURRENCY: '2' }, reporter: 'verbose' }),
-  functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
-  shards: byFile('shards'),
-  tuning: { argv: vitest('--project=nightly', 'test/nightly/tuning'), env: {} },
-  crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '100' } },
+  routing: {
+    guards: [ROUTING, OPERATING, drivers('patroni', 'etcd', 'redis'), LOOPBACK],
+    argv: vitest('--project=nightly', 'test/nightly/routing'),
+  },
+  service: byFile('service', {
+    guards: [SERVING, modules('clusters'), LOOPBACK],
+    guardsOf: {
+      'ha-operations': [OPERATING, drivers('redis')],
+      'ha-vetoes': [OPERATING, modules('functions')],
+      sites: [modules('sites'), main('remote'), 'src/wire'],
+      waking: OBSERVING,
+    },
+  }),
+  upgrade: byFile('upgrade', {
+    guards: [SERVING, OBSERVING, OPERATING, ROUTING, HOSTS, 'src/contract', 'src/wire', BED],
+    guardsOf: { ha: drivers('postgres', 'redis'), single: drivers('patroni', 'mariadb', 'mysql', 'nats') },
+    env: { TEST_CONCURRENCY: '2' },
+    reporter: 'verbose',
+  }),
+  functions: {
+    guards: [modules('functions'), main('programs')],
+    argv: vitest('--project=nightly', 'test/nightly/functions'),
+  },
+  shards: byFile('shards', { guards: [MANAGED] }),
+  tuning: {
+    guards: [modules('foresight'), core('foresight'), MANAGED],
+    argv: vitest('--project=nightly', 'test/nightly/tuning'),
+  },
+  crashes: { guards: [MEMBERS], argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '100' } },
   kills: {
+    guards: [MEMBERS, modules('clusters'), core('series')],
     argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),
     env: { KILLS: '100' },
   },
-  histories: { argv: vitest('test/integration/histories.test.ts'), env: { ...VARIANTS, HISTORY_ROUNDS: '2' } },
+  histories: {
+    guards: [MEMBERS],
+    argv: vitest('test/integration/histories.test.ts'),
+    env: { ...VARIANTS, HISTORY_ROUNDS: '2' },
+  },
   probes: {
+    guards: [MANAGED],
     argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'),
     env: { PROBE_SECONDS: '15' },
   },
-  'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '30' } },
-  strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '90' } },
-  hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '3' } },
-  'lost-hosts': { argv: vitest('--project=nightly', 'test/nightly/hosts'), env: {} },
-  package: { argv: vitest('--project=package', 'npm.test'), env: VARIANTS },
-  kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: VARIANTS },
+  'shard-probes': {
+    guards: [MANAGED],
+    argv: vitest('--project=nightly', 'test/nightly/shard-probes.test.ts'),
+    env: { PROBE_SECONDS: '30' },
+  },
+  strangers: {
+    guards: [MEMBERS, main('listening')],
+    argv: vitest(...startingWith('test/integration/strangers')),
+    env: { STRANGERS_SECONDS: '90' },
+  },
+  hosts: {
+    guards: [MANAGED, HOSTS],
+    argv: vitest('test/integration/hosts/histories.test.ts'),
+    env: { HOSTS_ROUNDS: '3' },
+  },
+  'lost-hosts': { guards: [MANAGED, HOSTS], argv: vitest('--project=nightly', 'test/nightly/hosts') },
+  package: {
+    guards: [
+      'bin',
+      'package.json',
+      'package-lock.json',
+      'scripts/package',
+      'scripts/setup',
+      main('installed'),
+      'test/package',
+    ],
+    argv: vitest('--project=package', 'npm.test'),
+    env: VARIANTS,
+  },
+  kinds: {
+    guards: [MANAGED],
+    argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'),
+    env: VARIANTS,
+  },
   variants: {
+    guards: [MANAGED, SERVING, main('cli')],
     argv: vitest(
       ...withVariants('test/integration', true).filter((file) => !/(kinds|histories|strangers)\.test/.test(file)),
     ),
     env: VARIANTS,
   },
-  'simulation-variants': { argv: vitest(...withVariants('test/simulation')), env: VARIANTS },
-  'known-hosts': { argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
-  rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
-  keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
+  'simulation-variants': { guards: [SIMULATOR], argv: vitest(...withVariants('test/simulation')), env: VARIANTS },
+  'known-hosts': {
+    guards: [main('ssh')],
+    argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'),
+    env: { KNOWN_HOSTS_KILLS: '200' },
+  },
+  rekey: {
+    guards: [main('ssh')],
+    argv: vitest('src/main/ssh/transport/rekey.test.ts'),
+    env: { REKEY_MEBIBYTES: '3200' },
+  },
+  keeper: {
+    guards: [modules('hosts')],
+    argv: vitest('src/main/console/hosts/remote/hostile.test.ts'),
+    env: { KEEPER_FRAMES: '10000000' },
+  },
   simulator: {
+    guards: [SIMULATOR],
     engines: PROTOCOLS,
-    of: (protocol) => ({
-      argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=120'],
-      env: {},
-    }),
+    of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=120'] }),
   },
   theory: {
-    argv: vitest('test/simulation/theory', 'test/integration/theory'),
+    guards: [SIMULATOR, MEMBERS, 'src/managed/theory'],
+    argv: vitest('test/simulation/theory.test.ts', ...startingWith('test/integration/theory')),
     env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '10', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '2' },
   },
-  explore: { argv: vitest('test/simulation/explore.test.ts'), env: { ...VARIANTS, EXPLORE: 'whole' } },
+  explore: {
+    guards: [SIMULATOR],
+    argv: vitest('test/simulation/explore.test.ts'),
+    env: { ...VARIANTS, EXPLORE: 'whole' },
+  },
   'window-variants': inShards(3, ['--grep=@variant', `--grep-invert=${MANAGED_STORIES}`], {
+    guards: [WINDOW, 'test/e2e'],
     before: () => requireNeeds(NEEDS.desktopSession, 'A desktop session'),
   }),
-  'window-managed': { argv: [E2E, `--grep=${MANAGED_STORIES}`], env: {} },
+  'window-managed': { guards: [WINDOW, modules('managed'), 'test/e2e'], argv: [E2E, `--grep=${MANAGED_STORIES}`] },
   portability: {
+    guards: [main('cli', 'installed', 'programs', 'terminal', 'text-file'), modules('platform'), 'bin'],
     argv: vitest('--project=nightly', 'test/nightly/portability'),
-    env: {},
     before: () => requireNeeds(NEEDS.portability, 'The test of other platforms'),
   },
   pictures: {
+    guards: [WINDOW, 'test/e2e/support'],
     engines: readdirSync(inRoot('test/e2e'))
       .filter(
         (file) => file.endsWith('.spec.ts') && readFileSync(inRoot('test/e2e', file), 'utf8').includes('@pictures'),
       )
       .map((file) => file.replace('.spec.ts', '')),
-    of: (spec) => ({ argv: [E2E, `e2e/${spec}.spec`, '--grep=@pictures'], env: {} }),
+    of: (spec) => ({ argv: [E2E, `test/e2e/${spec}.spec.ts`, '--grep=@pictures'] }),
   },
   planted: {
+    guards: [SIMULATOR],
     engines: PROTOCOLS,
-    of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--planted', `--protocol=${protocol}`], env: {} }),
+    of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--planted', `--protocol=${protocol}`] }),
   },
   'previous-engines': {
+    guards: [OBSERVING, OPERATING, LOOPBACK],
     engines: ['etcd', 'kafka', 'mysql'],
     of: (engine) => ({
-      argv: vitest('--project=nightly', ...['agreement', 'verbs', 'platforms'].map((folder) => `${folder}/${engine}`)),
+      argv: vitest('--project=nightly', ...startingWith(`test/nightly/{agreement,verbs,platforms}/${engine}`)),
       env: { ENGINE_VERSIONS: 'previous' },
       before: requirePreviousEngines,
     }),
   },
 }
 
+function entryOf(part, { of, guards, guardsOf, ...shared }, engine) {
+  const entry = { name: engine ? `${part}/${engine}` : part, part, engine, env: {}, ...shared, ...of?.(engine) }
+  const ownTests = entry.argv.filter((word) => /^(src|test)\/./.test(word))
+  const all = [guards, guardsOf?.[engine] ?? [], driversNamedIn(engine ?? ''), ownTests]
+  return { ...entry, guards: all.flat(Infinity) }
+}
+
 export const ENTRIES = Object.entries(PARTS).flatMap(
-  ([part, { engines, of, ...whole }]) =>
-    engines?.map((engine) => ({ name: `${part}/${engine}`, part, engine, ...of(engine) })) ?? {
-      name: part,
-      part,
-      ...whole,
-    },
+  ([name, { engines, ...part }]) => engines?.map((engine) => entryOf(name, part, engine)) ?? entryOf(name, part),
 )

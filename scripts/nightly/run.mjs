@@ -1,5 +1,4 @@
 // Runs entries one after another, and records each in the ledger.
-import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -7,22 +6,9 @@ import { familyOf, processes } from '../package/processes.mjs'
 import { warn } from '../setup/failure.mjs'
 import { runInForeground } from '../setup/launch.mjs'
 import { say } from '../setup/say.mjs'
-import { formatSeconds, oldestFirst, readLedger, recordRun, secondsNeeded } from './ledger.mjs'
+import { checkoutOf } from './checkout.mjs'
+import { formatSeconds, LEDGER, oldestFirst, readLedger, recordRun, secondsNeeded } from './ledger.mjs'
 import { VITEST } from './parts.mjs'
-
-export const LEDGER = 'test/nightly/ledger.json'
-
-/** Outside a repository, the commit is null and the tree counts as dirty. */
-function checkoutOf(cwd) {
-  const git = (...args) => {
-    const { status, stdout } = spawnSync('git', args, { cwd, encoding: 'utf8' })
-    return status === 0 ? stdout.trim() : null
-  }
-  return {
-    commit: git('rev-parse', '--short=8', 'HEAD'),
-    isDirty: git('status', '--porcelain', '--untracked-files=all', '--', '.', `:!${LEDGER}`) !== '',
-  }
-}
 
 /** Reads Vitest's report, or plain counts. Undefined if the program wrote neither. */
 function readCounts(file) {

@@ -2,15 +2,17 @@ import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { formatLedger, readLedger, recordRun } from '#scripts/nightly/ledger.mjs'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { dueEntries } from '#scripts/nightly/due.mjs'
+import { runGate } from '#scripts/nightly/gate.mjs'
+import { formatLedger, LEDGER, readLedger, recordRun } from '#scripts/nightly/ledger.mjs'
 import { parseOptions } from '#scripts/nightly/options.mjs'
 import { ENTRIES } from '#scripts/nightly/parts.mjs'
-import { LEDGER, runEntries } from '#scripts/nightly/run.mjs'
+import { runEntries } from '#scripts/nightly/run.mjs'
 
 const parse = (line: string, env = {}) =>
   parseOptions(line.split(' '), ENTRIES, env) as { entries: { name: string }[]; narrowedBy: string[] }
-const entry = (name: string, code = '') => ({ name, argv: ['-e', code], env: {} })
+const entry = (name: string, code = '') => ({ name, argv: ['-e', code], env: {}, guards: [`src/${name}`] })
 const counting = (name: string, passed: number, skipped: number) =>
   entry(name, `fs.writeFileSync(process.env.TEST_COUNTS_FILE, '${JSON.stringify({ passed, failed: 0, skipped })}')`)
 
@@ -21,8 +23,20 @@ function repository() {
   mkdirSync(path.dirname(file), { recursive: true })
   const git = (line: string): string => execFileSync('git', line.split(' '), { cwd: root, encoding: 'utf8' })
   git('init -q')
-  git('-c user.name=test -c user.email=test@example.invalid commit -q --no-gpg-sign --allow-empty -m first')
+  function commitAll(): void {
+    git('add -A')
+    git('-c user.name=test -c user.email=test@example.invalid commit -q --no-gpg-sign --allow-empty -m change')
+  }
+  commitAll()
   return {
+    git,
+    commitAll,
+    change(name: string): void {
+      mkdirSync(path.dirname(path.join(root, name)), { recursive: true })
+      writeFileSync(path.join(root, name), 'more', { flag: 'a' })
+    },
+    changed: (entries: object[]) => (dueEntries(entries, root) as { name: string }[]).map(({ name }) => name),
+    gate: (entries: object[], budgetSeconds: number | null = null) => runGate({ entries, budgetSeconds }, root),
     file,
     commit: git('rev-parse HEAD').slice(0, 8),
     read: (): unknown => readLedger(file),
@@ -36,6 +50,8 @@ test.each([
   ['agreement etcd', ['agreement/etcd', 'faults/etcd']],
   ['agreement k8s damage', ['agreement/k8s', 'damage']],
   ['verbs/etcd verbs/etcd', ['verbs/etcd']],
+  ['nemesis postgres --seed 10000084', ['nemesis/postgres']],
+  ['--changed verbs etcd --minutes 9', ['verbs/etcd']],
   ['pictures readme', ['pictures/readme']],
   ['pictures pictures', ['pictures/pictures']],
   ['previous-engines', ['previous-engines/etcd', 'previous-engines/kafka', 'previous-engines/mysql']],
@@ -51,6 +67,11 @@ test.each([
   ['--ledger --stale --minutes 1', 'runs nothing'],
   ['verbs --seed 1', 'belongs to the part nemesis'],
   ['nemesis --seed 1 --stale --minutes 1', 'without --seed'],
+  ['--gate --changed', 'Give one of them'],
+  ['--gate verbs', 'takes no part'],
+  ['--gate=yes', 'takes no value'],
+  ['--gate --ledger --minutes 5', 'runs nothing'],
+  ['--changed nemesis --seed 1', 'without --seed'],
   ['etcd', 'no part "etcd"'],
   ['verbs operations etcd', 'operations has no etcd'],
 ])('refuses %s', (line, message) => expect(() => parse(line)).toThrow(message))
@@ -119,4 +140,75 @@ test.each(['<<<<<<<', '[]', '{"a":{"result":"passed"}}'])('refuses the ledger %s
   const { run, file } = repository()
   writeFileSync(file, text)
   await expect(run([entry('a')])).rejects.toThrow('cannot be read')
+})
+
+describe('--changed', () => {
+  test('finds committed, edited, new and moved files under a guard', async () => {
+    const { run, change, changed, commitAll, git } = repository()
+    const names = ['committed', 'edited', 'new', 'moved']
+    const entries = [...names, 'same'].map((name) => entry(name))
+    for (const { name } of entries) change(`src/${name}/a.ts`)
+    commitAll()
+    await run(entries)
+    expect(changed(entries)).toEqual([])
+    change('src/committed/a.ts')
+    git('mv src/moved src/same-prefix')
+    commitAll()
+    change('src/edited/a.ts')
+    change('src/new/ä b.ts')
+    change('src/same/README.md')
+    expect(changed(entries)).toEqual(names)
+  })
+
+  test.each([
+    { result: 'failed' },
+    { result: 'skipped' },
+    { isDirty: true },
+    { commit: '01234567' },
+    { commit: 'HEAD' },
+    { commit: null },
+  ])('does not trust a run with %o', (flaw) => {
+    const { file, commit, changed } = repository()
+    const pass = { result: 'passed', seconds: 1, date: '2020-01-01', commit, isDirty: false }
+    recordRun(file, 'clean', pass)
+    recordRun(file, 'flawed', { ...pass, ...flaw })
+    expect(changed([entry('clean'), entry('flawed'), entry('never')])).toEqual(['flawed', 'never'])
+  })
+})
+
+describe('--gate', () => {
+  test('resumes after a commit of docs and the ledger, and starts over after any other', async () => {
+    const { gate, passed, change, commitAll } = repository()
+    const ran: string[] = []
+    const entries = ['short', 'long'].map((name) => ({ ...counting(name, 1, 0), before: async () => ran.push(name) }))
+    passed('long', '2020-01-01', 900)
+    expect(await gate(entries, 600)).toBe(3)
+    change('docs/picture.png')
+    change('CHANGELOG.md')
+    commitAll()
+    expect(await gate(entries)).toBe(0)
+    expect(ran.splice(0)).toEqual(['short', 'long'])
+    change('unguarded.json')
+    commitAll()
+    expect(await gate(entries)).toBe(0)
+    expect(ran).toEqual(['short', 'long'])
+  })
+
+  test.each([
+    ['a failure', 1, entry('a', 'process.exit(1)')],
+    ['only skipped tests', 3, counting('a', 0, 1)],
+    ['one skipped test', 3, counting('a', 9, 1)],
+    ['no count of tests', 3, entry('a')],
+    ['an edit during the run', 3, entry('a', `${counting('a', 1, 0).argv[1]}; fs.writeFileSync('x', '')`)],
+  ])('ends after %s with exit code %d', async (_what, code, flawed) => {
+    expect(await repository().gate([counting('b', 1, 0), flawed])).toBe(code)
+  })
+
+  test('refuses a dirty tree and a narrowing variable', async () => {
+    const { gate, change, read } = repository()
+    change('x')
+    await expect(gate([counting('a', 1, 0)])).rejects.toThrow('uncommitted changes')
+    expect(read()).toEqual({})
+    expect(() => parse('--gate', { NEMESIS_SEEDS: '1' })).toThrow('without NEMESIS_SEEDS')
+  })
 })

@@ -112,14 +112,13 @@ function checkRepair(name: string, kit: Kit, draw: RepairDraw): Promise<void> {
   })
 }
 
+/** For the plain installation, unless `NEMESIS_INSTALLATION=drawn`. */
 function freshSeeds(hasKit: boolean): number[] {
   const first = randomInt(1_000_000)
   const range = (from: number, length: number): number[] => Array.from({ length }, (_, at) => from + first + at)
-  return [
-    ...range(REPAIR_SEEDS_FROM, ROUNDS.plainRepairs),
-    ...range(0, ROUNDS.operations),
-    ...range(INSTALLATION_SEEDS_FROM, hasKit ? ROUNDS.installations : 0),
-  ]
+  if (process.env['NEMESIS_INSTALLATION'] === 'drawn')
+    return range(INSTALLATION_SEEDS_FROM, hasKit ? ROUNDS.installations : 0)
+  return [...range(REPAIR_SEEDS_FROM, ROUNDS.plainRepairs), ...range(0, ROUNDS.operations)]
 }
 
 /** Fresh rounds, or those of `NEMESIS_SEEDS`. On the plain installation, several subjects take turns. */

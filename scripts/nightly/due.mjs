@@ -1,0 +1,26 @@
+// Which entries are due: those whose last run does not vouch for the working tree.
+import path from 'node:path'
+import { changesSince } from './checkout.mjs'
+import { isGuarded } from './guards.mjs'
+import { LEDGER, readLedger } from './ledger.mjs'
+
+const isDocumentation = (file) => file.startsWith('docs/') || file.endsWith('.md')
+
+/** Returns them with a `reason`. For the gate, every file but documentation counts, and so does one skipped test. */
+export function dueEntries(entries, root, { isGate = false } = {}) {
+  const ledger = readLedger(path.join(root, LEDGER))
+  const changesByCommit = new Map()
+
+  function reasonOf({ name, guards }) {
+    const { result, isDirty, commit, tests } = ledger[name] ?? {}
+    if (result !== 'passed' || isDirty !== false) return 'no clean pass'
+    if (isGate && tests?.skipped !== 0) return 'not every test ran'
+    if (!changesByCommit.has(commit)) changesByCommit.set(commit, changesSince(root, commit))
+    const changes = changesByCommit.get(commit)
+    if (changes === null) return 'unknown commit'
+    const changed = changes.find((file) => !isDocumentation(file) && (isGate || isGuarded(file, guards)))
+    return changed && `${changed} changed`
+  }
+
+  return entries.map((entry) => ({ ...entry, reason: reasonOf(entry) })).filter(({ reason }) => reason !== undefined)
+}
