@@ -47,7 +47,7 @@ async function main(): Promise<number> {
   const quorate = await startQuorate(folder, values.profile)
   let postgres: Postgres | undefined
   try {
-    if (etcd) postgres = startPostgres(path.join(folder, 'postgresql'), VALUE_BYTES, 1)
+    if (etcd) postgres = await startPostgres(path.join(folder, 'postgresql'), VALUE_BYTES, 1)
     if (etcd && !postgres) say('PostgreSQL is not installed (package postgresql), so its row is not measured.')
     const results = []
     const chains: Measured[] = []

@@ -43,7 +43,7 @@ async function start(protocol: ProtocolName, size = 3): Promise<ProcessCluster> 
 const load = ({ plan }: ProcessCluster, clients: number): Promise<Measured> =>
   runClients({ kind: 'quorate', members: plan.members, credentialsFile: clientCredentialsFile(plan) }, clients, seconds)
 
-const postgres = startPostgres(path.join(folder, 'postgresql'), VALUE_BYTES, 2)
+const postgres = await startPostgres(path.join(folder, 'postgresql'), VALUE_BYTES, 2)
 try {
   if (postgres === undefined) say('PostgreSQL is not installed (package postgresql), so its row is not measured.')
   const ours = {

@@ -52,12 +52,12 @@ async function twoServers(clients: number): Promise<Side> {
       'PostgreSQL is not installed, so there is nothing to compare with. Install it: apt-get install postgresql.',
     )
   atEnd(servers.stop)
-  const addresses = ['n1', 'n2'].map((name) => {
-    servers.create(name, `max_prepared_transactions = ${clients}`)
-    const address = servers.start(name)
+  const addresses: pg.ClientConfig[] = []
+  for (const name of ['n1', 'n2']) {
+    const address = await servers.start(name, `max_prepared_transactions = ${clients}`)
     servers.call('psql', '-p', String(address.port), '-c', CREATE_PAIRS)
-    return address
-  })
+    addresses.push(address)
+  }
   const connect = async (address: pg.ClientConfig): Promise<pg.Client> => {
     const connection = new pg.Client(address)
     await connection.connect()

@@ -6,6 +6,8 @@ import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
 import { currentPrograms } from '#scripts/setup/engines.mjs'
+import { fileText, type Command, type Place } from '#test/recipes/place'
+import { PostgresServer } from '#test/recipes/postgres'
 import type { Measured } from './task'
 
 const NOBODY = 65_534
@@ -25,15 +27,15 @@ export function postgresIn(folder: string) {
   const bin =
     currentPrograms('postgresql') ??
     [...fs.globSync('/usr/lib/postgresql/*/bin'), ...(process.env['PATH'] ?? '').split(path.delimiter)].find((each) =>
-      fs.existsSync(path.join(each, 'initdb')),
+      fs.existsSync(path.join(each, 'pg_ctl')),
     )
   if (bin === undefined) return undefined
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined
   fs.mkdirSync(folder, { mode: 0o700 })
   if (user) fs.chownSync(folder, NOBODY, NOBODY)
   const env = { PGHOST: folder, PGPORT: String(FIRST_PORT), PGUSER: 'bench', PGDATABASE: 'postgres', LANG: 'C' }
-  const call = (program: string, ...args: string[]): string =>
-    execFileSync(path.join(bin, program), args, {
+  const run = ([program, ...args]: Command): string =>
+    execFileSync(program, args, {
       ...user,
       env,
       cwd: folder,
@@ -41,20 +43,28 @@ export function postgresIn(folder: string) {
       stdio: 'pipe',
       timeout: STEP_TIMEOUT_MS,
     })
+  const call = (program: string, ...args: string[]): string => run([path.join(bin, program), ...args])
   const started: string[] = []
+  const place = (name: string): Place => ({
+    name,
+    run: async (command) => run(command),
+    write: (file, lines) => fs.writeFileSync(path.resolve(folder, file), fileText(lines)),
+    // pg_ctl gives the server a session of its own, and waits until it listens.
+    serve: ([, ...args]) => call('pg_ctl', 'start', '-D', name, '-l', `${name}.log`, '-o', args.join(' ')),
+  })
   return {
     call,
-    create: (name: string, setting: string): void => {
-      call('initdb', '-D', name, '-U', 'bench', '--no-sync')
-      fs.appendFileSync(
-        path.join(folder, name, 'postgresql.conf'),
-        `listen_addresses = ''\nunix_socket_directories = '${folder}'\n${setting}\n`,
-      )
-    },
-    /** Returns how a client reaches the server. */
-    start: (name: string) => {
+    /** Starts a primary with a setting, or without one a standby of the first. Returns how a client reaches it. */
+    start: async (name: string, setting?: string) => {
+      const server = new PostgresServer(place(name), bin)
       const port = FIRST_PORT + started.length
-      call('pg_ctl', 'start', '-D', name, '-l', `${name}.log`, '-o', `-p ${port} -c cluster_name=${name}`)
+      if (setting === undefined) await server.copy()
+      else {
+        const parameters = { listen_addresses: '', unix_socket_directories: folder }
+        await server.initialise(['-U', env.PGUSER, '--no-sync'])
+        await server.configure({ isAppended: true, parameters, settings: [setting] })
+      }
+      await server.serve(['-p', String(port), '-c', `cluster_name=${name}`])
       started.push(name)
       return { host: folder, port, user: env.PGUSER, database: env.PGDATABASE }
     },
@@ -65,16 +75,17 @@ export function postgresIn(folder: string) {
 }
 
 /** Undefined where it is not installed. */
-export function startPostgres(folder: string, valueBytes: number, synchronous: 1 | 2): Postgres | undefined {
+export async function startPostgres(
+  folder: string,
+  valueBytes: number,
+  synchronous: 1 | 2,
+): Promise<Postgres | undefined> {
   const servers = postgresIn(folder)
   if (servers === undefined) return undefined
-  const { call, create, start, stop } = servers
+  const { call, start, stop } = servers
   try {
-    create('n1', `synchronous_standby_names = 'ANY ${synchronous} (n2, n3)'`)
-    for (const name of ['n1', 'n2', 'n3']) {
-      if (name !== 'n1') call('pg_basebackup', '-D', name, '-R', '-c', 'fast')
-      start(name)
-    }
+    await start('n1', `synchronous_standby_names = 'ANY ${synchronous} (n2, n3)'`)
+    for (const name of ['n2', 'n3']) await start(name)
     call('psql', '-c', CREATE_PAIRS)
   } catch (error) {
     stop()

@@ -4,6 +4,8 @@ import path from 'node:path'
 import type { ProtocolName } from '#managed/core/machine'
 import { makeClusterFolders, ProcessCluster } from '#test/integration/support/agent-process'
 import { freePorts } from '#test/integration/support/ports'
+import { serveEtcd } from '#test/recipes/etcd'
+import type { Command } from '#test/recipes/place'
 import { etcdStatus } from './etcd-client'
 
 const MEMBERS = 3
@@ -43,34 +45,13 @@ export async function startEtcd(folder: string, flags: readonly string[] = []): 
   if (spawnSync('etcd', ['--version']).status !== 0) return undefined
   const ports = await freePorts(MEMBERS * 2)
   const url = (index: number): string => `http://127.0.0.1:${ports[index] ?? 0}`
-  const initial = Array.from({ length: MEMBERS }, (_, i) => `n${i + 1}=${url(MEMBERS + i)}`).join(',')
-  const children = Array.from({ length: MEMBERS }, (_, i): ChildProcess =>
-    spawn(
-      'etcd',
-      [
-        '--name',
-        `n${i + 1}`,
-        '--data-dir',
-        path.join(folder, `etcd-n${i + 1}`),
-        '--listen-client-urls',
-        url(i),
-        '--advertise-client-urls',
-        url(i),
-        '--listen-peer-urls',
-        url(MEMBERS + i),
-        '--initial-advertise-peer-urls',
-        url(MEMBERS + i),
-        '--initial-cluster',
-        initial,
-        '--initial-cluster-state',
-        'new',
-        '--initial-cluster-token',
-        'bench',
-        ...flags,
-      ],
-      { stdio: 'ignore' },
-    ),
-  )
+  const names = Array.from({ length: MEMBERS }, (_, i) => `n${i + 1}`)
+  const peers = Object.fromEntries(names.map((name, i) => [name, url(MEMBERS + i)]))
+  const serve = ([program, ...argv]: Command): ChildProcess => spawn(program, argv, { stdio: 'ignore' })
+  const children = names.map((name, i) => {
+    const own = [`--data-dir=${folder}/etcd-${name}`, '--initial-cluster-state=new', '--initial-cluster-token=bench']
+    return serveEtcd({ name, serve }, { clientUrl: url(i), peers, flags: [...own, ...flags] })
+  })
   const stop = async (): Promise<void> => {
     await Promise.all(
       children.map(

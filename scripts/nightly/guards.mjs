@@ -59,5 +59,10 @@ export const MEMBERS = ['src/managed/core', 'src/managed/runtime', 'src/trust', 
 export const MANAGED = [...MEMBERS, 'src/managed/*', ...modules('managed'), ...main('cli/managed')]
 
 /** What starts real engines. */
-export const LOOPBACK = ['test/integration/engines/support', 'test/integration/support', 'scripts/setup/engines.mjs']
+export const LOOPBACK = [
+  'test/recipes',
+  'test/integration/engines/support',
+  'test/integration/support',
+  'scripts/setup/engines.mjs',
+]
 export const BED = [...LOOPBACK, 'test/bed/*', 'test/bed/engines']

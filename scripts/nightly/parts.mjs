@@ -65,6 +65,7 @@ const inShards = (count, options, rest) => ({
 })
 /** More beds of these at once overload a small machine. */
 const BEDS_MAX = { kafka: '1', opensearch: '1', rabbitmq: '2' }
+const ensureRepairTools = () => ensureCurrentEngines(['mysql-client'])
 const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
 
 /**
@@ -111,11 +112,12 @@ const PARTS = {
     guards: [OPERATING, HOSTS, BED],
     guardsOf: { bootstrap: drivers('mariadb', 'mysql') },
     estimatedSeconds: 300,
-    before: () => ensureCurrentEngines(['mysql-client']),
+    before: ensureRepairTools,
   }),
   nemesis: byFile('nemesis', {
     guards: [OPERATING, OBSERVING, ROUTING, BED, 'test/bed/nemesis'],
     env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'plain' },
+    before: ensureRepairTools,
     reporter: 'verbose',
   }),
   'nemesis-installations': byFile('nemesis', {
@@ -124,7 +126,7 @@ const PARTS = {
     engines: ['mariadb', 'mysql', 'patroni', 'postgres', 'sentinel'],
     env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'drawn' },
     reporter: 'verbose',
-    before: () => ensureCurrentEngines(['mysql-client']),
+    before: ensureRepairTools,
   }),
   backups: {
     guards: [modules('readiness'), drivers('patroni', 'etcd'), BED],

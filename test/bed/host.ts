@@ -6,6 +6,7 @@ import { connect, type Socket } from 'node:net'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { shellQuote } from '#main/ssh/shell'
+import { fileText, type Place } from '#test/recipes/place'
 import { PATIENCE_MS } from '../integration/engines/support/servers'
 import { built } from '../integration/support/built'
 import { childrenOf, processTree } from '../integration/support/processes'
@@ -133,6 +134,20 @@ export class Host {
     this.write(`/run/services/${service}.log`, '')
     if (user !== undefined) await this.run(`chown -R ${user}: ${DATA}`)
     await this.start(service)
+  }
+
+  /** For a recipe. Its tools run as root, or as `toolUser`. */
+  place(service: string, { toolUser, ...options }: ServiceOptions & { toolUser?: string } = {}): Place<Promise<void>> {
+    const prefix = toolUser === undefined ? [] : [asUser(toolUser)]
+    return {
+      name: this.name,
+      run: (command) => this.run([...prefix, ...command.map(shellQuote)].join(' ')),
+      write: (file, lines) => this.write(file, fileText(lines)),
+      serve: (command, env) => {
+        const launcher = env ? ['env', ...Object.entries(env).map(([name, value]) => `${name}=${value}`)] : []
+        return this.serve(service, [...launcher, ...command], options)
+      },
+    }
   }
 
   async start(service: string): Promise<void> {

@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { Agent, request, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
+import { serveEtcd } from '#test/recipes/etcd'
 import { installed } from '../../integration/engines/support/servers'
 import type { Bed } from '../bed'
 import { Database } from '../database'
@@ -12,21 +13,11 @@ const READ_ALL = `kv/range ${JSON.stringify({ key: btoa('written/'), range_end: 
 
 async function startMembers(db: Database, names: readonly string[], settings: Settings): Promise<void> {
   const url = (name: string, port?: number): string => `http://${db.endpoint(name, port)}`
-  for (const name of names)
-    await db.bed
-      .host(name)
-      .serve('etcd', [
-        'etcd',
-        `--name=${name}`,
-        `--listen-client-urls=${url(name)}`,
-        `--advertise-client-urls=${url(name)}`,
-        `--listen-peer-urls=${url(name, PEER_PORT)}`,
-        `--initial-advertise-peer-urls=${url(name, PEER_PORT)}`,
-        `--initial-cluster=${names.map((each) => `${each}=${url(each, PEER_PORT)}`).join()}`,
-        '--heartbeat-interval=200',
-        '--election-timeout=2000',
-        ...settings(name),
-      ])
+  const peers = Object.fromEntries(names.map((name) => [name, url(name, PEER_PORT)]))
+  for (const name of names) {
+    const flags = ['--heartbeat-interval=200', '--election-timeout=2000', ...settings(name)]
+    await serveEtcd(db.bed.host(name).place('etcd'), { clientUrl: url(name), peers, flags })
+  }
   for (const name of names) await db.until(name, READ_ALL, /revision/)
 }
 

@@ -1,11 +1,18 @@
 /** Consul, Nomad and Vault. A statement is a path after `/v1/`. A space and a body make it a PUT. */
-import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { Agent, request, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { IN_FLIGHT_GRANT, isInstalled, POLICIES, type Product } from '../../integration/engines/support/hashicorp'
-import { programsOf } from '../../integration/engines/support/versions'
+import {
+  formVault,
+  ONE_UNSEAL_KEY,
+  serveConsul,
+  serveNomad,
+  serveVault,
+  type Config,
+  type Product,
+} from '#test/recipes/hashicorp'
+import { IN_FLIGHT_GRANT, isInstalled, POLICIES } from '../../integration/engines/support/hashicorp'
 import { Database } from '../database'
 import { BULK, MEMBERS, PASSWORD, type Engine, type Query, type Settings } from '../engine'
 import { DATA } from '../host'
@@ -43,30 +50,24 @@ const common = (product: Product, port: number) => ({
   logIn: logInWith(PASSWORD),
 })
 
+/** Each of the settings is a JSON object with further keys of the configuration. */
 async function serve(
   db: Database,
-  [product, ...argv]: readonly [Product, ...string[]],
+  recipe: typeof serveConsul,
+  dataDir: string,
   settings: Settings,
-  configure: (name: string, address: string) => string,
+  configOf = (_address: string): Config => ({}),
 ): Promise<void> {
-  for (const name of MEMBERS) {
-    const [host, file] = [db.bed.host(name), `/run/${product}.hcl`]
-    host.write(file, [configure(name, host.address), ...settings(name)].join('\n'))
-    await host.serve(product, [
-      'env',
-      'DBUS_SESSION_BUS_ADDRESS=disabled:',
-      `${programsOf(product)}/${product}`,
-      ...argv,
-      file,
-    ])
+  const { service } = db.engine
+  const peers = db.hosts.map(({ address }) => address)
+  for (const host of db.hosts) {
+    const config = Object.assign(configOf(host.address), ...settings(host.name).map((each) => JSON.parse(each)))
+    await recipe(host.place(service), { file: `/run/${service}.json`, dataDir, address: host.address, peers }, config)
   }
 }
 
-const joining = (db: Database): string =>
-  `retry_join = ${JSON.stringify(db.hosts.map(({ address }) => address))}\nretry_interval = "1s"`
-
 const AGENT = {
-  connectionLimit: ['limits { http_max_conns_per_client = 40 }'],
+  connectionLimit: [JSON.stringify({ limits: { http_max_conns_per_client: 40 } })],
   async identify(query: Query) {
     const self = await query('agent/self')
     return { member: /"NodeName":"(\w+)"/.exec(self)?.[1] ?? '', isPrimary: self.includes('"state":"Leader"') }
@@ -77,22 +78,7 @@ export const consul: Engine = {
   ...common('consul', 8500),
   ...AGENT,
   async start(db, settings) {
-    await serve(
-      db,
-      ['consul', 'agent', '-config-file'],
-      settings,
-      (name, address) => `
-      server = true
-      bootstrap_expect = 3
-      node_name = "${name}"
-      node_id = "${randomUUID()}"
-      data_dir = "${DATA}/consul"
-      bind_addr = "${address}"
-      client_addr = "${address}"
-      disable_update_check = true
-      performance { raft_multiplier = 2 }
-      ${joining(db)}`,
-    )
+    await serve(db, serveConsul, `${DATA}/consul`, settings)
     await db.until('n1', 'operator/raft/configuration', THREE_VOTERS)
   },
   write: (query, key) => query(`kv/w/${key} 1`),
@@ -101,28 +87,11 @@ export const consul: Engine = {
   backUp: (db) => db.query('n1', 'snapshot'),
 }
 
-/** Servers only: a client would ask the metadata addresses of clouds. */
 export const nomad: Engine = {
   ...common('nomad', 4646),
   ...AGENT,
   async start(db, settings) {
-    await serve(
-      db,
-      ['nomad', 'agent', '-config'],
-      settings,
-      (name, address) => `
-      name = "${name}"
-      data_dir = "${DATA}/nomad"
-      bind_addr = "${address}"
-      disable_update_check = true
-      consul { auto_advertise = false, server_auto_join = false, client_auto_join = false }
-      server {
-        enabled = true
-        bootstrap_expect = 3
-        raft_multiplier = 2
-        server_join { ${joining(db)} }
-      }`,
-    )
+    await serve(db, serveNomad, `${DATA}/nomad`, settings)
     await db.until('n1', 'operator/raft/configuration', THREE_VOTERS)
     await db.until('n1', 'var/ready {"Items":{"a":"b"}}', /ready/)
   },
@@ -138,33 +107,17 @@ export const nomad: Engine = {
 export const vault: Engine = {
   ...common('vault', 8200),
   async start(db, settings) {
-    await serve(
-      db,
-      ['vault', 'server', '-config'],
-      settings,
-      (name, address) => `
-      storage "raft" {
-        path = "${DATA}"
-        node_id = "${name}"
-        performance_multiplier = 2
-        autopilot_reconcile_interval = "3s"
-      }
-      listener "tcp" { address = "${address}:8200", tls_disable = true }
-      api_addr = "http://${address}:8200"
-      cluster_addr = "https://${address}:8201"
-      disable_mlock = true`,
-    )
+    await serve(db, serveVault, DATA, settings, (address) => ({
+      listener: [{ tcp: { address: `${address}:8200`, tls_disable: true } }],
+      api_addr: `http://${address}:8200`,
+      cluster_addr: `https://${address}:8201`,
+    }))
     await db.until('n1', 'sys/seal-status', /sealed/)
-    const { keys, root_token } = JSON.parse(await db.query('n1', 'sys/init {"secret_shares":1,"secret_threshold":1}'))
+    const { keys, root_token } = JSON.parse(await db.query('n1', `sys/init ${JSON.stringify(ONE_UNSEAL_KEY)}`))
     const root = new Database(db.bed, { ...vault, logIn: logInWith(root_token) })
     const put = (name: string, route: string, body: object) => root.until(name, `${route} ${JSON.stringify(body)}`, /^/)
-    await put('n1', 'sys/unseal', { key: keys[0] })
-    await put('n1', 'sys/storage/raft/autopilot/configuration', { server_stabilization_time: '1s' })
-    for (const name of MEMBERS.slice(1)) {
-      await put(name, 'sys/storage/raft/join', { leader_api_addr: `http://${db.endpoint('n1')}` })
-      await put(name, 'sys/unseal', { key: keys[0] })
-    }
-    for (const mount of ['w', 'bulk']) await put('n1', `sys/mounts/${mount}`, { type: 'kv' })
+    await formVault(put, MEMBERS, { key: keys[0], firstEndpoint: db.endpoint('n1') })
+    await put('n1', 'sys/mounts/bulk', { type: 'kv' })
     await put('n1', 'sys/policies/acl/monitor', { policy: `${POLICIES.vault.monitor}\n${IN_FLIGHT_GRANT}` })
     await put('n1', 'auth/token/create', { id: MONITOR_TOKEN, policies: ['monitor'] })
     await put('n1', 'auth/token/create', { id: PASSWORD })

@@ -3,9 +3,8 @@
  * A statement is `produce TOPIC VALUE`, `read TOPIC`, `partitions TOPIC` or `node`.
  */
 import { API } from 'kafka-ts'
-import { shellQuote } from '#main/ssh/shell'
+import { grant, hasKafka, serveKafka, spreadOver, STARTED, type KafkaNode } from '#test/recipes/kafka'
 import { KafkaClient, type PartitionState } from '../../integration/engines/support/kafka-client'
-import * as node from '../../integration/engines/support/kafka-node'
 import { until } from '../../integration/support/until'
 import { PATIENCE_MS, type Database } from '../database'
 import { BULK, MEMBERS, PASSWORD, type Engine } from '../engine'
@@ -43,27 +42,29 @@ export const kafka: Engine = {
   users: { monitor: 'quorate', operator: 'operator' },
   // For each client address.
   connectionLimit: ['max.connections.per.ip=40'],
-  isInstalled: () => node.hasKafka(),
+  isInstalled: () => hasKafka(),
   address: (db) => `kafka://${db.endpoints()}`,
   otherNames: (member) => [`broker-${member.slice(1)}`],
   async start(db, settings) {
-    const layouts = MEMBERS.map((member, at): node.NodeLayout => {
+    const nodes = MEMBERS.map((member, at): KafkaNode => {
       const on = (port: number): string => db.endpoint(member, port)
       const listeners = { APP: on(PORTS.APP), SECURE: on(PORTS.SECURE), CONTROLLER: on(PORTS.CONTROLLER) }
-      return { id: at + 1, roles: 'broker,controller', listeners }
+      return {
+        id: at + 1,
+        roles: 'broker,controller',
+        listeners,
+        place: db.bed.host(member).place('kafka'),
+        file: CONFIG_FILE,
+        logDir: `${DATA}/kafka`,
+        settings: settings(member),
+      }
     })
-    const start = async (layout: node.NodeLayout): Promise<void> => {
-      const host = db.bed.host(`n${layout.id}`)
-      const lines = node.properties(layout, layouts, `${DATA}/kafka`, PASSWORD)
-      host.write(CONFIG_FILE, [...lines, ...settings(host.name), ''].join('\n'))
-      await host.run([...node.java('OFF'), ...node.formatArguments(CONFIG_FILE, PASSWORD)].map(shellQuote).join(' '))
-      await host.serve('kafka', [...node.java('INFO'), 'kafka.Kafka', CONFIG_FILE])
-      await until(`${host.name} to start`, PATIENCE_MS, () => host.log('kafka').includes(node.STARTED))
-    }
-    await Promise.all(layouts.map(start))
+    await serveKafka(nodes, PASSWORD)
+    for (const host of db.hosts)
+      await until(`${host.name} to start`, PATIENCE_MS, () => host.log('kafka').includes(STARTED))
     await administer(db, 'n1', async (client) => {
-      await node.grant(client)
-      await client.createTopic('written', node.spreadOver([1, 2, 3]))
+      await grant(client)
+      await client.createTopic('written', spreadOver([1, 2, 3]))
       await client.createTopic('bulk', [[1, 2, 3]])
     })
     await db.until('n1', 'produce bulk first', /^$/)

@@ -1,19 +1,13 @@
 /** A replica set without access control. A statement is a command in JSON, on `admin` unless it has `$db`. */
 import { on } from 'node:events'
-import path from 'node:path'
 import { deserialize, serialize } from 'bson'
+import { initiateCommand, serveMongodb } from '#test/recipes/mongodb'
 import { hasMongodb } from '../../integration/engines/support/mongodb'
-import { programsOf } from '../../integration/engines/support/versions'
 import { BULK, MEMBERS, type Engine } from '../engine'
 import { DATA } from '../host'
 
 const OP_MSG = { code: 2013, headerBytes: 21 }
 const HELLO = '{"hello":1}'
-const FLAGS = [
-  ...`--replSet rs --bind_ip_all --dbpath ${DATA} --wiredTigerCacheSizeGB 0.25 --oplogSize 64 --quiet`.split(' '),
-  '--setParameter=diagnosticDataCollectionEnabled=false',
-  '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
-]
 
 export const mongodb: Engine = {
   name: 'mongodb',
@@ -24,11 +18,11 @@ export const mongodb: Engine = {
   address: (db) => `mongodb://${db.endpoints()}`,
   async start(db, settings) {
     for (const host of db.hosts)
-      await host.serve('mongod', [path.join(programsOf('mongodb') ?? '', 'mongod'), ...FLAGS, ...settings(host.name)])
+      await serveMongodb(host.place('mongod'), DATA, ['--bind_ip_all', '--quiet', ...settings(host.name)])
     for (const member of MEMBERS) await db.until(member, HELLO, /"ok":1/)
-    const members = MEMBERS.map((member, _id) => ({ _id, host: db.endpoint(member) }))
+    const members = MEMBERS.map((member) => ({ host: db.endpoint(member) }))
     const timings = { electionTimeoutMillis: 5_000, heartbeatIntervalMillis: 1_000 }
-    await db.query('n1', JSON.stringify({ replSetInitiate: { _id: 'rs', members, settings: timings } }))
+    await db.query('n1', JSON.stringify(initiateCommand(members, timings)))
     for (const member of MEMBERS) await db.until(member, HELLO, /"(secondary|isWritablePrimary)":true/)
     await db.until('n1', '{"replSetStepUp":1}', /"ok":1/)
     await db.until('n1', HELLO, /"isWritablePrimary":true/)

@@ -2,23 +2,32 @@
  * MariaDB and MySQL with asynchronous replication, Galera, and Group Replication. Every `my.cnf` has `read_only`, and
  * the primary is made writable at run time, unless its settings say `read_only=0`.
  */
-import path from 'node:path'
 import { createConnection } from 'mysql2/promise'
-import { hasGalera, PROVIDER } from '../../integration/engines/support/galera'
+import {
+  BOOTSTRAP_GROUP,
+  followMariadb,
+  followMysql,
+  galeraOptions,
+  groupOptions,
+  installMariadb,
+  installMysql,
+  serveMariadb,
+  serveMysql,
+  setRecoveryLogin,
+  SMALL_MARIADB,
+} from '#test/recipes/mysql-family'
+import { hasGalera } from '../../integration/engines/support/galera'
 import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { hasMariadb } from '../../integration/engines/support/mariadb'
 import { hasMysql } from '../../integration/engines/support/mysql'
-import { programsOf } from '../../integration/engines/support/versions'
 import type { Database } from '../database'
 import { BULK, MEMBERS, PASSWORD, template, type Engine, type Settings } from '../engine'
-import { DATA, type Host } from '../host'
+import { DATA } from '../host'
 
 const REPLICAS = MEMBERS.slice(1)
-const MYSQLD = path.join(programsOf('mysql-server') ?? '', 'mysqld')
-const SMALL = `user=root datadir=${DATA}/db innodb-buffer-pool-size=16M innodb-use-native-aio=OFF skip-name-resolve`
-const SMALL_MARIADB = `${SMALL} innodb-log-file-size=8M key-buffer-size=128K aria-pagecache-buffer-size=1M`
-const SMALL_MYSQL = `${SMALL} innodb-redo-log-capacity=8M innodb-log-buffer-size=1M innodb-doublewrite=OFF innodb-log-writer-threads=OFF mysqlx=OFF`
-const COPIER = `SOURCE_USER = 'copier', SOURCE_PASSWORD = '${PASSWORD}'`
+const DATA_DIR = `${DATA}/db`
+const OPTIONS = ['--user=root', '--innodb-use-native-aio=OFF', '--skip-name-resolve']
+const MYSQL_OPTIONS = [...OPTIONS, '--innodb-log-writer-threads=OFF']
 const SCHEMA = [
   ...['root', 'app', 'copier'].map((user) => `CREATE USER ${user} IDENTIFIED BY '${PASSWORD}';`),
   'GRANT ALL ON *.* TO root WITH GRANT OPTION;',
@@ -29,62 +38,57 @@ const SCHEMA = [
   'GRANT ALL ON shop.* TO app;',
 ]
 
-const asFlags = (options: string): string => options.replace(/\S+/g, '--$&')
-
-const installMariadb = template('db', async (host) => {
+const mariadbTemplate = template('db', async (host) => {
   const grants = [
     ...grantsOf('MariaDB', /^CREATE USER quorate |^GRANT .* TO quorate;/, PASSWORD),
     ...grantsOfReference('operations/mariadb', PASSWORD),
   ]
-  await host.run(`mariadb-install-db --no-defaults ${asFlags(SMALL_MARIADB)} --skip-test-db`)
+  const options = [...OPTIONS, `--datadir=${DATA_DIR}`]
+  await installMariadb(host.place('mariadbd'), options)
   await host.run(
-    `mariadbd --no-defaults ${asFlags(SMALL_MARIADB)} --bootstrap`,
+    `mariadbd --no-defaults ${[...SMALL_MARIADB, ...options].join(' ')} --bootstrap`,
     ['FLUSH PRIVILEGES;', ...SCHEMA, ...grants, ''].join('\n'),
   )
 })
 
-const installMysql = template('db', async (host) => {
-  const grants = [
-    ...grantsOf('MySQL', /^(CREATE|GRANT) /, PASSWORD),
-    ...grantsOfReference('engines/mysql', PASSWORD),
-    ...grantsOfReference('operations/mysql', PASSWORD),
-  ]
-  host.write('users.sql', [...SCHEMA, ...grants].join('\n'))
-  await host.run(
-    `${MYSQLD} --no-defaults ${asFlags(SMALL_MYSQL)} --initialize-insecure --skip-log-bin --init-file=${DATA}/users.sql; rm db/auto.cnf`,
-  )
-})
+const mysqlTemplate = template('db', (host) =>
+  installMysql(host.place('mysqld'), {
+    dataDir: DATA_DIR,
+    options: MYSQL_OPTIONS,
+    password: PASSWORD,
+    statements: SCHEMA,
+  }),
+)
+
+const MARIADB = { install: mariadbTemplate, serve: serveMariadb, options: OPTIONS }
+const MYSQL = { install: mysqlTemplate, serve: serveMysql, options: MYSQL_OPTIONS }
 
 async function startServers(
   db: Database,
-  program: string,
-  install: (host: Host) => Promise<void>,
+  { install, serve, options }: typeof MARIADB,
   settings: Settings,
   as: { user?: string } = {},
 ): Promise<void> {
   for (const [at, host] of db.hosts.entries()) {
-    const options = `server-id=${at + 1} report-host=${host.address} bind-address=0.0.0.0 socket=/tmp/mysql.sock pid-file=${DATA}/pid log-bin=log relay-log=relay read_only=1`
-    const lines = [...options.split(' '), ...settings(host.name)]
+    const own = `server-id=${at + 1} report-host=${host.address} bind-address=0.0.0.0 socket=/tmp/mysql.sock pid-file=${DATA}/pid log-bin=log relay-log=relay read_only=1`
+    const lines = [...own.split(' '), ...options, `datadir=${DATA_DIR}`, ...settings(host.name)]
     // Of other options the last one holds, but of `user` the first.
     const isUnprivileged = lines.includes('user=mysql')
     await install(host)
     if (isUnprivileged) await host.run('chown -R mysql: db')
-    host.write(
-      'my.cnf',
-      ['[mysqld]', ...lines.filter((line) => !(isUnprivileged && line === 'user=root')), ''].join('\n'),
-    )
-    await host.serve(db.engine.service, [program, `--defaults-file=${DATA}/my.cnf`], as)
+    await serve(host.place(db.engine.service, as), {
+      file: `${DATA}/my.cnf`,
+      options: lines.filter((line) => !(isUnprivileged && line === '--user=root')),
+    })
   }
   for (const member of MEMBERS) await db.until(member, 'SELECT 1', /1/)
 }
 
-const startMysql = (db: Database, settings: Settings): Promise<void> =>
-  startServers(db, MYSQLD, installMysql, (member) => [
-    ...SMALL_MYSQL.split(' '),
-    'gtid-mode=ON',
-    'enforce-gtid-consistency=ON',
-    ...settings(member),
-  ])
+const sourceOf = ({ bed, engine }: Database) => ({
+  host: bed.host('n1').address,
+  port: engine.port,
+  password: PASSWORD,
+})
 
 async function untilReplicating(db: Database): Promise<void> {
   await db.query('n1', "SET GLOBAL read_only = 0; INSERT INTO shop.written VALUES ('first')")
@@ -99,17 +103,8 @@ export const mariadb: Engine = {
   isInstalled: hasMariadb,
   address: (db) => `mariadb://${db.endpoints()}`,
   async start(db, settings) {
-    await startServers(db, 'mariadbd', installMariadb, (member) => [
-      ...SMALL_MARIADB.split(' '),
-      'log-slave-updates',
-      ...settings(member),
-    ])
-    const source = `MASTER_HOST = '${db.bed.host('n1').address}', ${COPIER.replaceAll('SOURCE', 'MASTER')}`
-    for (const member of REPLICAS)
-      await db.query(
-        member,
-        `CHANGE MASTER TO ${source}, MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`,
-      )
+    await startServers(db, MARIADB, (member) => ['log-slave-updates', ...settings(member)])
+    for (const member of REPLICAS) await db.query(member, followMariadb(sourceOf(db), 'slave_pos'))
     await untilReplicating(db)
   },
   async logIn(stream, as) {
@@ -157,14 +152,14 @@ export const galera: Engine = {
   async start(db, settings) {
     await startServers(
       db,
-      'mariadbd',
-      installMariadb,
+      MARIADB,
       (member) => [
-        ...`${SMALL_MARIADB} binlog-format=ROW wsrep-on=ON wsrep-provider=${PROVIDER}`.split(' '),
-        'wsrep-provider-options=gcache.size=16M',
-        `wsrep-node-address=${db.bed.host(member).address}`,
+        ...galeraOptions(
+          db.bed.host(member).address,
+          member === 'n1' ? [] : [db.bed.host('n1').address],
+          'gcache.size=16M',
+        ),
         `wsrep-node-incoming-address=${db.endpoint(member)}`,
-        `wsrep-cluster-address=gcomm://${member === 'n1' ? '' : db.bed.host('n1').address}`,
         ...settings(member),
       ],
       { user: 'mysql' },
@@ -182,13 +177,8 @@ export const mysql: Engine = {
   address: (db) => `mysql://${db.endpoints()}?sslMode=required`,
   delayReplica: (db) => db.query('n3', 'STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; START REPLICA'),
   async start(db, settings) {
-    await startMysql(db, settings)
-    const source = `SOURCE_HOST = '${db.bed.host('n1').address}', ${COPIER}, SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1`
-    for (const member of REPLICAS)
-      await db.query(
-        member,
-        `SET GLOBAL super_read_only = 1; CHANGE REPLICATION SOURCE TO ${source}, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1000; START REPLICA`,
-      )
+    await startServers(db, MYSQL, settings)
+    for (const member of REPLICAS) await db.query(member, followMysql(sourceOf(db)).join('; '))
     await untilReplicating(db)
   },
 }
@@ -200,22 +190,19 @@ export const mysqlGroup: Engine = {
   name: 'mysql-group',
   delayReplica: undefined,
   async start(db, settings) {
-    const group = `group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa group-seeds=${db.endpoints(GROUP_PORT)} communication-stack=XCOM recovery-use-ssl=ON start-on-boot=OFF`
-    await startMysql(db, (member) => [
-      'plugin-load-add=group_replication.so',
-      ...`${group} local-address=${db.endpoint(member, GROUP_PORT)}`
-        .split(' ')
-        .map((option) => `group-replication-${option}`),
+    await startServers(db, MYSQL, (member) => [
+      ...groupOptions({
+        'group-name': 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa',
+        'group-seeds': db.endpoints(GROUP_PORT),
+        'communication-stack': 'XCOM',
+        'local-address': db.endpoint(member, GROUP_PORT),
+      }),
       ...settings(member),
     ])
     for (const member of MEMBERS) {
-      await db.query(
-        member,
-        `CHANGE REPLICATION SOURCE TO ${COPIER} FOR CHANNEL 'group_replication_recovery';
-        SET PERSIST group_replication_start_on_boot = ON;
-        SET GLOBAL group_replication_bootstrap_group = ${member === 'n1'}; START GROUP_REPLICATION;
-        SET GLOBAL group_replication_bootstrap_group = OFF`,
-      )
+      const start = member === 'n1' ? BOOTSTRAP_GROUP : ['START GROUP_REPLICATION']
+      const statements = [setRecoveryLogin(PASSWORD), 'SET PERSIST group_replication_start_on_boot = ON', ...start]
+      await db.query(member, statements.join('; '))
     }
     await db.until(
       'n1',

@@ -1,6 +1,7 @@
 /** JetStream with one stream of three replicas. A statement is a subject, a space and the body of a request. */
 import { EventEmitter, once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { serveNats } from '#test/recipes/nats'
 import { hasNats, MONITOR_GRANT } from '../../integration/engines/support/nats'
 import { until } from '../../integration/support/until'
 import { PATIENCE_MS } from '../database'
@@ -22,19 +23,19 @@ export const nats: Engine = {
   isInstalled: hasNats,
   address: (db) => `nats://${db.endpoints()}`,
   async start(db, settings) {
-    const routes = MEMBERS.map((member) => `"nats-route://${db.endpoint(member, ROUTE_PORT)}"`)
-    for (const host of db.hosts) {
-      const lines = [
-        `server_name: ${host.name}`,
-        `listen: ${db.endpoint(host.name)}`,
-        `jetstream { store_dir: "${DATA}" }`,
-        `cluster { name: bed, listen: ${db.endpoint(host.name, ROUTE_PORT)}, routes: [${routes.join()}] }`,
-        `accounts { APP { jetstream: enabled, users: [{ user: app, password: "${PASSWORD}" }] }`,
-        `$SYS { users: [{ user: quorate, password: "${PASSWORD}", ${MONITOR_GRANT} }] } }`,
-      ]
-      host.write('nats.conf', [...lines, ...settings(host.name)].join('\n'))
-      await host.serve('nats-server', ['nats-server', '-c', 'nats.conf'], { stopSignal: 'INT' })
-    }
+    const peers = MEMBERS.map((member) => db.endpoint(member, ROUTE_PORT))
+    for (const host of db.hosts)
+      await serveNats(host.place('nats-server', { stopSignal: 'INT' }), {
+        file: 'nats.conf',
+        listen: db.endpoint(host.name),
+        store: { folder: DATA, limits: [] },
+        cluster: { name: 'bed', listen: db.endpoint(host.name, ROUTE_PORT), peers },
+        settings: [
+          `accounts { APP { jetstream: enabled, users: [{ user: app, password: "${PASSWORD}" }] }`,
+          `$SYS { users: [{ user: quorate, password: "${PASSWORD}", ${MONITOR_GRANT} }] } }`,
+          ...settings(host.name),
+        ],
+      })
     // Nobody answers before the meta group has a leader, and an application waits less than an administrator.
     const create = `$JS.API.STREAM.CREATE.WRITTEN ${JSON.stringify(STREAM)}`
     await until('the stream', PATIENCE_MS, () =>

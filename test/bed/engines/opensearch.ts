@@ -1,7 +1,8 @@
 /** The index `written`, with one shard and a copy on each node. A statement is `METHOD PATH BODY`. */
 import { Agent, request, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { hasOpenSearch, homeScript, serverCommand, USER } from '../../integration/engines/support/opensearch'
+import { serveOpenSearch, USER } from '#test/recipes/opensearch'
+import { hasOpenSearch } from '../../integration/engines/support/opensearch'
 import type { Database } from '../database'
 import { BULK, MEMBERS, type Engine, type Query, type Settings } from '../engine'
 import { DATA, type Host } from '../host'
@@ -22,15 +23,13 @@ async function startNode(db: Database, host: Host, settings: Settings): Promise<
   const defaults = 'global\n maxconn 500\n nbthread 1\ndefaults\n retries 0\n timeout connect 30s\n'
   host.write('/tmp/transport.cfg', defaults + relays.join(''))
   await host.serve('transport', ['haproxy', '-q', '-db', '-f', '/tmp/transport.cfg'])
-  await host.run(`${homeScript(SERVER_HOME)}\nchown -R ${USER}: .`)
-  const command = serverCommand(SERVER_HOME, host.name, [
+  await serveOpenSearch(host.place('opensearch', { user: USER, toolUser: USER }), SERVER_HOME, [
     `http.host=${host.address}`,
     `transport.host=${loopbackOf(host.name)}`,
     `discovery.seed_hosts=${MEMBERS.map(loopbackOf).join()}`,
     `path.data=${DATA}/data`,
     ...settings(host.name),
   ])
-  await host.serve('opensearch', command, { user: USER })
 }
 
 async function index(query: Query, key: string, document: object): Promise<void> {

@@ -1,4 +1,5 @@
 /** Three members of Patroni, with one etcd on the host `store`. */
+import { servePatroni } from '#test/recipes/patroni'
 import { installed } from '../../integration/engines/support/servers'
 import type { Database } from '../database'
 import { PASSWORD, type Engine } from '../engine'
@@ -22,41 +23,24 @@ export const patroniWith = (dcs: object, ownStores?: (db: Database) => string[],
   async start(db, settings) {
     const stores = ownStores?.(db) ?? [await startStore(db.bed, 'store')]
     for (const host of db.hosts) {
-      const listen = (port?: number) => ({
-        listen: db.endpoint(host.name, port),
-        connect_address: db.endpoint(host.name, port),
-      })
       const login = { username: 'postgres', password: PASSWORD }
-      const config = {
-        scope: 'shop',
-        name: host.name,
-        watchdog: { mode: 'off' },
-        restapi: listen(),
+      await servePatroni(host.place('patroni', { user: 'postgres' }), {
+        file: 'patroni.yml',
+        apiEndpoint: db.endpoint(host.name),
+        databaseEndpoint: db.endpoint(host.name, postgres.port),
+        dcs,
         etcd3: { hosts: stores },
-        bootstrap: {
-          dcs: { postgresql: { use_pg_rewind: true }, ...dcs },
-          initdb: ['no-sync', { 'wal-segsize': '1' }],
-        },
         postgresql: {
-          ...listen(postgres.port),
           data_dir: FOLDERS.pgdata,
           bin_dir: FOLDERS.binDir,
           pgpass: `${DATA}/pgpass`,
           authentication: { superuser: login, replication: { ...login, username: 'copier' } },
           pg_hba: HBA,
           parameters: PARAMETERS,
-          basebackup: [{ checkpoint: 'fast' }, 'no-sync'],
           ...local,
         },
-      }
-      host.write(
-        'patroni.yml',
-        [
-          ...Object.entries(config).map(([key, value]) => `${key}: ${JSON.stringify(value)}`),
-          ...settings(host.name),
-        ].join('\n'),
-      )
-      await host.serve('patroni', ['patroni', 'patroni.yml'], { user: 'postgres' })
+        settings: settings(host.name),
+      })
       await db.until('n1', 'select pg_is_in_recovery()', /f/)
     }
     await db.query('n1', SCHEMA)

@@ -1,11 +1,12 @@
 /** A primary with two asynchronous standbys, each with a slot. */
 import path from 'node:path'
 import pg from 'pg'
+import { PostgresServer, QUICK_COPY, QUICK_INIT, TEST_PARAMETERS } from '#test/recipes/postgres'
 import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { program } from '../../integration/engines/support/postgres'
 import { installed } from '../../integration/engines/support/servers'
 import { BULK, PASSWORD, template, type Engine } from '../engine'
-import { asUser, DATA, type Host } from '../host'
+import { DATA, type Host } from '../host'
 
 export const FOLDERS = { pgdata: `${DATA}/pg`, binDir: path.dirname(program('postgres')) }
 export const HBA = [
@@ -13,23 +14,17 @@ export const HBA = [
   'host all,replication postgres,app all trust',
   'host all,replication all all scram-sha-256',
 ]
-export const PARAMETERS = {
-  unix_socket_directories: '/tmp',
-  shared_buffers: '8MB',
-  autovacuum: 'off',
-  wal_log_hints: 'on',
-  wal_retrieve_retry_interval: '500ms',
-}
+export const PARAMETERS = { unix_socket_directories: '/tmp', ...TEST_PARAMETERS, wal_retrieve_retry_interval: '500ms' }
 export const SCHEMA = `create table written (id text); create role app login; grant insert on written to app;
   create table bulk (body text);
   ${grantsOf('PostgreSQL', /^CREATE ROLE quorate /, PASSWORD).join('')}`
 export const STREAMING = `select count(*) from pg_stat_replication where state = 'streaming' and replay_lsn = pg_current_wal_lsn()`
 
-const initdb = template('pg', (host) =>
-  host.run(
-    `chown postgres .; ${asUser('postgres')} ${program('initdb')} -D pg -A trust --no-sync --wal-segsize=1 --locale=C -E UTF8`,
-  ),
-)
+const initdb = template('pg', async (host) => {
+  await host.run('chown postgres .')
+  const server = new PostgresServer(host.place('postgres', { toolUser: 'postgres' }), FOLDERS.binDir, 'pg')
+  await server.initialise([...QUICK_INIT, '-E', 'UTF8'])
+})
 
 export const postgresClient: Omit<Engine, 'name' | 'service' | 'users' | 'isInstalled' | 'address' | 'start'> = {
   port: 5432,
@@ -82,25 +77,27 @@ export function postgresWith({ further, primary = 'n1', isPackaged = false }: Po
   const configuration = isPackaged ? `/run/etc/${folder}` : pgdata
   const configFile = `${configuration}/postgresql.conf`
   // Under another name, so that a fault of the program `postgres` spares it.
-  const server = further ? '/run/services/postmaster' : program('postgres')
+  const executable = further ? '/run/services/postmaster' : program('postgres')
+
+  const serverOn = (host: Host): PostgresServer =>
+    new PostgresServer(host.place(service, { user: 'postgres', stopSignal: 'INT' }), FOLDERS.binDir, pgdata)
 
   async function serve(host: Host, settings: readonly string[]): Promise<void> {
-    const parameters = Object.entries({
+    const parameters = {
       ...PARAMETERS,
       listen_addresses: '*',
       cluster_name: host.name,
       wal_keep_size: '64MB',
       ...(further && { port }),
       ...(isPackaged && { data_directory: pgdata, hba_file: `${configuration}/pg_hba.conf` }),
-    })
-    if (further) await host.run(`ln -sf ${program('postgres')} ${server}`)
+    }
+    if (further) await host.run(`ln -sf ${program('postgres')} ${executable}`)
     if (isPackaged)
       await host.run(`install -d -o postgres ${configuration}; cd ${pgdata}; rm -f postgresql.conf pg_hba.conf pg_ident.conf
         cd ${configuration}; touch postgresql.conf pg_hba.conf pg_ident.conf; chown postgres: *`)
-    host.write(configFile, [...parameters.map(([name, value]) => `${name} = '${value}'`), ...settings, ''].join('\n'))
-    host.write(`${configuration}/pg_hba.conf`, `${HBA.join('\n')}\n`)
-    const argv = [server, '-D', pgdata, ...(isPackaged ? ['-c', `config_file=${configFile}`] : [])]
-    await host.serve(service, argv, { user: 'postgres', stopSignal: 'INT' })
+    const server = serverOn(host)
+    await server.configure({ folder: configuration, parameters, settings, hba: HBA })
+    await server.serve(isPackaged ? ['-c', `config_file=${configFile}`] : [], executable)
   }
 
   return {
@@ -116,11 +113,8 @@ export function postgresWith({ further, primary = 'n1', isPackaged = false }: Po
       const first = db.bed.host(primary)
       const source = `host=${first.address} port=${port} user=postgres passfile=${DATA}/.pgpass`
       for (const host of new Set([first, ...db.hosts])) {
-        await (host === first
-          ? initdb(host, folder)
-          : host.run(
-              `${program('pg_basebackup')} -d '${source}' -D ${folder} -R -C -S ${host.name} -c fast --no-sync --no-manifest`,
-            ))
+        if (host === first) await initdb(host, folder)
+        else await serverOn(host).copy({ source, hasSlot: true, flags: QUICK_COPY })
         await serve(host, settings(host.name))
         await db.until(host.name, 'select 1', /1/)
       }

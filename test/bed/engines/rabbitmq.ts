@@ -1,24 +1,20 @@
 /** The quorum queues `written` and `bulk`. A statement is `publish QUEUE BODY`, `read QUEUE` or `node`. */
 import { text } from 'node:stream/consumers'
+import { addMonitor, CURRENT, FRUGAL, serveRabbitMq, STARTED } from '#test/recipes/rabbitmq'
 import { openChannel } from '../../integration/engines/support/amqp'
-import { CURRENT, FRUGAL, hasRabbitMq, PROGRAMS, STARTED } from '../../integration/engines/support/rabbitmq'
+import { hasRabbitMq } from '../../integration/engines/support/rabbitmq'
 import { until } from '../../integration/support/until'
 import { PATIENCE_MS, TIMEOUT_MS, type Database } from '../database'
 import { BULK, PASSWORD, type Engine, type Settings } from '../engine'
 import { DATA, HOME, type Host } from '../host'
 
 const [MANAGEMENT_PORT, PROMETHEUS_PORT] = [15672, 15692]
-const ENVIRONMENT = [
-  `PATH=${CURRENT ?? '/usr/bin'}:/usr/bin:/bin`,
-  'RABBITMQ_CONF_ENV_FILE=/dev/null',
-  `RABBITMQ_CONFIG_FILE=${HOME}/rabbitmq.conf`,
-  `RABBITMQ_ADVANCED_CONFIG_FILE=${HOME}/advanced.config`,
-  `RABBITMQ_ENABLED_PLUGINS_FILE=${HOME}/plugins`,
-  `RABBITMQ_PLUGINS_EXPAND_DIR=${HOME}/expanded`,
-  `RABBITMQ_MNESIA_BASE=${DATA}`,
-  `RABBITMQ_LOG_BASE=${HOME}`,
-  `RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=${FRUGAL} -setcookie ${PASSWORD}`,
-]
+const ENVIRONMENT = {
+  PATH: `${CURRENT ?? '/usr/bin'}:/usr/bin:/bin`,
+  RABBITMQ_ADVANCED_CONFIG_FILE: `${HOME}/advanced.config`,
+  RABBITMQ_PLUGINS_EXPAND_DIR: `${HOME}/expanded`,
+  RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: `${FRUGAL} -setcookie ${PASSWORD}`,
+}
 
 /** Sends a PUT request if there is a body. */
 async function request(db: Database, member: string, port: number, path: string, body?: object): Promise<string> {
@@ -39,20 +35,18 @@ async function request(db: Database, member: string, port: number, path: string,
 }
 
 async function startNode(host: Host, settings: Settings): Promise<void> {
-  const lines = [
-    'loopback_users = none',
-    'log.console = true',
-    'raft.wal_max_size_bytes = 16000000',
-    'cluster_formation.peer_discovery_backend = classic_config',
-    ...[...new Set(['n1', host.name])].map(
-      (each, at) => `cluster_formation.classic_config.nodes.${at + 1} = rabbit@${each}`,
-    ),
-  ]
-  host.write(`${HOME}/rabbitmq.conf`, [...lines, ...settings(host.name), ''].join('\n'))
   // AMQP does not otherwise tell a client which node it has reached.
   host.write(`${HOME}/advanced.config`, `[{rabbit, [{server_properties, [{host, "<${host.name}>"}]}]}].`)
-  host.write(`${HOME}/plugins`, '[rabbitmq_management,rabbitmq_prometheus].')
-  await host.serve('rabbitmq', ['env', ...ENVIRONMENT, `${PROGRAMS}/rabbitmq-server`])
+  await serveRabbitMq(host.place('rabbitmq'), {
+    node: `rabbit@${host.name}`,
+    seed: 'rabbit@n1',
+    file: `${HOME}/rabbitmq.conf`,
+    pluginsFile: `${HOME}/plugins`,
+    dataDir: DATA,
+    logDir: HOME,
+    settings: ['loopback_users = none', 'raft.wal_max_size_bytes = 16000000', ...settings(host.name)],
+    env: ENVIRONMENT,
+  })
   await until(`${host.name} to start`, PATIENCE_MS, () => host.log('rabbitmq').includes(STARTED))
 }
 
@@ -70,8 +64,7 @@ export const rabbitmq: Engine = {
     await Promise.all(db.hosts.slice(1).map((host) => startNode(host, settings)))
     const put = (path: string, body: object): Promise<string> =>
       request(db, 'n1', MANAGEMENT_PORT, `/api/${path}`, body)
-    await put('users/quorate', { password: PASSWORD, tags: 'monitoring' })
-    await put('permissions/%2F/quorate', { configure: '^$', write: '^$', read: '^$' })
+    await addMonitor(put, PASSWORD, ['/'])
     for (const queue of ['written', 'bulk'])
       await put(`queues/%2F/${queue}`, { durable: true, arguments: { 'x-queue-type': 'quorum' } })
     await db.primary()

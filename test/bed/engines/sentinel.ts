@@ -1,6 +1,6 @@
 /** Redis with a sentinel on each host, which call it `shop`. Settings that begin with `sentinel` are theirs. */
-import path from 'node:path'
 import { Redis } from 'ioredis'
+import { sentinelSettings, serveRedis, type RedisProgram } from '#test/recipes/redis'
 import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { redisInstalled } from '../../integration/engines/support/redis-servers'
 import { chosenPrograms } from '../../integration/engines/support/versions'
@@ -14,21 +14,15 @@ const [SERVER_OPERATOR = '', SENTINEL_OPERATOR = ''] = grantsOfReference('operat
 const usersOf = (monitor: RegExp, operator: string): string[] =>
   [...grantsOf('Redis', monitor, PASSWORD), operator].map((line) => line.replace('ACL SETUSER', 'user'))
 
-const serverFile = (): string[] => [
-  `port ${PORT}`,
-  'save ""',
-  'appendonly yes',
-  `masterauth ${PASSWORD}`,
-  'repl-diskless-sync-delay 0',
-  ...usersOf(/^ACL .*\+psubscribe/, SERVER_OPERATOR),
-]
+const serverFile = (): string[] => ['appendonly yes', ...usersOf(/^ACL .*\+psubscribe/, SERVER_OPERATOR)]
 
 const sentinelFile = (primary: string): string[] => [
-  `port ${SENTINEL_PORT}`,
-  `sentinel monitor shop ${primary} ${PORT} 2`,
-  `sentinel auth-pass shop ${PASSWORD}`,
-  'sentinel down-after-milliseconds shop 5000',
-  'sentinel failover-timeout shop 10000',
+  ...sentinelSettings({
+    primary: `${primary} ${PORT}`,
+    password: PASSWORD,
+    downAfterMs: 5_000,
+    failoverTimeoutMs: 10_000,
+  }),
   ...usersOf(/^ACL .*\+sentinel\|/, SENTINEL_OPERATOR),
 ]
 
@@ -41,14 +35,18 @@ export const sentinel: Engine = {
   address: (db) => `redis://${db.endpoints(SENTINEL_PORT)}`,
   async start(db, settings) {
     const { address } = db.bed.host('n1')
-    async function serve(member: string, program: string, lines: readonly string[]): Promise<void> {
+    async function serve(member: string, program: RedisProgram, lines: readonly string[]): Promise<void> {
       const host = db.bed.host(member)
-      const own = settings(member).filter((line) => line.startsWith('sentinel') === (program === 'redis-sentinel'))
-      host.write(
-        `${program}.conf`,
-        [`bind ${host.address} 127.0.0.1`, `requirepass ${PASSWORD}`, ...lines, ...own, ''].join('\n'),
-      )
-      await host.serve(program, [path.join(chosenPrograms('redis-server') ?? '', program), `${DATA}/${program}.conf`])
+      const isSentinel = program === 'redis-sentinel'
+      await serveRedis(host.place(program), {
+        program,
+        binDir: chosenPrograms('redis-server') ?? '',
+        file: `${DATA}/${program}.conf`,
+        bind: `${host.address} 127.0.0.1`,
+        port: isSentinel ? SENTINEL_PORT : PORT,
+        password: PASSWORD,
+        settings: [...lines, ...settings(member).filter((line) => line.startsWith('sentinel') === isSentinel)],
+      })
     }
     for (const member of MEMBERS) {
       await serve(member, 'redis-server', [...serverFile(), member === 'n1' ? '' : `replicaof ${address} ${PORT}`])

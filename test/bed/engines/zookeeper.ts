@@ -1,6 +1,7 @@
 /** An ensemble. A statement is `create PATH [DATA]`, `ls PATH`, or `id` for the server's. */
 import { text } from 'node:stream/consumers'
-import { JAVA, zooKeeperInstalled } from '../../integration/engines/support/zookeeper'
+import { java, serveZooKeeper } from '#test/recipes/zookeeper'
+import { zooKeeperInstalled } from '../../integration/engines/support/zookeeper'
 import { openSession, SESSION_TIMEOUT_MS } from '../../integration/engines/support/zookeeper-session'
 import { TIMEOUT_MS } from '../database'
 import { BULK, MEMBERS, type Engine } from '../engine'
@@ -11,10 +12,8 @@ const SETTINGS = [
   'tickTime=1000',
   'initLimit=20',
   'syncLimit=5',
-  `dataDir=${DATA}`,
   'preAllocSize=64',
   `maxSessionTimeout=${SESSION_TIMEOUT_MS}`,
-  'admin.enableServer=false',
   '4lw.commands.whitelist=srvr,mntr,conf',
 ]
 
@@ -35,17 +34,18 @@ export const zookeeper: Engine = {
   async start(db, settings) {
     const servers = db.hosts.map(({ address }, at) => `server.${at + 1}=${address}:2888:3888;${PORT}`)
     for (const [at, host] of db.hosts.entries()) {
-      host.write('myid', String(at + 1))
-      host.write('zoo.cfg', [...SETTINGS, ...servers, ...settings(host.name)].join('\n'))
       host.write('log4j.properties', LOGGING)
-      // The heap has to hold a bulk load.
-      await host.serve('zookeeper', [
-        ...JAVA.map((word) => word.replace('slf4j-simple.jar', 'slf4j-log4j12.jar:/usr/share/java/log4j-1.2.jar')),
-        `-Dlog4j.configuration=file:${DATA}/log4j.properties`,
-        '-Xmx768m',
-        'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-        `${DATA}/zoo.cfg`,
-      ])
+      await serveZooKeeper(host.place('zookeeper'), {
+        id: at + 1,
+        dataDir: DATA,
+        // The heap has to hold a bulk load.
+        jvm: [
+          ...java(['slf4j-log4j12', 'log4j-1.2']),
+          `-Dlog4j.configuration=file:${DATA}/log4j.properties`,
+          '-Xmx768m',
+        ],
+        settings: [...SETTINGS, ...servers, ...settings(host.name)],
+      })
     }
     for (const member of MEMBERS) await db.until(member, 'ls /', /zookeeper/)
     await db.query('n1', 'create /written')

@@ -7,6 +7,8 @@ import { execFile, execFileSync, spawn, spawnSync, type ChildProcess } from 'nod
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
+import { serveEtcd } from '#test/recipes/etcd'
+import type { Command } from '#test/recipes/place'
 import { freePorts } from './ports'
 import { until } from './until'
 import { installed } from '../engines/support/servers'
@@ -118,24 +120,21 @@ export class EtcdTestCluster {
     const peer = (each: EtcdMemberProcess, host = this.options.peersThrough?.host ?? '127.0.0.1'): string =>
       `${peerTls ? 'https' : 'http'}://${host}:${String(each.peerPort)}`
     const tls = this.options.tls
-    const log = fs.openSync(path.join(this.directory, `${member.name}.log`), 'a')
-    const child = spawn(
-      ETCD,
-      [
-        '--name',
-        member.name,
+    const serve = ([program, ...argv]: Command): void => {
+      const log = fs.openSync(path.join(this.directory, `${member.name}.log`), 'a')
+      member.process = spawn(program, argv, { stdio: ['ignore', log, log] })
+      fs.closeSync(log)
+    }
+    const place = { name: member.name, serve }
+    serveEtcd(place, {
+      program: ETCD,
+      clientUrl: client,
+      advertisedClientUrl: advertised,
+      listenPeerUrl: peer(member, '127.0.0.1'),
+      peers: Object.fromEntries(this.members.map((each) => [each.name, peer(each)])),
+      flags: [
         '--data-dir',
         member.directory,
-        '--listen-client-urls',
-        client,
-        '--advertise-client-urls',
-        advertised,
-        '--listen-peer-urls',
-        peer(member, '127.0.0.1'),
-        '--initial-advertise-peer-urls',
-        peer(member),
-        '--initial-cluster',
-        this.members.map((each) => `${each.name}=${peer(each)}`).join(','),
         '--initial-cluster-state',
         state,
         '--initial-cluster-token',
@@ -161,10 +160,7 @@ export class EtcdTestCluster {
             ]),
         ...flags,
       ],
-      { stdio: ['ignore', log, log] },
-    )
-    fs.closeSync(log)
-    member.process = child
+    })
   }
 
   /**

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { canRun, deploy, MEMBERS, PATIENCE_MS, type Site } from '../../bed'
 import { administer, kafkaByEpoch, PORTS } from '../../bed/engines/kafka'
 import { hasKafka, Kafka, MONITOR } from '../../integration/engines/support/kafka'
-import { STARTED } from '../../integration/engines/support/kafka-node'
+import { STARTED } from '../../recipes/kafka'
 import { blockersOf, CLUSTER, OperatedConsole, outputOf, type Plan } from '../../integration/engines/support/operations'
 import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
 import { underWriter, type Writer } from '../../integration/engines/support/operations-writer'

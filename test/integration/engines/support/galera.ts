@@ -3,10 +3,9 @@
  * state transfer.
  */
 import { chmodSync } from 'node:fs'
+import { GALERA_PROVIDER, galeraOptions } from '#test/recipes/mysql-family'
 import { grantOfGuide, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
 import { installed } from './servers'
-
-export const PROVIDER = '/usr/lib/galera/libgalera_smm.so'
 
 /**
  * Before an incremental transfer, Galera runs a script that only hands the position over. That of rsync takes seconds
@@ -26,7 +25,7 @@ cat "$note"
 `
 
 export const hasGalera = (): boolean =>
-  installed('mariadb-server galera-4', 'mariadbd', 'mariadb', 'mariadb-install-db', PROVIDER)
+  installed('mariadb-server galera-4', 'mariadbd', 'mariadb', 'mariadb-install-db', GALERA_PROVIDER)
 
 export class GaleraCluster extends MariadbServers {
   #announces = true
@@ -90,18 +89,12 @@ export class GaleraCluster extends MariadbServers {
   async #join(n: number, ...options: string[]): Promise<void> {
     const groupAt = (each: number): string => this.endpoint(NUMBERS.length + each)
     const transferAt = this.endpoint(2 * NUMBERS.length + n)
+    const providerOptions = `gmcast.listen_addr=tcp://${groupAt(n)};ist.recv_addr=${transferAt};gcache.size=4M`
     this.run(n, [
-      '--wsrep-on',
-      `--wsrep-provider=${PROVIDER}`,
-      '--binlog-format=ROW',
+      ...galeraOptions(groupAt(n), NUMBERS.slice(0, n - 1).map(groupAt), providerOptions),
       `--wsrep-node-name=g${n}`,
-      `--wsrep-node-address=${groupAt(n)}`,
       '--wsrep-sst-method=position',
       `--wsrep-sst-receive-address=${transferAt}`,
-      `--wsrep-cluster-address=gcomm://${NUMBERS.slice(0, n - 1)
-        .map(groupAt)
-        .join(',')}`,
-      `--wsrep-provider-options=gmcast.listen_addr=tcp://${groupAt(n)};ist.recv_addr=${transferAt};gcache.size=4M`,
       ...(this.#announces ? [`--wsrep-node-incoming-address=${this.endpoint(n)}`] : []),
       ...options,
     ])

@@ -7,6 +7,15 @@ import path from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Target } from '#contract/engines'
 import { issueCertificate, newKeyPair } from '#trust/certificate'
+import {
+  formVault,
+  ONE_UNSEAL_KEY,
+  serveConsul,
+  serveNomad,
+  serveVault,
+  type Config,
+  type Product,
+} from '#test/recipes/hashicorp'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
@@ -14,7 +23,7 @@ import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
 import { programsOf } from './versions'
 
-export type Product = 'consul' | 'nomad' | 'vault'
+export type { Product }
 export const NAMES = ['n1', 'n2', 'n3'] as const
 const REQUEST_TIMEOUT_MS = 10_000
 
@@ -191,18 +200,11 @@ export class HashiCorpCluster {
     return this.servers.close()
   }
 
-  #spawn(name: string, argv: readonly string[], configuration: object): void {
-    const program = path.join(programsOf(this.product) ?? '', this.product)
-    const file = this.servers.file(`${name}.json`, JSON.stringify(configuration))
-    const command = [program, ...argv, file] as const
-    this.servers.start(name, this.#firewall?.wrap(name, command) ?? command, {
-      CHECKPOINT_DISABLE: '1',
-      DBUS_SESSION_BUS_ADDRESS: 'disabled:',
-    })
-  }
-
-  #peers(): string[] {
-    return NAMES.map((name) => `${hostOf(name)}:${this.#ports.gossip}`)
+  #spawn(name: string, recipe: typeof serveConsul, config: Config): void {
+    const place = this.servers.place(name, (command) => this.#firewall?.wrap(name, command) ?? command)
+    const file = this.servers.pathOf(`${name}.json`)
+    const peers = NAMES.map((each) => `${hostOf(each)}:${this.#ports.gossip}`)
+    recipe(place, { file, dataDir: this.servers.folder(name), address: hostOf(name), peers }, config)
   }
 
   async #untilThreeVoters(route: string): Promise<void> {
@@ -216,20 +218,9 @@ export class HashiCorpCluster {
     const { http, rpc, gossip } = this.#ports
     this.tokens.root = randomUUID()
     for (const name of NAMES)
-      this.#spawn(name, ['agent', '-config-file'], {
-        server: true,
-        node_name: name,
-        node_id: randomUUID(),
+      this.#spawn(name, serveConsul, {
         node_meta: { zone: `zone-${name}` },
-        data_dir: this.servers.folder(name),
-        bind_addr: hostOf(name),
-        client_addr: hostOf(name),
         ports: { http, server: rpc, serf_lan: gossip, serf_wan: -1, dns: -1, grpc: -1 },
-        bootstrap_expect: NAMES.length,
-        retry_join: this.#peers(),
-        retry_interval: '1s',
-        performance: { raft_multiplier: 2 },
-        disable_update_check: true,
         acl: { enabled: true, default_policy: 'deny', tokens: { master: this.tokens.root, agent: this.tokens.root } },
       })
     await this.#untilThreeVoters('operator/raft/configuration')
@@ -240,30 +231,14 @@ export class HashiCorpCluster {
     this.tokens.powerless = await create([])
   }
 
-  /** Servers only: a client would ask the metadata addresses of clouds. */
   async #startNomad(): Promise<void> {
     const { http, rpc, gossip, unused } = this.#ports
     for (const name of NAMES)
-      this.#spawn(name, ['agent', '-config'], {
-        name,
-        data_dir: this.servers.folder(name),
-        bind_addr: hostOf(name),
+      this.#spawn(name, serveNomad, {
         advertise: { http: hostOf(name), rpc: hostOf(name), serf: hostOf(name) },
         ports: { http, rpc, serf: gossip },
-        server: {
-          enabled: true,
-          bootstrap_expect: NAMES.length,
-          raft_multiplier: 2,
-          num_schedulers: 0,
-          server_join: { retry_join: this.#peers(), retry_interval: '1s' },
-        },
-        consul: {
-          address: `127.0.0.1:${unused}`,
-          auto_advertise: false,
-          server_auto_join: false,
-          client_auto_join: false,
-        },
-        disable_update_check: true,
+        server: { num_schedulers: 0 },
+        consul: { address: `127.0.0.1:${unused}` },
         acl: { enabled: true },
       })
     this.tokens.root = (await this.api<{ SecretID: string }>('n1', 'acl/bootstrap', {})).SecretID
@@ -279,15 +254,7 @@ export class HashiCorpCluster {
 
   async #startVault(): Promise<void> {
     for (const name of NAMES)
-      this.#spawn(name, ['server', '-config'], {
-        storage: {
-          raft: {
-            path: this.servers.folder(name),
-            node_id: name,
-            performance_multiplier: 2,
-            autopilot_reconcile_interval: '3s',
-          },
-        },
+      this.#spawn(name, serveVault, {
         listener: [
           { address: this.endpointOf(name), cluster_address: `${hostOf(name)}:${this.#ports.rpc}`, tls_disable: true },
           ...(this.#isSecure
@@ -302,23 +269,11 @@ export class HashiCorpCluster {
         ].map((tcp) => ({ tcp })),
         api_addr: this.#isSecure ? `https://${this.secureEndpointOf(name)}` : `http://${this.endpointOf(name)}`,
         cluster_addr: `https://${hostOf(name)}:${this.#ports.rpc}`,
-        disable_mlock: true,
       })
     await this.api('n1', 'sys/seal-status')
-    const initialized = await this.api<{ keys: [string]; root_token: string }>('n1', 'sys/init', {
-      secret_shares: 1,
-      secret_threshold: 1,
-    })
+    const initialized = await this.api<{ keys: [string]; root_token: string }>('n1', 'sys/init', ONE_UNSEAL_KEY)
     ;[this.#unsealKey, this.tokens.root] = [initialized.keys[0], initialized.root_token]
-    await this.unseal('n1')
-    await this.api('n1', 'sys/storage/raft/autopilot/configuration', { server_stabilization_time: '1s' })
-    await Promise.all(
-      NAMES.slice(1).map(async (name) => {
-        await this.api(name, 'sys/storage/raft/join', { leader_api_addr: `http://${this.endpointOf('n1')}` })
-        await this.unseal(name)
-      }),
-    )
-    await this.api('n1', 'sys/mounts/w', { type: 'kv' })
+    await formVault(this.api.bind(this), NAMES, { key: this.#unsealKey, firstEndpoint: this.endpointOf('n1') })
     for (const [role, policy] of Object.entries({
       ...POLICIES.vault,
       powerless: 'path "none" { capabilities = ["read"] }',

@@ -2,15 +2,14 @@
 import { connect } from 'node:net'
 import type { Target } from '#contract/engines'
 import { present } from '#core/base'
+import { grant, java, serveKafka, spreadOver, STARTED, type NodeLayout, type Roles } from '#test/recipes/kafka'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { KafkaClient } from './kafka-client'
-import { formatArguments, grant, java, properties, spreadOver, STARTED } from './kafka-node'
-import type { NodeLayout, Roles } from './kafka-node'
 import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
 
-export { hasKafka } from './kafka-node'
+export { hasKafka } from '#test/recipes/kafka'
 export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 export const TOPIC = 'orders'
 const WRITE_MS = 3_000
@@ -127,15 +126,14 @@ export class Kafka {
 
   async #boot({ settings, version }: KafkaOptions): Promise<void> {
     const { servers, nodes, brokers } = this
-    const files = nodes.map((node) => {
-      const lines = properties(node, nodes, servers.folder(`data-${node.id}`), MONITOR.password)
-      return servers.file(`${node.id}.properties`, [...lines, ...(settings?.(node.id, this) ?? [])].join('\n'))
-    })
-    await Promise.all(
-      files.map((file) => servers.run([...java('OFF', version), ...formatArguments(file, MONITOR.password)])),
-    )
-    for (const [at, file] of files.entries())
-      servers.start(`${at + 1}`, [...java('INFO', version), 'kafka.Kafka', file])
+    const placed = nodes.map((node) => ({
+      ...node,
+      place: servers.place(String(node.id)),
+      file: servers.pathOf(`${node.id}.properties`),
+      logDir: servers.folder(`data-${node.id}`),
+      settings: settings?.(node.id, this) ?? [],
+    }))
+    await serveKafka(placed, MONITOR.password, version)
     await Promise.all(nodes.map(({ id }) => this.#untilStarted(id)))
     await this.on(brokers[0] ?? 0, async (client) => {
       await grant(client)

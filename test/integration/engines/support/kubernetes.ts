@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { request } from 'node:https'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
+import { serveEtcd } from '#test/recipes/etcd'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
@@ -142,16 +143,9 @@ export class ControlPlane {
   ): Promise<void> {
     const { servers, certificateFile, keyFile } = this
     const program = (name: string): string => path.join(programsOf('kubernetes-server') ?? '', name)
-    const [clientUrl, peerUrl] = this.#ports.map((port) => `http://127.0.0.1:${port}`)
-    servers.start('etcd', [
-      'etcd',
-      `--data-dir=${servers.folder('etcd')}`,
-      `--listen-client-urls=${clientUrl}`,
-      `--advertise-client-urls=${clientUrl}`,
-      `--listen-peer-urls=${peerUrl}`,
-      `--initial-advertise-peer-urls=${peerUrl}`,
-      `--initial-cluster=default=${peerUrl}`,
-    ])
+    const [clientUrl = '', peerUrl = ''] = this.#ports.map((port) => `http://127.0.0.1:${port}`)
+    const place = { ...servers.place('etcd'), name: 'default' }
+    serveEtcd(place, { clientUrl, peers: { default: peerUrl }, flags: [`--data-dir=${servers.folder('etcd')}`] })
     await servers.run([
       'openssl',
       ...'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=kubernetes'.split(' '),

@@ -1,6 +1,7 @@
 /** Three servers of MariaDB on loopback, and a primary with two replicas made of them. */
 import { existsSync } from 'node:fs'
 import type { Target } from '#contract/engines'
+import { followMariadb, installMariadb, serveMariadb } from '#test/recipes/mysql-family'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
@@ -17,14 +18,7 @@ export const SHOP = `CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIM
 export const COPIER = "GRANT REPLICATION SLAVE ON *.* TO copier IDENTIFIED BY 'copies'"
 const BLOCKED_AFTER_SECONDS = '2'
 const SLEEPER = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'"
-const SMALL = [
-  '--innodb-buffer-pool-size=16M',
-  '--innodb-log-file-size=8M',
-  '--key-buffer-size=128K',
-  '--aria-pagecache-buffer-size=1M',
-  '--innodb-flush-log-at-trx-commit=0',
-  '--debug-no-sync',
-]
+const NO_SYNC = ['--innodb-flush-log-at-trx-commit=0', '--debug-no-sync']
 
 /** Returns the guide's statement that begins with `start`. */
 export const grantOfGuide = (start: string): string =>
@@ -111,11 +105,8 @@ export class MariadbServers {
 
   /** Makes a server a replica of another. */
   async connectTo(n: number, source: number, channel = ''): Promise<void> {
-    await this.sql(
-      n,
-      `CHANGE MASTER '${channel}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
-      MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE '${channel}'`,
-    )
+    const from = { host: '127.0.0.1', port: this.port(source), password: 'copies' }
+    await this.sql(n, followMariadb(from, 'current_pos', channel))
   }
 
   async untilRow(n: number, query: string): Promise<void> {
@@ -153,15 +144,12 @@ export class MariadbServers {
   /** Makes the data folder of m1. */
   protected async install(ports: number): Promise<void> {
     this.ports = await freePorts(ports)
-    await this.servers.run([
-      'mariadb-install-db',
-      '--no-defaults',
+    await installMariadb(this.servers.place('m1'), [
       `--datadir=${this.servers.folder('m1')}`,
       this.#tmpdir(1),
       '--auth-root-authentication-method=normal',
-      '--skip-test-db',
       '--skip-name-resolve',
-      ...SMALL,
+      ...NO_SYNC,
     ])
   }
 
@@ -181,21 +169,21 @@ export class MariadbServers {
 
   #start(n: number, options: readonly string[]): void {
     const { directory } = this.servers
-    this.servers.start(
-      `m${n}`,
-      [
-        'mariadbd',
-        '--no-defaults',
+    // Galera looks for its transfer script on the path.
+    const PATH = `${directory}:${process.env['PATH'] ?? ''}:/usr/sbin`
+    const place = this.servers.place(`m${n}`)
+    place.serve = (command) => this.servers.start(place.name, command, { PATH })
+    serveMariadb(place, {
+      options: [
         `--datadir=${directory}/m${n}`,
         `--socket=${directory}/m${n}.sock`,
         this.#tmpdir(n),
         '--bind-address=127.0.0.1',
         `--port=${this.port(n)}`,
-        ...SMALL,
+        ...NO_SYNC,
         ...options,
       ],
-      { PATH: `${directory}:${process.env['PATH'] ?? ''}:/usr/sbin` },
-    )
+    })
   }
 }
 

@@ -6,11 +6,11 @@ import { runInNewContext } from 'node:vm'
 import type { Document } from 'bson'
 import { onTestFinished } from 'vitest'
 import type { Login, Target } from '#contract/engines'
-import { present } from '#core/base'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import { Client } from '#console/engines/drivers/mongodb/client'
 import { logIn } from '#console/engines/drivers/mongodb/login'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { initiateCommand, serveMongodb } from '#test/recipes/mongodb'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
@@ -107,10 +107,7 @@ export class ReplicaSet {
     this.names = ports.map((port) => `127.0.0.1:${port}`)
     this.#firewall = firewall
     this.#flags = [
-      ...`--replSet rs --bind_ip 127.0.0.1 --nounixsocket --keyFile ${keyFile}`.split(' '),
-      ...'--wiredTigerCacheSizeGB 0.25 --oplogSize 64'.split(' '),
-      '--setParameter=diagnosticDataCollectionEnabled=false',
-      '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
+      ...`--bind_ip 127.0.0.1 --nounixsocket --keyFile ${keyFile}`.split(' '),
       ...(hasTls ? tls.split(' ') : []),
       ...flags,
     ]
@@ -122,9 +119,8 @@ export class ReplicaSet {
   }
 
   run(name: string): void {
-    const program = path.join(present(programsOf('mongodb'), 'it is installed'), 'mongod')
-    const command = [program, '--port', portOf(name), '--dbpath', this.folderOf(name), ...this.#flags] as const
-    this.servers.start(name, this.#firewall?.wrap(name, command) ?? command)
+    const place = this.servers.place(name, (command) => this.#firewall?.wrap(name, command) ?? command)
+    serveMongodb(place, this.folderOf(name), ['--port', portOf(name), ...this.#flags])
   }
 
   /** The connection ends with its server. */
@@ -193,12 +189,9 @@ export class ReplicaSet {
         if (this.servers.pidOf(name) === null) throw new Error(this.servers.logOf(name).slice(-1_000))
         return this.ask(name, { hello: 1 }, 'admin', null).catch(() => false)
       })
-    const config = {
-      _id: 'rs',
-      members: members.map((settings, _id) => ({ _id, host: this.names[_id], ...settings })),
-      settings: { electionTimeoutMillis: 4_000, heartbeatIntervalMillis: 400 },
-    }
-    await this.ask(first, { replSetInitiate: config }, 'admin', null)
+    const withHosts = members.map((settings, at) => ({ host: this.names[at], ...settings }))
+    const timings = { electionTimeoutMillis: 4_000, heartbeatIntervalMillis: 400 }
+    await this.ask(first, initiateCommand(withHosts, timings), 'admin', null)
     const primary = await this.primary()
     await this.ask(primary, { createUser: ROOT.user, pwd: ROOT.password, roles: ['root'] }, 'admin', null)
     const operator = { createUser: OPERATOR.user, pwd: OPERATOR.password, roles: ['quorateOperator'] }

@@ -1,15 +1,21 @@
 /** Three real MySQL servers on loopback, replicating or in a group, with the users that the docs describe. */
 import { createHash, randomUUID } from 'node:crypto'
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { createConnection, type ConnectionOptions } from 'mysql2/promise'
 import { afterAll, expect, onTestFinished } from 'vitest'
 import type { Login, Target } from '#contract/engines'
-import { present } from '#core/base'
+import {
+  BOOTSTRAP_GROUP,
+  followMysql,
+  groupOptions,
+  installMysql,
+  serveMysql,
+  setRecoveryLogin,
+} from '#test/recipes/mysql-family'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
-import { grantsOf, grantsOfReference } from './grants'
 import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
 import { programsOf } from './versions'
@@ -22,10 +28,10 @@ const CONNECT_TIMEOUT_MS = 2_000
 const WRITE_TIMEOUT_MS = 3_000
 const LOG_DISK_BYTES = 2 ** 20
 const MOUNT = `mount -t tmpfs -o size=${LOG_DISK_BYTES} tmpfs "$0" && exec "$@"`
-const SMALL = [
+const OPTIONS = [
   ...(process.getuid?.() === 0 ? ['--user=root'] : []),
-  ...'--innodb-buffer-pool-size=16M --innodb-redo-log-capacity=8M --innodb-log-buffer-size=1M'.split(' '),
-  ...'--innodb-doublewrite=OFF --innodb-flush-method=nosync --innodb-use-native-aio=OFF --mysqlx=OFF'.split(' '),
+  '--innodb-flush-method=nosync',
+  '--innodb-use-native-aio=OFF',
 ]
 
 type Row = Record<string, string | null>
@@ -38,28 +44,21 @@ export function hasMysql(): boolean {
   return false
 }
 
-const mysqld = (): string => path.join(present(programsOf('mysql-server'), 'it is installed'), 'mysqld')
-
 /** Initialising takes longer than starting, so the servers of a test file copy one data directory. */
 let template: { readonly servers: Servers; readonly folder: Promise<string> } | undefined
 afterAll(() => template?.servers.close())
 
 async function initialise(servers: Servers): Promise<string> {
   const statements = [
-    ...grantsOf('MySQL', /^(CREATE|GRANT) /, MONITOR.password),
-    ...grantsOfReference('engines/mysql', MONITOR.password),
-    ...grantsOfReference('operations/mysql', OPERATOR.password),
     `CREATE USER copier IDENTIFIED BY "${REPLICATION.password}", app IDENTIFIED BY '${APP.password}';`,
     'GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN, GROUP_REPLICATION_STREAM ON *.* TO copier;',
     'CREATE DATABASE shop;',
     'CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY);',
     'GRANT ALL ON shop.* TO app;',
   ]
-  const folder = servers.folder('data')
-  const options = [`--datadir=${folder}`, `--init-file=${servers.file('users.sql', statements.join('\n'))}`]
-  await servers.run([mysqld(), '--no-defaults', ...SMALL, '--initialize-insecure', '--skip-log-bin', ...options])
-  rmSync(path.join(folder, 'auto.cnf'))
-  return folder
+  const dataDir = servers.folder('data')
+  await installMysql(servers.place('template'), { dataDir, options: OPTIONS, password: MONITOR.password, statements })
+  return dataDir
 }
 
 async function connect(options: ConnectionOptions) {
@@ -101,28 +100,34 @@ export class MysqlCluster {
     for (const [index, name] of this.names.entries()) {
       const folder = this.#folderOf(name)
       cpSync(original, folder, { recursive: true })
-      const group = [
-        `group-name=${groupName} local-address=${name} group-seeds=${this.names.join()} communication-stack=MYSQL`,
-        'ssl-mode=REQUIRED recovery-use-ssl=ON start-on-boot=OFF member-expel-timeout=0 autorejoin-tries=0',
-      ]
-        .flatMap((line) => line.split(' '))
-        .map((option) => `group-replication-${option}`)
+      const replication = isGroup
+        ? groupOptions({
+            'group-name': groupName,
+            'local-address': name,
+            'group-seeds': this.names.join(),
+            'communication-stack': 'MYSQL',
+            'ssl-mode': 'REQUIRED',
+            'member-expel-timeout': 0,
+            'autorejoin-tries': 0,
+          })
+        : ['--plugin-load-add=semisync_source.so;semisync_replica.so', '--rpl-semi-sync-replica-enabled=ON']
       const options = [
         `datadir=${folder}`,
         `socket=${folder}/socket`,
         ...`port=${ports[index]} server-id=${index + 1} bind-address=127.0.0.1 report-host=127.0.0.1`.split(' '),
-        ...'skip-name-resolve gtid-mode=ON enforce-gtid-consistency=ON sync-binlog=0 replica-net-timeout=4'.split(' '),
-        ...(isGroup
-          ? ['plugin-load-add=group_replication.so', ...group]
-          : ['plugin-load-add=semisync_source.so;semisync_replica.so', 'rpl-semi-sync-replica-enabled=ON']),
+        ...'skip-name-resolve sync-binlog=0 replica-net-timeout=4'.split(' '),
         ...(hasLogDisks ? [`log-bin=${logs}/binlog`] : []),
         ...(layout.options ?? []),
       ]
-      // --no-defaults would also ignore the persisted variables.
-      const defaults = `--defaults-file=${this.servers.file(`${index}.cnf`, '')}`
-      const command = [mysqld(), defaults, ...SMALL, ...options.map((option) => `--${option}`)] as const
-      const mounted = hasLogDisks ? (['unshare', '-m', 'sh', '-c', MOUNT, logs, ...command] as const) : command
-      this.servers.start(name, firewall?.wrap(name, mounted) ?? mounted)
+      const place = this.servers.place(name, (command) => {
+        const mounted = hasLogDisks ? (['unshare', '-m', 'sh', '-c', MOUNT, logs, ...command] as const) : command
+        return firewall?.wrap(name, mounted) ?? mounted
+      })
+      serveMysql(place, {
+        file: this.servers.pathOf(`${index}.cnf`),
+        isFileEmpty: true,
+        options: [...OPTIONS, ...replication, ...options.map((option) => `--${option}`)],
+      })
     }
   }
 
@@ -235,26 +240,16 @@ export class MysqlCluster {
 
   async #replicate(): Promise<void> {
     const [primary, ...replicas] = this.names
-    const source = `SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${primary.replace(/.*:/, '')}, SOURCE_CONNECT_RETRY = 1`
-    const login = `SOURCE_USER = 'copier', SOURCE_PASSWORD = "${REPLICATION.password}", SOURCE_SSL = 1`
-    for (const name of replicas)
-      await this.sql(
-        name,
-        'SET GLOBAL super_read_only = 1',
-        `CHANGE REPLICATION SOURCE TO ${source}, ${login}, SOURCE_AUTO_POSITION = 1, SOURCE_RETRY_COUNT = 1000`,
-        'START REPLICA',
-      )
+    const source = { host: '127.0.0.1', port: Number(primary.replace(/.*:/, '')), password: REPLICATION.password }
+    for (const name of replicas) await this.sql(name, ...followMysql(source))
     await until('both replicas', PATIENCE_MS, async () => (await this.sql(primary, 'SHOW REPLICAS')).length === 2)
     await this.sql(primary, 'SET GLOBAL rpl_semi_sync_source_enabled = 1', "INSERT INTO shop.written VALUES ('first')")
   }
 
   async #formGroup(): Promise<void> {
     const [primary, ...others] = this.names
-    const login = `SOURCE_USER = 'copier', SOURCE_PASSWORD = "${REPLICATION.password}"`
-    for (const name of this.names)
-      await this.sql(name, `CHANGE REPLICATION SOURCE TO ${login} FOR CHANNEL 'group_replication_recovery'`)
-    const bootstrap = (value: string): string => `SET GLOBAL group_replication_bootstrap_group = ${value}`
-    await this.sql(primary, bootstrap('ON'), 'START GROUP_REPLICATION', bootstrap('OFF'))
+    for (const name of this.names) await this.sql(name, setRecoveryLogin(REPLICATION.password))
+    await this.sql(primary, ...BOOTSTRAP_GROUP)
     for (const name of others) await this.rejoin(name)
     const online = "SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'"
     await until('all members', PATIENCE_MS, async () => (await this.sql(primary, online)).length === 3)

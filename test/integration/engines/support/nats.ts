@@ -8,6 +8,7 @@ import { connect, type Socket } from 'node:net'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Login, Target } from '#contract/engines'
+import { serveNats } from '#test/recipes/nats'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
@@ -102,30 +103,25 @@ export class Nats {
 
   /** Starts a server. One that is `alone` has no route to the others, and they have none to it. */
   run(name: string, { alone = false, hasJetStream = true } = {}): void {
-    const routes = (alone ? ['127.0.0.1:1'] : NAMES.map((each) => this.endpointOf(each, 'routes'))).map(
-      (each) => `"nats-route://${each}"`,
-    )
-    this.servers.start(name, [
-      'nats-server',
-      '-c',
-      this.servers.file(
-        `${name}.conf`,
-        [
-          `server_name: ${name}`,
-          `server_tags: [${NAMES.slice(0, 2).some((each) => each === name) ? '' : 'outer'}]`,
-          `max_connections: ${CONNECTIONS_MAX}`,
-          `listen: ${this.endpointOf(name)}`,
-          `http: ${this.endpointOf(name, 'monitoring')}`,
-          `pid_file: "${name}.pid"`,
-          'lame_duck_grace_period: 50s',
-          hasJetStream
-            ? `jetstream { store_dir: "${this.servers.folder(name)}", max_file_store: 4MB, max_memory_store: 2MB }`
-            : '',
-          `cluster { name: east, listen: ${alone ? '"127.0.0.1:-1"' : this.endpointOf(name, 'routes')}, routes: [${routes.join(', ')}] }`,
-          ACCOUNTS,
-        ].join('\n'),
-      ),
-    ])
+    const limits = ['max_file_store: 4MB', 'max_memory_store: 2MB']
+    serveNats(this.servers.place(name), {
+      file: this.servers.pathOf(`${name}.conf`),
+      listen: this.endpointOf(name),
+      store: hasJetStream ? { folder: this.servers.folder(name), limits } : null,
+      cluster: {
+        name: 'east',
+        listen: alone ? '"127.0.0.1:-1"' : this.endpointOf(name, 'routes'),
+        peers: alone ? ['127.0.0.1:1'] : NAMES.map((each) => this.endpointOf(each, 'routes')),
+      },
+      settings: [
+        `server_tags: [${NAMES.slice(0, 2).some((each) => each === name) ? '' : 'outer'}]`,
+        `max_connections: ${CONNECTIONS_MAX}`,
+        `http: ${this.endpointOf(name, 'monitoring')}`,
+        `pid_file: "${name}.pid"`,
+        'lame_duck_grace_period: 50s',
+        ACCOUNTS,
+      ],
+    })
   }
 
   target(name: string = NAMES[0]): Target {

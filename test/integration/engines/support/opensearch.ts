@@ -1,17 +1,11 @@
 /** Three OpenSearch nodes on loopback, with the index `orders`: three shards, each with one replica. */
-import { globSync } from 'node:fs'
-import path from 'node:path'
 import type { Target } from '#contract/engines'
+import { NODES, PROGRAMS, serveOpenSearch, USER } from '#test/recipes/opensearch'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { PATIENCE_MS, Servers } from './servers'
-import { programsOf } from './versions'
 
-const PROGRAMS = programsOf('opensearch')
-const INSTALLED = path.join(PROGRAMS ?? '', '../libexec/opensearch')
-export const NODES = ['n1', 'n2', 'n3'] as const
-/** The server refuses root. */
-export const USER = 'daemon'
+export { NODES }
 const WRITE_TIMEOUT_MS = 3_000
 
 export function hasOpenSearch(): boolean {
@@ -19,37 +13,6 @@ export function hasOpenSearch(): boolean {
     console.warn('SKIPPED: OpenSearch is missing. Install it with: npm run nightly -- agreement opensearch')
   return PROGRAMS !== null
 }
-
-/** Returns the script that makes a node's home. Of the modules it needs only the transport. */
-export const homeScript = (home: string): string => `mkdir -p ${home} && cd ${home}
-  mkdir -p bin config lib logs modules plugins tmp
-  cp -r ${INSTALLED}/modules/transport-netty4 modules
-  cp ${INSTALLED}/config/log4j2.properties ${INSTALLED}/config/opensearch.yml config`
-
-/** Without the launcher's further JVMs and its Java agent, which double the time to start. */
-export const serverCommand = (home: string, name: string, settings: readonly string[]): [string, ...string[]] => [
-  `${PROGRAMS}/java`,
-  ...'-Xms384m -Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xverify:none'.split(' '),
-  ...'--enable-native-access=ALL-UNNAMED -Dlog4j2.disable.jmx=true -Dlog4j.shutdownHookEnabled=false'.split(' '),
-  `-Xbootclasspath/a:${globSync(`${INSTALLED}/agent/*-bootstrap-*.jar`).join(':')}`,
-  `-Djava.io.tmpdir=${home}/tmp`,
-  `-Dopensearch.path.home=${home}`,
-  `-Dopensearch.path.conf=${home}/config`,
-  '-Dopensearch.distribution.type=tar',
-  '-cp',
-  `${INSTALLED}/lib/*`,
-  'org.opensearch.bootstrap.OpenSearch',
-  ...[
-    'cluster.name=shop',
-    `node.name=${name}`,
-    `node.attr.zone=zone-${name}`,
-    `cluster.initial_cluster_manager_nodes=${NODES.join()}`,
-    'cluster.info.update.interval=10s',
-    'node.store.allow_mmap=false',
-    'bootstrap.system_call_filter=false',
-    ...settings,
-  ].map((setting) => `-E${setting}`),
-]
 
 export class OpenSearchCluster {
   readonly servers = new Servers('opensearch', USER)
@@ -63,8 +26,6 @@ export class OpenSearchCluster {
     const { servers } = cluster
     const ports = (cluster.#ports = await freePorts(2 * NODES.length))
     for (const [at, name] of NODES.entries()) {
-      const home = servers.folder(name)
-      await servers.run(['sh', '-ec', homeScript(home)])
       const settings = [
         'network.host=127.0.0.1',
         `http.port=${ports[at]}`,
@@ -76,7 +37,7 @@ export class OpenSearchCluster {
         // A frozen node stays in the cluster for as long as a test looks at it.
         'cluster.fault_detection.follower_check.retry_count=30',
       ]
-      servers.start(name, serverCommand(home, name, settings))
+      await serveOpenSearch(servers.place(name), servers.folder(name), settings)
     }
     await cluster.untilGreen()
     await cluster.createIndex('orders', 3)

@@ -1,22 +1,18 @@
 /** Three real members of Patroni on loopback, each with its PostgreSQL, and one etcd as their store. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import type { Login, Target } from '#contract/engines'
 import { present } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { SCOPE, servePatroni } from '#test/recipes/patroni'
 import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
+import { BINARIES } from './postgres'
 import { installed, PATIENCE_MS, Servers } from './servers'
-import { chosenPrograms } from './versions'
 
-const POSTGRES = '/usr/lib/postgresql'
-const NEWEST =
-  (existsSync(POSTGRES) ? readdirSync(POSTGRES) : []).sort((one, other) => Number(other) - Number(one))[0] ?? '15'
-const BINARIES = chosenPrograms('postgresql') ?? `${POSTGRES}/${NEWEST}/bin`
 export const MONITOR = { user: 'quorate', password: 'change-me' }
 /** A write that takes longer counts as blocked. */
 const WRITE_TIMEOUT_MS = 3_000
-const SCOPE = 'shop'
 /**
  * Patroni detaches PostgreSQL. This parent adopts it (PR_SET_CHILD_SUBREAPER), so that a member is one tree of
  * processes.
@@ -156,10 +152,8 @@ export class PatroniCluster {
 
   async setTags(name: string, tags: object): Promise<void> {
     const file = `${name}.yml`
-    this.servers.file(
-      file,
-      JSON.stringify({ ...(JSON.parse(readFileSync(`${this.servers.directory}/${file}`, 'utf8')) as object), tags }),
-    )
+    const others = readFileSync(this.servers.pathOf(file), 'utf8').replace(/^tags: .*\n/m, '')
+    this.servers.file(file, `${others}tags: ${JSON.stringify(tags)}\n`)
     this.signalPatroni(name, 'SIGHUP')
     const told = (): object => (JSON.parse(this.stored(`members/${name}`) || '{}') as { tags?: object }).tags ?? {}
     await until(`the tags of ${name}`, PATIENCE_MS, () => JSON.stringify(told()) === JSON.stringify(tags))
@@ -201,62 +195,47 @@ export class PatroniCluster {
       cafile: copy(tls.ca, 'ca.pem'),
       verify_client: 'required',
     }
-    // JSON is YAML too.
-    this.servers.start(name, [
-      'python3',
-      '-c',
-      KEEPER,
-      this.servers.file(
-        `${name}.yml`,
-        JSON.stringify({
-          scope: SCOPE,
-          name,
-          watchdog: { mode: 'off' },
-          restapi: {
-            listen: `127.0.0.1:${api}`,
-            connect_address: `127.0.0.1:${api}`,
-            ...secure,
-            ...(restLogin && { authentication: { username: restLogin.user, password: restLogin.password } }),
+    const place = this.servers.place(name, ([, ...argv]) => ['python3', '-c', KEEPER, ...argv])
+    servePatroni(place, {
+      file: this.servers.pathOf(`${name}.yml`),
+      apiEndpoint: this.endpointOf(name),
+      databaseEndpoint: this.databaseOf(name),
+      restapi: {
+        ...secure,
+        ...(restLogin && { authentication: { username: restLogin.user, password: restLogin.password } }),
+      },
+      etcd3: { hosts: [`127.0.0.1:${(await through?.(name, clientPort)) ?? clientPort}`], use_proxies: true },
+      // Patroni asks for loop_wait + 2 * retry_timeout <= ttl, and for a retry_timeout of 3 s.
+      dcs: {
+        ttl: 7,
+        loop_wait: 1,
+        retry_timeout: 3,
+        postgresql: {
+          use_pg_rewind: true,
+          parameters: {
+            fsync: 'off',
+            shared_buffers: '8MB',
+            dynamic_shared_memory_type: 'mmap',
+            wal_retrieve_retry_interval: '200ms',
           },
-          etcd3: { hosts: [`127.0.0.1:${(await through?.(name, clientPort)) ?? clientPort}`], use_proxies: true },
-          bootstrap: {
-            // Patroni asks for loop_wait + 2 * retry_timeout <= ttl, and for a retry_timeout of 3 s.
-            dcs: {
-              ttl: 7,
-              loop_wait: 1,
-              retry_timeout: 3,
-              postgresql: {
-                use_pg_rewind: true,
-                parameters: {
-                  fsync: 'off',
-                  shared_buffers: '8MB',
-                  dynamic_shared_memory_type: 'mmap',
-                  wal_retrieve_retry_interval: '200ms',
-                },
-              },
-            },
-            initdb: ['no-sync', { auth: 'trust' }, { 'wal-segsize': '1' }],
-          },
-          postgresql: {
-            listen: `127.0.0.1:${database}`,
-            connect_address: `127.0.0.1:${database}`,
-            data_dir: `${folder}/data`,
-            bin_dir: BINARIES,
-            pgpass: `${folder}/pgpass`,
-            authentication: {
-              superuser: { username: 'postgres' },
-              replication: { username: 'replicator', password: 'replicates' },
-            },
-            pg_hba: [
-              `host all ${MONITOR.user} all scram-sha-256`,
-              'host all all all trust',
-              'host replication all all trust',
-            ],
-            parameters: { unix_socket_directories: '' },
-            basebackup: [{ checkpoint: 'fast' }, 'no-sync'],
-          },
-        }),
-      ),
-    ])
+        },
+      },
+      initdb: [{ auth: 'trust' }],
+      postgresql: {
+        data_dir: `${folder}/data`,
+        bin_dir: BINARIES,
+        pgpass: `${folder}/pgpass`,
+        authentication: {
+          superuser: { username: 'postgres' },
+          replication: { username: 'replicator', password: 'replicates' },
+        },
+        pg_hba: [
+          `host all ${MONITOR.user} all scram-sha-256`,
+          'host all all all trust',
+          'host replication all all trust',
+        ],
+        parameters: { unix_socket_directories: '' },
+      },
+    })
   }
 }

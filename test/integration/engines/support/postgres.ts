@@ -1,7 +1,8 @@
 /** A real PostgreSQL on loopback: the primary p1 and its standbys p2 and p3. */
-import { appendFileSync, existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Target } from '#contract/engines'
+import { PostgresServer, QUICK_COPY, QUICK_INIT, TEST_PARAMETERS } from '#test/recipes/postgres'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { PATIENCE_MS, Servers } from './servers'
@@ -12,8 +13,8 @@ const VERSIONS = '/usr/lib/postgresql'
 const NEWEST = existsSync(VERSIONS)
   ? readdirSync(VERSIONS).sort((one, other) => Number(other) - Number(one))[0]
   : undefined
-export const program = (name: string): string =>
-  path.join(chosenPrograms('postgresql') ?? path.join(VERSIONS, NEWEST ?? '15', 'bin'), name)
+export const BINARIES = chosenPrograms('postgresql') ?? path.join(VERSIONS, NEWEST ?? '15', 'bin')
+export const program = (name: string): string => path.join(BINARIES, name)
 
 export const NAMES = ['p1', 'p2', 'p3'] as const
 export type Name = (typeof NAMES)[number]
@@ -167,75 +168,37 @@ export class PostgresCluster {
   }
 
   async #build(isPlain: boolean, isSynchronous: boolean): Promise<void> {
-    const { servers } = this
-    await servers.run([
-      program('initdb'),
-      '-D',
-      'p1',
-      '-U',
-      'postgres',
-      '-A',
-      'trust',
-      '--no-sync',
-      '--wal-segsize=1',
-      '--locale=C',
-    ])
-    servers.file(
-      'p1/pg_hba.conf',
-      [
+    const server = (name: Name): PostgresServer => new PostgresServer(this.servers.place(name), BINARIES)
+    const start = (name: Name): Promise<void> =>
+      server(name).serve(['-p', this.port(name), '-c', `cluster_name=${isPlain ? '' : name}`])
+    await server('p1').initialise(['-U', 'postgres', ...QUICK_INIT])
+    await server('p1').configure({
+      isAppended: true,
+      hba: [
         'local all all trust',
         'host all,replication postgres 127.0.0.0/8 trust',
         'host all all 127.0.0.0/8 scram-sha-256',
-        '',
-      ].join('\n'),
-    )
-    appendFileSync(
-      path.join(servers.directory, 'p1/postgresql.conf'),
-      [
-        `listen_addresses = '127.0.0.1,127.0.0.2'`,
-        `unix_socket_directories = '${servers.directory}'`,
-        'fsync = off',
-        'shared_buffers = 8MB',
-        'max_connections = 40',
-        'autovacuum = off',
-        'dynamic_shared_memory_type = mmap',
-        'wal_level = logical',
-        'wal_log_hints = on',
-        'wal_retrieve_retry_interval = 200ms',
-        'wal_receiver_status_interval = 1s',
-        'wal_sender_timeout = 0',
-        'wal_receiver_timeout = 0',
-        '',
-      ].join('\n'),
-    )
-    const start = (name: Name): void =>
-      servers.start(name, [
-        program('postgres'),
-        '-D',
-        name,
-        '-p',
-        this.port(name),
-        '-c',
-        `cluster_name=${isPlain ? '' : name}`,
-      ])
-    start('p1')
+      ],
+      parameters: {
+        ...TEST_PARAMETERS,
+        listen_addresses: '127.0.0.1,127.0.0.2',
+        unix_socket_directories: this.servers.directory,
+        fsync: 'off',
+        max_connections: 40,
+        dynamic_shared_memory_type: 'mmap',
+        wal_level: 'logical',
+        wal_retrieve_retry_interval: '200ms',
+        wal_receiver_status_interval: '1s',
+        wal_sender_timeout: 0,
+        wal_receiver_timeout: 0,
+      },
+    })
+    await start('p1')
     await this.untilTrue('p1', 'true')
     await this.sql('p1', CREATE_MONITOR, 'create table notes (text text)')
     for (const [at, name] of this.names.slice(1).entries()) {
-      await servers.run([
-        program('pg_basebackup'),
-        '-d',
-        this.conninfo('p1'),
-        '-D',
-        name,
-        '-R',
-        '-c',
-        'fast',
-        '--no-sync',
-        '--no-manifest',
-        ...(isPlain ? [] : ['-C', '-S', name]),
-      ])
-      start(name)
+      await server(name).copy({ source: this.conninfo('p1'), hasSlot: !isPlain, flags: QUICK_COPY })
+      await start(name)
       await this.untilTrue('p1', `count(*) = ${at + 1} from pg_stat_replication where state = 'streaming'`)
     }
     if (!isSynchronous) return

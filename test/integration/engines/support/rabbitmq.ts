@@ -3,25 +3,18 @@
  * first node leads both.
  */
 import { connect, type Socket } from 'node:net'
-import path from 'node:path'
 import type { Target } from '#contract/engines'
+import { addMonitor, CURRENT, FRUGAL, PROGRAMS, serveRabbitMq, STARTED } from '#test/recipes/rabbitmq'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { openChannel, publish, type Channel } from './amqp'
 import { installed, PATIENCE_MS, Servers } from './servers'
-import { chosenPrograms } from './versions'
 
-export const CURRENT = chosenPrograms('rabbitmq-server')
-/** The programs in /usr/sbin and in conda's bin are wrappers that change the user or the folder. */
-export const PROGRAMS = CURRENT === null ? '/usr/lib/rabbitmq/bin' : path.join(CURRENT, '../lib/rabbitmq/sbin')
 export const IS_CURRENT = CURRENT !== null
 export const NODES = ['rb1@localhost', 'rb2@localhost', 'rb3@localhost'] as const
 export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 const ADMIN = `Basic ${btoa('guest:guest')}`
-export const STARTED = 'Server startup complete'
 const CONFIRM_MS = 3_000
-/** One scheduler that does not spin. */
-export const FRUGAL = '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'
 
 export const hasRabbitMq = (): boolean => installed('rabbitmq-server', `${PROGRAMS}/rabbitmq-server`, 'epmd')
 
@@ -125,7 +118,7 @@ export class RabbitMq {
     return this.servers.close()
   }
 
-  get #environment(): NodeJS.ProcessEnv {
+  get #environment(): Record<string, string> {
     return {
       ERL_EPMD_PORT: String(this.#ports.at(-1)),
       ERL_EPMD_ADDRESS: '127.0.0.1',
@@ -143,11 +136,16 @@ export class RabbitMq {
     const { servers } = this
     servers.file('.erlang.cookie', 'only-for-this-test')
     servers.start('epmd', ['epmd', '-address', '127.0.0.1', '-port', String(this.#ports.at(-1))])
-    const plugins = servers.file('plugins', '[rabbitmq_management,rabbitmq_prometheus].')
     const start = async (node: string): Promise<void> => {
-      const configuration = servers.file(
-        `${node}.conf`,
-        [
+      const index = NODES.findIndex((each) => each === node)
+      serveRabbitMq(servers.place(node), {
+        node,
+        seed: NODES[0],
+        file: servers.pathOf(`${node}.conf`),
+        pluginsFile: servers.pathOf(`${node}.plugins`),
+        dataDir: servers.folder('data'),
+        logDir: servers.folder('logs'),
+        settings: [
           `listeners.tcp.1 = ${this.clientAddressOf(node)}`,
           'management.tcp.ip = 127.0.0.1',
           `management.tcp.port = ${this.#portOf(node, 0)}`,
@@ -155,38 +153,16 @@ export class RabbitMq {
           `prometheus.tcp.port = ${this.#portOf(node, 1)}`,
           'distribution.listener.interface = 127.0.0.1',
           'cluster_partition_handling = pause_minority',
-          'log.console = true',
-          'cluster_formation.peer_discovery_backend = classic_config',
-          // A new node of 4.x waits for all that it names, and crashes if it names one twice.
-          ...[...new Set([NODES[0], node])].map(
-            (each, at) => `cluster_formation.classic_config.nodes.${at + 1} = ${each}`,
-          ),
-          ...(settings?.(
-            NODES.findIndex((each) => each === node),
-            servers,
-          ) ?? []),
-          '',
-        ].join('\n'),
-      )
-      servers.start(node, [`${PROGRAMS}/rabbitmq-server`], {
-        ...this.#environment,
-        RABBITMQ_NODENAME: node,
-        RABBITMQ_DIST_PORT: String(this.#portOf(node, 2)),
-        RABBITMQ_CONFIG_FILE: configuration,
-        RABBITMQ_ENABLED_PLUGINS_FILE: plugins,
-        RABBITMQ_MNESIA_BASE: servers.folder('data'),
-        RABBITMQ_LOG_BASE: servers.folder('logs'),
-        RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: FRUGAL,
+          ...(settings?.(index, servers) ?? []),
+        ],
+        env: { ...this.#environment, RABBITMQ_NODENAME: node, RABBITMQ_DIST_PORT: String(this.#portOf(node, 2)) },
       })
       await until(`${node} to start`, PATIENCE_MS, () => servers.logOf(node).includes(STARTED))
     }
     await start(NODES[0])
     await Promise.all(NODES.slice(1).map(start))
-    // The privileges of the guide.
-    await this.api('PUT', `users/${MONITOR.user}`, { password: MONITOR.password, tags: 'monitoring' })
     await this.api('PUT', 'vhosts/shop')
-    for (const vhost of ['%2F', 'shop'])
-      await this.api('PUT', `permissions/${vhost}/${MONITOR.user}`, { configure: '^$', write: '^$', read: '^$' })
+    await addMonitor((page, body) => this.api('PUT', page, body), MONITOR.password, ['/', 'shop'])
     await this.declare('/', 'orders')
     await this.declare('shop', 'payments')
   }

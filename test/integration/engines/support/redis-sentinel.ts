@@ -1,5 +1,6 @@
 /** A primary with two replicas, and three sentinels that call it `shop`. */
 import type { Target } from '#contract/engines'
+import { sentinelSettings } from '#test/recipes/redis'
 import { ADMIN_PASSWORD, freeNames, LENIENT_MS, monitorOf, portOf, RedisServers, targetAt } from './redis-servers'
 
 export class RedisSentinel extends RedisServers {
@@ -15,10 +16,12 @@ export class RedisSentinel extends RedisServers {
     for (const name of redis.sentinels) {
       redis.launch(name, 'redis-sentinel', [
         monitorOf('Sentinel'),
-        `sentinel monitor shop 127.0.0.1 ${portOf(names[0] ?? '')} 2`,
-        isPlain ? 'requirepass ""' : `sentinel auth-pass shop ${ADMIN_PASSWORD}`,
-        `sentinel down-after-milliseconds shop ${LENIENT_MS}`,
-        'sentinel failover-timeout shop 5000',
+        ...sentinelSettings({
+          primary: `127.0.0.1 ${portOf(names[0] ?? '')}`,
+          password: isPlain ? null : ADMIN_PASSWORD,
+          downAfterMs: LENIENT_MS,
+          failoverTimeoutMs: 5_000,
+        }),
         'sentinel parallel-syncs shop 2',
       ])
     }

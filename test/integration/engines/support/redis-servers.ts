@@ -2,8 +2,8 @@
  * Servers and sentinels of Redis, named by their addresses. Each has a password, and the monitoring user of the
  * guide.
  */
-import path from 'node:path'
 import type { Target } from '#contract/engines'
+import { serveRedis, type RedisProgram } from '#test/recipes/redis'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
@@ -53,23 +53,19 @@ export class RedisServers extends Servers {
   }
 
   /** Later lines of `settings` go before earlier ones. */
-  launch(name: string, program: 'redis-server' | 'redis-sentinel', settings: readonly string[]): void {
-    const ofData = ['save ""', `masterauth ${ADMIN_PASSWORD}`, 'repl-diskless-sync-delay 0', 'repl-timeout 600']
-    const lines = [
-      `port ${portOf(name)}`,
-      'bind 127.0.0.1',
-      `dir ${this.folder(portOf(name))}`,
-      `requirepass ${ADMIN_PASSWORD}`,
-      ...(program === 'redis-server' ? ofData : []),
-      ...settings,
-    ]
+  launch(name: string, program: RedisProgram, settings: readonly string[]): void {
+    const port = portOf(name)
     // With the signal ignored, a limit on the size of files acts like a full disk.
-    this.start(name, [
-      'env',
-      '--ignore-signal=XFSZ',
-      path.join(this.#programs, program),
-      this.file(`${portOf(name)}.conf`, `${lines.join('\n')}\n`),
-    ])
+    const place = this.place(name, (command) => ['env', '--ignore-signal=XFSZ', ...command])
+    serveRedis(place, {
+      program,
+      binDir: this.#programs,
+      file: this.pathOf(`${port}.conf`),
+      bind: '127.0.0.1',
+      port: Number(port),
+      password: ADMIN_PASSWORD,
+      settings: [`dir ${this.folder(port)}`, ...(program === 'redis-server' ? ['repl-timeout 600'] : []), ...settings],
+    })
   }
 
   cli(name: string, ...argv: readonly string[]): Promise<string> {

@@ -18,6 +18,7 @@ import {
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
+import { fileText, type Command, type Place } from '#test/recipes/place'
 import { isAlive } from '../../support/alive'
 import { childrenOf } from '../../support/processes'
 import { until } from '../../support/until'
@@ -51,8 +52,6 @@ function freeze(pid: number): number[] {
   return [pid, ...childrenOf(pid).flatMap(freeze)]
 }
 
-type Command = readonly [program: string, ...argv: string[]]
-
 export class Servers {
   readonly directory: string
   readonly #as: { readonly uid: number; readonly gid: number } | undefined
@@ -72,13 +71,27 @@ export class Servers {
     process.once('exit', this.#onExit)
   }
 
+  /** `wrap` puts a launcher around the server's command. */
+  place(name: string, wrap = (command: Command): Command => command): Place<void> {
+    return {
+      name,
+      run: (command) => this.run(command),
+      write: (file, lines) => void this.file(file, fileText(lines)),
+      serve: (command, env) => this.start(name, wrap(command), env),
+    }
+  }
+
+  pathOf(file: string): string {
+    return path.resolve(this.directory, file)
+  }
+
   folder(name: string): string {
     mkdirSync(path.join(this.directory, name), { recursive: true, mode: 0o700 })
     return this.#own(path.join(this.directory, name))
   }
 
   file(name: string, text: string): string {
-    const file = path.join(this.directory, name)
+    const file = this.pathOf(name)
     writeFileSync(file, text)
     chmodSync(file, 0o600)
     return this.#own(file)

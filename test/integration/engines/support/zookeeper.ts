@@ -4,24 +4,11 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { Target } from '#contract/engines'
 import { present } from '#core/base'
+import { java, serveZooKeeper } from '#test/recipes/zookeeper'
 import type { EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
-
-const JARS = ['zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'].map(
-  (name) => `/usr/share/java/${name}.jar`,
-)
-/** The first compiler alone and the simplest collector start fastest. */
-export const JAVA = [
-  'java',
-  '-Xmx96m',
-  '-XX:TieredStopAtLevel=1',
-  '-XX:+UseSerialGC',
-  '-XX:-UsePerfData',
-  '-cp',
-  JARS.join(':'),
-] as const
 
 export const zooKeeperInstalled = (): boolean => installed('zookeeper', 'java', '/usr/share/java/zookeeper.jar')
 
@@ -105,7 +92,7 @@ export class ZooKeeperCluster {
   /** Runs one command of zkCli. */
   cli(name: string, ...command: readonly string[]): Promise<string> {
     return this.servers.run([
-      ...JAVA,
+      ...java(),
       'org.apache.zookeeper.ZooKeeperMain',
       '-server',
       this.endpointOf(name),
@@ -123,7 +110,7 @@ export class ZooKeeperCluster {
         return name
       }),
     ).catch(() => 'server.1')
-    const cli = [...JAVA, 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(serving)]
+    const cli = [...java(), 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(serving)]
     return this.servers.run(['timeout', '8', ...cli, 'create', '-s', `${parent}/written-`]).then(
       () => true,
       () => false,
@@ -162,8 +149,6 @@ export class ZooKeeperCluster {
     own: Server,
     { words, isStatic = false, isStandalone = false, settings = [], properties = [], tls, through }: ZooKeeperOptions,
   ): Promise<void> {
-    const folder = this.servers.folder(own.name)
-    this.servers.file(`${own.name}/myid`, own.name.replace('server.', ''))
     const lineOf = async ({ name, host, type, ports }: Server): Promise<string> => {
       const quorum =
         name === own.name || through === undefined ? ports.quorum : await through(own.name, ports.quorum, host)
@@ -175,16 +160,16 @@ export class ZooKeeperCluster {
         'keys.pem',
         `${await this.servers.run(['openssl', 'pkey', '-in', tls.serverKey])}\n${readFileSync(tls.serverCertificate, 'utf8')}`,
       )
-    const configuration = this.servers.file(
-      `${own.name}/zoo.cfg`,
-      [
+    serveZooKeeper(this.servers.place(own.name), {
+      id: Number(own.name.replace('server.', '')),
+      dataDir: this.servers.folder(own.name),
+      jvm: [...java(), ...properties.map((each) => `-D${each}`)],
+      settings: [
         // A server is given up after 10 s of silence.
         'tickTime=500',
         'initLimit=60',
         'syncLimit=20',
-        `dataDir=${folder}`,
         'preAllocSize=1024',
-        'admin.enableServer=false',
         'skipACL=yes',
         `reconfigEnabled=${String(!isStatic)}`,
         ...(words === undefined ? [] : [`4lw.commands.whitelist=${words}`]),
@@ -201,13 +186,7 @@ export class ZooKeeperCluster {
             ]),
         ...(await Promise.all(isStandalone ? [] : this.members.map(lineOf))),
         ...settings,
-      ].join('\n'),
-    )
-    this.servers.start(own.name, [
-      ...JAVA,
-      ...properties.map((each) => `-D${each}`),
-      'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-      configuration,
-    ])
+      ],
+    })
   }
 }

@@ -4,10 +4,11 @@
  */
 import path from 'node:path'
 import { currentPrograms } from '#scripts/setup/engines.mjs'
-import type { Acl, KafkaClient } from './kafka-client'
-import { installed } from './servers'
+import type { Acl, KafkaClient } from '../integration/engines/support/kafka-client'
+import { installed } from '../integration/engines/support/servers'
+import type { Command, Place } from './place'
 
-export const CLUSTER_ID = 'cXVvcmF0ZS10ZXN0LWJlZA'
+const CLUSTER_ID = 'cXVvcmF0ZS10ZXN0LWJlZA'
 export const STARTED = 'Kafka Server started'
 /** `stranger` has no ACL. */
 const USERS = ['quorate', 'operator', 'stranger']
@@ -31,7 +32,7 @@ export const hasKafka = (version?: string): boolean =>
   installed('maven, then run npm run test:full', 'java', currentPrograms('kafka', version) ?? "Kafka's jars")
 
 /** The command before a class name. `ENGINE_VERSIONS=previous` makes 3.9 the default. */
-export const java = (logLevel: 'INFO' | 'OFF', version?: string): [string, ...string[]] => [
+export const java = (logLevel: 'INFO' | 'OFF', version?: string): Command => [
   'java',
   '-Xmx256m',
   '-XX:TieredStopAtLevel=1',
@@ -43,7 +44,7 @@ export const java = (logLevel: 'INFO' | 'OFF', version?: string): [string, ...st
   `${currentPrograms('kafka', version)}/*`,
 ]
 
-export const formatArguments = (file: string, password: string): string[] => [
+const formatArguments = (file: string, password: string): string[] => [
   'kafka.tools.StorageTool',
   'format',
   `--cluster-id=${CLUSTER_ID}`,
@@ -54,7 +55,7 @@ export const formatArguments = (file: string, password: string): string[] => [
 ]
 
 /** Timeouts are Kafka's defaults. A later line overrides an earlier one. */
-export function properties(node: NodeLayout, all: readonly NodeLayout[], logDir: string, password: string): string[] {
+function properties(node: KafkaNode, all: readonly NodeLayout[], password: string): string[] {
   const voters = all.filter(({ roles }) => roles.includes('controller'))
   const replicas = Math.min(3, all.filter(({ roles }) => roles.includes('broker')).length)
   const listeners = Object.entries(node.listeners)
@@ -77,7 +78,7 @@ export function properties(node: NodeLayout, all: readonly NodeLayout[], logDir:
     jaas('scram-sha-512', 'scram.ScramLoginModule'),
     'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users=User:ANONYMOUS',
-    `log.dirs=${logDir}`,
+    `log.dirs=${node.logDir}`,
     `default.replication.factor=${replicas}`,
     `min.insync.replicas=${Math.min(2, replicas)}`,
     `offsets.topic.replication.factor=${replicas}`,
@@ -89,6 +90,22 @@ export function properties(node: NodeLayout, all: readonly NodeLayout[], logDir:
     'num.io.threads=2',
     'initial.broker.registration.timeout.ms=300000',
   ]
+}
+
+export interface KafkaNode extends NodeLayout {
+  readonly place: Place
+  readonly file: string
+  readonly logDir: string
+  /** Further lines of its properties. */
+  readonly settings: readonly string[]
+}
+
+export async function serveKafka(nodes: readonly KafkaNode[], password: string, version?: string): Promise<void> {
+  for (const node of nodes) node.place.write(node.file, [...properties(node, nodes, password), ...node.settings])
+  await Promise.all(
+    nodes.map(({ place, file }) => place.run([...java('OFF', version), ...formatArguments(file, password)])),
+  )
+  for (const { place, file } of nodes) await place.serve([...java('INFO', version), 'kafka.Kafka', file])
 }
 
 /** The ACLs of the guide. */
