@@ -44,13 +44,13 @@ export const DATABASES = drivers('patroni', 'mariadb', 'mysql', 'mongodb', 'redi
 export const OBSERVING = [
   ...under(ENGINES)('*', ...foldersIn(ENGINES).filter((name) => name !== 'drivers')),
   ...modules('clusters'),
-  ...core('backlog', 'observation', 'observe', 'progress', 'quorum'),
+  ...core('*', 'backlog', 'observation', 'observe', 'progress', 'quorum'),
 ]
-export const OPERATING = modules('operations')
+export const OPERATING = modules('maintenance', 'operations')
 export const ROUTING = [...modules('traffic'), ...core('mesh', 'observe')]
 export const HOSTS = [...modules('hosts'), ...main('ssh'), ...core('host')]
 export const SERVING = [
-  ...modules('*', 'access', 'alerting', 'doctor', 'platform'),
+  ...modules('*', 'access', 'alerting', 'archive', 'cluster-spec', 'config', 'doctor', 'platform'),
   ...main('config', 'listening', 'outgoing', 'public-json', 'serve'),
 ]
 export const WINDOW = ['src/renderer', 'src/preload', ...main('*', 'desktop', 'static-files')]
