@@ -38,7 +38,7 @@ export const PLANTED_DRIVER_BUGS = [
     id: 'driver/releases-what-is-needed',
     protocol: 'raft',
     what: 'Everything before a snapshot is released, with the entries that the protocol still reads.',
-    violates: 'An entry that left memory is in storage: the read of a released record stops the node.',
+    violates: 'An evicted entry is in storage: the read of a released record stops the node.',
     edits: [
       {
         file: 'src/managed/runtime/driver/snapshots.ts',

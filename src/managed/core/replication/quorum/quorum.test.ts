@@ -204,7 +204,7 @@ describe('a member that lost its disk', () => {
 })
 
 describe('an invalid frame', () => {
-  const store = (writer: string, number, stamp = 1, bytes = 1): Message => ({
+  const store = (writer: string, number: number, stamp = 1, bytes = 1): Message => ({
     kind: 'store',
     request: 0,
     after: 0,

@@ -136,7 +136,7 @@ export class SlotIndex {
    * Queue items arrive in order. So a removed item, or a gap before this one, means that all earlier ones were
    * dequeued.
    */
-  #putItem(key: string, number, value: Uint8Array | null): void {
+  #putItem(key: string, number: number, value: Uint8Array | null): void {
     const { queues } = this.#objects
     const next = (): number => queues.dequeued(key) + queues.length(key) + 1
     if (value === null || number > next()) {
