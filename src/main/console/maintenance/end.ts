@@ -8,7 +8,7 @@ import { withTimeoutOr } from '../platform/time/with-timeout'
 import { namesOf } from '../operations/members'
 import { responds } from '../operations/restart/readiness'
 import { isUnitBusy } from '../operations/restart/transition'
-import {  errorText , joined, t } from '#core/base'
+import { errorText, joined, t } from '#core/base'
 import type { MaintenancePorts } from './ports'
 import { about, type Share } from './share'
 import { SETTLING, type Task } from './work'
@@ -30,7 +30,7 @@ async function whyDown(service: Service, { shell }: MaintenancePorts): Promise<E
     errorText,
   )
   const why = await withTimeoutOr(asked, SSH_TIMEOUT_MS, t`SSH does not respond.`)
-  return why && { message: joined(t`${service.host} is not back.`, why) }
+  return why === null ? null : { message: joined(t`${service.host} is not back.`, why) }
 }
 
 const isStarting = async (service: Service | undefined, { shell }: MaintenancePorts): Promise<boolean> =>

@@ -55,7 +55,7 @@ it.each([
   const secret = vi.fn(async () => null)
   expect(await offeredKeys(settings, { ...NON_INTERACTIVE, secret }, () => undefined)).toEqual({
     keys: [],
-    onlySsh: isForeign ? `the format of the key ${file}` : null,
+    onlySsh: isForeign ? expect.objectContaining({ en: `the format of the key ${file}` }) : null,
   })
   expect(secret).not.toHaveBeenCalled()
 })
