@@ -11,11 +11,19 @@ import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
 import { consistencyTestEventSchema, consistencyTestPlanSchema } from './consistency-test'
 import { placementSchema, shardSchema, shardTableSchema } from './shard-schemas'
+import { localizedSchema } from './texts'
 
 const TEXT_CHARACTERS_MAX = 4_096
 const LIST_MAX = 64
 const TABLE_CHANGE_CHARACTERS_MAX = 256 * 1024
 const text = v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX))
+/** Earlier agents send none, and earlier consoles ignore it. It has room for two texts in four wordings. */
+const localized = v.exactOptional(
+  v.pipe(
+    localizedSchema.wrapped,
+    v.check((texts) => JSON.stringify(texts).length <= 8 * TEXT_CHARACTERS_MAX),
+  ),
+)
 const name = v.pipe(text, v.minLength(1))
 const integer = (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
   v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
@@ -388,7 +396,7 @@ const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
       keyExchange: v.exactOptional(v.nullable(measured(id))),
     }),
   ),
-  alarms: list(v.object({ code: id, text, about: v.exactOptional(id), proof: v.exactOptional(text) })),
+  alarms: list(v.object({ code: id, text, localized, about: v.exactOptional(id), proof: v.exactOptional(text) })),
   version: measured(id),
   storage: v.object({
     usedBytes: measured(v.bigint()),
@@ -447,7 +455,7 @@ const fromAgent = v.variant('kind', [
   v.object({ kind: v.literal('load-sample'), sample: loadSampleSchema }),
   v.object({ kind: v.literal('probe-news'), news: consistencyTestEventSchema }),
   /** The process is about to exit, for this reason. */
-  v.object({ kind: v.literal('failed'), code: v.picklist(FAILURES), message: text, hint: text }),
+  v.object({ kind: v.literal('failed'), code: v.picklist(FAILURES), message: text, hint: text, localized }),
   v.object({ kind: v.literal('log'), level: v.picklist(['info', 'warn', 'error']), text }),
 ])
 

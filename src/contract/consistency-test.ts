@@ -1,9 +1,11 @@
 /** A consistency test: load and faults on a running cluster, and a verdict on the history that its clients saw. */
 import * as v from 'valibot'
+import type { Localized } from '#core/base'
 import { LEVELS, type Level } from '#managed'
 import { call, INJECTS_FAULTS, stream } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'
+import { localizedSchema } from './texts'
 
 export const CONSISTENCY_TEST_LIMITS = {
   secondsMax: 3_600,
@@ -98,6 +100,7 @@ const finding = v.object({
   check: name,
   /** The checker's reason, in English; null if the guarantee held. */
   sentence: v.nullable(text(4_096)),
+  localized: localizedSchema,
   /** The minimal counterexample, and its rendering for a terminal. */
   smallest: list(request),
   drawing: list(text(1_024)),
@@ -135,7 +138,7 @@ export interface ConsistencyTestFault {
   readonly untilMs: number | null
 }
 
-export interface ConsistencyTestRun {
+export interface ConsistencyTestRun extends Localized<'trouble'> {
   readonly clusterId: string
   readonly settings: ConsistencyTestSettings
   readonly phase: 'starting' | 'running' | 'healing' | 'settling' | 'judging' | 'done'

@@ -2,7 +2,7 @@
  * Replica placement: assigns groups to nodes. It prefers distinct zones, then even numbers of replicas and leaders per
  * node, and makes few changes.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { ShardEntry } from '#core/observation'
 
 export const REPLICAS = 3
@@ -19,14 +19,14 @@ export function checkNodes(nodes: readonly ShardNode[]): Result<undefined, 'bad-
   if (nodes.length < REPLICAS || nodes.length > NODES_MAX) {
     return fail(
       'bad-nodes',
-      `A sharded cluster cannot have ${nodes.length} nodes.`,
-      `Give it ${REPLICAS} to ${NODES_MAX} nodes.`,
+      t`A sharded cluster cannot have ${nodes.length} nodes.`,
+      t`Give it ${REPLICAS} to ${NODES_MAX} nodes.`,
     )
   }
   const names = new Set(nodes.map(({ id }) => id).filter((id) => id !== '' && id.length <= NAME_CHARACTERS_MAX))
   return names.size === nodes.length
     ? ok()
-    : fail('bad-nodes', 'The name of a node is empty, too long or given twice.', 'Give each node a name of its own.')
+    : fail('bad-nodes', t`The name of a node is empty, too long or given twice.`, t`Give each node a name of its own.`)
 }
 
 interface Placement {

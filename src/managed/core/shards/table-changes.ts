@@ -2,7 +2,7 @@
  * All changes of the shard table, as one pure function. The configuration group applies it, and the console calls it
  * for dry runs.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, SlotRanges, TablePlan } from '#core/observation'
 import { checkNodes, placeGroups, REPLICAS, type ShardNode } from './placement'
 import { evenOut, transfersTo, type Transfer } from './slot-plans'
@@ -76,7 +76,7 @@ type ChangeResult = Result<ShardTable, TableRefusal>
 /** How many plans a member of the configuration group may have missed. Each adds at most one group. */
 const MISSED_PLANS_MAX = 100
 
-const STALE = fail('stale-plan', 'The table of slots has changed meanwhile.', 'Look at the table, then ask again.')
+const STALE = fail('stale-plan', t`The table of slots has changed meanwhile.`, t`Look at the table, then ask again.`)
 
 /**
  * The state transitions of a move. In `ending` the target owns the slots and the source cleans up. `taking-back`
@@ -137,7 +137,7 @@ function applyChange(table: ShardTable, change: TableChange): ChangeResult {
 function applyPlanChange(table: ShardTable, change: PlanChange): ChangeResult {
   if (change.kind === 'cancel') return cancel(table)
   if (isPlanRunning(table))
-    return fail('plan-running', 'Slots are still moving.', 'Wait for the end of that change, or cancel it.')
+    return fail('plan-running', t`Slots are still moving.`, t`Wait for the end of that change, or cancel it.`)
   switch (change.kind) {
     case 'add':
       return add(table, change.nodes)
@@ -177,8 +177,8 @@ const withLeaving = (table: ShardTable, id: number | null, isLeaving = true): Sh
 const noSuchGroup = (table: ShardTable, id: number): ChangeResult =>
   fail(
     'no-such-group',
-    `There is no group ${id}.`,
-    `Choose one of the groups ${rangesOf(table.groups.map((group) => group.id))}.`,
+    t`There is no group ${id}.`,
+    t`Choose one of the groups ${rangesOf(table.groups.map((group) => group.id))}.`,
   )
 
 function beginPlan(
@@ -213,8 +213,8 @@ function add(table: ShardTable, nodes: readonly ShardNode[]): ChangeResult {
   if (table.groups.length >= GROUPS_MAX)
     return fail(
       'bad-group-count',
-      `The cluster has ${GROUPS_MAX} groups already.`,
-      `A cluster has 1 to ${GROUPS_MAX} groups.`,
+      t`The cluster has ${GROUPS_MAX} groups already.`,
+      t`A cluster has 1 to ${GROUPS_MAX} groups.`,
     )
   const added = table.nextGroupId
   const grown = withNewGroup(table, nodes)
@@ -232,8 +232,8 @@ function remove(table: ShardTable, removed: number): ChangeResult {
   if (table.groups.length === 1)
     return fail(
       'last-group',
-      `Group ${removed} is the last group.`,
-      `A cluster has 1 to ${GROUPS_MAX} groups. Add another one first.`,
+      t`Group ${removed} is the last group.`,
+      t`A cluster has 1 to ${GROUPS_MAX} groups. Add another one first.`,
     )
   return ok(beginPlan(table, { kind: 'remove', removed }, evenOut(withLeaving(table, removed).groups)))
 }
@@ -241,12 +241,12 @@ function remove(table: ShardTable, removed: number): ChangeResult {
 function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): ChangeResult {
   const slots = parseSlots(ranges)
   if (!slots.ok) return slots
-  const hint = `Slots go from 0 to ${SLOTS - 1}. Name each once, as in 0-41,300.`
-  if (slots.value.length === 0) return fail('bad-slots', 'No slot is named.', hint)
+  const hint = t`Slots go from 0 to ${SLOTS - 1}. Name each once, as in 0-41,300.`
+  if (slots.value.length === 0) return fail('bad-slots', t`No slot is named.`, hint)
   const named = new Set<number>()
   for (const range of ranges.split(',')) {
     for (const slot of slotsIn(range)) {
-      if (named.has(slot)) return fail('bad-slots', `Slot ${slot} is named twice.`, hint)
+      if (named.has(slot)) return fail('bad-slots', t`Slot ${slot} is named twice.`, hint)
       named.add(slot)
     }
   }
@@ -257,8 +257,8 @@ function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): ChangeRes
   const others = rangesOf(table.groups.map(({ id }) => id).filter((id) => id !== to))
   return fail(
     'own-group',
-    `Group ${to} owns these slots already.`,
-    others === '' ? 'Add another group first.' : `Choose one of the groups ${others}.`,
+    t`Group ${to} owns these slots already.`,
+    others === '' ? t`Add another group first.` : t`Choose one of the groups ${others}.`,
   )
 }
 
@@ -268,7 +268,7 @@ function undo(table: ShardTable, nodes: readonly ShardNode[]): ChangeResult {
   const done = table.moves.filter(({ state }) => state === 'done')
   const added = gone !== null && !groupOf(table, gone) ? table.nextGroupId : null
   if (done.length === 0 && added === null && removed === null)
-    return fail('nothing-to-do', 'The last change moved no slots.', 'There is nothing to undo.')
+    return fail('nothing-to-do', t`The last change moved no slots.`, t`There is nothing to undo.`)
   const transfers = done.map(({ slots, from, to }) => ({ slots, from: to, to: from === gone ? (added ?? from) : from }))
   return ok(beginPlan(added === null ? table : withNewGroup(table, nodes), { kind: 'undo', added, removed }, transfers))
 }
@@ -276,7 +276,7 @@ function undo(table: ShardTable, nodes: readonly ShardNode[]): ChangeResult {
 function resume(table: ShardTable): ChangeResult {
   const left = table.moves.filter(({ state }) => state === 'taken-back')
   if (left.length === 0 && !isRemovalOpen(table))
-    return fail('nothing-to-do', 'No move was rolled back.', 'There is nothing to continue.')
+    return fail('nothing-to-do', t`No move was rolled back.`, t`There is nothing to continue.`)
   return ok(
     beginPlan(
       table,
@@ -292,7 +292,7 @@ function cancel(table: ShardTable): ChangeResult {
   const isOpen = table.moves.some(({ state }) => state === 'waiting' || state === 'moving')
   return isOpen
     ? ok(stop(table, 'cancelled'))
-    : fail('nothing-to-do', 'No move is left that could be cancelled.', 'Undo the change once it has ended.')
+    : fail('nothing-to-do', t`No move is left that could be cancelled.`, t`Undo the change once it has ended.`)
 }
 
 function stop(table: ShardTable, failure: MoveFailure): ShardTable {
@@ -305,8 +305,8 @@ function stop(table: ShardTable, failure: MoveFailure): ShardTable {
 
 const BAD_MEMBERS = fail(
   'bad-nodes',
-  'The group cannot have these members.',
-  `Name 1 to ${REPLICAS} different nodes, one of them as the leader.`,
+  t`The group cannot have these members.`,
+  t`Name 1 to ${REPLICAS} different nodes, one of them as the leader.`,
 )
 const areReplicas = (members: readonly string[], leader: string): boolean =>
   members.includes(leader) && members.length <= REPLICAS && new Set(members).size === members.length

@@ -1,5 +1,6 @@
 /** Monitors the free space on a member's disk. */
 import fs from 'node:fs'
+import { localize, t } from '#core/base'
 import type { Alarm } from '#core/observation'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
@@ -23,8 +24,9 @@ export class DiskWatch {
       fs.statfs(directory, (error, { bavail, bsize } = { bavail: 0, bsize: 0 } as fs.StatsFs) => {
         if (error) return
         const freeBytes = bavail * bsize
-        const text = `The disk of the data folder has ${Math.floor(freeBytes / 1024 / 1024)} MiB left; the node stops when the log cannot grow.`
-        this.current = freeBytes < AGENT_PROCESS_LIMITS.diskFreeBytesMin ? [{ code: 'disk-nearly-full', text }] : []
+        const text = t`The disk of the data folder has ${Math.floor(freeBytes / 1024 / 1024)} MiB left; the node stops when the log cannot grow.`
+        this.current =
+          freeBytes < AGENT_PROCESS_LIMITS.diskFreeBytesMin ? [{ code: 'disk-nearly-full', ...localize({ text }) }] : []
       })
     }
     check()

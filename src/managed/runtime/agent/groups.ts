@@ -1,7 +1,7 @@
 /**
  * The groups of one process. Each has a driver and a log of its own; they share the transport and the ticks (ADR 22).
  */
-import { present } from '#core/base'
+import { localize, present, t } from '#core/base'
 import type { ControlOutcome } from '../../core/machine'
 import {
   ALARM_CODES,
@@ -152,7 +152,9 @@ export class Groups implements NodeGroups {
     return [
       {
         code: ALARM_CODES.unknownGroup,
-        text: `${last.from} sends frames of group ${last.number}, which this member does not run. Check that both run the same version.`,
+        ...localize({
+          text: t`${last.from} sends frames of group ${last.number}, which this member does not run. Check that both run the same version.`,
+        }),
       },
     ]
   }

@@ -1,13 +1,15 @@
 /** Adjusts the error when one of a node's several logs fails to open. */
-import type { Failure } from '#core/base'
+import { fail, t, textOf, type Failure, type Text } from '#core/base'
 import type { OpenFailureCode } from '../wal'
 
 /** Names the corrupt group, because all logs use the same file names. */
-export const inGroup = <Code extends OpenFailureCode>(group: string, failure: Failure<Code>): Failure<Code> =>
-  failure.code === 'corrupt' ? { ...failure, message: `In ${group}: ${failure.message}` } : failure
+export const inGroup = <Code extends OpenFailureCode>(group: Text, failure: Failure<Code>): Failure<Code> =>
+  failure.code === 'corrupt'
+    ? fail(failure.code, t`In ${group}: ${textOf(failure, 'message')}`, textOf(failure, 'hint')).error
+    : failure
 
 /** Inside a directory that is known to be the node's, a log with another identity is corruption, not a wrong path. */
 export const foreignAsCorrupt = (failure: Failure<OpenFailureCode>): Failure<OpenFailureCode> =>
   failure.code === 'wrong-folder'
-    ? { code: 'corrupt', message: failure.message, hint: 'Put the right folder back, or rebuild the member.' }
+    ? fail('corrupt', textOf(failure, 'message'), t`Put the right folder back, or rebuild the member.`).error
     : failure

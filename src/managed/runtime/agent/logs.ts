@@ -2,7 +2,7 @@
  * Opens and closes a node's write-ahead logs, one per group. If any is corrupt or lost, the whole member is corrupt.
  */
 import path from 'node:path'
-import { ok, type Result } from '#core/base'
+import { ok, t, type Result } from '#core/base'
 import { hasConfigurationGroup } from '../../core/protocols'
 import { AGENT_LIMITS, hasLogMarkFolder, logMarkFolderOf, type NodeStart } from '#contract/agent'
 import { openWal } from '../disk'
@@ -68,7 +68,7 @@ export async function openLogs(
       await closeLogs({ fixed, shards: null })
       return {
         ok: false,
-        error: start.shards || group === GROUP.configuration ? inGroup('the configuration group', error) : error,
+        error: start.shards || group === GROUP.configuration ? inGroup(t`the configuration group`, error) : error,
       }
     }
     fixed.set(group, opened.value)

@@ -2,7 +2,7 @@
  * The entry point of the agent process. The console's first message selects its role: a node, a load generator, or the
  * clients of a consistency test (`probe` in messages).
  */
-import { AssertionError, unreachable, type Failure } from '#core/base'
+import { AssertionError, errorText, fail, localize, mapText, t, textOf, unreachable, type Failure } from '#core/base'
 import type { ControlOutcome } from '../../core/machine'
 import {
   parseToAgent,
@@ -20,6 +20,7 @@ import {
 import { connectCluster } from '../client'
 import { commandSigner, readPrivateKey } from '../signer'
 import { readCredentials } from '#trust/credentials'
+import './chinese'
 import { openConsoleChannel } from './console-channel'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { LoadGenerator } from './load'
@@ -49,11 +50,13 @@ const channel = openConsoleChannel({
   onMessage: (message) => {
     const parsed = parseToAgent(message)
     if (typeof parsed === 'string')
-      failed({
-        code: 'bad-start',
-        message: `A message of the console cannot be read: ${parsed}.`,
-        hint: 'Use a console and nodes of the same version.',
-      })
+      failed(
+        fail(
+          'bad-start',
+          t`A message of the console cannot be read: ${parsed}.`,
+          t`Use a console and nodes of the same version.`,
+        ).error,
+      )
     else receive(parsed)
   },
   onClose: () => {
@@ -68,11 +71,13 @@ function crashed(thrown: unknown): void {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
   const invariant = error instanceof AssertionError
   failed(
-    {
-      code: 'invariant-broken',
-      message: `The node stopped because ${invariant ? 'an invariant does not hold' : 'of an error that nothing expected'}: ${error.message}`,
-      hint: 'Start the node again. If it happens again, keep the data folder and report the message.',
-    },
+    fail(
+      'invariant-broken',
+      invariant
+        ? t`The node stopped because an invariant does not hold: ${errorText(error)}`
+        : t`The node stopped because of an error that nothing expected: ${errorText(error)}`,
+      t`Start the node again. If it happens again, keep the data folder and report the message.`,
+    ).error,
     error.stack,
   )
 }
@@ -92,22 +97,12 @@ function receive(message: ToAgent): void {
   switch (message.kind) {
     case 'start-node':
       if (role.kind === 'none') startAsNode(message)
-      else
-        failed({
-          code: 'bad-start',
-          message: 'This process runs already.',
-          hint: 'Start another process for another node.',
-        })
+      else failed(fail('bad-start', t`This process runs already.`, t`Start another process for another node.`).error)
       return
     case 'start-load':
     case 'start-probe':
       if (role.kind === 'none') startAsLoad(message)
-      else
-        failed({
-          code: 'bad-start',
-          message: 'This process runs already.',
-          hint: 'Start another process for the load.',
-        })
+      else failed(fail('bad-start', t`This process runs already.`, t`Start another process for the load.`).error)
       return
     case 'observe':
       if (role.kind === 'node') role.node.observe(message.id)
@@ -186,20 +181,24 @@ function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
   clearTimeout(startTimer)
   const credentials = readCredentials(start.credentialsFile)
   if (!credentials.ok) {
-    failed({
-      code: 'bad-start',
-      message: `The clients cannot prove who they are: ${credentials.error.message}`,
-      hint: 'Stop the cluster and start it again: missing keys are made then.',
-    })
+    failed(
+      fail(
+        'bad-start',
+        t`The clients cannot prove who they are: ${textOf(credentials.error, 'message')}`,
+        t`Stop the cluster and start it again: missing keys are made then.`,
+      ).error,
+    )
     return
   }
   const key = start.clientKeyFile === undefined ? null : readPrivateKey(start.clientKeyFile)
   if (key?.ok === false) {
-    failed({
-      code: 'bad-start',
-      message: `The clients cannot sign: ${key.error.message}`,
-      hint: 'Put the key file of the clients back, or delete the cluster and create it again.',
-    })
+    failed(
+      fail(
+        'bad-start',
+        t`The clients cannot sign: ${textOf(key.error, 'message')}`,
+        t`Put the key file of the clients back, or delete the cluster and create it again.`,
+      ).error,
+    )
     return
   }
   if (start.kind === 'start-probe') {
@@ -227,8 +226,10 @@ function failed(failure: Failure<AgentFailureCode>, detail?: string): void {
   channel.send({
     kind: 'failed',
     code: failure.code,
-    message: failure.message.slice(0, 4000),
-    hint: failure.hint ?? 'Start the node again.',
+    ...localize({
+      message: mapText(textOf(failure, 'message'), (each) => each.slice(0, 4000)),
+      hint: textOf(failure, 'hint') ?? t`Start the node again.`,
+    }),
   })
   isExiting = true
   exitSoon(EXIT.failed)

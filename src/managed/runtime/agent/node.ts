@@ -1,5 +1,5 @@
 /** Starts one node: opens its logs, and wires up the transport, the groups, the state machine and the ticker. */
-import { fail, ok, present, type Failure, type Result } from '#core/base'
+import { fail, localize, ok, present, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import { lineageOf, type ControlOutcome, type MachineEvent } from '../../core/machine'
 import type { Alarm } from '#core/observation'
 import { PROTOCOLS } from '../../core/protocols'
@@ -72,14 +72,14 @@ const OPEN_CODES: Readonly<Record<OpenFailureCode, AgentFailureCode>> = {
   'in-use': 'wrong-folder',
 }
 
-const agentFailure = (
-  error: Failure<OpenFailureCode>,
-  describe: (message: string) => string,
-): Failure<AgentFailureCode> => ({
-  code: OPEN_CODES[error.code],
-  message: describe(error.message),
-  hint: error.hint ?? 'Start the node again.',
-})
+const agentFailure = (error: Failure<OpenFailureCode>, describe: (message: Text) => Text): Failure<AgentFailureCode> =>
+  fail(OPEN_CODES[error.code], describe(textOf(error, 'message')), textOf(error, 'hint') ?? t`Start the node again.`)
+    .error
+
+const notStarted = (reason: Text): Text => t`The node did not start: ${reason}`
+
+const startFailure = (error: Failure<AgentFailureCode>): Failure<AgentFailureCode> =>
+  fail(error.code, notStarted(textOf(error, 'message')), textOf(error, 'hint')).error
 
 export async function startNode(
   start: NodeStart,
@@ -89,8 +89,7 @@ export async function startNode(
   const opened = await openLogs(start, nowMs, () => {
     host.send({ kind: 'progress' })
   })
-  if (!opened.ok)
-    return { ok: false, error: agentFailure(opened.error, (message) => `The node did not start: ${message}`) }
+  if (!opened.ok) return { ok: false, error: agentFailure(opened.error, notStarted) }
   const logs = opened.value
   const log =
     (level: 'info' | 'warn' | 'error') =>
@@ -113,7 +112,7 @@ export async function startNode(
   const credentials = credentialsOf(start)
   if (!credentials.ok) return abortStart(credentials.error)
   const chosen = protocolOf(start)
-  if (!chosen.ok) return abortStart({ ...chosen.error, message: `The node did not start: ${chosen.error.message}` })
+  if (!chosen.ok) return abortStart(startFailure(chosen.error))
   const node = assemble({
     start,
     credentials: credentials.value,
@@ -122,14 +121,10 @@ export async function startNode(
     host,
     log: { info: log('info'), warn: log('warn'), error: log('error') },
   })
-  if (!node.ok) return abortStart(agentFailure(node.error, (message) => `The node did not start: ${message}`))
+  if (!node.ok) return abortStart(agentFailure(node.error, notStarted))
   node.value.transport.setRules(rules)
   const listening = await node.value.transport.start()
-  if (!listening.ok)
-    return abortStart(
-      { ...listening.error, message: `The node did not start: ${listening.error.message}` },
-      node.value.groups,
-    )
+  if (!listening.ok) return abortStart(startFailure(listening.error), node.value.groups)
   return ok(run(start, node.value, logs, listening.value, host.send))
 }
 
@@ -141,15 +136,15 @@ function credentialsOf({
 }: NodeStart): Result<Credentials, 'bad-start'> {
   requirePostQuantum(requiresPostQuantum)
   const unmet = postQuantumFailure()
-  if (unmet !== null) return fail('bad-start', `The node did not start: ${unmet.message}`, unmet.hint)
+  if (unmet !== null) return fail('bad-start', notStarted(textOf(unmet, 'message')), textOf(unmet, 'hint'))
   const read = readCredentials(credentialsFile)
   if (read.ok && read.value.kind === 'peer' && read.value.name === nodeId && read.value.clusterId === clusterId)
     return read
-  const why = read.ok ? 'its credentials file is of another node.' : read.error.message
+  const why = read.ok ? t`its credentials file is of another node.` : textOf(read.error, 'message')
   return fail(
     'bad-start',
-    `The node did not start: it cannot prove who it is: ${why}`,
-    'Stop the cluster and start it again: missing keys are made then.',
+    t`The node did not start: it cannot prove who it is: ${why}`,
+    t`Stop the cluster and start it again: missing keys are made then.`,
   )
 }
 
@@ -252,7 +247,7 @@ function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
     onStopped: (failure) => {
       groups.stop()
       transport.flush()
-      host.onFailed(agentFailure(failure, (message) => `The node stopped because its log cannot be kept: ${message}`))
+      host.onFailed(agentFailure(failure, (message) => t`The node stopped because its log cannot be kept: ${message}`))
     },
   })
   if (!opened.ok) return opened
@@ -329,9 +324,9 @@ const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost):
     ? {}
     : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } }
 
-function logSuffix(group: number, isSharded: boolean): string {
-  if (group === (isSharded ? CONFIGURATION_GROUP : GROUP.configuration)) return ' of the configuration group'
-  return isSharded ? ` of group ${group}` : ''
+function logName(group: number, isSharded: boolean): Text {
+  if (group === (isSharded ? CONFIGURATION_GROUP : GROUP.configuration)) return t`Its log of the configuration group`
+  return isSharded ? t`Its log of group ${group}` : t`Its log`
 }
 
 const dataLossAlarm = (
@@ -340,7 +335,9 @@ const dataLossAlarm = (
   { shards }: NodeStart,
 ): Alarm => ({
   code: 'data-lost',
-  text: `Its log${logSuffix(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
+  ...localize({
+    text: t`${logName(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
+  }),
 })
 
 function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): StateMachine {

@@ -1,5 +1,5 @@
 /** Builds a node's protocol machine from its start message. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { entriesRetained, type Protocol, type ProtocolName, type Signer } from '../../core/machine'
 import type { ReportedMember } from '#core/observation'
 import { paxosOptionsOf, paxosProtocol } from '../../core/paxos'
@@ -22,7 +22,7 @@ export interface ChosenProtocol {
   readonly commands?: CommandVerifier
 }
 
-const KEY_HINT = 'Put the key file of this node back, or delete the cluster and create it again.'
+const KEY_HINT = t`Put the key file of this node back, or delete the cluster and create it again.`
 
 const ignoreBehaviour = (): void => {
   /* crash-tolerant protocols have no Byzantine behaviours */
@@ -103,15 +103,23 @@ function quorumOf({ options, isRefill }: NodeStart): Result<ChosenProtocol, 'bad
 
 function pbftOf({ nodeId, keys, options, forced, isRefill = false }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
   if (forced !== null)
-    return fail('bad-start', 'A PBFT group cannot go on without its quorum.', 'Bring members back until enough answer.')
-  if (keys === null) return fail('bad-start', 'The node was given no keys.', KEY_HINT)
+    return fail(
+      'bad-start',
+      t`A PBFT group cannot go on without its quorum.`,
+      t`Bring members back until enough answer.`,
+    )
+  if (keys === null) return fail('bad-start', t`The node was given no keys.`, KEY_HINT)
   const signer = signerOf(nodeId, keys)
   if (!signer.ok) return signer
   const { tentative = false } = options
   if (keys.clientKey === undefined) return ok(pbftReplica({ signer: signer.value, tentative, isRefill }))
   const clientKey = readPublicKey(keys.clientKey)
   if (!clientKey.ok)
-    return fail('bad-start', `The node cannot tell what its clients signed: ${clientKey.error.message}`, KEY_HINT)
+    return fail(
+      'bad-start',
+      t`The node cannot tell what its clients signed: ${textOf(clientKey.error, 'message')}`,
+      KEY_HINT,
+    )
   const commands = new CommandVerifier(clientKey.value, isAllowedUnsigned)
   return ok({
     ...pbftReplica({ signer: signer.value, tentative, isRefill, authenticate: (command) => commands.isValid(command) }),
@@ -141,10 +149,10 @@ function pbftReplica(options: PbftOptions): ChosenProtocol {
  * Builds the signer from the node's key file (PKCS #8) and the public keys (SPKI). Both encodings end with the raw key.
  */
 function signerOf(nodeId: string, keys: SigningKeys): Result<Signer, 'bad-start'> {
-  const refused = (reason: string): Result<never, 'bad-start'> =>
-    fail('bad-start', `The node cannot sign: ${reason}`, KEY_HINT)
+  const refused = (reason: Text): Result<never, 'bad-start'> =>
+    fail('bad-start', t`The node cannot sign: ${reason}`, KEY_HINT)
   const key = readPrivateKey(keys.privateKeyFile)
-  if (!key.ok) return refused(key.error.message)
+  if (!key.ok) return refused(textOf(key.error, 'message'))
   const seed = Uint8Array.from(key.value.export({ format: 'der', type: 'pkcs8' }).subarray(-SEED_BYTES))
   const members = new Map(
     keys.publicKeys.map((each) => [
@@ -153,5 +161,5 @@ function signerOf(nodeId: string, keys: SigningKeys): Result<Signer, 'bad-start'
     ]),
   )
   const opened = openSigner(nodeId, seed, members)
-  return opened.ok ? opened : refused(opened.error.message)
+  return opened.ok ? opened : refused(textOf(opened.error, 'message'))
 }

@@ -9,7 +9,7 @@
  */
 import fs from 'node:fs'
 import path from 'node:path'
-import { fail, ok, utf8Decode, utf8Encode, type Result } from '#core/base'
+import { fail, ok, t, utf8Decode, utf8Encode, type Result } from '#core/base'
 import { logMarkFolderOf, type NodeStart } from '#contract/agent'
 import { FolderDisk, NO_LOCK, type openWal } from '../disk'
 import type { StorageFailureCode } from '../ports'
@@ -137,13 +137,13 @@ export class ShardLogs implements GroupLogs {
     if (listed === null)
       return fail(
         'corrupt',
-        `The list of its groups is missing or damaged (${path.join(this.#folder, LIST_FILE)}).`,
-        'Replace this member.',
+        t`The list of its groups is missing or damaged (${path.join(this.#folder, LIST_FILE)}).`,
+        t`Replace this member.`,
       )
     const unlisted = marked.find((group) => !listed.has(group))
     if (unlisted !== undefined)
       return olderCopy(
-        `The list of its groups is an older copy: group ${unlisted} is missing (${path.join(this.#folder, LIST_FILE)}).`,
+        t`The list of its groups is an older copy: group ${unlisted} is missing (${path.join(this.#folder, LIST_FILE)}).`,
         this.#marks,
       )
     this.#listed = listed
@@ -179,7 +179,7 @@ export class ShardLogs implements GroupLogs {
     }
     const open: Open = async (options) => {
       const opened = await this.#open(options)
-      return opened.ok ? opened : { ok: false, error: inGroup(`group ${group}`, foreignAsCorrupt(opened.error)) }
+      return opened.ok ? opened : { ok: false, error: inGroup(t`group ${group}`, foreignAsCorrupt(opened.error)) }
     }
     if (!this.#listed.has(group)) {
       const created = await open(location)
@@ -218,6 +218,6 @@ function catchStorageError(work: () => Result<undefined, 'corrupt'>): Result<und
   try {
     return work()
   } catch (error) {
-    return { ok: false, error: storageFailure(error, 'keeping the list of groups') }
+    return { ok: false, error: storageFailure(error, t`keeping the list of groups`) }
   }
 }

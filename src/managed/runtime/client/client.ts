@@ -1,6 +1,6 @@
 /** The promise-based client API, on top of the callbacks of `core/client`. */
 import { randomBytes } from 'node:crypto'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import {
   openSession as open,
   operationOutcome,
@@ -49,7 +49,7 @@ export function createClient(options: ConnectOptions): Client {
   const refused = (outcome: Outcome): ReadResult<never> =>
     outcome.kind === 'failed'
       ? fail(outcome.code, outcome.message)
-      : fail('refused', 'The node gave an answer that makes no sense here.')
+      : fail('refused', t`The node gave an answer that makes no sense here.`)
   return {
     cluster,
     openSession: (timeoutMs) =>

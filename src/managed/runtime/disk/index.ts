@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
-import { ok, type Result } from '#core/base'
+import { ok, t, type Result } from '#core/base'
 import { openLog, storageFailure, type OpenedWal, type OpenFailureCode, type OpenOptions } from '../wal'
 import { FolderDisk } from './folder'
 import { lockFolder, NO_LOCK } from './lock'
@@ -39,6 +39,6 @@ export async function openWal({
       })
     return opened
   } catch (error) {
-    return { ok: false, error: storageFailure(error, 'opening the data folder') }
+    return { ok: false, error: storageFailure(error, t`opening the data folder`) }
   }
 }

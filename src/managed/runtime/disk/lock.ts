@@ -11,7 +11,7 @@ import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
-import { fail, ok, present, type Result } from '#core/base'
+import { fail, ok, present, t, type Result } from '#core/base'
 import { errorCode } from '../wal'
 
 export interface FolderLock {
@@ -38,8 +38,8 @@ export async function lockFolder(directory: string): Promise<Result<FolderLock, 
     ? ok(lock)
     : fail(
         'in-use',
-        `The data folder is in use by another process (${directory}).`,
-        'Stop the other node that runs from this folder, or choose another folder.',
+        t`The data folder is in use by another process (${directory}).`,
+        t`Stop the other node that runs from this folder, or choose another folder.`,
       )
 }
 

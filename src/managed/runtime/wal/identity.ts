@@ -1,5 +1,5 @@
 /** `identity.json` binds a log directory to one node of one cluster, and to one log id. */
-import { fail, fromJson, ok, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
+import { fail, fromJson, ok, t, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
 import type { Disk } from '../ports'
 import { corrupt } from './failures'
 import type { LogId } from './segment'
@@ -47,8 +47,8 @@ export function readIdentity(disk: Disk): Result<StoredIdentity | undefined, 'wr
   if (read.format !== 1 && read.format !== FORMAT_VERSION) {
     return fail(
       'wrong-folder',
-      `The identity file of the data folder was written by another version of Quorate (${disk.place}).`,
-      'Use that version, or choose another folder.',
+      t`The identity file of the data folder was written by another version of Quorate (${disk.place}).`,
+      t`Use that version, or choose another folder.`,
     )
   }
   if (typeof read.clusterId !== 'string' || typeof read.nodeId !== 'string') return refuse('is not one of Quorate')

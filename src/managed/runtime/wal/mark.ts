@@ -10,7 +10,7 @@
  * An older copy of the whole directory contains a matching mark. To detect that, a log may have one more slot outside
  * its directory, which is left to the system's write-back.
  */
-import { ok, toHex, type Result } from '#core/base'
+import { ok, t, toHex, type Result } from '#core/base'
 import type { Disk, DiskFile, RecordLocation } from '../ports'
 import { corrupt, olderCopy } from './failures'
 import { WAL_LIMITS } from './limits'
@@ -54,7 +54,7 @@ export const hasMark = (disk: Disk): boolean => disk.list().includes(FILE)
 export function readMark(disk: Disk, log: LogId): Result<RecordLocation, 'corrupt'> {
   const bytes = disk.read(FILE) ?? EMPTY
   const location = Math.max(...SLOTS.map((slot) => readSlot(disk, bytes, slot, log)))
-  return location > 0 ? ok(location) : corrupt(FILE, 'the file that says how far it goes is missing or not readable')
+  return location > 0 ? ok(location) : corrupt(FILE, t`the file that says how far it goes is missing or not readable`)
 }
 
 export interface OutsideMark {
@@ -83,7 +83,7 @@ export function checkOutsideMark(
   const marked = toHex(slot.subarray(0, 8))
   return readSlot(disk, slot, 0, marked) <= (marked === log ? end : 0)
     ? ok()
-    : olderCopy(`Its folder is an older copy: the log had come further (${disk.place}).`, place)
+    : olderCopy(t`Its folder is an older copy: the log had come further (${disk.place}).`, place)
 }
 
 /** Creates the file atomically and durably. */

@@ -1,5 +1,5 @@
 /** Opens the log of one node: identity, recovery, repair of a torn tail, and the first segment. */
-import { assert, fail, ok, type Result } from '#core/base'
+import { assert, fail, ok, t, type Result } from '#core/base'
 import type { Disk, RecordLocation, RecoveredRecord } from '../ports'
 import { corrupt, storageFailure, type OpenFailureCode } from './failures'
 import { readIdentity, writeIdentity, type Identity } from './identity'
@@ -69,7 +69,7 @@ export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, Ope
       tornBytes: torn === null ? 0 : torn.to - torn.from,
     })
   } catch (error) {
-    return { ok: false, error: storageFailure(error, 'opening the data folder') }
+    return { ok: false, error: storageFailure(error, t`opening the data folder`) }
   }
 }
 
@@ -82,16 +82,16 @@ function claimDirectory(
   if (!found.ok) return found
   const { clusterId, nodeId } = identity
   if (found.value === undefined) {
-    if (listSegments(disk).length > 0 || hasMark(disk)) return corrupt(disk.place, 'its identity file is missing')
-    if (hasRunBefore === true) return corrupt(disk.place, 'nothing is left of it')
+    if (listSegments(disk).length > 0 || hasMark(disk)) return corrupt(disk.place, t`its identity file is missing`)
+    if (hasRunBefore === true) return corrupt(disk.place, t`nothing is left of it`)
     writeIdentity(disk, identity)
     return ok(undefined)
   }
   if (found.value.clusterId === clusterId && found.value.nodeId === nodeId) return ok(found.value.log)
   return fail(
     'wrong-folder',
-    `The data folder belongs to node ${found.value.nodeId} of cluster ${found.value.clusterId}, not to node ${nodeId} of cluster ${clusterId} (${disk.place}).`,
-    'Choose the folder of this node, or an empty one. Nothing was changed.',
+    t`The data folder belongs to node ${found.value.nodeId} of cluster ${found.value.clusterId}, not to node ${nodeId} of cluster ${clusterId} (${disk.place}).`,
+    t`Choose the folder of this node, or an empty one. Nothing was changed.`,
   )
 }
 

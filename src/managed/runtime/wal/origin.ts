@@ -3,7 +3,7 @@
  * before any earlier segment is deleted. So a missing segment from the origin on is data loss, and a remaining earlier
  * one can be deleted.
  */
-import { fromJson, ok, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
+import { fromJson, ok, t, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
 import type { Disk } from '../ports'
 import { corrupt } from './failures'
 
@@ -29,7 +29,7 @@ export function readOrigin(disk: Disk): Result<Origin, 'corrupt'> {
   const bytes = disk.read(ORIGIN_FILE, ORIGIN_BYTES_MAX)
   if (bytes === null) return ok(FIRST_ORIGIN)
   const origin = parseOrigin(disk, bytes)
-  return origin ? ok(origin) : corrupt(ORIGIN_FILE, 'the file that says where it begins is not readable')
+  return origin ? ok(origin) : corrupt(ORIGIN_FILE, t`the file that says where it begins is not readable`)
 }
 
 function parseOrigin(disk: Disk, bytes: Uint8Array): Origin | undefined {

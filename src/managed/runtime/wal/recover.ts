@@ -5,7 +5,7 @@
  * that the bad one had been durable, which is corruption. See Alagappan et al., "Protocol-Aware Recovery for
  * Consensus-Based Storage", FAST 2018. The last batch has no successor, so the durability mark decides (mark.ts).
  */
-import { assert, ok, present, type Result } from '#core/base'
+import { assert, ok, present, t, type Result, type Translations } from '#core/base'
 import type { Disk, RecoveredRecord } from '../ports'
 import { corrupt } from './failures'
 import { FLAG_END, FLAG_SEAL, RECORD_HEADER_BYTES, readRecord, recordBytes } from './record'
@@ -65,22 +65,23 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
   let sealed = true
   for (const [index, sequence] of segments.entries()) {
     const name = segmentName(sequence)
-    if (sequence !== origin.segment + index) return corrupt(segmentName(origin.segment + index), 'a segment is missing')
+    if (sequence !== origin.segment + index)
+      return corrupt(segmentName(origin.segment + index), t`a segment is missing`)
     const file = present(disk.read(name), 'a file that is listed is there')
     const header = parseSegmentHeader(disk, file, sequence)
-    if (header === undefined) return corrupt(name, 'the header of a segment is not readable')
-    if (log !== undefined && header.log !== log) return corrupt(name, 'a segment belongs to another log')
+    if (header === undefined) return corrupt(name, t`the header of a segment is not readable`)
+    if (log !== undefined && header.log !== log) return corrupt(name, t`a segment belongs to another log`)
     if (file.length !== header.bytes)
-      return corrupt(name, `a segment has ${file.length} bytes instead of ${header.bytes}`)
+      return corrupt(name, t`a segment has ${file.length} bytes instead of ${header.bytes}`)
     if (!sealed) {
       // Preallocated and unused. A record in it would mean that the end of the previous segment was lost.
       if (nonZeroEnd(file, SEGMENT_HEADER_BYTES) === SEGMENT_HEADER_BYTES) continue
-      return corrupt(segmentName(sequence - 1), 'the end of a segment is missing, and a later segment holds records')
+      return corrupt(segmentName(sequence - 1), t`the end of a segment is missing, and a later segment holds records`)
     }
     // Every segment begins with a new batch.
     firstBatches.set(sequence, scan.batch + 1)
     const end = scanSegment(disk, file, sequence, scan)
-    if (typeof end === 'string') return corrupt(name, end)
+    if (!('sealed' in end)) return corrupt(name, end)
     sealed = end.sealed
     if (end.offset > SEGMENT_HEADER_BYTES)
       lastFlush = { segment: sequence, from: scan.from, data: file.subarray(scan.from, end.offset) }
@@ -89,12 +90,12 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
     onProgress?.()
   }
   const isNew = log === undefined && segments.length === 0 && origin.segment === FIRST_ORIGIN.segment
-  if (sealed && !isNew) return corrupt(segmentName(origin.segment + segments.length), 'the last segment is missing')
+  if (sealed && !isNew) return corrupt(segmentName(origin.segment + segments.length), t`the last segment is missing`)
   if (log !== undefined && tail !== null) {
     const mark = readMark(disk, log)
     if (!mark.ok) return mark
     if (mark.value > locationOf(tail.segment, tail.offset))
-      return corrupt(segmentName(tail.segment), `what follows byte ${tail.offset} was on the disk and is not valid`)
+      return corrupt(segmentName(tail.segment), t`what follows byte ${tail.offset} was on the disk and is not valid`)
   }
   const released = listed.filter((sequence) => sequence < origin.segment)
   return ok({ records: scan.records, origin, segments, released, firstBatches, tail, lastFlush, torn })
@@ -125,8 +126,8 @@ export function* readRecords(disk: Disk, found: Recovered): Generator<RecoveredR
   assert(left === 0, 'the records that were found are still there')
 }
 
-/** Scans up to the last valid record. A string result describes corruption. */
-function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan): SegmentEnd | string {
+/** Scans up to the last valid record. A text describes corruption. */
+function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan): SegmentEnd | Translations {
   let offset = SEGMENT_HEADER_BYTES
   for (;;) {
     const header = readRecord(disk.crc32, file, offset, sequence)
@@ -137,7 +138,7 @@ function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan)
     scan.batch = header.batch
     scan.ended = (header.flags & FLAG_END) !== 0
     if ((header.flags & FLAG_SEAL) !== 0) {
-      if (nonZeroEnd(file, next) > next) return `bytes follow the end of the segment, from ${next}`
+      if (nonZeroEnd(file, next) > next) return t`bytes follow the end of the segment, from ${next}`
       return { offset: next, sealed: true, dirtyTo: 0 }
     }
     scan.records += 1
@@ -146,7 +147,7 @@ function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan)
   const dirtyTo = nonZeroEnd(file, offset)
   const bad = scan.ended ? scan.batch + 1 : scan.batch
   const later = firstLaterBatch(disk, file, sequence, offset, dirtyTo, bad)
-  if (later !== undefined) return `the record at ${offset} is not valid, but a later flush at ${later} is`
+  if (later !== undefined) return t`the record at ${offset} is not valid, but a later flush at ${later} is`
   return { offset, sealed: false, dirtyTo }
 }
 

@@ -3,7 +3,7 @@
  * event loop turn. During a flush, later appends collect in the next batch. One flush runs at a time, so batches become
  * durable in order.
  */
-import { assert, present, type Failure, type Result } from '#core/base'
+import { assert, present, t, TextError, type Failure, type Result, type Text } from '#core/base'
 import type { Disk, LogRecord, RecordLocation, Storage, StorageFailureCode } from '../ports'
 import { Batch } from './batch'
 import { storageFailure } from './failures'
@@ -52,7 +52,7 @@ export interface WalStatistics {
 }
 
 /** A durable record did not read back as it was written: the process must end. */
-export class DamagedRead extends Error {
+export class DamagedRead extends TextError {
   override readonly name = 'DamagedRead'
 }
 
@@ -124,7 +124,9 @@ export class Wal implements Storage {
     const bytes = length <= WAL_LIMITS.recordBytesMax ? file.read(offset, RECORD_HEADER_BYTES + length) : undefined
     const read = bytes && readRecord(this.disk.crc32, bytes, 0, sequence, offset)
     if (!read)
-      throw new DamagedRead(`The record at ${offset} of ${segmentName(sequence)} does not read back as it was written.`)
+      throw new DamagedRead(
+        t`The record at ${offset} of ${segmentName(sequence)} does not read back as it was written.`,
+      )
     return { type: read.type, payload: bytes.subarray(RECORD_HEADER_BYTES) }
   }
 
@@ -214,7 +216,7 @@ export class Wal implements Storage {
           this.lastSegment = sequence
           this.earlyFailed = false
         } else if (early) this.earlyFailed = true
-        else this.fail(error, 'preparing a log segment')
+        else this.fail(error, t`preparing a log segment`)
         this.flush()
         this.finishIfIdle()
       },
@@ -311,7 +313,7 @@ export class Wal implements Storage {
     segment.writeDurably(data, batch.start, (error) => {
       this.flushing = null
       if (error !== null) {
-        this.fail(error, 'writing the log', batch)
+        this.fail(error, t`writing the log`, batch)
         return
       }
       this.flushMs.add(this.options.nowMs() - this.flushBegunMs)
@@ -319,7 +321,7 @@ export class Wal implements Storage {
         // The mark must advance before the batch is acknowledged.
         this.options.mark.advance(locationOf(batch.segment, batch.start + data.length))
       } catch (markError) {
-        this.fail(markError, 'writing the mark of the log', batch)
+        this.fail(markError, t`writing the mark of the log`, batch)
         return
       }
       this.flushed(batch, data.length)
@@ -343,7 +345,7 @@ export class Wal implements Storage {
   }
 
   /** Fails the log permanently: the disk's contents are unknown, and a retried fdatasync may falsely succeed. */
-  private fail(error: unknown, action: string, batch?: Batch): void {
+  private fail(error: unknown, action: Text, batch?: Batch): void {
     if (this.failure !== null) return
     const failure = storageFailure(error, action)
     this.failure = failure

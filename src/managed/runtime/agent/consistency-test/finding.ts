@@ -9,6 +9,7 @@ import {
   type ConsistencyTestPlan,
   type ConsistencyTestRequest,
 } from '#contract/consistency-test'
+import { localize, t } from '#core/base'
 import { checkLevel, timeline, type History, type Operation, type Value } from '#managed/core/checker'
 import { NS_PER_MS, type Recording } from './record'
 
@@ -91,15 +92,15 @@ export function findingOf(
     drawing: timeline(shown, wrong, LIMITS.columns).slice(-CONSISTENCY_TEST_LIMITS.shownMax),
   }
   const undecidedReason = [
-    sample.length === 0 && 'No write was completed.',
-    silent.length > 0 && `${silent.join(', ')} answered no read after the faults were undone.`,
+    sample.length === 0 && t`No write was completed.`,
+    silent.length > 0 && t`${silent.join(', ')} answered no read after the faults were undone.`,
     verdict === 'inconclusive' &&
       recording.lacksFinalReads &&
       consistency !== 'strong' &&
-      'Other faults keep the members from converging. Undo them, and probe again.',
+      t`Other faults keep the members from converging. Undo them, and probe again.`,
   ].find((each) => each !== false)
   if (verdict !== 'violated' && undecidedReason !== undefined)
-    return { finding: { ...finding, verdict: 'undecided', sentence: undecidedReason }, smallest }
+    return { finding: { ...finding, verdict: 'undecided', ...localize({ sentence: undecidedReason }) }, smallest }
   const weaker = levelsBelow(consistency).map((level) => ({
     level,
     verdict: VERDICTS[checkLevel(history, level).verdict],

@@ -9,7 +9,7 @@ import {
   type ConsistencyTestFinding,
   type ConsistencyTestPlan,
 } from '#contract/consistency-test'
-import { assert } from '#core/base'
+import { assert, localize, mapText, t, type Text } from '#core/base'
 import {
   checkBank,
   listAppendCheck,
@@ -41,7 +41,7 @@ export type Send = (transaction: Partial<Transaction>) => Promise<TransactionOut
 interface Verdict {
   readonly verdict: ConsistencyTestFinding['verdict']
   readonly check: string
-  readonly sentence: string | null
+  readonly sentence: Text | null
   readonly evidence: readonly Operation[]
 }
 
@@ -147,7 +147,7 @@ function checkLists(history: History): Verdict {
   const hasWrite = transactions.some(
     ({ operation, steps }) => operation.outcome === 'ok' && steps.some(({ kind }) => kind === 'append'),
   )
-  const undecidedReason = reason ?? (hasWrite ? null : 'No write was completed.')
+  const undecidedReason = reason ?? (hasWrite ? null : t`No write was completed.`)
   return { verdict: undecidedReason === null ? 'kept' : 'undecided', check, sentence: undecidedReason, evidence: [] }
 }
 
@@ -208,7 +208,7 @@ export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, reco
       return {
         verdict: hasWrite ? 'kept' : 'undecided',
         check,
-        sentence: hasWrite ? null : 'No write was completed.',
+        sentence: hasWrite ? null : t`No write was completed.`,
         evidence,
       }
     },
@@ -228,7 +228,7 @@ export function findingOfModel(
   const finding = {
     verdict,
     check,
-    sentence: sentence?.slice(0, LIMITS.sentenceCharactersMax) ?? null,
+    ...localize({ sentence: sentence && mapText(sentence, (each) => each.slice(0, LIMITS.sentenceCharactersMax)) }),
     drawing,
     smallest: [],
     sample: [],
@@ -237,7 +237,11 @@ export function findingOfModel(
   return {
     finding:
       verdict === 'kept' && !isRead
-        ? { ...finding, verdict: 'undecided', sentence: 'Some keys could not be read after the faults were undone.' }
+        ? {
+            ...finding,
+            verdict: 'undecided',
+            ...localize({ sentence: t`Some keys could not be read after the faults were undone.` }),
+          }
         : finding,
     smallest: evidence,
   }
