@@ -1,5 +1,6 @@
 /** The load generator: a separate process that reads from and writes to a managed cluster, as clients would. */
 import * as v from 'valibot'
+import type { Localized } from '#core/base'
 import { call, WRITES_DATA, stream } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'
@@ -48,7 +49,7 @@ export const loadSampleSchema = v.object({
 })
 export type LoadSample = Readonly<v.InferOutput<typeof loadSampleSchema>>
 
-export interface LoadState {
+export interface LoadState extends Localized<'reason'> {
   readonly clusterId: string
   readonly running: boolean
   readonly settings: LoadSettings

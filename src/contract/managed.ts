@@ -1,6 +1,6 @@
 /** Managed clusters of real processes: their lifecycle and active faults. */
 import * as v from 'valibot'
-import type { Failure } from '#core/base'
+import { t, type Failure, type Localized } from '#core/base'
 import {
   MEMBER_KINDS,
   PROTOCOL_NAMES,
@@ -57,7 +57,7 @@ export type OptionsErrorCode = (typeof OPTIONS_ERRORS)[number]
 /** An active Byzantine behaviour. */
 export type ByzantineBehaviour = Exclude<Behaviour, 'honest'>
 
-export interface ManagedNode {
+export interface ManagedNode extends Localized<'reason'> {
   readonly nodeId: string
   /** The kind that it was started as. Its current kind is in the members' observations. */
   readonly member: MemberKind
@@ -261,11 +261,11 @@ const newClusterSchema = v.pipe(
   }),
   v.check(
     ({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes),
-    'The protocol does not support this number of nodes.',
+    t`The protocol does not support this number of nodes.`,
   ),
   v.check(
     ({ protocol, options }) => options === undefined || protocolHasOptions(protocol ?? 'raft', options),
-    'The protocol does not support these options.',
+    t`The protocol does not support these options.`,
   ),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>

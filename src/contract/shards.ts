@@ -1,6 +1,6 @@
 /** The groups of a sharded cluster: their contents, and resharding. */
 import * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Failure, type Result, type Text } from '#core/base'
 import {
   GROUPS_MAX,
   optionNames,
@@ -22,10 +22,8 @@ export const SHARDS_MAX = GROUPS_MAX
 export const SHARD_NODES_MIN = REPLICAS
 export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
-export const THREE_PHASE_WARNING =
-  'Three-phase commit is for learning. During a partition, one group may commit what another aborts.'
-export const ALREADY_BALANCED_MESSAGE =
-  'Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.'
+export const THREE_PHASE_WARNING = t`Three-phase commit is for learning. During a partition, one group may commit what another aborts.`
+export const ALREADY_BALANCED_MESSAGE = t`Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.`
 
 export interface ShardedClusterSpec {
   readonly protocol: ProtocolName
@@ -46,28 +44,28 @@ export function checkShards({
   options,
   isOnHosts,
 }: ShardedClusterSpec): Result<undefined, 'invalid-input'> {
-  const refused = (message: string, hint: string) => fail('invalid-input', message, hint)
+  const refused = (message: Text, hint: Text) => fail('invalid-input', message, hint)
   if (shards === undefined)
     return commit === undefined
       ? ok()
-      : refused('Only a sharded cluster has a commit protocol.', `Specify from 1 to ${SHARDS_MAX} shards.`)
+      : refused(t`Only a sharded cluster has a commit protocol.`, t`Specify from 1 to ${SHARDS_MAX} shards.`)
   if (!Number.isInteger(shards) || shards < 1 || shards > SHARDS_MAX)
-    return refused('A cluster cannot have this number of shards.', `Set shards to a number from 1 to ${SHARDS_MAX}.`)
+    return refused(t`A cluster cannot have this number of shards.`, t`Set shards to a number from 1 to ${SHARDS_MAX}.`)
   if (PROTOCOLS[protocol].mayShard !== true)
     return refused(
-      `A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`,
-      'Choose the protocol raft, or leave the shards out.',
+      t`A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`,
+      t`Choose the protocol raft, or leave the shards out.`,
     )
   if (!Number.isInteger(nodes) || nodes < SHARD_NODES_MIN || nodes > SHARD_NODES_MAX) {
     return refused(
-      `A sharded cluster cannot have ${nodes} ${nodes === 1 ? 'node' : 'nodes'}.`,
-      `Set nodes to a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`,
+      nodes === 1 ? t`A sharded cluster cannot have ${nodes} node.` : t`A sharded cluster cannot have ${nodes} nodes.`,
+      t`Set nodes to a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`,
     )
   }
   if (commit === 'three-phase' && isOnHosts)
     return refused(
-      `${THREE_PHASE_WARNING} So only local clusters have it.`,
-      'Choose two-phase, or leave the hosts out.',
+      t`${THREE_PHASE_WARNING} So only local clusters have it.`,
+      t`Choose two-phase, or leave the hosts out.`,
     )
   return checkShardOptions(options)
 }
@@ -81,8 +79,11 @@ export function checkShardOptions({ prefer = [] }: ProtocolOptions = {}): Result
     ? ok()
     : fail(
         'invalid-input',
-        'A sharded cluster has no option prefer: each group has its own leader.',
-        'Use `quorate cluster transfer NODE --group GROUP`.',
+        t`A sharded cluster has no option prefer: each group has its own leader.`,
+        bySurface(
+          'Use `quorate cluster transfer NODE --group GROUP`.',
+          t`Transfer the leadership of each group instead.`,
+        ),
       )
 }
 

@@ -1,7 +1,7 @@
 /** What is being done to a managed cluster: it follows the cluster's runs, and holds the lock between consoles. */
 import { isOperationInProgress, type MemberStep, type Operation } from '#contract/managed-change'
 import { isRunning, type Run } from '#contract/plans'
-import { diff, fail, ok, type Failure, type Result } from '#core/base'
+import { diff, fail, ok, t, type Failure, type Result, type Text } from '#core/base'
 import type { Folder } from '../hosts'
 import { clearOlderJournal, readOlderJournal, type OlderJournal } from './older-journal'
 import { describeRun, hasProgress, type RunDetails } from './run-status'
@@ -11,14 +11,14 @@ export interface ActivityOptions {
   readonly isSharded: boolean
   readonly onChange: () => void
   /** Acquires or releases the lock. Returns the conflict with another console, or null. */
-  readonly setLock: (isHeld: boolean) => Promise<string | null>
+  readonly setLock: (isHeld: boolean) => Promise<Text | null>
 }
 
-const BUSY = fail('wrong-state', 'Another operation is in progress on this cluster.', 'Wait until it has finished.')
+const BUSY = fail('wrong-state', t`Another operation is in progress on this cluster.`, t`Wait until it has finished.`)
 const UNFINISHED = fail(
   'wrong-state',
-  'An earlier change of this cluster was interrupted and has not finished.',
-  'Start the cluster to resume it. Then try again.',
+  t`An earlier change of this cluster was interrupted and has not finished.`,
+  t`Start the cluster to resume it. Then try again.`,
 )
 
 /** One run, from its start or resumption in this console. */
@@ -123,7 +123,7 @@ export class Activity {
       if (this.isLocked || this.current === null) return ok(null)
       const conflict = await this.#options.setLock(true)
       this.isLocked = conflict === null
-      return conflict === null ? ok(null) : fail('wrong-state', conflict, 'Check its members, then try again.')
+      return conflict === null ? ok(null) : fail('wrong-state', conflict, t`Check its members, then try again.`)
     })
     this.#locking = locked
     return locked

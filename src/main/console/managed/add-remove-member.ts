@@ -1,5 +1,5 @@
 /** Starts a node and adds it to the group, or removes it from the group and deletes it. */
-import type { Result } from '#core/base'
+import { t, textOf, type Result } from '#core/base'
 import { fail, ok, present } from '#core/base'
 import type { MemberChange, MemberKind } from '#managed/core/machine'
 import { PROTOCOLS, soleHolders } from '#managed/core/protocols'
@@ -40,7 +40,7 @@ export async function startJoiningNode(
   const room = checkRoom(cluster)
   if (!room.ok) return room
   if (nodeId !== nextNodeId(cluster))
-    return fail('wrong-state', `The addition of ${nodeId} was rolled back.`, 'Add another node.')
+    return fail('wrong-state', t`The addition of ${nodeId} was rolled back.`, t`Add another node.`)
   const { host } = place ?? leastLoadedHost(file.nodes)
   const port = await choosePort({ nodeId, ...(host && { host }) }, file, options.clusters(), options.hostOf)
   if (!port.ok) return port
@@ -87,7 +87,7 @@ export async function startJoiningNode(
 export const checkRoom = ({ file }: Cluster): Result<null, 'too-many'> =>
   file.nodes.length < MANAGED_LIMITS.nodesMax
     ? ok(null)
-    : fail('too-many', `A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, 'Remove one first.')
+    : fail('too-many', t`A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, t`Remove one first.`)
 
 /** Returns the cluster's host with the fewest members, to minimize the impact of losing a host. */
 function leastLoadedHost(nodes: ClusterFile['nodes']): Pick<ClusterFileMember, 'host'> {
@@ -116,7 +116,7 @@ export async function addMember(
   const diverged = cluster.file.nodes.flatMap((each) => (each.lackedBy && cluster.node(each.nodeId)) || [])
   for (const node of diverged) {
     const stopped = await node.stop()
-    if (!stopped.ok) return fail('wrong-state', stopped.error.message, stopped.error.hint)
+    if (!stopped.ok) return fail('wrong-state', textOf(stopped.error, 'message'), textOf(stopped.error, 'hint'))
   }
   const started = await startJoiningNode(cluster, nodeId, kind, place)
   if (!started.ok) return started
@@ -176,7 +176,7 @@ export const removalOf = (cluster: Cluster, id: string, acceptLoss = false): Mem
 
 export async function removeMember(cluster: Cluster, nodeId: string, acceptLoss = false): Promise<MemberChangeResult> {
   if (cluster.file.nodes.length === 1)
-    return fail('group-refused', 'The only node cannot be removed.', 'Delete the cluster instead.')
+    return fail('group-refused', t`The only node cannot be removed.`, t`Delete the cluster instead.`)
   const request = async (): Promise<Result<null, ControlCode>> => {
     const result = await cluster.control({
       kind: 'change-members',

@@ -7,6 +7,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as v from 'valibot'
 import type { Log } from '#contract/ports'
+import { t } from '#core/base'
 import { unreachableObservation, type NodeObservation } from '#core/observation'
 import { samplesOfLag, type Thresholds } from '#core/observe'
 import { consoleEvent, GAP_EVENT_MIN_MS, recordedEvent } from '../clusters/events'
@@ -186,7 +187,7 @@ export class Backfill {
         unreachableObservation(
           { ...identityOf(clusterId, member), atMs: fromMs + 1 },
           'unknown',
-          'Its host has no record of this time.',
+          t`Its host has no record of this time.`,
         ),
       ),
     )

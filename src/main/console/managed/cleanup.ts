@@ -1,5 +1,5 @@
 /** Removes a cluster's processes and files from its hosts, or reports the hosts where some may remain. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, listed, ok, t, textOf, type Result } from '#core/base'
 import { hasLogMarkFolder, logMarkFolderOf } from '#contract/agent'
 import type { HostCode, HostSpec } from '../hosts'
 import { withTimeoutOr } from '../platform/time/with-timeout'
@@ -14,7 +14,7 @@ const withCleanupTimeout = (name: string, work: Promise<CleanupResult>): Promise
   withTimeoutOr<CleanupResult>(
     work,
     MANAGED_LIMITS.clearTimeoutMs,
-    fail('unreachable', `${name} did not respond in time.`),
+    fail('unreachable', t`${name} did not respond in time.`),
   )
 
 /** Returns the hosts that still hold a member removed from the cluster. */
@@ -50,14 +50,9 @@ export async function stopOnHosts(
   )
   const unreached = specs.filter((_, i) => results[i]?.ok === false)
   const failed = results.find((each) => !each.ok)
-  const message = `Members on ${unreached.map(({ name }) => name).join(', ')} may still run. ${failed?.error.message}`
-  return {
-    unreached,
-    stopped:
-      failed === undefined
-        ? ok(null)
-        : fail(failed.error.code, message, 'Stop the cluster again once the host is back.'),
-  }
+  if (failed === undefined) return { unreached, stopped: ok(null) }
+  const message = t`Members on ${listed(unreached.map(({ name }) => name))} may still run. ${textOf(failed.error, 'message')}`
+  return { unreached, stopped: fail(failed.error.code, message, t`Stop the cluster again once the host is back.`) }
 }
 
 /**

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { readFile, readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
 import * as v from 'valibot'
-import type { Result } from '#core/base'
+import { t, textOf, type Result, type Text, type Translations } from '#core/base'
 import { decodeText, fail, ok } from '#core/base'
 import { MEMBER_KINDS } from '#managed/core/machine'
 import { PROTOCOL_NAMES, type ProtocolOptions } from '#managed/core/protocols'
@@ -153,10 +153,10 @@ export function parseClusterFile(content: unknown): ClusterFile | null {
 const anyKindSchema = v.object({ name: clusterName, protocol: v.pipe(v.string(), v.regex(/^[\w .+-]{1,64}$/)) })
 
 /** Describes a cluster of a kind unknown to this console. Returns null for any other content. */
-export function unknownKindMessage(content: unknown): string | null {
+export function unknownKindMessage(content: unknown): Translations | null {
   const parsed = v.safeParse(anyKindSchema, content)
   if (!parsed.success || [...PROTOCOL_NAMES, SHARDED_PROTOCOL].includes(parsed.output.protocol)) return null
-  return `${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not support. A newer Quorate created it.`
+  return t`${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not support. A newer Quorate created it.`
 }
 
 /** Marks exactly these members as lost. A non-empty list starts a forced recovery. */
@@ -190,7 +190,7 @@ export const readOnlyFolder = (folder: Folder): Folder => ({
   ...folder,
   write: () => Promise.resolve(ok(null)),
   remove: () => Promise.resolve(ok(null)),
-  makeKey: () => Promise.resolve(fail('start-failed', `${folder.path()} is open for reading only.`)),
+  makeKey: () => Promise.resolve(fail('start-failed', t`${folder.path()} is open for reading only.`)),
   protect: async (file) => ok((await folder.readPrivate(file)) === null ? 'missing' : 'private'),
 })
 
@@ -206,24 +206,24 @@ export const writeClusterFile = (home: Folder, file: ClusterFile): Promise<Resul
 export interface FoundClusters {
   readonly files: readonly ClusterFile[]
   /** Folders with an unusable cluster.json, or the root folder itself, with the reason. They are left untouched. */
-  readonly unreadable: readonly { readonly directory: string; readonly reason: string }[]
+  readonly unreadable: readonly { readonly directory: string; readonly reason: Text }[]
 }
 
 export async function readClusterFiles(root: string): Promise<FoundClusters> {
   const files: ClusterFile[] = []
-  const unreadable: { directory: string; reason: string }[] = []
+  const unreadable: { directory: string; reason: Text }[] = []
   const entries = await readdir(root, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
     // An unreadable folder must not be treated as empty.
     if (error.code !== 'ENOENT')
-      unreadable.push({ directory: root, reason: `The directory could not be read: ${error.code ?? error.message}.` })
+      unreadable.push({ directory: root, reason: t`The directory could not be read: ${error.code ?? error.message}.` })
     return []
   })
   for (const entry of entries.filter((each) => each.isDirectory())) {
     const directory = path.join(root, entry.name)
     const read = await readClusterFile(directory)
-    if (!read.ok) unreadable.push({ directory, reason: read.error.message })
+    if (!read.ok) unreadable.push({ directory, reason: textOf(read.error, 'message') })
     else if (read.value.clusterId !== entry.name)
-      unreadable.push({ directory, reason: `It identifies itself as cluster ${read.value.clusterId}.` })
+      unreadable.push({ directory, reason: t`It identifies itself as cluster ${read.value.clusterId}.` })
     else files.push(read.value)
   }
   return { files: files.sort((a, b) => a.createdAtMs - b.createdAtMs), unreadable }
@@ -253,18 +253,19 @@ export function sandboxTest(root: string): (clusterId: string) => boolean {
 async function readClusterFile(directory: string): Promise<Result<ClusterFile, 'unreadable'>> {
   try {
     const file = path.join(directory, FILE)
-    if ((await stat(file)).size > MANAGED_LIMITS.clusterFileBytesMax) return fail('unreadable', `${FILE} is too large.`)
+    if ((await stat(file)).size > MANAGED_LIMITS.clusterFileBytesMax)
+      return fail('unreadable', t`${FILE} is too large.`)
     const text = decodeText(await readFile(file), FILE)
-    if (!text.ok) return fail('unreadable', text.error.message)
+    if (!text.ok) return fail('unreadable', textOf(text.error, 'message'))
     const content: unknown = JSON.parse(text.value)
     const parsed = parseClusterFile(content)
     return parsed === null
-      ? fail('unreadable', unknownKindMessage(content) ?? `${FILE} has unexpected content.`)
+      ? fail('unreadable', unknownKindMessage(content) ?? t`${FILE} has unexpected content.`)
       : ok(parsed)
   } catch (error) {
     return fail(
       'unreadable',
-      `${FILE} could not be read: ${error instanceof SyntaxError ? 'it is not JSON' : String((error as NodeJS.ErrnoException).code)}.`,
+      t`${FILE} could not be read: ${error instanceof SyntaxError ? t`it is not JSON` : String((error as NodeJS.ErrnoException).code)}.`,
     )
   }
 }

@@ -1,4 +1,5 @@
 /** Builds the cluster state shown in the window and the CLI. */
+import { localize, t, type Text } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { optionsOf } from '#managed/core/protocols'
 import type { ActiveFault, ManagedNode, ManagedClusterState } from '#contract/managed'
@@ -25,23 +26,23 @@ function withReachability(node: ManagedNode, last: NodeObservation | undefined):
   if (node.host === undefined || node.state !== 'running' || !isUnresponsive(last)) return node
   const reason =
     last?.unreachedHost === undefined
-      ? `It is not responding on ${node.host}.`
-      : `It may still run: ${last.unreachedHost} is unreachable.`
-  return { ...node, state: 'unknown', reason }
+      ? t`It is not responding on ${node.host}.`
+      : t`It may still run: ${last.unreachedHost} is unreachable.`
+  return { ...node, state: 'unknown', ...localize({ reason }) }
 }
 
 /** Returns why a member of a stopped cluster may still be running, or null if its host confirmed the stop. */
 export const unconfirmedStop = (
   { file, phase }: Pick<DescribableCluster, 'file' | 'phase'>,
   host: string | undefined,
-): string | null =>
-  phase === 'stopped' && file.unreached?.some(({ name }) => name === host)
-    ? `It may still run: ${host} was unreachable when the cluster was stopped.`
+): Text | null =>
+  host !== undefined && phase === 'stopped' && file.unreached?.some(({ name }) => name === host)
+    ? t`It may still run: ${host} was unreachable when the cluster was stopped.`
     : null
 
 function withUnconfirmedStop(node: ManagedNode, cluster: DescribableCluster): ManagedNode {
   const reason = unconfirmedStop(cluster, node.host)
-  return reason === null ? node : { ...node, state: 'unknown', reason }
+  return reason === null ? node : { ...node, state: 'unknown', ...localize({ reason }) }
 }
 
 export function describeCluster(

@@ -1,6 +1,6 @@
 /** A managed cluster: its nodes, and the injection and removal of faults. */
 import { randomUUID } from 'node:crypto'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, listed, localize, ok, t, type Result } from '#core/base'
 import type { Control, ProtocolName } from '#managed/core/machine'
 import { hasConfigurationGroup, optionChanges, PROTOCOLS, type ProtocolOptions } from '#managed/core/protocols'
 import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } from '#contract/agent'
@@ -96,11 +96,14 @@ export class Cluster {
       .filter(({ nodeId, isStateUnknown }) => isStateUnknown || this.latest.get(nodeId)?.reachability === 'tunnel-down')
     if (nodes.length === 0) return null
     const hosts = new Set(nodes.map(({ nodeId, host }) => this.latest.get(nodeId)?.unreachedHost ?? host.name))
-    const message = `The state of ${nodes.map(({ nodeId }) => nodeId).join(', ')} is unknown: the console does not reach ${[...hosts].join(', ')}.`
+    const message = t`The state of ${listed(nodes.map(({ nodeId }) => nodeId))} is unknown: the console does not reach ${listed([...hosts])}.`
     return fail(
       'wrong-state',
       message,
-      'Try again once the connection is back. `quorate ssh-debug HOST` shows where it fails.',
+      joined(
+        t`Try again once the connection is back.`,
+        bySurface('`quorate ssh-debug HOST` shows where it fails.', t`The Hosts page shows where it fails.`),
+      ),
     )
   }
 
@@ -108,10 +111,10 @@ export class Cluster {
    * Returns the error for a change requested while the phase is not 'running'. `hint` applies if the cluster is known
    * not to be running.
    */
-  notRunningError(hint = 'Start it first.'): WrongState {
+  notRunningError(hint = t`Start it first.`): WrongState {
     return (
       (this.phase === 'starting' ? this.unknownStateError() : null) ??
-      fail('wrong-state', 'The cluster is not running.', hint)
+      fail('wrong-state', t`The cluster is not running.`, hint)
     )
   }
 
@@ -206,7 +209,7 @@ export class Cluster {
       this,
       [...this.nodes.values()].map(({ node }) => node),
     )
-    if (this.phase !== 'starting') return fail('start-failed', 'The cluster was stopped while it started.')
+    if (this.phase !== 'starting') return fail('start-failed', t`The cluster was stopped while it started.`)
     const failed = results.find((result) => !result.ok)
     if (failed && results.every((result) => !result.ok) && !results.some(failedOnHostAccess)) {
       await this.stop()
@@ -256,9 +259,9 @@ export class Cluster {
 
   async act(nodeId: string, action: NodeAction): Promise<Result<null, NodeActionCode | 'not-found'>> {
     const node = this.nodes.get(nodeId)?.node
-    if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
+    if (!node) return fail('not-found', t`There is no node ${nodeId} in this cluster.`)
     if (this.currentPhase !== 'running' && this.currentPhase !== 'starting')
-      return this.notRunningError('Start the cluster first.')
+      return this.notRunningError(t`Start the cluster first.`)
     const unknownState = action === 'start' ? null : this.unknownStateError([nodeId])
     if (unknownState !== null) return unknownState
     if (action === 'start' && node.state === 'paused') return node.resume()
@@ -269,13 +272,14 @@ export class Cluster {
     if (this.faults.length >= MANAGED_LIMITS.faultsMax) {
       return fail(
         'too-many',
-        `${MANAGED_LIMITS.faultsMax} link faults are already active.`,
-        'Clear some of them first.',
+        t`${MANAGED_LIMITS.faultsMax} link faults are already active.`,
+        t`Clear some of them first.`,
       )
     }
     const unknownNode = nodesInFault(fault).find((each) => !this.nodes.has(each))
-    if (unknownNode !== undefined) return fail('not-found', `There is no node ${unknownNode} in this cluster.`)
-    if (fault.kind === 'link' && fault.from === fault.to) return fail('invalid-input', 'A link has two different ends.')
+    if (unknownNode !== undefined) return fail('not-found', t`There is no node ${unknownNode} in this cluster.`)
+    if (fault.kind === 'link' && fault.from === fault.to)
+      return fail('invalid-input', t`A link has two different ends.`)
     const active: ActiveLinkFault = { id: `fault-${randomUUID()}`, fault, sinceMs: this.options.nowMs() }
     this.setFaults([...this.faults, active])
     return ok({ faultId: active.id })
@@ -289,14 +293,14 @@ export class Cluster {
     behaviour: Behaviour,
   ): Result<null, 'not-found' | 'protocol-unsupported' | 'wrong-state'> {
     const node = this.nodes.get(nodeId)?.node
-    if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
+    if (!node) return fail('not-found', t`There is no node ${nodeId} in this cluster.`)
     if (!PROTOCOLS[this.protocol].toleratesByzantine)
       return fail(
         'protocol-unsupported',
-        'Only members of a PBFT cluster can be made Byzantine: the other protocols assume honest members.',
-        'Create a PBFT cluster to see Byzantine faults tolerated.',
+        t`Only members of a PBFT cluster can be made Byzantine: the other protocols assume honest members.`,
+        t`Create a PBFT cluster to see Byzantine faults tolerated.`,
       )
-    if (this.currentPhase !== 'running') return this.notRunningError('Start the cluster first.')
+    if (this.currentPhase !== 'running') return this.notRunningError(t`Start the cluster first.`)
     if (behaviour === 'honest') this.lies.delete(nodeId)
     else this.lies.set(nodeId, { lie: behaviour, sinceMs: this.options.nowMs() })
     node.applyBehaviour()
@@ -306,9 +310,9 @@ export class Cluster {
 
   /** Discards the proofs against a node, after it was repaired or its key is no longer compromised. */
   trust(nodeId: string): Result<null, 'not-found' | 'wrong-state'> {
-    if (!this.nodes.has(nodeId)) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
+    if (!this.nodes.has(nodeId)) return fail('not-found', t`There is no node ${nodeId} in this cluster.`)
     if (this.lies.has(nodeId))
-      return fail('wrong-state', `${nodeId} still has an injected Byzantine fault.`, 'Clear that fault first.')
+      return fail('wrong-state', t`${nodeId} still has an injected Byzantine fault.`, t`Clear that fault first.`)
     const trusted = this.proofs.trust(nodeId)
     if (!trusted.ok) return trusted
     for (const { node, poll } of this.nodes.values()) {
@@ -326,7 +330,7 @@ export class Cluster {
       return ok(null)
     }
     const remaining = this.faults.filter((each) => each.id !== faultId)
-    if (remaining.length === this.faults.length) return fail('not-found', 'This fault is no longer active.')
+    if (remaining.length === this.faults.length) return fail('not-found', t`This fault is no longer active.`)
     this.setFaults(remaining)
     return ok(null)
   }
@@ -508,7 +512,9 @@ export class Cluster {
     const unconfirmedReason =
       reported.reachability === 'stopped' ? unconfirmedStop(this, this.placementOf(reported.nodeId).host?.name) : null
     this.options.onObservation(
-      unconfirmedReason === null ? observation : { ...observation, reachability: 'unknown', reason: unconfirmedReason },
+      unconfirmedReason === null
+        ? observation
+        : { ...observation, reachability: 'unknown', ...localize({ reason: unconfirmedReason }) },
     )
     this.syncNodesFromObservations()
   }
@@ -526,7 +532,7 @@ export class Cluster {
 
   private async undoNodeFault(nodeId: string): Promise<Result<null, LifecycleCode | 'not-found'>> {
     const node = this.nodes.get(nodeId)?.node
-    if (!node || this.currentPhase !== 'running') return fail('not-found', 'This fault is no longer active.')
+    if (!node || this.currentPhase !== 'running') return fail('not-found', t`This fault is no longer active.`)
     return this.revive(node)
   }
 
@@ -576,7 +582,7 @@ async function startMembers(
         wasRunning &&
         (await withTimeoutOr(starting, MANAGED_LIMITS.takeUpTimeoutMs, null)) === null &&
         host.route?.connectedAtMs === -Infinity
-      return isUnresponsive ? [fail('unreachable', `${host.name} has not responded yet.`)] : starting
+      return isUnresponsive ? [fail('unreachable', t`${host.name} has not responded yet.`)] : starting
     }),
   )
   return started.flat()

@@ -5,7 +5,7 @@
 import type { ManagedMemberChange, MemberChanged, OptionsErrorCode, OptionsPlan } from '#contract/managed'
 import type { Operation } from '#contract/managed-change'
 import type { ShardChange, ShardsErrorCode, ShardsPlan } from '#contract/shards'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { ProtocolOptions } from '#managed/core/protocols'
 import type { HostSpec } from '../hosts'
 import type { Operations } from '../operations'
@@ -112,7 +112,7 @@ export class ManagedCommands {
     trackRunningPlan(cluster)
     const { operation, current } = cluster.operations
     if (operation?.phase !== 'running' || operation.kind !== kind)
-      return fail('wrong-state', 'No such operation is in progress.', 'Check its outcome.')
+      return fail('wrong-state', t`No such operation is in progress.`, t`Check its outcome.`)
     if (current === null) cluster.operations.show({ ...operation, phase: 'cancelling' })
     else {
       current.report({ isCancelling: true })

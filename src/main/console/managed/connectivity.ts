@@ -2,7 +2,7 @@
  * Checks connectivity between all hosts before members start on them. A firewall between two hosts would otherwise look
  * like a broken cluster.
  */
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, listed, ok, t, type Result } from '#core/base'
 import type { HostCode } from '../hosts'
 import type { ClusterFileMember, HostOf } from './cluster-file'
 
@@ -33,15 +33,18 @@ export async function checkConnectivity(
         ...(await from.checkReachability(to.address, port)),
       })),
     )
-    const blocked = results
-      .filter(({ why }) => why !== null)
-      .map(({ from, to, port, why }) => `${from.name} to ${to.name} (${to.address} port ${port}): ${why}`)
+    const blocked = results.flatMap(({ from, to, port, why }) =>
+      why === null ? [] : t`${from.name} to ${to.name} (${to.address} port ${port}): ${why}`,
+    )
     return blocked.length === 0
       ? ok(Math.max(0, ...results.map(({ tookMs }) => tookMs)))
       : fail(
           'unreachable',
-          `These hosts cannot reach each other. ${blocked.join('; ')}.`,
-          'Open these ports between them, or specify the addresses that they use among themselves: --hosts db1=10.0.0.5',
+          t`These hosts cannot reach each other. ${listed(blocked, 'clauses')}.`,
+          bySurface(
+            'Open these ports between them, or specify the addresses that they use among themselves: --hosts db1=10.0.0.5',
+            t`Open these ports between them, or specify the addresses that they use among themselves.`,
+          ),
         )
   } finally {
     await Promise.all(members.map((each) => hostOf(each).holdPort(each.port, false)))

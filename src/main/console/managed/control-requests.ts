@@ -1,5 +1,5 @@
 /** Sends an operator's control request to the leader, follows leader changes, and reports the outcome. */
-import type { Failure, Result } from '#core/base'
+import { t, type Failure, type Result, type Text } from '#core/base'
 import { fail, ok } from '#core/base'
 import type { ControlOutcome } from '#managed/core/machine'
 import { AGENT_LIMITS, type GroupControl } from '#contract/agent'
@@ -36,10 +36,10 @@ interface PendingRequest {
   settle(outcome: ControlOutcome): void
 }
 
-const UNKNOWN_REASONS: Readonly<Record<Extract<ControlOutcome, { kind: 'unknown' }>['why'], string>> = {
-  'leadership-lost': 'leadership was lost meanwhile',
-  stopped: 'the process exited meanwhile',
-  'timed-out': 'the request timed out',
+const UNKNOWN_REASONS: Readonly<Record<Extract<ControlOutcome, { kind: 'unknown' }>['why'], Text>> = {
+  'leadership-lost': t`leadership was lost meanwhile`,
+  stopped: t`the process exited meanwhile`,
+  'timed-out': t`the request timed out`,
 }
 
 export class ControlRequests {
@@ -80,8 +80,8 @@ export class ControlRequests {
       if (performance.now() >= endMs) {
         return fail(
           'no-leader',
-          'The cluster has no leader to carry out the request.',
-          'Wait until a leader is elected, or bring members back.',
+          t`The cluster has no leader to carry out the request.`,
+          t`Wait until a leader is elected, or bring members back.`,
         )
       }
       await sleep(MANAGED_LIMITS.leaderSearchEveryMs)
@@ -112,18 +112,18 @@ function toResult(outcome: ControlOutcome, { kind }: GroupControl['control']): R
     case 'refused':
       // The membership is already as requested; an earlier console may have made the same request.
       if (outcome.code === 'nothing-to-do' && kind === 'change-members') return ok(null)
-      if (outcome.code === 'no-such-member') return fail('no-such-member', outcome.message, 'Check the member list.')
+      if (outcome.code === 'no-such-member') return fail('no-such-member', outcome.message, t`Check the member list.`)
       if (outcome.code === 'change-in-flight' || outcome.code === 'not-ready') {
-        const refusal = fail('group-refused', outcome.message, 'Try again in a moment.')
+        const refusal = fail('group-refused', outcome.message, t`Try again in a moment.`)
         transientRefusals.add(refusal.error)
         return refusal
       }
-      return fail('group-refused', outcome.message, 'Nothing was changed.')
+      return fail('group-refused', outcome.message, t`Nothing was changed.`)
     case 'unknown':
       return fail(
         'unknown-outcome',
-        `It was started, and its outcome is unknown: ${UNKNOWN_REASONS[outcome.why]}.`,
-        'Check the status of the members before you try again.',
+        t`It was started, and its outcome is unknown: ${UNKNOWN_REASONS[outcome.why]}.`,
+        t`Check the status of the members before you try again.`,
       )
     case 'not-leader':
       return null

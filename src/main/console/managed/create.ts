@@ -1,6 +1,6 @@
 /** Creates a cluster: places its members and writes the files they need. */
 import { randomUUID } from 'node:crypto'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, textOf, type Result } from '#core/base'
 import type { ProtocolName } from '#managed/core/machine'
 import type { ShardTable } from '#core/observation'
 import { PROTOCOLS, type ProtocolOptions } from '#managed/core/protocols'
@@ -73,7 +73,7 @@ export async function planCluster(
   )
   return table.ok
     ? ok({ ...file, founders: members, nodes: members, shards: { firstTable: table.value } })
-    : fail('start-failed', table.error.message, table.error.hint)
+    : fail('start-failed', textOf(table.error, 'message'), textOf(table.error, 'hint'))
 }
 
 export async function provisionCluster(

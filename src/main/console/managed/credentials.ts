@@ -4,7 +4,7 @@
  * unusable credentials, as in a cluster from an earlier version, are issued at cluster start. Signing keys are
  * generated once, at creation, because peers identify a member by its key.
  */
-import type { Result } from '#core/base'
+import { t, type Result } from '#core/base'
 import { fail, ok, present } from '#core/base'
 import { KEY_FILE, newAuthority, parseCredentials, readAuthority, type Authority } from '#trust/credentials'
 import type { Folder, HostCode } from '../hosts'
@@ -57,8 +57,8 @@ export async function ensureMemberCredentials(
   if (authority !== null) return certify(authority, clusterId, 'peer', member)
   return fail(
     'start-failed',
-    `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
-    'Stop the whole cluster and start it again: new keys are then generated.',
+    t`The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
+    t`Stop the whole cluster and start it again: new keys are then generated.`,
   )
 }
 
@@ -80,8 +80,8 @@ export async function ensureLoadCredentials(
   if (authority === null)
     return fail(
       'start-failed',
-      `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
-      'Stop the whole cluster and start it again: new keys are then generated.',
+      t`The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
+      t`Stop the whole cluster and start it again: new keys are then generated.`,
     )
   const signingKey = await home.readPrivate(CLIENT_KEY_FILE)
   const written = signingKey === null ? ok(null) : await folder.write(CLIENT_KEY_FILE, signingKey)

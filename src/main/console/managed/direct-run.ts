@@ -1,5 +1,5 @@
 /** Starts the run of a direct call, and waits for the result that the call returns. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { Operations } from '../operations'
 import type { DirectRequest } from '../operations/planner'
 import { waitUntil } from '../platform/time/wait'
@@ -7,8 +7,8 @@ import type { ActiveRun } from './activity'
 import type { Cluster } from './cluster'
 import { failureOf, hasProgress, kindOf } from './run-status'
 
-export const RETRY_HINT = 'Check the members. Request it again if it did not complete.'
-export const INTERRUPTED = fail('unknown-outcome', 'The console exited during this operation.', RETRY_HINT)
+export const RETRY_HINT = t`Check the members. Request it again if it did not complete.`
+export const INTERRUPTED = fail('unknown-outcome', t`The console exited during this operation.`, RETRY_HINT)
 
 export async function runDirectly(
   cluster: Cluster,
@@ -19,7 +19,7 @@ export async function runDirectly(
   if (!started.ok) return started
   if ('refusal' in started.value) {
     const { code, message, advice } = started.value.refusal
-    return fail(code === 'read-only' ? code : 'wrong-state', message.en, advice?.en)
+    return fail(code === 'read-only' ? code : 'wrong-state', message, advice)
   }
   const { latest } = cluster.operations
   return latest?.run.plan.id === started.value.run.plan.id ? ok(latest) : INTERRUPTED

@@ -1,5 +1,5 @@
 /** Handlers of contract/managed.ts and contract/load.ts. */
-import { confirmsName, type Result } from '#core/base'
+import { confirmsName, t, textOf, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import type { ClusterInfo } from '#contract/clusters'
 import type { InputOf } from '#contract/define'
@@ -59,7 +59,7 @@ export function managedClusterInfo({ clusterId, name, createdAtMs, running, prot
 }
 
 const nameTaken = (name: string) =>
-  fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
+  fail('name-taken', t`A cluster named ${name} already exists.`, t`Choose another name.`)
 
 /** Starts a cluster and reports a failure as a notice, because no caller waits for the result. */
 export async function startAndReport(
@@ -79,7 +79,7 @@ export async function startAndReport(
         consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }),
       )
   } else if (!wasRunning || !isHostAccessError(started.error.code))
-    notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
+    notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: textOf(started.error, 'message') })
   return started
 }
 
@@ -271,7 +271,7 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (!confirmsName(name, known.name))
-        return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
+        return fail('name-mismatch', t`The name given is not the name of this cluster.`, t`Its name is ${known.name}.`)
       const removed = await managed.remove(clusterId)
       if (!removed.ok) return removed
       onDeleted(clusterId)
@@ -371,7 +371,7 @@ const outcomeRecorder =
           MEMBERS_CHANGED,
           unknownKey,
           { ...context, severity: 'warning' },
-          { reason: outcome.error.message },
+          { reason: textOf(outcome.error, 'message') },
         ),
       )
   }
@@ -468,12 +468,12 @@ function memberHandlers(options: ManagedHandlersOptions): MemberHandlers {
     'sandbox.restartTerms': ({ clusterId, name }, { caller }) =>
       confirmsName(name, registry.get(clusterId)?.name ?? '')
         ? commandsOf(caller).restartTerms(clusterId)
-        : fail('name-mismatch', 'The name given is not the name of this cluster.'),
+        : fail('name-mismatch', t`The name given is not the name of this cluster.`),
     'sandbox.recover': async ({ clusterId, name }, { caller }) => {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (!confirmsName(name, known.name))
-        return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
+        return fail('name-mismatch', t`The name given is not the name of this cluster.`, t`Its name is ${known.name}.`)
       const done = await commandsOf(caller).recover(clusterId)
       return done.ok ? ok({ nodeId: done.value.nodeId, ...(done.value.losses && { losses: done.value.losses }) }) : done
     },
@@ -500,7 +500,7 @@ export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof l
       return started
     },
     'load.adjust': ({ clusterId, settings }) =>
-      managed.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', 'No load is running on this cluster.'),
+      managed.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', t`No load is running on this cluster.`),
     'load.stop': async ({ clusterId }) => {
       if (!managed.loadGenerator(clusterId)?.state().running) return ok(null)
       await managed.loadGenerator(clusterId)?.stop()
@@ -509,7 +509,7 @@ export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof l
     },
     'load.watch': ({ clusterId }, sink) => {
       const state = managed.loadGenerator(clusterId)?.state()
-      return watch(state ? ok(state) : fail('not-found', 'This is not a local cluster.'), loads, clusterId, (each) =>
+      return watch(state ? ok(state) : fail('not-found', t`This is not a local cluster.`), loads, clusterId, (each) =>
         sink.push(each),
       )
     },
@@ -523,7 +523,7 @@ function watch<State extends { readonly clusterId: string }>(
   clusterId: string,
   push: (state: State) => void,
 ): Result<() => void, 'not-found'> {
-  if (!now.ok) return fail('not-found', now.error.message)
+  if (!now.ok) return fail('not-found', textOf(now.error, 'message'))
   push(now.value)
   return ok(
     topic.subscribe((state) => {

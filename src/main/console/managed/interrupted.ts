@@ -1,5 +1,5 @@
 /** Resumes or ends the change that an earlier console left unfinished, once the cluster has started. */
-import { fail, type Failure } from '#core/base'
+import { fail, t, type Failure } from '#core/base'
 import { MEMBER_KINDS } from '#managed/core/machine'
 import type { Operation } from '#contract/managed-change'
 import type { Operations } from '../operations'
@@ -16,7 +16,7 @@ import { directUpgrade } from './verbs/restart'
 
 const UNREADABLE = fail(
   'unknown-outcome',
-  'A change of this cluster was interrupted, and its record (operation.json) cannot be read.',
+  t`A change of this cluster was interrupted, and its record (operation.json) cannot be read.`,
   RETRY_HINT,
 )
 

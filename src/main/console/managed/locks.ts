@@ -1,4 +1,5 @@
 /** Cluster locks. Several consoles may manage one cluster; its hosts decide which one may change it. */
+import { t, type Text } from '#core/base'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { hostsOf } from './cluster-file'
 import { MANAGED_LIMITS } from './limits'
@@ -22,12 +23,14 @@ async function setLock({ file, options }: ClusterContext, name: string, isHeld: 
  * Acquires the operation lock, or releases it if `isHeld` is false. Returns why the cluster cannot be changed now, or
  * null.
  */
-export async function setOperationLock(cluster: ClusterContext, isHeld: boolean): Promise<string | null> {
+export async function setOperationLock(cluster: ClusterContext, isHeld: boolean): Promise<Text | null> {
   if (!isHeld) await cluster.options.awaitPublished()
   const isGranted = await setLock(cluster, cluster.file.clusterId, isHeld)
   if (!isHeld || (isGranted && !(await cluster.options.syncFromManifests()))) return null
   void setOperationLock(cluster, false)
-  return isGranted ? 'Another console has changed this cluster meanwhile.' : 'Another console is changing this cluster.'
+  return isGranted
+    ? t`Another console has changed this cluster meanwhile.`
+    : t`Another console is changing this cluster.`
 }
 
 /**

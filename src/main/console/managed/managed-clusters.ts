@@ -1,6 +1,6 @@
 /** All managed clusters of a data directory. */
 import path from 'node:path'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { LoadSettings } from '#contract/load'
 import type { OptionsPlan, ManagedClusterState } from '#contract/managed'
 import type { ProtocolName } from '#managed/core/machine'
@@ -69,7 +69,7 @@ const awaitPublished = ({ writing, copies }: ClusterEntry): Promise<void> =>
     undefined,
   )
 
-const shuttingDownError = () => fail('start-failed', 'The console is being stopped.')
+const shuttingDownError = () => fail('start-failed', t`The console is being stopped.`)
 
 export type NotManagedCode = 'not-a-sandbox'
 
@@ -77,8 +77,8 @@ export type NotManagedCode = 'not-a-sandbox'
 function notManagedError(clusterId: string, unreadable: FoundClusters['unreadable']): Result<never, NotManagedCode> {
   const found = unreadable.find(({ directory }) => path.basename(directory) === clusterId)
   return found
-    ? fail('not-a-sandbox', found.reason, `Use a console that can read ${found.directory}. Nothing there was changed.`)
-    : fail('not-a-sandbox', 'This is not a local cluster.')
+    ? fail('not-a-sandbox', found.reason, t`Use a console that can read ${found.directory}. Nothing there was changed.`)
+    : fail('not-a-sandbox', t`This is not a local cluster.`)
 }
 
 export class ManagedClusters {
@@ -121,8 +121,8 @@ export class ManagedClusters {
     if (this.entries.size + this.creating >= MANAGED_LIMITS.clustersMax) {
       return fail(
         'too-many',
-        `There are already ${MANAGED_LIMITS.clustersMax} local clusters.`,
-        'Delete one that is no longer needed.',
+        t`There are already ${MANAGED_LIMITS.clustersMax} local clusters.`,
+        t`Delete one that is no longer needed.`,
       )
     }
     this.creating += 1
@@ -152,7 +152,7 @@ export class ManagedClusters {
     const found = await findAdoptable(spec, name, this.options.hostOf, visit)
     if (!found.ok) return found
     const { clusterId, name: clusterName } = found.value.file
-    if (this.entries.has(clusterId)) return fail('name-taken', `${clusterName} is already managed by this console.`)
+    if (this.entries.has(clusterId)) return fail('name-taken', t`${clusterName} is already managed by this console.`)
     const saved = await saveAdopted(clusterFolder(this.options.directory, clusterId), found.value)
     if (saved.ok) this.register(saved.value, saved.value.running)
     return saved
@@ -280,13 +280,13 @@ export class ManagedClusters {
     if (!entry) return this.notManaged(clusterId)
     if (this.closed) return shuttingDownError()
     if (entry.isGone)
-      return fail('start-failed', 'Another console has removed this cluster from its hosts.', 'Remove it here too.')
+      return fail('start-failed', t`Another console has removed this cluster from its hosts.`, t`Remove it here too.`)
     if (entry.cluster.phase === 'stopping')
-      return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
+      return fail('start-failed', t`The cluster is still being stopped.`, t`Start it once it has stopped.`)
     if (!this.readOnlyClusters.delete(clusterId) && !entry.cluster.isIdle) return ok(null)
     const { busyError, operation } = entry.cluster.operations
     if (busyError !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting'))
-      return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
+      return fail('start-failed', t`Its options are being changed at this moment.`, t`Start it again in a moment.`)
     const [persisted, started] = await Promise.all([
       this.saveRunning(entry, true),
       entry.cluster.start().finally(() => this.resume(entry.cluster)),
@@ -395,7 +395,7 @@ export class ManagedClusters {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.notManaged(clusterId)
     if (entry.cluster.phase === 'stopped' || entry.cluster.phase === 'stopping')
-      return fail('not-running', 'The cluster is not running.', 'Start it first.')
+      return fail('not-running', t`The cluster is not running.`, t`Start it first.`)
     return entry.load.start(settings)
   }
 

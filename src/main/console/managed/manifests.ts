@@ -7,7 +7,20 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { combine, split } from 'shamir-secret-sharing'
 import * as v from 'valibot'
-import { fail, filterByName, ok, type Result } from '#core/base'
+import {
+  bySurface,
+  fail,
+  filterByName,
+  isTranslations,
+  joined,
+  listed,
+  ok,
+  t,
+  textOf,
+  type Result,
+  type Text,
+  type Translations,
+} from '#core/base'
 import { clusterId, clusterName } from '#contract/fields'
 import type { Folder, Host, HostCode, HostSpec } from '../hosts'
 import { withTimeoutOr } from '../platform/time/with-timeout'
@@ -236,14 +249,16 @@ export async function findAdoptable(
   if (chosen === undefined)
     return fail(
       'not-found',
-      `On ${place.name} there is no cluster${name === null ? '' : ` called ${name}`} to adopt.`,
-      names === '' ? 'Specify a host on which one of its members runs.' : `There are: ${names}.`,
+      name === null
+        ? t`On ${place.name} there is no cluster to adopt.`
+        : t`On ${place.name} there is no cluster called ${name} to adopt.`,
+      names === '' ? t`Specify a host on which one of its members runs.` : t`There are: ${names}.`,
     )
   if (another !== undefined)
-    return fail('name-needed', `There are several clusters on ${place.name}: ${names}.`, 'Specify which one.')
+    return fail('name-needed', t`There are several clusters on ${place.name}: ${names}.`, t`Specify which one.`)
   // A single host must not be able to redirect the console to another host.
   const shares = chosen.hosts.length > 1 || chosen.hosts[0]?.name === place.name ? [chosen.part] : []
-  const missing: string[] = []
+  const missing: Text[] = []
   const config = place.config === undefined ? {} : { config: place.config }
   await Promise.all(
     chosen.hosts
@@ -256,22 +271,28 @@ export async function findAdoptable(
         if (same === undefined)
           missing.push(
             copies === null
-              ? `${host.name} did not respond in time`
+              ? t`${host.name} did not respond in time`
               : copies.ok
-                ? `${host.name} has a different manifest`
-                : copies.error.message,
+                ? t`${host.name} has a different manifest`
+                : textOf(copies.error, 'message'),
           )
         else shares.push(same.part)
       }),
   )
   const opened = await decryptManifest(chosen, shares)
-  if (typeof opened === 'string')
-    return fail('not-a-sandbox', opened, 'Adopt it with a newer console. Nothing was changed.')
+  if (isTranslations(opened))
+    return fail('not-a-sandbox', opened, t`Adopt it with a newer console. Nothing was changed.`)
   if (opened !== null) return ok({ ...opened, file: withSshConfig(opened.file, place.config) })
   return fail(
     'too-few-hosts',
-    `At least ${majority(chosen.hosts.length)} of the ${chosen.hosts.length} hosts of ${chosen.name} are needed to adopt it: ${missing.join('; ') || 'their manifests do not match'}.`,
-    `Try \`quorate ssh-debug HOST\` for those that are unreachable. If others have a different manifest, ${place.name} may no longer be a host of the cluster: specify one of them.`,
+    t`At least ${majority(chosen.hosts.length)} of the ${chosen.hosts.length} hosts of ${chosen.name} are needed to adopt it: ${missing.length > 0 ? listed(missing, 'clauses') : t`their manifests do not match`}.`,
+    joined(
+      bySurface(
+        'Try `quorate ssh-debug HOST` for those that are unreachable.',
+        t`Check those that are unreachable on the Hosts page.`,
+      ),
+      t`If others have a different manifest, ${place.name} may no longer be a host of the cluster: specify one of them.`,
+    ),
   )
 }
 
@@ -309,7 +330,7 @@ function parseManifest(text: string | null): Manifest | null {
 async function decryptManifest(
   { hosts, sealed, clusterId: id }: Manifest,
   shares: readonly string[],
-): Promise<AdoptableCluster | string | null> {
+): Promise<AdoptableCluster | Translations | null> {
   const needed = majority(hosts.length)
   for (const subset of combinations(
     shares.map((part) => Buffer.from(part, 'base64')),

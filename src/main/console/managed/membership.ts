@@ -1,5 +1,5 @@
 /** Membership changes of a running cluster. The group decides, and processes are started and stopped to match. */
-import type { Result } from '#core/base'
+import { bySurface, joined, listed, t, type Result, type Text } from '#core/base'
 import { fail, ok } from '#core/base'
 import { derive, leaderOf } from '#core/observe'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '#managed/core/protocols'
@@ -24,7 +24,7 @@ export async function checkMemberChange(
   if (!changeable.ok && change.kind !== 'refill') return changeable
   if (cluster.phase !== 'running') return cluster.notRunningError()
   if (change.kind !== 'add' && cluster.node(change.nodeId) === undefined)
-    return fail('not-found', `There is no node ${change.nodeId} in this cluster.`)
+    return fail('not-found', t`There is no node ${change.nodeId} in this cluster.`)
   if (cluster.file.shards !== undefined)
     return change.kind === 'refill' && !isDamaged(cluster, change.nodeId)
       ? notDamagedError(change.nodeId)
@@ -46,9 +46,9 @@ function checkMemberKind({ protocol }: Cluster, change: ManagedMemberChange): Re
   if (kind === undefined || members.includes(kind)) return ok(null)
   const why =
     kind === 'witness'
-      ? 'witnesses: all its members store the data'
-      : 'learners: a member is added once it has caught up'
-  return fail('protocol-unsupported', `${title} has no ${why}.`, `Add a ${members.join(' or a ')}.`)
+      ? t`${title} has no witnesses: all its members store the data.`
+      : t`${title} has no learners: a member is added once it has caught up.`
+  return fail('protocol-unsupported', why, t`Add a ${members.join(' or a ')}.`)
 }
 
 /** Requires a quorum; without one, a node would be started that cannot be added. */
@@ -57,30 +57,52 @@ async function checkQuorum(cluster: Cluster): Promise<Result<null, MemberCode>> 
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail(
     'no-leader',
-    'The cluster has no quorum, so its membership cannot be changed.',
+    t`The cluster has no quorum, so its membership cannot be changed.`,
     restoreQuorumHint(cluster),
   )
 }
 
-const restoreQuorumHint = ({ protocol }: Cluster): string =>
-  `Bring members back until a majority responds${hasConfigurationGroup(protocol) ? ', with one that was not excluded' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost permanently, `quorate cluster recover NAME --accept-loss` recovers from the remaining members.' : ''}`
+const restoreQuorumHint = ({ protocol }: Cluster): Text =>
+  joined(
+    hasConfigurationGroup(protocol)
+      ? t`Bring members back until a majority responds, with one that was not excluded.`
+      : t`Bring members back until a majority responds.`,
+    supported(protocol, 'recover').ok
+      ? bySurface(
+          'If they are lost permanently, `quorate cluster recover NAME --accept-loss` recovers from the remaining members.',
+          t`If they are lost permanently, recover the cluster from the remaining members, which may lose writes.`,
+        )
+      : undefined,
+  )
 
 const writeLossError = (holders: readonly string[]) =>
   holders.length === 1
     ? fail(
         'may-lose-writes',
-        `${holders.join()} is down, and may hold the only copy of acknowledged writes.`,
-        'Bring it back first. If it cannot come back, repeat this with --accept-loss.',
+        t`${holders.join()} is down, and may hold the only copy of acknowledged writes.`,
+        joined(
+          t`Bring it back first.`,
+          bySurface(
+            'If it cannot come back, repeat this with --accept-loss.',
+            t`If it cannot come back, repeat this and accept the loss.`,
+          ),
+        ),
       )
     : fail(
         'may-lose-writes',
-        `${holders.join(', ')} are down or being rebuilt, and may be the only holders of acknowledged writes.`,
-        'Bring one back intact first. If none can be, repeat this with --accept-loss.',
+        t`${listed(holders)} are down or being rebuilt, and may be the only holders of acknowledged writes.`,
+        joined(
+          t`Bring one back intact first.`,
+          bySurface(
+            'If none can be, repeat this with --accept-loss.',
+            t`If none can be, repeat this and accept the loss.`,
+          ),
+        ),
       )
 
 const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
 const notDamagedError = (nodeId: string) =>
-  fail('wrong-state', `${nodeId} is not damaged.`, 'To swap it for a new member anyway, replace it.')
+  fail('wrong-state', t`${nodeId} is not damaged.`, t`To swap it for a new member anyway, replace it.`)
 
 /**
  * Checks that a member can be rebuilt. The group adds the new node and removes the damaged one, which needs a quorum
@@ -97,7 +119,7 @@ async function checkRebuild(cluster: Cluster, nodeId: string): Promise<Result<nu
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail(
     'no-leader',
-    `${nodeId} cannot be rebuilt: the others do not form a quorum, and none of them is guaranteed to hold all data.`,
+    t`${nodeId} cannot be rebuilt: the others do not form a quorum, and none of them is guaranteed to hold all data.`,
     restoreQuorumHint(cluster),
   )
 }
@@ -112,8 +134,8 @@ export async function promoteMember(cluster: Cluster, nodeId: string): Promise<M
   ) {
     return fail(
       'not-caught-up',
-      `${nodeId} has not caught up yet. It stays a learner.`,
-      'Check its replication lag, and promote it once it has caught up.',
+      t`${nodeId} has not caught up yet. It stays a learner.`,
+      t`Check its replication lag, and promote it once it has caught up.`,
     )
   }
   const promoted = await cluster.control({
@@ -129,16 +151,17 @@ export function checkTransfer(cluster: Cluster, to: string | null, group?: numbe
   const transferable = supported(cluster.protocol, 'transfer-leadership')
   if (!transferable.ok) return transferable
   if (cluster.phase !== 'running') return cluster.notRunningError()
-  if (to !== null && cluster.node(to) === undefined) return fail('not-found', `There is no node ${to} in this cluster.`)
+  if (to !== null && cluster.node(to) === undefined)
+    return fail('not-found', t`There is no node ${to} in this cluster.`)
   if (to !== null && cluster.divergence.lackedBy(to) !== undefined)
     return fail(
       'wrong-state',
-      `${to} holds writes that the others have lost, so it would return different data.`,
-      'Copy its directory, then replace it.',
+      t`${to} holds writes that the others have lost, so it would return different data.`,
+      t`Copy its directory, then replace it.`,
     )
   return group === undefined || cluster.file.shards !== undefined
     ? ok(null)
-    : fail('not-found', 'This cluster has a single group.', 'Do not specify a group.')
+    : fail('not-found', t`This cluster has a single group.`, t`Do not specify a group.`)
 }
 
 /** Transfers leadership to `to`, or to the most up-to-date voter if it is null. `group` applies to sharded clusters. */

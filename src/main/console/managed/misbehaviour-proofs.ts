@@ -4,7 +4,7 @@
  * and expires.
  */
 import { createPublicKey, verify } from 'node:crypto'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { Alarm, NodeObservation } from '#core/observation'
 import { provenEquivocator } from '#managed/core/pbft'
 import { AGENT_LIMITS, type MisbehaviourProof } from '#contract/agent'
@@ -52,7 +52,7 @@ export class MisbehaviourProofs {
   trust(nodeId: string): Result<null, 'wrong-state'> {
     const { proofs = [], ...rest } = this.context.file()
     const remaining = proofs.filter((proof) => proof.nodeId !== nodeId)
-    if (remaining.length === proofs.length) return fail('wrong-state', `There is no evidence against ${nodeId}.`)
+    if (remaining.length === proofs.length) return fail('wrong-state', t`There is no evidence against ${nodeId}.`)
     this.trustedAtMs.set(nodeId, this.context.nowMs())
     this.context.updateFile(remaining.length === 0 ? rest : { ...rest, proofs: remaining })
     return ok(null)

@@ -2,6 +2,7 @@
 import type { ClusterInfo } from '#contract/clusters'
 import type { LoadState } from '#contract/load'
 import type { ManagedClusterState } from '#contract/managed'
+import { textOf } from '#core/base'
 import { createTopic } from '#wire/topic'
 import type { AlertingModule } from '../alerting/module'
 import { nodeExitEvent, operationEvents } from '../clusters'
@@ -199,7 +200,7 @@ export class ManagedModule implements Module {
     else
       this.modules.platform.notices.raise('first-cluster', 'warning', 'notice.sandbox-not-started', {
         cluster: FIRST_CLUSTER.name,
-        reason: created.error.message,
+        reason: textOf(created.error, 'message'),
       })
   }
 

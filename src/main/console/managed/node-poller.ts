@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { FromAgent } from '#contract/agent'
 import { AGENT_LIMITS } from '#contract/agent'
 import type { SshRouteFailure } from '#contract/ssh-connection'
-import { diff } from '#core/base'
+import { diff, localize, t, textOf, type Text } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { NO_SPACE, unreachableObservation } from '#core/observation'
 import { provenOffsetMs } from '#core/series'
@@ -38,7 +38,7 @@ const QUIET = { afterMs: 10_000, roundMsMax: 750 } as const
  * become stale.
  */
 const ROUTE_SHARE = 0.75
-const CONNECTING = 'The console is connecting to its host.'
+const CONNECTING = t`The console is connecting to its host.`
 
 /**
  * Runs one poll round for a cluster. While all nodes are quiet, every other round is skipped, because responding is
@@ -232,15 +232,15 @@ export class NodePoller {
   private reportTimeout(): void {
     const paused = this.options.node.state === 'paused'
     const reason = paused
-      ? 'The process is paused and is not responding.'
-      : `It did not respond within ${Math.round(this.timeoutMs)} ms.`
+      ? t`The process is paused and is not responding.`
+      : t`It did not respond within ${Math.round(this.timeoutMs)} ms.`
     this.options.onObservation(unreachableObservation(this.identity(), 'timeout', reason))
   }
 
   private reportRouteFailure(found: SshRouteFailure): void {
     this.lastBreak = found
     this.options.onObservation({
-      ...unreachableObservation(this.identity(), 'tunnel-down', found.message),
+      ...unreachableObservation(this.identity(), 'tunnel-down', textOf(found, 'message')),
       unreachedHost: found.host,
     })
   }
@@ -259,7 +259,7 @@ export class NodePoller {
     })
   }
 
-  private reportUnknown(reason: string): void {
+  private reportUnknown(reason: Text): void {
     if (performance.now() >= this.graceEndsAtMs || this.options.node.reason !== null)
       this.options.onObservation(unreachableObservation(this.identity(), 'unknown', reason))
   }
@@ -268,16 +268,16 @@ export class NodePoller {
     const { node, onObservation } = this.options
     if (node.outlivesConsole && node.state === 'starting' && node.runsWith === null && node.reason === null)
       this.reportUnknown(CONNECTING)
-    else if (node.state === 'starting') this.reportUnknown(node.reason ?? 'The process is starting.')
+    else if (node.state === 'starting') this.reportUnknown(node.reason ?? t`The process is starting.`)
     else if (node.state === 'stopped')
-      onObservation(unreachableObservation(this.identity(), 'stopped', node.reason ?? 'The process was stopped.'))
+      onObservation(unreachableObservation(this.identity(), 'stopped', node.reason ?? t`The process was stopped.`))
     else if (node.state === 'damaged')
-      onObservation(unreachableObservation(this.identity(), 'damaged', node.reason ?? 'Its log is damaged.'))
+      onObservation(unreachableObservation(this.identity(), 'damaged', node.reason ?? t`Its log is damaged.`))
     else if (node.failure?.code === NO_SPACE)
       onObservation({
-        ...unreachableObservation(this.identity(), 'ended', node.failure.message),
-        alarms: [{ code: NO_SPACE, text: node.failure.message }],
+        ...unreachableObservation(this.identity(), 'ended', textOf(node.failure, 'message')),
+        alarms: [{ code: NO_SPACE, ...localize({ text: textOf(node.failure, 'message') }) }],
       })
-    else onObservation(unreachableObservation(this.identity(), 'ended', node.reason ?? 'The process was killed.'))
+    else onObservation(unreachableObservation(this.identity(), 'ended', node.reason ?? t`The process was killed.`))
   }
 }

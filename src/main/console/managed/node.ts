@@ -1,5 +1,5 @@
 /** One node of a managed cluster: its process, its state and the reason for that state. */
-import { nextBackoff, type Failure, type Result } from '#core/base'
+import { localize, nextBackoff, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import { fail, ok } from '#core/base'
 import { PROTOCOLS, type ProtocolOptions } from '#managed/core/protocols'
 import type { AgentFailureCode, FromAgent, NodeStart, ToAgent, Behaviour, LinkRule } from '#contract/agent'
@@ -11,6 +11,7 @@ import { withTimeoutOr } from '../platform/time/with-timeout'
 import { MANAGED_LIMITS } from './limits'
 import type { Log } from '#contract/ports'
 import type { MemberKind } from '#managed/core/machine'
+import { exitCause, STATE_NAMES } from './process-texts'
 
 export interface NodeOptions {
   /** Returns the start message. Called on every start; the node's id and address never change. */
@@ -67,7 +68,7 @@ export class Node {
   private process: Agent | null = null
   private current: NodeProcessState
   private changedAtMs: number
-  private stateReason: string | null = null
+  private stateReason: Text | null = null
   private restarts = 0
   private starts = 0
   private intent: Intent = 'stop'
@@ -103,7 +104,7 @@ export class Node {
     return this.changedAtMs
   }
 
-  get reason(): string | null {
+  get reason(): Text | null {
     return this.stateReason
   }
 
@@ -157,7 +158,7 @@ export class Node {
       restarts: this.restarts,
       runsWith,
     }
-    return this.stateReason === null ? all : { ...all, reason: this.stateReason }
+    return this.stateReason === null ? all : { ...all, ...localize({ reason: this.stateReason }) }
   }
 
   /** Sends a request to the process. Returns false if none is ready. */
@@ -200,8 +201,8 @@ export class Node {
     if (this.options.isLost())
       return fail(
         'start-failed',
-        `${this.nodeId} was abandoned in a recovery, and the others may continue without it.`,
-        'Recover the cluster again.',
+        t`${this.nodeId} was abandoned in a recovery, and the others may continue without it.`,
+        t`Recover the cluster again.`,
       )
     // A repeated request skips the backoff.
     this.skipBackoff?.()
@@ -238,7 +239,7 @@ export class Node {
 
   async kill(): Promise<Result<null, NodeActionCode>> {
     const { process } = this
-    if (!process) return fail('wrong-state', `Node ${this.nodeId} is not running.`)
+    if (!process) return fail('wrong-state', t`Node ${this.nodeId} is not running.`)
     this.intent = 'kill'
     return this.forceKill(process)
   }
@@ -282,14 +283,14 @@ export class Node {
   ): Promise<Result<null, NodeActionCode>> {
     const { process } = this
     if (this.current !== from || !process)
-      return fail('wrong-state', `Node ${this.nodeId} is ${this.current}, not ${from}.`)
+      return fail('wrong-state', t`Node ${this.nodeId} is ${STATE_NAMES[this.current]}, not ${STATE_NAMES[from]}.`)
     const sent = await process.signal(signal)
     // The process may have exited meanwhile.
     if (sent.ok && this.process === process && this.current === from) this.setState(to, null)
     return sent
   }
 
-  private setState(state: NodeProcessState, why: string | null): void {
+  private setState(state: NodeProcessState, why: Text | null): void {
     if (state === this.current && why === this.stateReason) return
     if (state !== this.current) this.changedAtMs = this.options.nowMs()
     this.current = state
@@ -310,7 +311,7 @@ export class Node {
       if (!this.isStateUnknown) this.setState('starting', null)
       const outcome = await this.attempt()
       if (outcome.ok || isForced || !this.exitedWithoutReason()) return outcome
-      this.setState('starting', `${outcome.error.message} It is started again in ${waitMs / 1000} s.`)
+      this.setState('starting', t`${textOf(outcome.error, 'message')} It is started again in ${waitMs / 1000} s.`)
       await this.waitToRetry(waitMs)
       if (!this.shouldRun()) return this.stoppedEarly()
     }
@@ -325,7 +326,7 @@ export class Node {
   }
 
   private stoppedEarly(): Result<null, LifecycleCode> {
-    return fail('start-failed', `Node ${this.nodeId} was stopped before it ran.`)
+    return fail('start-failed', t`Node ${this.nodeId} was stopped before it ran.`)
   }
 
   private async waitToRetry(waitMs: number): Promise<void> {
@@ -344,12 +345,12 @@ export class Node {
     this.isStuck = false
     const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
     const forked = await (this.intent === 'look'
-      ? (host.find?.(name) ?? fail('start-failed', 'It exited with its console.'))
+      ? (host.find?.(name) ?? fail('start-failed', t`It exited with its console.`))
       : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
       const isUnreached = isHostAccessError(forked.error.code)
-      this.setState(isUnreached && this.outlivesConsole ? 'unknown' : 'failed', forked.error.message)
+      this.setState(isUnreached && this.outlivesConsole ? 'unknown' : 'failed', textOf(forked.error, 'message'))
       if (isUnreached) setTimeout(() => this.retryAfterHostOutage(), MANAGED_LIMITS.unreachedRetryMs).unref()
       return forked
     }
@@ -400,12 +401,15 @@ export class Node {
     if (result.ok || result.error.code !== 'port-in-use') return result
     const { host } = this.options
     const owner = await host.portOwner(this.port)
-    const message = `Port ${this.port} on ${host.address} is in use${owner === null ? '' : ` by ${owner}`}.`
+    const message =
+      owner === null
+        ? t`Port ${this.port} on ${host.address} is in use.`
+        : t`Port ${this.port} on ${host.address} is in use by ${owner}.`
     this.setState('failed', message)
     return fail(
       'port-in-use',
       message,
-      'Stop that process and start the node again, or delete this cluster and create a new one, which chooses other ports.',
+      t`Stop that process and start the node again, or delete this cluster and create a new one, which chooses other ports.`,
     )
   }
 
@@ -448,8 +452,8 @@ export class Node {
       if (this.current === 'starting') this.setState('running', null)
       this.resolveStart?.(ok(null))
     } else if (message.kind === 'failed') {
-      this.failure = { code: LIFECYCLE_CODES[message.code], message: message.message, hint: message.hint }
-      this.setState(stateAfter(this.failure), message.message)
+      this.failure = fail(LIFECYCLE_CODES[message.code], textOf(message, 'message'), textOf(message, 'hint')).error
+      this.setState(stateAfter(this.failure), textOf(message, 'message'))
     } else if (message.kind === 'log') {
       this.options.log[message.level](`${this.startedWith.clusterId}/${this.nodeId}: ${message.text}`)
     }
@@ -460,24 +464,22 @@ export class Node {
     this.process = null
     if (this.intent === 'stop') this.setState('stopped', null)
     else if (this.intent === 'kill') this.setState('killed', null)
-    else if (this.failure) this.setState(stateAfter(this.failure), this.failure.message)
+    else if (this.failure) this.setState(stateAfter(this.failure), textOf(this.failure, 'message'))
     else if (this.isStuck)
       this.setState(
         'failed',
-        `The process gave no output for ${AGENT_LIMITS.startSilenceMs / 1000} s during startup, and was stopped.`,
+        t`The process gave no output for ${AGENT_LIMITS.startSilenceMs / 1000} s during startup, and was stopped.`,
       )
     else if (exit.why !== undefined) this.setState('failed', exit.why)
-    else if (this.outlivesConsole && exit.code === 0) this.setState('stopped', 'Another console has stopped it.')
-    else if (exit.signal === 'SIGKILL') this.setState('killed', 'The process was killed from outside (SIGKILL).')
-    else
-      this.setState(
-        'failed',
-        `The process exited unexpectedly (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`,
-      )
-    const failure = this.failure ?? {
-      code: 'start-failed',
-      message: this.stateReason ?? `Node ${this.nodeId} was ${this.current} while it started.`,
-    }
+    else if (this.outlivesConsole && exit.code === 0) this.setState('stopped', t`Another console has stopped it.`)
+    else if (exit.signal === 'SIGKILL') this.setState('killed', t`The process was killed from outside (SIGKILL).`)
+    else this.setState('failed', t`The process exited unexpectedly (${exitCause(exit)}).`)
+    const failure =
+      this.failure ??
+      fail(
+        'start-failed',
+        this.stateReason ?? t`Node ${this.nodeId} was ${STATE_NAMES[this.current]} while it started.`,
+      ).error
     this.resolveStart?.({ ok: false, error: failure })
     for (const waiter of this.exitWaiters.splice(0)) waiter()
     if (exit.why !== undefined && this.intent === 'run') this.retryAfterHostOutage()

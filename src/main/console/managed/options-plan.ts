@@ -1,7 +1,7 @@
 /** Plans a change of cluster options: its effects, and whether it is allowed now. Has no side effects. */
-import type { Failure, Result } from '#core/base'
+import { listed, t, type Failure, type Result, type Text } from '#core/base'
 import { fail, ok } from '#core/base'
-import { derive, leaderOf, renderMessage, type ClusterDerivation } from '#core/observe'
+import { derive, leaderOf, messageText, type ClusterDerivation } from '#core/observe'
 import {
   changedOptions,
   checkShape,
@@ -19,6 +19,7 @@ import type { LifecycleCode } from './node'
 import { leaderLast, isVoter } from './rollout-rules'
 import { groupsIn } from './shards/groups'
 import { stableMoment } from './stable-moment'
+import { STATE_NAMES } from './process-texts'
 
 export type PlanCode = 'protocol-unsupported' | 'invalid-input'
 export type OptionsCode = PlanCode | OptionsErrorCode | LifecycleCode
@@ -38,8 +39,8 @@ export async function planOptions(
     const name = PROTOCOLS[protocol].title
     return fail(
       'protocol-unsupported',
-      `${name} does not support all of these options.`,
-      `Options of ${name}: ${optionNames(protocol)
+      t`${name} does not support all of these options.`,
+      t`Options of ${name}: ${optionNames(protocol)
         .map((option) => OPTIONS[option].notation)
         .join(', ')}.`,
     )
@@ -82,12 +83,9 @@ export async function deriveStable(cluster: Cluster): Promise<ClusterDerivation>
   return derive(moment, moment.atMs)
 }
 
-const refused = (code: OptionsErrorCode, message: string, hint: string): Failure<OptionsErrorCode> => ({
-  code,
-  message,
-  hint,
-})
-const STOP_FIRST_HINT = 'Stop the cluster, change the options, and start it again.'
+const refused = (code: OptionsErrorCode, message: Text, hint: Text): Failure<OptionsErrorCode> =>
+  fail(code, message, hint).error
+const STOP_FIRST_HINT = t`Stop the cluster, change the options, and start it again.`
 
 /**
  * Rejects a member list with no current member, which would restart all members to no effect. A list may otherwise name
@@ -103,8 +101,10 @@ function unknownMembersRefusal({ file }: Cluster, requested: ProtocolOptions): F
     ? null
     : refused(
         'wrong-state',
-        `${unknownMembers.join(' and ')} ${unknownMembers.length === 1 ? 'is not a member' : 'are not members'} of this cluster.`,
-        `Its members are: ${members.join(', ')}.`,
+        unknownMembers.length === 1
+          ? t`${unknownMembers.join()} is not a member of this cluster.`
+          : t`${unknownMembers.join(' and ')} are not members of this cluster.`,
+        t`Its members are: ${listed(members)}.`,
       )
 }
 
@@ -116,31 +116,35 @@ function refusalOf(
 ): Failure<OptionsErrorCode> | null {
   if (cluster.operations.busyError !== null) return cluster.operations.busyError
   if (changes.length === 0 && outdated.length === 0)
-    return refused('nothing-to-do', 'The options already have these values.', 'Choose other values.')
+    return refused('nothing-to-do', t`The options already have these values.`, t`Choose other values.`)
   if (cluster.phase === 'stopped') return null
   if (cluster.phase !== 'running')
     return (
       cluster.unknownStateError()?.error ??
-      refused('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs, or once it has stopped.')
+      refused(
+        'wrong-state',
+        t`The cluster is ${STATE_NAMES[cluster.phase]}.`,
+        t`Try again once it runs, or once it has stopped.`,
+      )
     )
   const together = changes.find(({ option }) => OPTIONS[option].changes === 'stopped')?.option
   if (together === 'reads') {
     return refused(
       'needs-stop',
-      'The read mode changes on all members together, while all are stopped: a leader may rely on its lease only if every voter honours it.',
+      t`The read mode changes on all members together, while all are stopped: a leader may rely on its lease only if every voter honours it.`,
       STOP_FIRST_HINT,
     )
   }
   if (cluster.file.options?.reads === 'lease' && changes.some(({ option }) => option === 'electionTimeoutMs'))
     return refused(
       'needs-stop',
-      'With lease reads, the election timeout changes on all members together, while all are stopped: a lease must not outlast the timeout of any voter.',
+      t`With lease reads, the election timeout changes on all members together, while all are stopped: a lease must not outlast the timeout of any voter.`,
       STOP_FIRST_HINT,
     )
   if (together !== undefined)
     return refused(
       'needs-stop',
-      `The option ${OPTIONS[together].notation} changes on all members together, while all are stopped.`,
+      t`The option ${OPTIONS[together].notation} changes on all members together, while all are stopped.`,
       STOP_FIRST_HINT,
     )
   return derivation === null ? null : quorumRefusal(outdated, derivation)
@@ -157,14 +161,16 @@ export function quorumRefusal(
   if ((derivation.configuration?.canLoseAsBuilt ?? voters - needed) < 1) {
     return refused(
       'would-lose-quorum',
-      `With ${voters === 1 ? 'one voter' : `${String(voters)} voters`} there is no quorum while one is restarted.`,
+      voters === 1
+        ? t`With one voter there is no quorum while one is restarted.`
+        : t`With ${voters} voters there is no quorum while one is restarted.`,
       STOP_FIRST_HINT,
     )
   }
   return refused(
     'would-lose-quorum',
-    `The cluster cannot spare a member now. ${renderMessage(derivation.sentence)}`,
-    'Bring back the members that are not responding, and try again.',
+    t`The cluster cannot spare a member now. ${messageText(derivation.sentence)}`,
+    t`Bring back the members that are not responding, and try again.`,
   )
 }
 

@@ -1,5 +1,5 @@
 /** Chooses the port of a new member. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result, type Text } from '#core/base'
 import { PORT_MAX } from '#contract/fields'
 import type { HostCode } from '../hosts'
 import type { ClusterFile, ClusterFileMember, HostOf, PlacedMember } from './cluster-file'
@@ -22,8 +22,8 @@ export async function choosePort(
   if (ALL_ADDRESSES.test(host.address))
     return fail(
       'start-failed',
-      `${host.address} means all addresses of ${host.name}.`,
-      'Specify the one address that the hosts use among themselves.',
+      t`${host.address} means all addresses of ${host.name}.`,
+      t`Specify the one address that the hosts use among themselves.`,
     )
   if (cluster.port === undefined)
     return host.freePort(new Set([cluster, ...clusters].flatMap(({ nodes }) => nodes.map(({ port }) => port))))
@@ -33,22 +33,22 @@ export async function choosePort(
   if (port > PORT_MAX)
     return fail(
       'port-in-use',
-      `No port after ${cluster.port} is left on ${host.name}.`,
-      'Choose a lower port, or another host.',
+      t`No port after ${cluster.port} is left on ${host.name}.`,
+      t`Choose a lower port, or another host.`,
     )
-  const inUse = (owner: string) =>
+  const inUse = (owner: Text) =>
     fail(
       'port-in-use',
-      `Port ${port} on ${host.name} is in use by ${owner}.`,
-      'Free that port, or choose another port or host.',
+      t`Port ${port} on ${host.name} is in use by ${owner}.`,
+      t`Free that port, or choose another port or host.`,
     )
   const other = clusters.find(({ nodes }) => nodes.some(hasPort))
-  if (other !== undefined) return inUse(`the cluster ${other.name}`)
+  if (other !== undefined) return inUse(t`the cluster ${other.name}`)
   const held = await host.holdPort(port, true)
   // Running host daemons report every listen error as `port-in-use`; only the system's error name tells them apart.
   if (!held.ok)
     return held.error.message.includes('EADDRINUSE')
-      ? inUse((await host.portOwner(port)) ?? 'an unidentified process')
+      ? inUse((await host.portOwner(port)) ?? t`an unidentified process`)
       : held
   await host.holdPort(port, false)
   return ok(port)

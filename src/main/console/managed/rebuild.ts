@@ -3,7 +3,7 @@
  * in a view later than any it may have sent messages in (see core/pbft). An idle group never changes views, so the
  * console makes the primary hand over while the member waits for that.
  */
-import { fail, ok } from '#core/base'
+import { fail, ok, t } from '#core/base'
 import { KEY_FILE } from '#trust/credentials'
 import type { Cluster } from './cluster'
 import type { ClusterFile } from './cluster-file'
@@ -29,8 +29,8 @@ export async function rebuildInPlace(cluster: Cluster, nodeId: string): Promise<
     if (found.value === 'missing')
       return fail(
         'wrong-state',
-        `The keys of ${nodeId} are gone with its directory, and the others need them to authenticate it.`,
-        'Restore them, or create another cluster.',
+        t`The keys of ${nodeId} are gone with its directory, and the others need them to authenticate it.`,
+        t`Restore them, or create another cluster.`,
       )
   }
   // Its log is gone: allow it to start empty and fetch the log from its peers.

@@ -3,7 +3,7 @@
  * with the most up-to-date log. It runs only on request, is checked against fresh observations, and returns its result
  * for the record.
  */
-import type { Result } from '#core/base'
+import { t, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import { derive } from '#core/observe'
 import { hasConfigurationGroup, supported } from '#managed/core/protocols'
@@ -43,8 +43,8 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   if (state !== 'no-quorum') {
     return fail(
       'still-quorate',
-      'It is not certain that the majority is lost: enough members respond, or there is too little data.',
-      'Change its members in the ordinary way, or check again in a moment.',
+      t`It is not certain that the majority is lost: enough members respond, or there is too little data.`,
+      t`Change its members in the ordinary way, or check again in a moment.`,
     )
   }
   // A witness has no data and cannot become a data member, so it is dropped with the lost members and a new one added
@@ -57,12 +57,12 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   // A learner may hold entries that no surviving voter has.
   const [survivor] = mostUpToDateFirst(responding)
   if (survivor === undefined)
-    return fail('no-leader', 'No responding member can be used for recovery.', 'Start one of them first.')
+    return fail('no-leader', t`No responding member can be used for recovery.`, t`Start one of them first.`)
   if (configuration && !responding.some(({ nodeId }) => configuration.members.includes(nodeId))) {
     return fail(
       'no-leader',
-      'The responding members were excluded, and cannot continue on their own.',
-      `Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`,
+      t`The responding members were excluded, and cannot continue on their own.`,
+      t`Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`,
     )
   }
   const lost = cluster.file.nodes
@@ -75,7 +75,7 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
 export async function checkRecovery(cluster: Cluster): Promise<Result<unknown, RecoverCode>> {
   const recoverable = supported(cluster.protocol, 'recover')
   if (!recoverable.ok) return recoverable
-  if (cluster.phase !== 'running') return cluster.notRunningError('Start it first: its members may all be there.')
+  if (cluster.phase !== 'running') return cluster.notRunningError(t`Start it first: its members may all be there.`)
   if (cluster.file.shards !== undefined) return observeLostGroups(cluster)
   return cluster.lost.length > 0 ? ok(null) : findSurvivors(cluster)
 }
@@ -105,8 +105,8 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
   if (!(await awaitLeaderWithout(cluster, lost))) {
     return fail(
       'unknown-outcome',
-      `${survivor.nodeId} was told to continue without the others, but the group has not recovered yet.`,
-      'Heal cut links and make sure that all remaining members respond. Then check again, and repeat this if there is no leader.',
+      t`${survivor.nodeId} was told to continue without the others, but the group has not recovered yet.`,
+      t`Heal cut links and make sure that all remaining members respond. Then check again, and repeat this if there is no leader.`,
     )
   }
   return ok(await removeLostNodes(cluster))
@@ -127,7 +127,7 @@ async function forceNewMembership(
   remaining: readonly string[],
 ): Promise<Result<null, LifecycleCode | 'not-found'>> {
   const node = cluster.node(nodeId)
-  if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
+  if (!node) return fail('not-found', t`There is no node ${nodeId} in this cluster.`)
   const members = cluster.members.filter((each) => remaining.includes(each.nodeId))
   // Send them the new lineage before any log index is reused.
   for (const each of remaining) cluster.node(each)?.applyAddresses()

@@ -3,7 +3,7 @@
  * so fault tolerance never drops: by joint consensus in Raft, and in a single configuration change in Paxos. The old
  * member may be down. Any failure before the swap leaves the old node a member and the new one a learner.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { MemberChange, MemberKind } from '#managed/core/machine'
 import { derive, leaderOf } from '#core/observe'
 import type { Cluster } from './cluster'
@@ -20,9 +20,9 @@ export interface Swap {
   readonly acceptLoss: boolean
 }
 
-const unchangedMessage = ({ old, by }: Swap): string => `${by} stays a learner and ${old} a member.`
-const manualStepsHint = ({ old, by }: Swap): string =>
-  `promote ${by} and then remove ${old}; or remove ${by} and start again.`
+const unchangedMessage = ({ old, by }: Swap): Text => t`${by} stays a learner and ${old} a member.`
+const manualStepsHint = ({ old, by }: Swap): Text =>
+  t`promote ${by} and then remove ${old}; or remove ${by} and start again.`
 
 /** Waits until the new node has applied what was committed at the previous poll, so it lags by at most one poll. */
 export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
@@ -33,8 +33,8 @@ export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
     if (cluster.phase !== 'running')
       return fail(
         'wrong-state',
-        `The cluster was stopped meanwhile. ${unchangedMessage(swap)}`,
-        `Start the cluster. Then ${manualStepsHint(swap)}`,
+        t`The cluster was stopped meanwhile. ${unchangedMessage(swap)}`,
+        t`Start the cluster. Then ${manualStepsHint(swap)}`,
       )
     const { observations } = moment
     if (
@@ -49,8 +49,8 @@ export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
     if (forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok(false)
     return fail(
       'not-caught-up',
-      `${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
-      `Check its status and its links. Once it has caught up, ${manualStepsHint(swap)}`,
+      t`${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
+      t`Check its status and its links. Once it has caught up, ${manualStepsHint(swap)}`,
     )
   }
 }
@@ -64,7 +64,11 @@ export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): P
   let mayBeDone = isResumed
   return async (forMs) => {
     if (cluster.node(by) === undefined)
-      return fail('not-found', `The addition of ${by} was rolled back, and ${old} stays a member.`, 'Replace it again.')
+      return fail(
+        'not-found',
+        t`The addition of ${by} was rolled back, and ${old} stays a member.`,
+        t`Replace it again.`,
+      )
     const changes: readonly MemberChange[] = [
       // A learner remains a learner.
       ...(kind === 'learner'
@@ -78,7 +82,8 @@ export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): P
       changes,
     })
     if (changed.ok || (mayBeDone && changed.error.code === 'no-such-member')) return ok(true)
-    const { code, message, hint } = changed.error
+    const { code } = changed.error
+    const message = textOf(changed.error, 'message')
     mayBeDone ||= code === 'unknown-outcome'
     if (cluster.phase === 'running' && isRetryable(changed.error) && forMs < MANAGED_LIMITS.replaceChangeTimeoutMs)
       return ok(false)
@@ -86,17 +91,21 @@ export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): P
     if (mayBeDone)
       return fail(
         'unknown-outcome',
-        `Whether ${by} has replaced ${old} is unknown. ${message}`,
-        `Check the member list. If ${old} is no longer in it, remove it: only its process and directory are deleted. Otherwise ${manualStepsHint(swap)}`,
+        t`Whether ${by} has replaced ${old} is unknown. ${message}`,
+        t`Check the member list. If ${old} is no longer in it, remove it: only its process and directory are deleted. Otherwise ${manualStepsHint(swap)}`,
       )
     if (kind !== 'witness')
       return fail(
         code,
-        `${by} has caught up and did not replace ${old}: ${message} ${unchangedMessage(swap)}`,
-        `When that has changed, ${manualStepsHint(swap)}`,
+        t`${by} has caught up and did not replace ${old}: ${message} ${unchangedMessage(swap)}`,
+        t`When that has changed, ${manualStepsHint(swap)}`,
       )
     await cluster.removeNode(by)
-    return fail(code, `${by} did not replace ${old}: ${message} The addition of ${by} was rolled back.`, hint)
+    return fail(
+      code,
+      t`${by} did not replace ${old}: ${message} The addition of ${by} was rolled back.`,
+      textOf(changed.error, 'hint'),
+    )
   }
 }
 

@@ -3,7 +3,7 @@
  * highest in any log, which voids all votes and promises. Every member must therefore take part, and none may run
  * meanwhile.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { EPOCH_END } from '#managed/core/machine'
 import { isUnknown, type NodeObservation } from '#core/observation'
 import { supported } from '#managed/core/protocols'
@@ -30,25 +30,25 @@ export async function planTerms(
   if (cluster.file.shards !== undefined)
     return fail(
       'protocol-unsupported',
-      'The terms of a sharded cluster cannot be restarted.',
-      'If a group has exhausted its terms, create a new cluster and copy the data.',
+      t`The terms of a sharded cluster cannot be restarted.`,
+      t`If a group has exhausted its terms, create a new cluster and copy the data.`,
     )
   if (cluster.phase !== 'running')
-    return cluster.notRunningError('Start it first: every member must report its log position.')
+    return cluster.notRunningError(t`Start it first: every member must report its log position.`)
   const moment = await cluster.refresh()
   const members = cluster.file.nodes.map(({ nodeId }) => termsOf(nodeId, moment.observations))
   const unresponsive = cluster.file.nodes.filter((_, i) => members[i] === null).map(({ nodeId }) => nodeId)
   if (unresponsive.length > 0) {
     return fail(
       'wrong-state',
-      `${unresponsive.join(' and ')} did not report its log position. Every member must take part, or two could lead in one term.`,
-      'Start it, then try again.',
+      t`${unresponsive.join(' and ')} did not report its log position. Every member must take part, or two could lead in one term.`,
+      t`Start it, then try again.`,
     )
   }
   const all = members.filter((each) => each !== null)
   const exhausted = all.filter(({ current }) => current > EPOCH_END)
   if (exhausted.length === 0)
-    return fail('nothing-to-do', 'The terms of this cluster are not exhausted.', 'Nothing was changed.')
+    return fail('nothing-to-do', t`The terms of this cluster are not exhausted.`, t`Nothing was changed.`)
   const term =
     TERM_STEP +
     Math.max(
@@ -57,8 +57,8 @@ export async function planTerms(
   if (term > EPOCH_END)
     return fail(
       'wrong-state',
-      'The logs themselves hold entries of the last terms, so there is no term after them.',
-      'Create a new cluster and copy the data.',
+      t`The logs themselves hold entries of the last terms, so there is no term after them.`,
+      t`Create a new cluster and copy the data.`,
     )
   return ok({ exhausted, term })
 }

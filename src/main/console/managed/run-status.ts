@@ -41,7 +41,7 @@ export function failureOf(run: Run, details: RunDetails): Failure | null {
   const { message, advice } = run.failure ?? CANCELLED
   const isVetoed = run.plan.steps.some(({ onFailure }, i) => onFailure === 'stop' && run.steps[i] === 'failed')
   const code = message.en === CANCELLED.message.en ? 'cancelled' : isVetoed ? 'vetoed' : 'wrong-state'
-  return fail(code, message.en, advice?.en).error
+  return fail(code, message, advice).error
 }
 
 function phaseOf(run: Run, details: RunDetails): Operation['phase'] {

@@ -3,7 +3,7 @@
  * first, because a departing member needs the configuration group to hand over. Both halves are idempotent, so an
  * interrupted change can be resumed.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result } from '#core/base'
 import type { Control, MemberChange } from '#managed/core/machine'
 import type { GroupControl } from '#contract/agent'
 import type { ClusterFileMember } from './cluster-file'
@@ -27,8 +27,8 @@ export async function changeBothGroups(
   if (remaining.filter(({ nodeId }) => isResponding(nodeId)).length * 2 <= remaining.length) {
     return fail(
       'group-refused',
-      'Too few members would be left to agree on the membership.',
-      'Bring members back first. Nothing was changed.',
+      t`Too few members would be left to agree on the membership.`,
+      t`Bring members back first. Nothing was changed.`,
     )
   }
   const isWitness = (id: string): boolean => nodes.some(({ nodeId, member }) => nodeId === id && member === 'witness')
@@ -42,8 +42,8 @@ export async function changeBothGroups(
     ? ok(null)
     : fail(
         'unknown-outcome',
-        `The configuration group has not followed the change: ${followed.error.message}`,
-        'Bring members back, then request the change again.',
+        t`The configuration group has not followed the change: ${textOf(followed.error, 'message')}`,
+        t`Bring members back, then request the change again.`,
       )
 }
 

@@ -1,6 +1,6 @@
 /** Whether the members of a managed cluster can be restarted with this console's program. */
 import type { OptionsErrorCode } from '#contract/managed'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { Cluster } from './cluster'
 import { deriveStable, quorumRefusal } from './options-plan'
 
@@ -11,19 +11,19 @@ export function checkNotNewer(cluster: Cluster): Result<null, 'wrong-state'> {
     ? ok(null)
     : fail(
         'wrong-state',
-        `Members run a newer Quorate than this console: ${newer}.`,
-        'Update this console. To downgrade, stop the cluster and start it from here.',
+        t`Members run a newer Quorate than this console: ${newer}.`,
+        t`Update this console. To downgrade, stop the cluster and start it from here.`,
       )
 }
 
 export async function checkUpgrade(cluster: Cluster): Promise<Result<null, OptionsErrorCode>> {
   if (cluster.phase !== 'running')
-    return cluster.notRunningError('Start it: its members then run the binary of this console.')
+    return cluster.notRunningError(t`Start it: its members then run the binary of this console.`)
   const notNewer = checkNotNewer(cluster)
   if (!notNewer.ok) return notNewer
   const pendingNodes = cluster.upgradeCandidates
   if (pendingNodes.length === 0)
-    return cluster.unknownStateError() ?? fail('nothing-to-do', 'All members already run the binary of this console.')
+    return cluster.unknownStateError() ?? fail('nothing-to-do', t`All members already run the binary of this console.`)
   const derivation = await deriveStable(cluster)
   const refused = quorumRefusal(pendingNodes, derivation)
   return refused === null ? ok(null) : { ok: false, error: refused }

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import { CONFLICT_LIMITS, type conflictsContract, type MergeChoice } from '#contract/conflicts'
 import type { ManagedClusterState } from '#contract/managed'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result } from '#core/base'
 import { dotText } from '#managed/core/clock'
 import { SessionPositions } from '#managed/core/machine'
 import { PROTOCOLS } from '#managed/core/protocols'
@@ -22,7 +22,7 @@ export interface ConflictsOptions {
 }
 
 const noResponse = (who: string) =>
-  fail('not-running', `${who} did not respond.`, 'See the Topology page for the running members.')
+  fail('not-running', t`${who} did not respond.`, t`See the Topology page for the running members.`)
 
 function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
   const state = managed.state(clusterId)
@@ -30,8 +30,8 @@ function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
     ? state
     : fail(
         'protocol-unsupported',
-        'This cluster stores no conflicts.',
-        'Only quorum and multi-primary clusters have them.',
+        t`This cluster stores no conflicts.`,
+        t`Only quorum and multi-primary clusters have them.`,
       )
 }
 
@@ -50,8 +50,8 @@ async function withMemberClient<Done>(
   if (!credentials.ok)
     return fail(
       'not-running',
-      credentials.error.message,
-      'Stop the cluster and start it again: missing keys are then generated.',
+      textOf(credentials.error, 'message'),
+      t`Stop the cluster and start it again: missing keys are then generated.`,
     )
   const [{ host }, to] = [node, { host: node.address, port: node.port }]
   const client = connectCluster({
@@ -90,7 +90,7 @@ async function valueOf(client: OperationClient, nodeId: string, key: string, cho
   if (reply?.kind !== 'versions') return noResponse(nodeId)
   const chosen = reply.versions.find(({ dot }) => dotText(dot) === choice.keep)
   return chosen === undefined
-    ? fail('not-found', 'Another write has replaced this version.', 'Check the versions again.')
+    ? fail('not-found', t`Another write has replaced this version.`, t`Check the versions again.`)
     : ok(chosen.value)
 }
 
@@ -128,12 +128,12 @@ export const conflictHandlers = (options: ConflictsOptions): Handlers<typeof con
         client.nowMs() + TIMEOUTS_MS.write,
       )
       if (outcome.kind === 'unknown')
-        return fail('unknown-outcome', outcome.message, 'Check the versions before you write again.')
+        return fail('unknown-outcome', outcome.message, t`Check the versions before you write again.`)
       if (outcome.kind === 'answered' && ['done', 'not-found'].includes(outcome.reply.kind)) return ok(null)
       return fail(
         'group-refused',
-        outcome.kind === 'failed' ? outcome.message : `${where.nodeId} refused the write (${outcome.reply.kind}).`,
-        'Nothing was changed. Check the versions again.',
+        outcome.kind === 'failed' ? outcome.message : t`${where.nodeId} refused the write (${outcome.reply.kind}).`,
+        t`Nothing was changed. Check the versions again.`,
       )
     }),
 })

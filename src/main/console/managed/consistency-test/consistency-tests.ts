@@ -7,11 +7,12 @@ import type {
   ConsistencyTestRun,
   ConsistencyTestInput,
 } from '#contract/consistency-test'
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, listed, ok, t, type Result } from '#core/base'
 import { offersLevel, PROTOCOLS } from '#managed/core/protocols'
 import type { Handlers } from '#wire/handlers'
 import { ConsistencyTestRunner } from './run'
 import type { ConsistencyTestTarget } from './target'
+import { STATE_NAMES } from '../process-texts'
 
 /** How long shutdown waits for running tests to remove their faults. */
 const CLOSE_TIMEOUT_MS = 1_500
@@ -74,33 +75,38 @@ export class ConsistencyTests {
     const { nowMs, onStart } = this.options
     const target = this.options.target(clusterId)
     if (target === null)
-      return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Run the test on a managed cluster.')
+      return fail('not-a-sandbox', t`Quorate does not run this cluster.`, t`Run the test on a managed cluster.`)
     const { phase, protocol, options, nodes, operation } = target.state()
     if (settings.model !== 'kv' && PROTOCOLS[protocol].leaderless === true)
       return fail(
         'needs-agreement',
-        'Transactions need consensus, which this protocol does not provide.',
-        'Test it with the model kv.',
+        t`Transactions need consensus, which this protocol does not provide.`,
+        t`Test it with the model kv.`,
       )
     if (settings.model !== 'kv' && settings.consistency !== 'strong')
       return fail(
         'level-refused',
-        'Transactions are tested at the level strong.',
-        'Choose that level, or the model kv.',
+        t`Transactions are tested at the level strong.`,
+        t`Choose that level, or the model kv.`,
       )
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
-    if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Test it once it is running.')
+    if (phase !== 'running')
+      return fail('not-running', t`The cluster is ${STATE_NAMES[phase]}.`, t`Test it once it is running.`)
     if (isOperationInProgress(operation))
-      return fail('wrong-state', 'The cluster is being changed.', 'Test it once that is done.')
+      return fail('wrong-state', t`The cluster is being changed.`, t`Test it once that is done.`)
     if ((this.runs.get(clusterId)?.state.phase ?? 'done') !== 'done')
-      return fail('wrong-state', 'A consistency test of this cluster is already running.', 'Wait for it, or cancel it.')
+      return fail(
+        'wrong-state',
+        t`A consistency test of this cluster is already running.`,
+        t`Wait for it, or cancel it.`,
+      )
     const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))]
     if (hosts.length > 0 && settings.faults.length > 0 && !isConfirmed) {
       return fail(
         'needs-yes',
-        `The consistency test would disrupt members on ${hosts.join(', ')}.`,
-        'Confirm with --yes, or test with --faults none.',
+        t`The consistency test would disrupt members on ${listed(hosts)}.`,
+        bySurface('Confirm with --yes, or test with --faults none.', t`Confirm that, or test without faults.`),
       )
     }
     for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)

@@ -7,7 +7,7 @@ import type {
   ConsistencyTestSettings,
 } from '#contract/consistency-test'
 import type { ManagedClusterState } from '#contract/managed'
-import type { Random } from '#core/base'
+import { t, textOf, type Random, type Text } from '#core/base'
 import type { ConsistencyTestTarget } from './target'
 
 const LIMITS = {
@@ -69,11 +69,11 @@ function chooseFault(
 }
 
 /** Removes a fault, with retries. Returns the error message if it is still active, otherwise null. */
-async function removeFault(target: ConsistencyTestTarget, faultId: string): Promise<string | null> {
+async function removeFault(target: ConsistencyTestTarget, faultId: string): Promise<Text | null> {
   for (let tries = 1; ; tries++) {
     const removed = await target.removeFault(faultId)
     if (removed.ok || removed.error.code === 'not-found') return null
-    if (tries === LIMITS.undoTries) return `A fault could not be cleared: ${removed.error.message}`
+    if (tries === LIMITS.undoTries) return t`A fault could not be cleared: ${textOf(removed.error, 'message')}`
     await sleep(LIMITS.undoPauseMs)
   }
 }
@@ -89,7 +89,7 @@ export async function runNemesis({
   elapsedMs,
   signal,
   onFaults,
-}: NemesisOptions): Promise<string | null> {
+}: NemesisOptions): Promise<Text | null> {
   const endMs = seconds * 1_000
   const usualMs = Math.max(
     LIMITS.spanMs,

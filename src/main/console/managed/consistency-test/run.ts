@@ -7,7 +7,7 @@ import {
   type ConsistencyTestRun,
   type ConsistencyTestSettings,
 } from '#contract/consistency-test'
-import { seededRandom } from '#core/base'
+import { localize, seededRandom, t, textOf, type Text } from '#core/base'
 import { CONSISTENCY_TEST_KEY_PREFIX } from '#core/observation'
 import { optionsOf } from '#managed/core/protocols'
 import { electionTimeoutMs, runNemesis } from './nemesis'
@@ -71,8 +71,8 @@ export class ConsistencyTestRunner {
     if (this.state.phase !== 'done' && this.state.finding === null) this.interrupt({ isCancelled: true })
   }
 
-  private abort(reason: string): void {
-    this.interrupt({ trouble: this.state.trouble ?? reason })
+  private abort(reason: Text): void {
+    this.interrupt(localize({ trouble: textOf(this.state, 'trouble') ?? reason }))
   }
 
   private interrupt(reason: Partial<ConsistencyTestRun>): void {
@@ -99,7 +99,7 @@ export class ConsistencyTestRunner {
       interrupted: { signal },
     } = this
     const started = await target.startClients(this.plan())
-    if (!started.ok) return this.abort(started.error.message)
+    if (!started.ok) return this.abort(textOf(started.error, 'message'))
     this.subscribe(started.value)
     await this.waitUntil(() => this.state.phase !== 'starting')
     const startedAtMs = performance.now()
@@ -115,7 +115,7 @@ export class ConsistencyTestRunner {
     this.update({
       phase: 'settling',
       ...(!signal.aborted && { elapsedMs: this.state.settings.seconds * 1_000 }),
-      trouble: this.state.trouble ?? nemesisError,
+      ...localize({ trouble: textOf(this.state, 'trouble') ?? nemesisError }),
     })
     const { faults, nodes } = target.state()
     // On a busy machine, the member that was killed last is still starting.
@@ -132,19 +132,19 @@ export class ConsistencyTestRunner {
     clients.onMessage((message) => {
       if (this.clients === null) return
       if (message.kind === 'probe-news') this.handleEvent(message.news)
-      else if (message.kind === 'failed') this.handleClientsLost(message.message)
+      else if (message.kind === 'failed') this.handleClientsLost(textOf(message, 'message'))
     })
-    clients.onExit(() => this.handleClientsLost('The client process exited.'))
+    clients.onExit(() => this.handleClientsLost(t`The client process exited.`))
   }
 
-  private handleClientsLost(reason: string): void {
+  private handleClientsLost(reason: Text): void {
     this.hasLostClients = true
     if (this.clients !== null) this.abort(reason)
   }
 
   private async waitUntil(isReached: () => boolean): Promise<void> {
     const timer = setTimeout(
-      () => this.handleClientsLost('The client process is not responding.'),
+      () => this.handleClientsLost(t`The client process is not responding.`),
       LIMITS.stepTimeoutMs,
     )
     while (!isReached() && !this.hasLostClients)
@@ -159,13 +159,13 @@ export class ConsistencyTestRunner {
     else if (event.kind === 'cleared') this.update({ keysLeft: event.keysLeft })
     else if (event.kind === 'judged') this.update({ finding: event.finding })
     else if (this.texts[event.file].length < LIMITS.fileCharactersMax) this.texts[event.file] += event.text
-    else this.abort('The history grew too long.')
+    else this.abort(t`The history grew too long.`)
   }
 
   private handleCounts({ atMs, counts }: Extract<ConsistencyTestEvent, { kind: 'counted' }>): void {
     const { phase, rates, settings } = this.state
     if (this.target.state().phase !== 'running' && !this.interrupted.signal.aborted)
-      this.abort('The cluster was stopped.')
+      this.abort(t`The cluster was stopped.`)
     const [endMs, sinceMs] = [settings.seconds * 1_000, atMs - (rates.at(-1)?.atMs ?? 0)]
     const isDue = phase === 'running' && atMs <= endMs && sinceMs >= endMs / LIMITS.ratesMax
     this.update({
@@ -195,7 +195,7 @@ export class ConsistencyTestRunner {
     this.texts[file] = ''
     if (text === '') return null
     const saved = await this.target.saveFile(`probe-${file}.ndjson`, text)
-    if (!saved.ok) this.abort(`The history could not be saved: ${saved.error.message}`)
+    if (!saved.ok) this.abort(t`The history could not be saved: ${textOf(saved.error, 'message')}`)
     return saved.ok ? saved.value : null
   }
 

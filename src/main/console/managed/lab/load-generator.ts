@@ -1,5 +1,5 @@
 /** The load generator of a managed cluster, which runs in its own process. */
-import type { Result } from '#core/base'
+import { localize, t, textOf, type Result, type Text } from '#core/base'
 import { fail, ok } from '#core/base'
 import type { ProtocolName } from '#managed/core/machine'
 import { PROTOCOLS } from '#managed/core/protocols'
@@ -7,6 +7,7 @@ import { AGENT_LIMITS, type PeerAddress } from '#contract/agent'
 import { LOAD_DEFAULTS, type LoadSample, type LoadSettings, type LoadState } from '#contract/load'
 import type { Log } from '#contract/ports'
 import type { Agent, AgentExit, Host } from '../../hosts'
+import { exitCause } from '../process-texts'
 
 const SAMPLES_MAX = 600
 
@@ -65,14 +66,14 @@ export class LoadGenerator {
     const forked = prepared.ok ? await host.start(`${clusterId}/load`) : prepared
     if (!forked.ok) {
       this.shouldRun = false
-      this.update({ running: false, startedAtMs: null, reason: forked.error.message })
-      return fail('start-failed', forked.error.message, forked.error.hint)
+      this.update({ running: false, startedAtMs: null, reason: textOf(forked.error, 'message') })
+      return fail('start-failed', textOf(forked.error, 'message'), textOf(forked.error, 'hint'))
     }
     const process = forked.value
     this.process = process
     process.onMessage((message) => {
       if (message.kind === 'load-sample') this.handleSample(message.sample)
-      else if (message.kind === 'failed') this.update({ reason: message.message })
+      else if (message.kind === 'failed') this.update({ reason: textOf(message, 'message') })
       else if (message.kind === 'log') this.options.log[message.level](`${clusterId}/load: ${message.text}`)
     })
     process.onExit((exit) => this.handleExit(process, exit))
@@ -91,7 +92,7 @@ export class LoadGenerator {
   }
 
   adjust(settings: LoadSettings): Result<null, 'not-running'> {
-    if (!this.process) return fail('not-running', 'No load is running on this cluster.', 'Start it first.')
+    if (!this.process) return fail('not-running', t`No load is running on this cluster.`, t`Start it first.`)
     this.process.post({ kind: 'load-settings', settings })
     this.update({ settings })
     return ok(null)
@@ -123,10 +124,8 @@ export class LoadGenerator {
     this.process = null
     this.shouldRun = false
     const reason =
-      this.current.reason ||
-      (isUnexpected
-        ? `The load generator exited unexpectedly (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`
-        : '')
+      textOf(this.current, 'reason') ??
+      (isUnexpected ? t`The load generator exited unexpectedly (${exitCause(exit)}).` : '')
     this.update({ running: false, startedAtMs: null, reason })
   }
 
@@ -145,9 +144,12 @@ export class LoadGenerator {
   }
 
   /** Updates and publishes the state. An empty `reason` clears it. */
-  private update(change: Partial<LoadState>): void {
-    const { reason, ...rest } = { ...this.current, ...change }
-    this.current = reason ? { ...rest, reason } : rest
+  private update({
+    reason = textOf(this.current, 'reason'),
+    ...change
+  }: Partial<Omit<LoadState, 'reason'>> & { readonly reason?: Text | undefined }): void {
+    const { reason: _reason, localized: _localized, ...rest } = { ...this.current, ...change }
+    this.current = reason ? { ...rest, ...localize({ reason }) } : rest
     this.options.onState(this.current)
   }
 }

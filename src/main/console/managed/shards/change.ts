@@ -2,7 +2,7 @@
  * A shard change. The console commits it to the shard table; the members execute it, whether or not a
  * console is connected.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { NodeObservation, ShardTable } from '#core/observation'
 import { placementIn } from '#core/observe'
 import { changeTable, CONFIGURATION_GROUP, groupOf, isPlanRunning, type PlanChange } from '#managed/core/shards'
@@ -24,6 +24,7 @@ import {
   stableObservations,
   type TableCode,
 } from './table'
+import { STATE_NAMES } from '../process-texts'
 
 /** `replicas` lists the groups whose members change, with their previous members. */
 export interface WatchedPlan {
@@ -53,7 +54,7 @@ export async function planAgainstCluster(
   const busy =
     cluster.phase === 'running'
       ? cluster.operations.busyError
-      : fail('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs.').error
+      : fail('wrong-state', t`The cluster is ${STATE_NAMES[cluster.phase]}.`, t`Try again once it runs.`).error
   return ok({
     change,
     plan: { ...plan, refused: isPlanRunning(placement.value.table) ? plan.refused : (busy ?? plan.refused) },
@@ -109,10 +110,10 @@ export function watchPlan(cluster: Cluster, { planId, replicas }: WatchedPlan): 
   return async (isCancelling) => {
     const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
-      return fail('wrong-state', 'The cluster was stopped meanwhile.', 'Start it, and the members resume the change.')
+      return fail('wrong-state', t`The cluster was stopped meanwhile.`, t`Start it, and the members resume the change.`)
     const placement = placementIn(observations)
     if ((currentTable(observations)?.plan.id ?? planId) < planId)
-      return fail('unknown-outcome', 'The change is not in the slot table.', 'Request it again.')
+      return fail('unknown-outcome', t`The change is not in the slot table.`, t`Request it again.`)
     if (placement === null || placement.table.plan.id < planId)
       return ok({ slots: 0, slotsMoved: 0, groupsLeft: [], leftMs: null, waitsFor: { group: CONFIGURATION_GROUP } })
     const { table } = placement
@@ -145,7 +146,7 @@ export function watchPlan(cluster: Cluster, { planId, replicas }: WatchedPlan): 
     )
     if (blocker)
       return hasTimedOut(blocker)
-        ? fail('not-caught-up', blocker.text, 'Bring the members back. The group then resumes automatically.')
+        ? fail('not-caught-up', blocker.text, t`Bring the members back. The group then resumes automatically.`)
         : ok(progress)
     // The change succeeds even if a preferred leader cannot lead.
     leadersDueMs ??= performance.now() + (table.plan.kind === 'balance' ? MANAGED_LIMITS.spreadLeadersTimeoutMs : 0)

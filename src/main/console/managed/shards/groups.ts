@@ -1,4 +1,5 @@
 /** The groups of a sharded cluster, as reported by the responding members. Pure. */
+import { t, type Text } from '#core/base'
 import {
   isUnknown,
   type NodeObservation,
@@ -23,8 +24,8 @@ export interface ShardGroupState {
   readonly agreeing: readonly string[]
 }
 
-export const groupLabel = (id: number): string =>
-  id === CONFIGURATION_GROUP ? 'The configuration group' : `Group ${id}`
+export const groupLabel = (id: number): Text =>
+  id === CONFIGURATION_GROUP ? t`The configuration group` : t`Group ${id}`
 
 export const respondingNodes = (observations: readonly NodeObservation[]): readonly string[] =>
   observations.flatMap(({ nodeId, reachability }) => (reachability === 'ok' ? [nodeId] : []))

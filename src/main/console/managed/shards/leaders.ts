@@ -1,5 +1,5 @@
 /** Leadership transfer in the groups of a sharded cluster, on operator request or before a node restart. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { placementIn } from '#core/observe'
 import { CONFIGURATION_GROUP, groupOf } from '#managed/core/shards'
@@ -26,8 +26,8 @@ export async function transferInGroup(
   if (!ids.includes(id))
     return fail(
       'not-found',
-      `There is no group ${id}.`,
-      `Choose one of the groups ${rangesOf(ids)}. Group 0 is the configuration group.`,
+      t`There is no group ${id}.`,
+      t`Choose one of the groups ${rangesOf(ids)}. Group 0 is the configuration group.`,
     )
   const transferred = await transfer(cluster, id, to)
   if (!transferred.ok || id === CONFIGURATION_GROUP) return transferred

@@ -2,7 +2,7 @@
  * Adds and removes nodes of a sharded cluster. A new node first joins the configuration group as a learner, from which
  * it gets the table.
  */
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, t, type Result } from '#core/base'
 import { CONFIGURATION_GROUP, REPLICAS } from '#managed/core/shards'
 import type { ManagedMemberChange } from '#contract/managed'
 import type { Cluster } from '../cluster'
@@ -19,16 +19,22 @@ export async function checkShardMemberChange(
   if (change.kind === 'promote' || (change.kind === 'add' && (change.member ?? 'voter') !== 'voter')) {
     return fail(
       'protocol-unsupported',
-      'A sharded cluster chooses its voters and learners automatically, and has no witnesses.',
-      'Add an ordinary member. `quorate cluster shards NAME balance` gives it replicas.',
+      t`A sharded cluster chooses its voters and learners automatically, and has no witnesses.`,
+      joined(
+        t`Add an ordinary member.`,
+        bySurface(
+          '`quorate cluster shards NAME balance` gives it replicas.',
+          t`Balancing, in the Shards tab, gives it replicas.`,
+        ),
+      ),
     )
   }
   const old = change.kind === 'add' ? undefined : change.nodeId
   if (change.kind === 'remove' && cluster.file.nodes.length <= REPLICAS) {
     return fail(
       'group-refused',
-      `A sharded cluster needs at least ${REPLICAS} nodes.`,
-      `Add a member first, or replace ${change.nodeId}.`,
+      t`A sharded cluster needs at least ${REPLICAS} nodes.`,
+      t`Add a member first, or replace ${change.nodeId}.`,
     )
   }
   const observations = await stableObservations(cluster)
@@ -39,15 +45,21 @@ export async function checkShardMemberChange(
   if (leaderless !== undefined) {
     return fail(
       'no-leader',
-      `${groupLabel(leaderless.id)} has no quorum, so it cannot change its members.`,
-      'Bring its members back. If they are lost for good, use `quorate cluster recover NAME`.',
+      t`${groupLabel(leaderless.id)} has no quorum, so it cannot change its members.`,
+      joined(
+        t`Bring its members back.`,
+        bySurface(
+          'If they are lost for good, use `quorate cluster recover NAME`.',
+          t`If they are lost for good, recover the cluster.`,
+        ),
+      ),
     )
   }
   if (change.kind === 'remove' && respondingNodes(observations).filter((each) => each !== old).length < REPLICAS) {
     return fail(
       'group-refused',
-      `Fewer than ${REPLICAS} other nodes respond, and every group needs ${REPLICAS}.`,
-      'Bring the others back, or replace them first.',
+      t`Fewer than ${REPLICAS} other nodes respond, and every group needs ${REPLICAS}.`,
+      t`Bring the others back, or replace them first.`,
     )
   }
   return ok(null)
@@ -70,8 +82,8 @@ export function tableCatchUp(cluster: Cluster, nodeId: string): Poll {
     if (cluster.phase === 'running' && forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok(false)
     return fail(
       'not-caught-up',
-      `${nodeId} has not caught up, and has no replicas.`,
-      `Check its status and its links. Then remove ${nodeId} and try again.`,
+      t`${nodeId} has not caught up, and has no replicas.`,
+      t`Check its status and its links. Then remove ${nodeId} and try again.`,
     )
   }
 }

@@ -1,5 +1,5 @@
 /** Plans a shard change: its effects, and whether it is allowed now. Pure. */
-import { fail, ok, type Failure, type Result } from '#core/base'
+import { fail, ok, t, type Failure, type Result } from '#core/base'
 import type { NodeObservation, ShardTable } from '#core/observation'
 import {
   changeTable,
@@ -37,9 +37,8 @@ export function planChange(context: PlanContext, wanted: ShardChange): Result<Pl
     const plan = planOf(context, changed.value, wanted.kind === 'balance')
     return ok({ change, plan: { ...plan, refused: refusalOf(context, plan) } })
   }
-  const { code, message, hint } = changed.error
-  const refusal = STATE_REFUSALS[code]
-  if (refusal === undefined) return fail('invalid-input', message, hint)
+  const refusal = STATE_REFUSALS[changed.error.code]
+  if (refusal === undefined) return { ok: false, error: { ...changed.error, code: 'invalid-input' } }
   const emptyPlan = {
     table: context.table,
     added: [],
@@ -152,8 +151,8 @@ function refusalOf(
   if (leaderless !== undefined)
     return fail(
       'no-leader',
-      `${groupLabel(leaderless)} has no leader, and this change needs it.`,
-      'Bring its members back first.',
+      t`${groupLabel(leaderless)} has no leader, and this change needs it.`,
+      t`Bring its members back first.`,
     ).error
   const unresponsive = replicas
     .flatMap(({ from, to }) => to.filter((each) => !from.includes(each)))
@@ -161,8 +160,8 @@ function refusalOf(
   if (unresponsive !== undefined)
     return fail(
       'wrong-state',
-      `${unresponsive} is not responding, and would get replicas.`,
-      'Bring it back, replace it or remove it first.',
+      t`${unresponsive} is not responding, and would get replicas.`,
+      t`Bring it back, replace it or remove it first.`,
     ).error
   const mayLead = leaders.filter(({ to }) => respondingNodes(observations).includes(to))
   return [added, removed, moves, replicas, mayLead].some(({ length }) => length > 0)

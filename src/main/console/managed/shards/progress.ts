@@ -1,5 +1,5 @@
 /** Progress of a shard change, and the timeouts for waiting on it. */
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, english, fail, joined, listed, ok, t, type Result, type Text } from '#core/base'
 import type { Move, MoveFailure, PlacementObservation, ShardTable } from '#core/observation'
 import { MESSAGES } from '#core/observe'
 import { isRemovalOpen } from '#managed/core/shards'
@@ -43,11 +43,11 @@ export function slotProgress(): (placement: PlacementObservation, nowMs: number)
   }
 }
 
-const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, string>> = {
-  'no-space': 'Free space on the members of the target.',
-  'too-fast': 'Lower the rate of writes to these slots.',
-  differs: 'Check the disks of both groups.',
-  'group-lost': 'Check the groups.',
+const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, Text>> = {
+  'no-space': t`Free space on the members of the target.`,
+  'too-fast': t`Lower the rate of writes to these slots.`,
+  differs: t`Check the disks of both groups.`,
+  'group-lost': t`Check the groups.`,
 }
 
 /** Returns the outcome of a plan whose moves have all finished. */
@@ -57,17 +57,17 @@ export function planOutcome(table: ShardTable): Result<'done' | 'cancelled', 'ta
   if (first === undefined) return ok(isRemovalOpen(table) ? 'cancelled' : 'done')
   const { from, to, failure } = first
   if (failure === null || failure === 'cancelled') return ok('cancelled')
-  const moved = `${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
+  const moved = t`${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
   return fail(
     'taken-back',
-    `The move from group ${from} to group ${to} was rolled back: ${MESSAGES[`shards.failure.${failure}`].en}. ${moved}`,
-    `${ADVICE[failure]} Then resume with --continue.`,
+    t`The move from group ${from} to group ${to} was rolled back: ${MESSAGES[`shards.failure.${failure}`]}. ${moved}`,
+    joined(ADVICE[failure], bySurface('Then resume with --continue.', t`Then continue it in the Shards tab.`)),
   )
 }
 
 /** What the console is waiting for. `isStuck` means the members cannot resolve it in their current state. */
 export interface Blocker {
-  readonly text: string
+  readonly text: Text
   readonly isStuck: boolean
 }
 
@@ -79,18 +79,19 @@ export function blockerOf(
 ): Blocker | null {
   if (hasMembers(group, wanted)) return null
   const name = groupLabel(group.id)
-  if (group.leaderId === null) return { text: `${name} has no leader, so it cannot change its members.`, isStuck: true }
+  if (group.leaderId === null)
+    return { text: t`${name} has no leader, so it cannot change its members.`, isStuck: true }
   const unresponsive = wanted.find((each) => !group.voters.includes(each) && !responding.includes(each))
   return unresponsive === undefined
-    ? { text: `${name} has not copied its data to ${wanted.join(', ')}.`, isStuck: false }
-    : { text: `${name} waits for ${unresponsive}, which is not responding.`, isStuck: true }
+    ? { text: t`${name} has not copied its data to ${listed(wanted)}.`, isStuck: false }
+    : { text: t`${name} waits for ${unresponsive}, which is not responding.`, isStuck: true }
 }
 
 /** Returns a function that reports true once the same blocker has lasted too long. */
 export function blockerTimeout(): (blocker: Blocker) => boolean {
   let current: { readonly text: string; readonly sinceMs: number } | undefined
   return ({ text, isStuck }) => {
-    if (current?.text !== text) current = { text, sinceMs: performance.now() }
+    if (current?.text !== english(text)) current = { text: english(text), sinceMs: performance.now() }
     return (
       performance.now() - current.sinceMs >=
       (isStuck ? MANAGED_LIMITS.replaceChangeTimeoutMs : MANAGED_LIMITS.replicaCopyTimeoutMs)

@@ -2,7 +2,7 @@
  * Reconciles all groups with the cluster's nodes: moves replicas off departing nodes, and gives the configuration group
  * its three or five voters.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result } from '#core/base'
 import type { MemberChange } from '#managed/core/machine'
 import type { NodeObservation, ShardEntry } from '#core/observation'
 import { placementIn } from '#core/observe'
@@ -65,11 +65,11 @@ export function groupReconciler(
   return async () => {
     const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
-      return fail('wrong-state', 'The cluster was stopped meanwhile.', 'Start it, then request the change again.')
+      return fail('wrong-state', t`The cluster was stopped meanwhile.`, t`Start it, then request the change again.`)
     const blocker =
       (await moveReplicas(cluster, observations, options)) ?? (await chooseVoters(cluster, observations, options))
     return blocker !== null && hasTimedOut(blocker)
-      ? fail('unknown-outcome', blocker.text, 'Bring the members back, then request the change again.')
+      ? fail('unknown-outcome', blocker.text, t`Bring the members back, then request the change again.`)
       : ok(blocker === null)
   }
 }
@@ -84,13 +84,13 @@ async function moveReplicas(
 ): Promise<Blocker | null> {
   const [table, responding] = [placementIn(observations)?.table, respondingNodes(observations)]
   const nodes = remainingNodes(cluster, options).filter(({ id }) => responding.includes(id))
-  if (table === undefined || nodes.length === 0) return { text: 'No member is responding.', isStuck: true }
+  if (table === undefined || nodes.length === 0) return { text: t`No member is responding.`, isStuck: true }
   const { version } = table
   const groups = reassignGroups(table.groups, nodes, options)
   if (groups.length > 0) {
     // A briefly slow member must not cost a group its third replica.
     if (options.isForced !== true && options.by === undefined && nodes.length < REPLICAS)
-      return { text: `Fewer than ${REPLICAS} of the other nodes respond.`, isStuck: true }
+      return { text: t`Fewer than ${REPLICAS} of the other nodes respond.`, isStuck: true }
     const isGone = (entry: ShardEntry): boolean =>
       groupOfEntry(observations, entry).observations.length === 0 &&
       entry.members.some((id) => options.leaving.includes(id))
@@ -99,7 +99,10 @@ async function moveReplicas(
       cluster,
       gone ? { kind: 'give-up', version, group: gone.id, members: gone.wanted } : { kind: 'assign', version, groups },
     )
-    return { text: sent.ok ? 'The table does not show the new members.' : sent.error.message, isStuck: true }
+    return {
+      text: sent.ok ? t`The table does not show the new members.` : textOf(sent.error, 'message'),
+      isStuck: true,
+    }
   }
   const changing = table.groups
     .map((entry) => ({ entry, group: groupOfEntry(observations, entry) }))
@@ -140,5 +143,8 @@ async function chooseVoters(
   const changed = await cluster.control({ kind: 'change-members', mode: 'auto', changes })
   return changed.ok
     ? null
-    : { text: `The configuration group has not changed its members: ${changed.error.message}`, isStuck: true }
+    : {
+        text: t`The configuration group has not changed its members: ${textOf(changed.error, 'message')}`,
+        isStuck: true,
+      }
 }

@@ -1,5 +1,5 @@
 /** Reads and changes the shard table of a running cluster. */
-import { fail, ok, type Result } from '#core/base'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
 import type { NodeObservation, PlacementObservation } from '#core/observation'
 import { placementIn } from '#core/observe'
 import { encodeTableChange, GROUPS_MAX, type ShardNode, type TableChange } from '#managed/core/shards'
@@ -50,16 +50,22 @@ export function placementOf(
   if (file.shards === undefined) {
     return fail(
       'not-sharded',
-      'This cluster was created without --shards, so it keeps its one group.',
-      `Create a cluster with --shards (1 to ${GROUPS_MAX}), and copy the data there. With --shards 1 it can grow later.`,
+      bySurface(
+        'This cluster was created without --shards, so it keeps its one group.',
+        t`This cluster was created without shards, so it keeps its one group.`,
+      ),
+      bySurface(
+        `Create a cluster with --shards (1 to ${GROUPS_MAX}), and copy the data there. With --shards 1 it can grow later.`,
+        t`Create a cluster with 1 to ${GROUPS_MAX} shards, and copy the data there. With one shard it can grow later.`,
+      ),
     )
   }
   const placement = placementIn(observations)
   return placement === null
     ? fail(
         'no-table',
-        'No member responds, so the slot table is unknown.',
-        phase === 'running' ? 'Bring a member back.' : 'Start the cluster.',
+        t`No member responds, so the slot table is unknown.`,
+        phase === 'running' ? t`Bring a member back.` : t`Start the cluster.`,
       )
     : ok(placement)
 }

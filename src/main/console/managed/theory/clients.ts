@@ -1,5 +1,6 @@
 /** The clients of one run. They send requests as those of a consistency test do, and record the operation history. */
 import { randomBytes } from 'node:crypto'
+import { textOf } from '#core/base'
 import { HistoryRecorder, type Value } from '#managed/core/checker'
 import { SessionPositions, type Level } from '#managed/core/machine'
 import { levelsOf } from '#managed/core/protocols'
@@ -35,7 +36,7 @@ export class ScenarioClients {
   constructor(bench: TestCluster, startedAtMs: number) {
     const { nodes, protocol, options, credentialsFile } = bench.state
     const credentials = readCredentials(credentialsFile)
-    if (!credentials.ok) throw new RunAbortedError(credentials.error.message)
+    if (!credentials.ok) throw new RunAbortedError(textOf(credentials.error, 'message'))
     this.bench = bench
     this.startedAtMs = startedAtMs
     this.strongestLevel = levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'

@@ -1,7 +1,7 @@
 /** Runs theory scenarios on real processes for the window. Each run gets a scratch console in its own folder. */
 import { rm } from 'node:fs/promises'
 import type { theoryContract, TheoryRun, TheoryRunInput } from '#contract/theory'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { ConsoleClient } from '#wire/client'
 import type { Handlers } from '#wire/handlers'
 
@@ -39,11 +39,11 @@ export class TheoryRuns {
     if (this.running?.signal.aborted === false) {
       push({
         ...INITIAL_RUN,
-        failure: {
-          code: 'wrong-state',
-          message: 'Another scenario is running on real processes.',
-          hint: 'Wait for it to finish, or cancel it.',
-        },
+        failure: fail(
+          'wrong-state',
+          t`Another scenario is running on real processes.`,
+          t`Wait for it to finish, or cancel it.`,
+        ).error,
       })
       return () => undefined
     }
@@ -53,7 +53,7 @@ export class TheoryRuns {
     this.cleanedUp = this.cleanedUp.then(async () => {
       const result = await this.run(request, running.signal, (run) => {
         push((latest = run))
-      }).catch((error: unknown) => fail('internal', `The run failed: ${String(error)}`))
+      }).catch((error: unknown) => fail('internal', t`The run failed: ${String(error)}`))
       await this.removeScratchFolder()
       if (this.running === running) this.running = null
       push({ ...latest, leftMs: null, ...(result.ok ? { verdict: result.value } : { failure: result.error }) })
@@ -70,13 +70,17 @@ export class TheoryRuns {
   ): Promise<Result<unknown>> {
     // Loaded lazily, because most consoles never need the scenarios and their checkers.
     const [{ canRunOnProcesses, Evaluation, scenarioOf }, { TestCluster: Bench, runOnProcesses: concludeOnProcesses }] =
-      await Promise.all([import('#managed/theory'), import('./run')])
+      await Promise.all([import('#managed/theory'), import('./run'), import('#managed/theory/chinese')])
     const scenario = scenarioOf(id)
-    if (scenario === null) return fail('not-found', 'There is no such scenario.')
+    if (scenario === null) return fail('not-found', t`There is no such scenario.`)
     const inquiry = new Evaluation(scenario, question, 'processes')
     if (!canRunOnProcesses(scenario, inquiry.settings, inquiry.half))
-      return fail('invalid-input', 'Real processes cannot run this scenario with these settings.', 'Use the simulator.')
-    if (signal.aborted) return fail('cancelled', 'The run was cancelled.')
+      return fail(
+        'invalid-input',
+        t`Real processes cannot run this scenario with these settings.`,
+        t`Use the simulator.`,
+      )
+    if (signal.aborted) return fail('cancelled', t`The run was cancelled.`)
     const scratch = await this.open()
     if (!scratch.ok) return scratch
     const bench = new Bench(scratch.value.client)

@@ -1,6 +1,6 @@
 /** Runs the sides of a scenario in sequence, and passes their records to the checkers. */
 import type { TheoryRun } from '#contract/theory'
-import { fail, ok, present, type Result, type Failure } from '#core/base'
+import { fail, ok, present, t, type Failure, type Result } from '#core/base'
 import {
   checkRecords,
   procedureOf,
@@ -62,12 +62,12 @@ export async function runOnProcesses(
     nextStage()
     return ok(inquiry.add(checkRecords(inquiry.scenario, procedure, records, inquiry.seed)))
   } catch (error) {
-    if (signal.aborted) return fail('cancelled', 'The run was cancelled.')
+    if (signal.aborted) return fail('cancelled', t`The run was cancelled.`)
     if (!(error instanceof RunAbortedError)) throw error
     return fail(
       'start-failed',
-      `The step “${stages[at]?.text.en}” failed: ${error.message}`,
-      'Run it again. The machine may be overloaded, or its disk may be full.',
+      t`The step “${stages[at]?.text ?? ''}” failed: ${error.text}`,
+      t`Run it again. The machine may be overloaded, or its disk may be full.`,
     )
   } finally {
     bench.bindRun(signal, () => undefined)
@@ -245,7 +245,7 @@ class SideRun {
   private freeze(id: string): void {
     const pid = this.bench.state.nodes.find(({ nodeId }) => nodeId === id)?.pid ?? null
     if (pid === null || !signal(pid, 'SIGSTOP'))
-      throw new RunAbortedError(`This system cannot freeze the process of ${id}.`)
+      throw new RunAbortedError(t`This system cannot freeze the process of ${id}.`)
     this.frozen.set(id, pid)
   }
 

@@ -9,7 +9,7 @@ import type { ConsoleContract } from '#contract/console'
 import type { CallName, InputOf, OutputOf } from '#contract/define'
 import type { RecordedEvent } from '#contract/history'
 import type { ManagedClusterState } from '#contract/managed'
-import { applyPatch, present } from '#core/base'
+import { applyPatch, present, t, TextError, textOf } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { localSocketOf } from '#managed/runtime/handshake'
 import {
@@ -44,7 +44,7 @@ const RETRYABLE_CODES: readonly string[] = [
 ]
 
 /** A step cannot be executed, or the run was cancelled. */
-export class RunAbortedError extends Error {}
+export class RunAbortedError extends TextError {}
 
 export class TestCluster {
   readonly client: ConsoleClient
@@ -106,7 +106,7 @@ export class TestCluster {
 
   async pause(ms: number): Promise<void> {
     await sleep(ms)
-    if (this.signal.aborted) throw new RunAbortedError('It was cancelled.')
+    if (this.signal.aborted) throw new RunAbortedError(t`It was cancelled.`)
   }
 
   /**
@@ -126,7 +126,7 @@ export class TestCluster {
       const response = await this.client.call(name, input)
       if (response.ok) return response.value
       if (!RETRYABLE_CODES.includes(response.error.code) || performance.now() > endMs)
-        throw new RunAbortedError(response.error.message)
+        throw new RunAbortedError(textOf(response.error, 'message'))
     }
     return null
   }
@@ -136,7 +136,7 @@ export class TestCluster {
     const { patienceMs: timeoutMs, lookEveryMs: intervalMs } = TEST_CLUSTER_LIMITS
     await this.pause(intervalMs)
     const holds = await waitUntil(condition, { timeoutMs, intervalMs, signal: this.signal })
-    if (this.signal.aborted) throw new RunAbortedError('It was cancelled.')
+    if (this.signal.aborted) throw new RunAbortedError(t`It was cancelled.`)
     return holds
   }
 
@@ -178,7 +178,7 @@ export class TestCluster {
     const { sight, isReached } = await this.waitForStates([{ is: 'whole' }], 1, null)
     if (!isReached)
       throw new RunAbortedError(
-        this.state.nodes.find(({ reason }) => reason !== undefined)?.reason ?? 'The members did not find each other.',
+        this.state.nodes.map((node) => textOf(node, 'reason')).find(Boolean) ?? t`The members did not find each other.`,
       )
     this.events = []
     this.lists = []
@@ -248,6 +248,6 @@ export class TestCluster {
     await this.waitUntil(() => this.managedState?.phase === 'running' || this.managedState?.phase === 'stopped')
     if (this.state.phase === 'stopped') await this.call('sandbox.start', { clusterId: this.clusterId })
     const failed = this.state.nodes.find(({ state }) => state === 'failed')
-    if (failed) throw new RunAbortedError(failed.reason ?? `${failed.nodeId} did not start.`)
+    if (failed) throw new RunAbortedError(textOf(failed, 'reason') ?? t`${failed.nodeId} did not start.`)
   }
 }

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import type { ManagedClusterState } from '#contract/managed'
 import { TRANSACTION_CALL_LIMITS, type TransactionResult, type transactionsContract } from '#contract/transactions'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result } from '#core/base'
 import { PROTOCOLS } from '#managed/core/protocols'
 import { parseSaga, parseTransaction, SAGA_NEEDS_SHARDS, type TransactionOutcome } from '#managed/core/shards'
 import type { Transaction } from '#managed/core/statemachine'
@@ -10,6 +10,7 @@ import { connectCluster, runSaga, transact, type OperationClient } from '#manage
 import { commandSigner, readPrivateKey } from '#managed/runtime/signer'
 import { readCredentials } from '#trust/credentials'
 import type { Handlers } from '#wire/handlers'
+import { STATE_NAMES } from '../process-texts'
 
 export interface TransactionsOptions {
   readonly managed: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
@@ -29,20 +30,21 @@ async function withClient<Done>(
   if (PROTOCOLS[protocol].leaderless === true)
     return fail(
       'needs-agreement',
-      'A transaction needs consensus, which this protocol does not provide.',
-      'Create a consensus cluster, for example with Raft.',
+      t`A transaction needs consensus, which this protocol does not provide.`,
+      t`Create a consensus cluster, for example with Raft.`,
     )
   if (phase === 'stopped' || phase === 'stopping')
-    return fail('not-running', `The cluster is ${phase}.`, 'Start it first.')
+    return fail('not-running', t`The cluster is ${STATE_NAMES[phase]}.`, t`Start it first.`)
   const credentials = readCredentials(credentialsFile)
   if (!credentials.ok)
     return fail(
       'not-running',
-      credentials.error.message,
-      'Stop the cluster and start it again: missing keys are then generated.',
+      textOf(credentials.error, 'message'),
+      t`Stop the cluster and start it again: missing keys are then generated.`,
     )
   const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
-  if (key?.ok === false) return fail('not-running', key.error.message, 'Restore the key file of the clients.')
+  if (key?.ok === false)
+    return fail('not-running', textOf(key.error, 'message'), t`Restore the key file of the clients.`)
   const members = nodes.map(({ nodeId, host, address, port }) => ({
     nodeId,
     host: address,
@@ -65,8 +67,8 @@ async function withClient<Done>(
 const noEffectFailure = ({ code, message }: { readonly code: string; readonly message: string }) =>
   fail(
     code === 'no-leader' ? 'no-leader' : 'group-refused',
-    `Nothing was changed: ${message}`,
-    'Check the groups, then try again.',
+    t`Nothing was changed: ${message}`,
+    t`Check the groups, then try again.`,
   )
 
 function resultOf({ read }: Transaction, outcome: Exclude<TransactionOutcome, { kind: 'failed' }>): TransactionResult {
@@ -100,7 +102,7 @@ export const transactionHandlers = (options: TransactionsOptions): Handlers<type
       ? saga
       : withClient(options, clusterId, async ({ shards }, deadlineMs) => {
           if (shards === undefined)
-            return fail('protocol-unsupported', SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
+            return fail('protocol-unsupported', textOf(SAGA_NEEDS_SHARDS, 'message'), textOf(SAGA_NEEDS_SHARDS, 'hint'))
           const outcome = await runSaga(shards, saga.value, deadlineMs)
           if (outcome.kind === 'failed') return noEffectFailure(outcome)
           return ok({

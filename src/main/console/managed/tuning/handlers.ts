@@ -3,7 +3,7 @@ import { needsApproval } from '#contract/approvals'
 import { CHANGE_CALL, isOperationInProgress } from '#contract/managed-change'
 import type { Mode } from '#contract/operation-settings'
 import type { Tuning, TuningAction, TuningAdvice, tuningContract } from '#contract/tuning'
-import { fail, ok, t, type Result } from '#core/base'
+import { bySurface, fail, ok, t, textOf, type Result } from '#core/base'
 import type { LoadedGroup } from '#core/foresight'
 import { derive, isMoveFinished, leaderOf, placementIn } from '#core/observe'
 import { optionNames, supported } from '#managed/core/protocols'
@@ -138,7 +138,7 @@ export function openTuner(sources: Sources): Tuner {
   })
   const timer = setInterval(() => void rebalancer.tick(), SAMPLE_EVERY_MS).unref()
   const isSharded = (clusterId: string): boolean => managed.cluster(clusterId)?.file.shards !== undefined
-  const noCluster = fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+  const noCluster = fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
   /** Callers that ask at the same time share one replay. */
   const pending = new Map<string, Promise<TuningAdvice[]>>()
   return {
@@ -160,11 +160,14 @@ export function openTuner(sources: Sources): Tuner {
         if (!isSharded(clusterId))
           return fail(
             'not-sharded',
-            'Only a managed cluster with shards is rebalanced automatically.',
-            'For any other, `quorate tune` names the change, and you apply it.',
+            t`Only a managed cluster with shards is rebalanced automatically.`,
+            bySurface(
+              'For any other, `quorate tune` names the change, and you apply it.',
+              t`For any other, the Readiness tab names the change, and you apply it.`,
+            ),
           )
         const saved = rebalancer.set(clusterId, everyMs)
-        return saved.ok ? ok(rebalancer.status(clusterId)) : fail('internal', saved.error.message)
+        return saved.ok ? ok(rebalancer.status(clusterId)) : fail('internal', textOf(saved.error, 'message'))
       },
     },
     forget: (clusterId) => rebalancer.forget(clusterId),

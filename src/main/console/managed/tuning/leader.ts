@@ -1,6 +1,6 @@
 /** Advice on which member should lead. */
 import type { TuningAdvice } from '#contract/tuning'
-import { asTranslations, t } from '#core/base'
+import { t } from '#core/base'
 import { bestLeader, commitLatencyMs, delayOf, type Voter } from '#core/foresight'
 import type { TopologyNode } from '#core/observe'
 import { ms, type Measurements } from './measurements'
@@ -37,7 +37,7 @@ export function leaderAdvice(
   const best = bestLeader(leader, candidates, voters)
   const latency = (voter: Voter): string => ms(commitLatencyMs(voter, voters))
   const name = voters.find(({ id }) => id === best.id)?.name ?? best.id
-  const basis = hasLinks ? asTranslations('') : t` by flush times alone`
+  const basis = hasLinks ? '' : t` by flush times alone`
   return best === leader
     ? {
         topic,

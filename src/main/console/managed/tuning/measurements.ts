@@ -1,9 +1,8 @@
 /** The recorded delays of a cluster's members. */
-import { UNIT_MS, type Translations } from '#core/base'
+import { UNIT_MS } from '#core/base'
 import type { Metric, SeriesPoints, SeriesQuery } from '#contract/history'
 import { delayOf, type Delay } from '#core/foresight'
 
-export const text = (en: string, zh: string): Translations => ({ en, 'zh-CN': zh })
 export const ms = (value: number): string => `${value < 10 ? Number(value.toFixed(1)) : Math.round(value)} ms`
 
 const [SPAN_MS, POINTS_MAX] = [UNIT_MS.h, 4_000]

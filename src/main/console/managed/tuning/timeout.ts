@@ -1,6 +1,6 @@
 /** Advice on the election timeout. */
 import { setImmediate } from 'node:timers/promises'
-import { t, type Translations } from '#core/base'
+import { joined, t, type Translations } from '#core/base'
 import type { TimeoutGuidance, Trial, TuningAdvice } from '#contract/tuning'
 import {
   delayOf,
@@ -14,16 +14,13 @@ import {
 } from '#core/foresight'
 import { LEADER_OPTIONS, type ProtocolName, type Timing } from '#managed/core/machine'
 import type { NodeObservation } from '#core/observation'
-import { ms, text, type Measurements } from './measurements'
+import { ms, type Measurements } from './measurements'
 
 const topic = 'election-timeout'
 /** The longest that a replay holds the console's thread. */
 const SLICE_MS = 5
 
 export const TOO_EARLY = t`Too early to tell: it takes ${TUNING_SAMPLES_MIN} samples of the members' delays from the last hour.`
-
-const joined = (...parts: readonly Translations[]): Translations =>
-  text(parts.map(({ en }) => en).join(' '), parts.map((each) => each['zh-CN']).join(''))
 
 const known = (delays: readonly (Delay | null)[]): Delay[] => delays.filter((each) => each !== null)
 
@@ -51,12 +48,10 @@ function failoverText({ failoverMs: before }: Trial, { failoverMs: after }: Tria
 
 function replayText({ durationMs, current, advised }: NonNullable<TuningAdvice['replay']>): Translations {
   const [failover, minutes] = [failoverText(current, advised), durationMs / 60_000]
-  const count = `${advised.elections} election${advised.elections === 1 ? '' : 's'}`
+  const count = t.context('replay')`${advised.elections} election${advised.elections === 1 ? '' : 's'}`
   const isSame = advised.elections === current.elections
-  return text(
-    `Replayed for ${minutes} minutes in the simulator: with ${ms(advised.timeoutMs)}, ${count} ${isSame ? 'as now' : `instead of ${current.elections}`}, and ${failover.en}.`,
-    `在模拟器中回放 ${minutes} 分钟：使用 ${ms(advised.timeoutMs)} 时选举 ${advised.elections} 次（当前设置下 ${current.elections} 次），${failover['zh-CN']}。`,
-  )
+  const elections = isSame ? t`${count} as now` : t.context('replay')`${count} instead of ${current.elections}`
+  return t`Replayed for ${minutes} minutes in the simulator: with ${ms(advised.timeoutMs)}, ${elections}, and ${failover}.`
 }
 
 const MARGIN_ONLY = t`The change only adds a margin: the replay had no needless election with the present timeout.`

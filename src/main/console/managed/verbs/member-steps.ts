@@ -39,7 +39,7 @@ export async function checkMemberPlan(cluster: Cluster, { change, newId }: Membe
   if (!checked.ok || newId === null) return checked
   return newId === nextNodeId(cluster)
     ? checkRoom(cluster)
-    : fail('wrong-state', `The name ${newId} has been used.`, 'Make a new plan.')
+    : fail('wrong-state', t`The name ${newId} has been used.`, t`Make a new plan.`)
 }
 
 export class MemberSteps {

@@ -1,5 +1,5 @@
 /** The verbs that change the membership: add, promote, remove, replace and rebuild. */
-import { asTranslations, t, type Translations } from '#core/base'
+import { listed, t, type Text, type Translations } from '#core/base'
 import type { ManagedMemberChange } from '#contract/managed'
 import type { Explanation } from '#contract/plans'
 import type { MemberKind } from '#managed/core/machine'
@@ -10,7 +10,7 @@ import type { ClusterSnapshot, Condition, Procedure } from '../../operations/ver
 import { holdersAtRisk, nextNodeId } from '../add-remove-member'
 import type { Cluster } from '../cluster'
 import { remoteHostsOf } from '../manifests'
-import { listOf, whyFailed } from './failures'
+import { whyFailed } from './failures'
 import { checkMemberPlan, MemberSteps, type MemberPlan } from './member-steps'
 import { CONDITION_TIMEOUT_MS, electionTimeoutMs, holdsSoon, isResponding, statusOf } from './observed'
 import { locking, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
@@ -96,7 +96,7 @@ function common(
   const after = toleranceAfter(target.cluster(), members, change)
   const { canLose } = snapshot.derivation.margin
   const silent = membersAfter(members, change).flatMap((each) => (each.isResponding ? [] : each.id))
-  const [silentNames, holderNames] = [listOf(silent), listOf(holders)]
+  const [silentNames, holderNames] = [listed(silent), listed(holders)]
   return {
     risk: holders.length > 0 ? 'can-lose-data' : pauseMs === null ? 'none' : 'pauses-writes',
     tolerates: { during: canLose === null ? null : Math.min(canLose, after ?? canLose), after },
@@ -117,7 +117,7 @@ function hostField(host: string | undefined): { readonly host?: { name: string; 
   const [name, address] = host?.split('=', 2) ?? []
   return name ? { host: { name, ...(address && { address }) } } : {}
 }
-const onHost = (host: string | undefined): Translations => (host ? t` on ${host}` : asTranslations(''))
+const onHost = (host: string | undefined): Text => (host ? t` on ${host}` : '')
 const hostInput = (cluster: Cluster) => (remoteHostsOf(cluster.file).length > 0 ? { host: 'optional' as const } : {})
 
 /** Only a loss that the plan states, or that the call accepts, is accepted. */

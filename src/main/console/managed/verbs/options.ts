@@ -1,13 +1,13 @@
 /** Changes the protocol options. They are saved before any member gets them, and applied by a rolling restart. */
 import type { OptionsPlan } from '#contract/managed'
 import { parseAssignments } from '#contract/option-values'
-import { asTranslations, ok, t, toJson, type Failure } from '#core/base'
+import { listed, ok, t, toJson, type Failure } from '#core/base'
 import { optionChanges, type ProtocolOptions } from '#managed/core/protocols'
 import type { DirectPlan } from '../../operations/planner'
 import type { Condition, Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
 import { describeChanges, planOptions } from '../options-plan'
-import { explain, listOf, whyFailed } from './failures'
+import { explain, whyFailed } from './failures'
 import { CONDITION_TIMEOUT_MS } from './observed'
 import { inspectRestart, restartProcedure, type RestartFacts } from './restart'
 import { begin, CLUSTER_CHANGED, orFail, runOn } from './steps'
@@ -103,9 +103,9 @@ export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => (
   },
   plan(snapshot, { set = '' }, facts) {
     if ('code' in facts) return { ...explain(facts), code: 'bad-argument' }
-    const [changes, names] = [describeChanges(facts.plan?.changes ?? []), listOf(facts.nodeIds)]
+    const [changes, names] = [describeChanges(facts.plan?.changes ?? []), listed(facts.nodeIds)]
     const what = changes === '' ? t`Keeps the saved options` : t`Sets ${changes}`
-    const restarts = facts.nodeIds.length === 0 ? asTranslations('') : t`, and restarts ${names}`
+    const restarts = facts.nodeIds.length === 0 ? '' : t`, and restarts ${names}`
     const summary = t`${what}${restarts}.`
     const procedure = restartProcedure(target, snapshot, facts.restart, summary)
     return {

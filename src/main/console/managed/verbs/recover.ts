@@ -1,5 +1,5 @@
 /** The verbs for a cluster that can elect no leader: `recover` and `restart-terms`. */
-import { ok, t, type Result, type Translations } from '#core/base'
+import { listed, ok, t, type Result, type Translations } from '#core/base'
 import type { RecoveryLosses } from '#contract/shards'
 import { CREATE_TIMEOUT_MS } from '#contract/managed'
 import { EPOCH_END } from '#managed/core/machine'
@@ -8,7 +8,7 @@ import type { Cluster } from '../cluster'
 import { findSurvivors, recoverCluster } from '../recovery'
 import { restartTerms as restartWithLowerTerms } from '../restart-terms'
 import { lossesIn, planRecovery } from '../shards/recovery'
-import { explain, listOf, orThrow } from './failures'
+import { explain, orThrow } from './failures'
 import { CONDITION_TIMEOUT_MS, currentLeader, electionTimeoutMs, isResponding } from './observed'
 import { begin, orFail, runOn } from './steps'
 import { locking, whyUnavailable, type ManagedVerb, type Target } from './target'
@@ -38,7 +38,7 @@ const shardWarnings = ({ groups, halfDone, hasMore }: RecoveryLosses): Translati
     survivor === null ? t`No member of group ${group} is left: all keys of its ${slots} slots are lost.` : [],
   ),
   ...halfDone.map(({ id, keys, keyCount }) => {
-    const names = listOf([...keys, ...(keyCount > keys.length ? ['…'] : [])])
+    const names = listed([...keys, ...(keyCount > keys.length ? ['…'] : [])])
     return t`Transaction ${id} may be partially applied. Check these keys afterwards: ${names}.`
   }),
   ...(hasMore ? [t`More transactions may be partially applied than are listed.`] : []),
@@ -65,7 +65,7 @@ export const recover = (target: Target): ManagedVerb<Losses> => ({
   inspect: async () => orThrow(await findLosses(target.cluster())),
   plan: (snapshot, _request, { lost, inShards, isDirect }) => {
     if (lost.length === 0 && !isDirect) return { code: 'not-offered', ...HAS_QUORUM }
-    const names = listOf(lost)
+    const names = listed(lost)
     const remaining = snapshot.moment.expected.flatMap(({ id }) =>
       lost.includes(id) ? [] : ({ id, kind: 'voter', isResponding: true } as const),
     )

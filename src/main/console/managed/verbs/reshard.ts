@@ -1,9 +1,9 @@
 /** Changes the groups and slots of a sharded cluster. The members carry it out, also without a console. */
-import { fail, ok, t, type Failure, type Result, type Translations } from '#core/base'
+import { fail, listed, ok, t, type Failure, type Result, type Translations } from '#core/base'
 import type { ShardChange } from '#contract/shards'
 import type { DirectPlan } from '../../operations/planner'
 import { CANCELLED } from '../../operations/execution'
-import { OperationError, text, type Condition, type Step } from '../../operations/verb'
+import { OperationError, type Condition, type Step } from '../../operations/verb'
 import type { ActiveRun } from '../activity'
 import type { Poll } from '../add-remove-member'
 import { planAgainstCluster, propose, watchPlan, type WatchedPlan } from '../shards/change'
@@ -30,8 +30,8 @@ function parseChange(typed: string): Result<ShardChange, 'usage'> {
   if (slots !== undefined) return ok({ kind: 'move', slots, to: Number(to) })
   return fail(
     'usage',
-    `"${typed}" is not a resharding.`,
-    'Give add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo.',
+    t`"${typed}" is not a resharding.`,
+    t`Give add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo.`,
   )
 }
 
@@ -63,10 +63,7 @@ function summaryOf({ proposal }: Facts): Translations {
     ...removed.map((group) => t`removes group ${group}`),
     ...(replicas.length + leaders.length > 0 ? [t`spreads replicas and leaders`] : []),
   ]
-  return text(
-    `Reshards: ${parts.map(({ en }) => en).join(', ')}.`,
-    `分片变更：${parts.map((each) => each['zh-CN']).join('，')}。`,
-  )
+  return t`Reshards: ${listed(parts, 'phrases')}.`
 }
 
 const isPossible = ({ cluster }: Target, wanted: ShardChange, planId: number): Condition<RunLock> => ({

@@ -1,7 +1,7 @@
 /** The steps that restart one member of a managed cluster. */
 import { AGENT_LIMITS } from '#contract/agent'
-import { fail, ok, present, t } from '#core/base'
-import { derive, renderMessage } from '#core/observe'
+import { fail, joined, ok, present, t, textOf, type Text } from '#core/base'
+import { derive, messageText } from '#core/observe'
 import { supported } from '#managed/core/protocols'
 import type { Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
@@ -9,14 +9,15 @@ import { MANAGED_LIMITS } from '../limits'
 import { statusOf } from './observed'
 import { CHANGE_TIMEOUT_MS, observing, orFail, runOn } from './steps'
 import type { RunLock, Target } from './target'
+import { STATE_NAMES } from '../process-texts'
 
 /** A member replays its log before it is ready. */
 const RESTART_TIMEOUT_MS = 10 * 60_000
-const RETRY_HINT = 'Then request the change again.'
+const RETRY_HINT = t`Then request the change again.`
 const STOPPED = fail(
   'wrong-state',
-  'The cluster was stopped meanwhile.',
-  'The change takes effect on all members when the cluster is started.',
+  t`The cluster was stopped meanwhile.`,
+  t`The change takes effect on all members when the cluster is started.`,
 )
 
 /** What the restarts bring to the members. A member that has it by its turn, or has no process, is skipped. */
@@ -25,9 +26,9 @@ export type Rollout = 'options' | 'upgrade'
 const isSkipped = (cluster: Cluster, nodeId: string, rollout: Rollout | undefined): boolean =>
   rollout !== undefined && !(rollout === 'options' ? cluster.outdated() : cluster.upgradeCandidates).includes(nodeId)
 
-function summaryOf(cluster: Cluster): string {
+function summaryOf(cluster: Cluster): Text {
   const moment = cluster.moment()
-  return renderMessage(derive(moment, moment.atMs).sentence)
+  return messageText(derive(moment, moment.atMs).sentence)
 }
 
 const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLock> => ({
@@ -48,12 +49,12 @@ const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLo
     if (forMs < timeoutMs) return ok(false)
     const why =
       state === 'running'
-        ? `the cluster could not spare it for ${timeoutMs / 1000} s. ${summaryOf(cluster)}`
-        : `it is ${state ?? 'gone'}.`
+        ? t`the cluster could not spare it for ${timeoutMs / 1000} s. ${summaryOf(cluster)}`
+        : t`it is ${state === undefined ? t.context('process')`gone` : STATE_NAMES[state]}.`
     return fail(
       'would-lose-quorum',
-      `${nodeId} was not restarted: ${why}`,
-      `Bring back the members that are not responding. ${RETRY_HINT}`,
+      t`${nodeId} was not restarted: ${why}`,
+      t`Bring back the members that are not responding. ${RETRY_HINT}`,
     )
   }),
 })
@@ -80,8 +81,8 @@ const catchUp = (target: Target, nodeId: string, rollout: Rollout | undefined): 
       if (isCaughtUp || forMs < timeoutMs) return ok(isCaughtUp)
       return fail(
         'unknown-outcome',
-        `${nodeId} was restarted and has not caught up within ${timeoutMs / 1000} s. ${summaryOf(cluster)}`,
-        `Check its status and its links. ${RETRY_HINT}`,
+        t`${nodeId} was restarted and has not caught up within ${timeoutMs / 1000} s. ${summaryOf(cluster)}`,
+        t`Check its status and its links. ${RETRY_HINT}`,
       )
     }
   }),
@@ -141,8 +142,9 @@ export function restartSteps(
       const restarted = await cluster().restartRunning(node())
       if (cluster().phase !== 'running') orFail(run, STOPPED)
       if (restarted.ok) return
-      const { message, hint = 'Start it from the list of processes.' } = restarted.error
-      orFail(run, fail('start-failed', `${nodeId} did not start again: ${message}`, `${hint} ${RETRY_HINT}`))
+      const message = textOf(restarted.error, 'message')
+      const hint = textOf(restarted.error, 'hint') ?? t`Start it from the list of processes.`
+      orFail(run, fail('start-failed', t`${nodeId} did not start again: ${message}`, joined(hint, RETRY_HINT)))
     },
   }
   return [

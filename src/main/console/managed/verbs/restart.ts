@@ -1,7 +1,7 @@
 /**
  * Restarts members one at a time, the leader last. A restarted member runs this console's program, so it is upgraded.
  */
-import { t, type Translations } from '#core/base'
+import { listed, t, TextError, textOf, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { hasConfigurationGroup, supported } from '#managed/core/protocols'
 import { AGENT_LIMITS } from '#contract/agent'
@@ -13,7 +13,7 @@ import { MANAGED_LIMITS } from '../limits'
 import { preferredLeadersOf, transferToPreferredLeader } from '../preferred-leader'
 import { checkNotNewer } from '../upgrade'
 import { isVoter, leaderLast } from '../rollout-rules'
-import { listOf, whyFailed } from './failures'
+import { whyFailed } from './failures'
 import { CONDITION_TIMEOUT_MS, electionTimeoutMs, holdsSoon, isResponding, statusOf } from './observed'
 import { TRANSFER_PAUSE_MS } from './switchover'
 import { restartSteps, type Rollout } from './restart-steps'
@@ -69,7 +69,7 @@ async function whyNotSpared(
     (nodeId === down && !isResponding(cluster, nodeId)) ||
     ['stopped', 'killed', 'failed'].includes(cluster.node(nodeId)?.state ?? '')
   if (await holdsSoon(cluster, () => nodeIds.every(isSpared), timeoutMs)) return null
-  const names = listOf(nodeIds.filter((each) => !isSpared(each)))
+  const names = listed(nodeIds.filter((each) => !isSpared(each)))
   const isComplete = cluster.file.nodes.every(({ nodeId }) => isResponding(cluster, nodeId))
   return {
     message: t`Writes would stop during a restart of ${names}.`,
@@ -89,13 +89,13 @@ function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[]
         const damaged = nodeIds.find((each) => cluster.node(each)?.state === 'damaged')
         if (damaged !== undefined) return { message: t`The log of ${damaged} is damaged.`, advice: t`Rebuild it.` }
         const unknown = cluster.unknownStateError(nodeIds)
-        if (unknown !== null) throw new Error(unknown.error.message)
+        if (unknown !== null) throw new TextError(textOf(unknown.error, 'message'))
         const statuses = nodeIds.flatMap((nodeId) =>
           nodeId === down ? [] : { nodeId, now: statusOf(cluster, nodeId) },
         )
         const behind = (): string[] => statuses.flatMap(({ nodeId, now }) => (now().isCaughtUp() ? [] : nodeId))
         if (await holdsSoon(cluster, () => behind().length === 0)) return whyFailed(checkNotNewer(cluster))
-        const names = listOf(behind())
+        const names = listed(behind())
         return { message: t`Not responding or not caught up: ${names}.`, advice: t`Check its process and its links.` }
       },
     },
@@ -157,7 +157,7 @@ export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
       inspectRestart(target.cluster(), member === undefined ? moment.expected.map(({ id }) => id) : [member]),
     ),
   plan: (snapshot, _request, facts) => {
-    const [names, outdated] = [listOf(facts.nodeIds), listOf(facts.outdated)]
+    const [names, outdated] = [listed(facts.nodeIds), listed(facts.outdated)]
     const upgrades = t`This also upgrades ${outdated} to the binary of this console.`
     return {
       ...restartProcedure(target, snapshot, facts, t`Restarts ${names}.`),
@@ -181,7 +181,7 @@ export const upgrade = (target: Target): ManagedVerb<RestartFacts> => ({
   },
   inspect: () => Promise.resolve(inspectRestart(target.cluster(), target.cluster().upgradeCandidates)),
   plan: (snapshot, _request, facts) => {
-    const names = listOf(facts.nodeIds)
+    const names = listed(facts.nodeIds)
     const procedure = restartProcedure(target, snapshot, facts, t`Upgrades ${names}.`)
     const check: Step<RunLock> = {
       id: 'check',

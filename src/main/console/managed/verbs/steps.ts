@@ -1,5 +1,5 @@
 /** What the steps of managed clusters share: they report to the run in progress, and end with it. */
-import { fail, type Result } from '#core/base'
+import { fail, t, type Result } from '#core/base'
 import { CANCELLED } from '../../operations/execution'
 import { OperationError, type Context } from '../../operations/verb'
 import { sleep } from '../../platform/time/wait'
@@ -51,6 +51,6 @@ export async function repeat(run: ActiveRun, { signal }: Context<RunLock>, poll:
 
 export const CLUSTER_CHANGED = fail(
   'wrong-state',
-  'The cluster has changed meanwhile.',
-  'Check its state and try again.',
+  t`The cluster has changed meanwhile.`,
+  t`Check its state and try again.`,
 )

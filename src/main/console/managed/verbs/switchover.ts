@@ -1,11 +1,11 @@
 /** Transfers leadership. The protocol stops writes, brings the candidate level, and gives up by itself. */
-import { asTranslations, t, type Translations } from '#core/base'
+import { t, type Text, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { NodeObservation } from '#core/observation'
 import { CONFIGURATION_GROUP } from '#managed/core/shards'
 import { rangesOf } from '#core/observation/slots'
 import { stalledLast } from '../../operations/stalled-members'
-import { text, type ClusterSnapshot, type Condition, type Procedure } from '../../operations/verb'
+import type { ClusterSnapshot, Condition, Procedure } from '../../operations/verb'
 import type { DirectPlan } from '../../operations/planner'
 import type { Cluster } from '../cluster'
 import { mostUpToDateFirst } from '../leadership'
@@ -110,7 +110,7 @@ const TRANSFER = {
   isSafePoint: true,
 } as const
 
-const ofGroup = (id: number | undefined): Translations => (id === undefined ? asTranslations('') : t` of group ${id}`)
+const ofGroup = (id: number | undefined): Text => (id === undefined ? '' : t` of group ${id}`)
 
 const noCandidate = (message: Translations): Refusal => ({
   code: 'no-candidate',
@@ -138,7 +138,7 @@ function leftToGroup(
   }: { readonly leaderId: string | null; readonly to: string | null; readonly id: number | undefined },
 ): Procedure<RunLock> {
   const [{ canLose }, group] = [snapshot.derivation.margin, ofGroup(id)]
-  const successor = to === null ? t`the most up-to-date voter` : text(to, ` ${to}`)
+  const successor = to === null ? t`the most up-to-date voter` : to
   return {
     summary: t`Transfers leadership${group} to ${successor}.`,
     ...(to !== null && { candidate: { memberId: to, why: null } }),

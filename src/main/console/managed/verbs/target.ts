@@ -4,8 +4,8 @@ import type { ManagedMemberChange, MemberChanged, OptionsPlan } from '#contract/
 import type { ShardChange, ShardsPlan } from '#contract/shards'
 import { assert, t, type Result } from '#core/base'
 import type { Operation } from '#managed/core/machine'
-import { PROTOCOLS, supported } from '#managed/core/protocols'
-import { text, type ClusterSnapshot, type Context, type Verb } from '../../operations/verb'
+import { supported } from '#managed/core/protocols'
+import type { ClusterSnapshot, Context, Verb } from '../../operations/verb'
 import type { HostSpec } from '../../hosts'
 import type { Cluster } from '../cluster'
 import type { Recovered } from '../recovery'
@@ -58,13 +58,9 @@ export const locking =
 /** Returns why the cluster offers no verb that needs this of its protocol, or null. */
 export function whyUnavailable(cluster: Cluster, needed?: Operation): Explanation | null {
   const possible = needed === undefined ? null : supported(cluster.protocol, needed)
-  if (possible?.ok === false) {
-    const { message, advice } = explain(possible.error)
-    const chinese = `${PROTOCOLS[cluster.protocol].title} 集群不支持此操作。`
-    return { message: text(message.en, chinese), ...(advice && { advice }) }
-  }
+  if (possible?.ok === false) return explain(possible.error)
   if (cluster.phase === 'running') return null
   return cluster.phase === 'starting'
-    ? explain(cluster.notRunningError('Wait until it has started.').error)
+    ? explain(cluster.notRunningError(t`Wait until it has started.`).error)
     : { message: t`The cluster is not running.`, advice: t`Start it first.` }
 }
