@@ -1,6 +1,6 @@
 /** Managed clusters of real processes: their lifecycle and active faults. */
 import * as v from 'valibot'
-import { t, type Failure, type Localized } from '#core/base'
+import type { Failure, Localized } from '#core/base'
 import {
   MEMBER_KINDS,
   PROTOCOL_NAMES,
@@ -261,11 +261,11 @@ const newClusterSchema = v.pipe(
   }),
   v.check(
     ({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes),
-    t`The protocol does not support this number of nodes.`,
+    'The protocol does not support this number of nodes.',
   ),
   v.check(
     ({ protocol, options }) => options === undefined || protocolHasOptions(protocol ?? 'raft', options),
-    t`The protocol does not support these options.`,
+    'The protocol does not support these options.',
   ),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>

@@ -22,8 +22,10 @@ export const SHARDS_MAX = GROUPS_MAX
 export const SHARD_NODES_MIN = REPLICAS
 export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
-export const THREE_PHASE_WARNING = t`Three-phase commit is for learning. During a partition, one group may commit what another aborts.`
-export const ALREADY_BALANCED_MESSAGE = t`Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.`
+const THREE_PHASE_RISK = t`Three-phase commit is for learning. During a partition, one group may commit what another aborts.`
+export const THREE_PHASE_WARNING = THREE_PHASE_RISK.en
+export const ALREADY_BALANCED = t`Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.`
+export const ALREADY_BALANCED_MESSAGE = ALREADY_BALANCED.en
 
 export interface ShardedClusterSpec {
   readonly protocol: ProtocolName
@@ -63,10 +65,7 @@ export function checkShards({
     )
   }
   if (commit === 'three-phase' && isOnHosts)
-    return refused(
-      t`${THREE_PHASE_WARNING} So only local clusters have it.`,
-      t`Choose two-phase, or leave the hosts out.`,
-    )
+    return refused(t`${THREE_PHASE_RISK} So only local clusters have it.`, t`Choose two-phase, or leave the hosts out.`)
   return checkShardOptions(options)
 }
 

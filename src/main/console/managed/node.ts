@@ -1,5 +1,5 @@
 /** One node of a managed cluster: its process, its state and the reason for that state. */
-import { localize, nextBackoff, t, textOf, type Failure, type Result, type Text } from '#core/base'
+import { english, localize, nextBackoff, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import { fail, ok } from '#core/base'
 import { PROTOCOLS, type ProtocolOptions } from '#managed/core/protocols'
 import type { AgentFailureCode, FromAgent, NodeStart, ToAgent, Behaviour, LinkRule } from '#contract/agent'
@@ -291,7 +291,7 @@ export class Node {
   }
 
   private setState(state: NodeProcessState, why: Text | null): void {
-    if (state === this.current && why === this.stateReason) return
+    if (state === this.current && english(why ?? '') === english(this.stateReason ?? '')) return
     if (state !== this.current) this.changedAtMs = this.options.nowMs()
     this.current = state
     this.stateReason = why

@@ -2,6 +2,7 @@
  * Declarative description of a protocol: group sizes, traits and options. Other code reads these fields instead of
  * branching on the protocol's name.
  */
+import type { Text } from '#core/base'
 import type { Epoch, ReplicationRoute } from '#core/observation'
 import type { MemberKind } from './control'
 import type { Level } from './levels'
@@ -11,8 +12,8 @@ export type Operation = 'change-members' | 'transfer-leadership' | 'recover' | '
 
 /** Why a protocol does not support something, and what to do instead. */
 export interface Unsupported {
-  readonly message: string
-  readonly hint: string
+  readonly message: Text
+  readonly hint: Text
 }
 
 export type OptionValue = string | number | boolean | readonly string[]

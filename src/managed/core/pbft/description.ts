@@ -5,6 +5,7 @@
  * of number that orders leaders. An option's `notation` is its command-line name, and `changes` says whether changing
  * it takes a rolling restart or a stopped cluster.
  */
+import { t } from '#core/base'
 import type { ProtocolDescription } from '../machine'
 
 export const PBFT = {
@@ -17,20 +18,20 @@ export const PBFT = {
   roles: { leader: 'primary', follower: 'replica' },
   unsupported: {
     'change-members': {
-      message: 'The members of a PBFT cluster are fixed when it is created.',
-      hint: 'Create another cluster with the number of nodes you want.',
+      message: t`The members of a PBFT cluster are fixed when it is created.`,
+      hint: t`Create another cluster with the number of nodes you want.`,
     },
     'transfer-leadership': {
-      message: 'The primary of a PBFT cluster follows from its view; nobody chooses it.',
-      hint: 'Stop the primary: the others change the view.',
+      message: t`The primary of a PBFT cluster follows from its view; nobody chooses it.`,
+      hint: t`Stop the primary: the others change the view.`,
     },
     recover: {
-      message: 'A PBFT cluster cannot continue without its quorum.',
-      hint: 'Bring members back until enough respond.',
+      message: t`A PBFT cluster cannot continue without its quorum.`,
+      hint: t`Bring members back until enough respond.`,
     },
     'restart-terms': {
-      message: 'No single member can exhaust the views of a PBFT cluster.',
-      hint: 'Check the status of its members.',
+      message: t`No single member can exhaust the views of a PBFT cluster.`,
+      hint: t`Check the status of its members.`,
     },
   },
   // `LEADER_OPTIONS` do not apply: reads need a Byzantine quorum, and the protocol schedules its own checkpoints.

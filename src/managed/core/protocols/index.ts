@@ -90,7 +90,7 @@ export function offersLevel(
   members: number,
 ): Result<undefined, 'needs-agreement' | 'level-refused'> {
   const error = PROTOCOLS[protocol].refusesLevel?.(level, options, members) ?? null
-  return error === null ? ok() : { ok: false, error }
+  return error === null ? ok() : fail(error.code, error.message, error.hint)
 }
 
 /** The levels that such a cluster provides, strongest first. */

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import { CONFLICT_LIMITS, type conflictsContract, type MergeChoice } from '#contract/conflicts'
 import type { ManagedClusterState } from '#contract/managed'
-import { fail, ok, t, textOf, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { dotText } from '#managed/core/clock'
 import { SessionPositions } from '#managed/core/machine'
 import { PROTOCOLS } from '#managed/core/protocols'
@@ -21,7 +21,7 @@ export interface ConflictsOptions {
   }
 }
 
-const noResponse = (who: string) =>
+const noResponse = (who: Text) =>
   fail('not-running', t`${who} did not respond.`, t`See the Topology page for the running members.`)
 
 function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
@@ -108,7 +108,7 @@ export const conflictHandlers = (options: ConflictsOptions): Handlers<typeof con
     )
     return responses.some(([, response]) => response !== null)
       ? ok(mergeConflictLists(new Map(responses)))
-      : noResponse('The members')
+      : noResponse(t`The members`)
   },
   'conflicts.siblings': ({ key, ...where }) =>
     withMemberClient(options, where, async (client) => {

@@ -11,7 +11,7 @@ import {
   type TableRefusal,
 } from '#managed/core/shards'
 import { isUnfinished, slotsIn } from '#core/observation/slots'
-import { ALREADY_BALANCED_MESSAGE, type ShardChange, type ShardsPlan, type ShardsErrorCode } from '#contract/shards'
+import { ALREADY_BALANCED, type ShardChange, type ShardsPlan, type ShardsErrorCode } from '#contract/shards'
 import { respondingNodes, groupIn, groupLabel, groupOfEntry, hasMembers, sizeOf } from './groups'
 
 /** Typical overhead of a move on loopback, excluding the data copy, and the copy throughput. */
@@ -166,5 +166,5 @@ function refusalOf(
   const mayLead = leaders.filter(({ to }) => respondingNodes(observations).includes(to))
   return [added, removed, moves, replicas, mayLead].some(({ length }) => length > 0)
     ? null
-    : fail('nothing-to-do', ALREADY_BALANCED_MESSAGE).error
+    : fail('nothing-to-do', ALREADY_BALANCED).error
 }

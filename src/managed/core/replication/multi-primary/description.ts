@@ -4,6 +4,7 @@
  * `sizes` are the allowed group sizes, `easyRatePerSecond` is the load generator's initial rate, and `epoch` the kind
  * of number that orders leaders. `copiesMin` is the least number of disks that hold an acknowledged write.
  */
+import { t } from '#core/base'
 import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescription } from '../../machine'
 import { CONFLICTS_OPTION } from '../keys/option'
 
@@ -22,19 +23,22 @@ export const MULTI_PRIMARY = {
   },
   copiesMin: () => 1,
   unsupported: {
-    'transfer-leadership': { message: 'A multi-primary cluster has no leader.', hint: 'Send requests to any member.' },
-    recover: {
-      message: 'A multi-primary cluster needs no forced recovery.',
-      hint: 'Remove or replace the members that are lost.',
+    'transfer-leadership': {
+      message: t`A multi-primary cluster has no leader.`,
+      hint: t`Send requests to any member.`,
     },
-    'restart-terms': { message: 'A multi-primary cluster has no terms.', hint: 'Check the status of its members.' },
+    recover: {
+      message: t`A multi-primary cluster needs no forced recovery.`,
+      hint: t`Remove or replace the members that are lost.`,
+    },
+    'restart-terms': { message: t`A multi-primary cluster has no terms.`, hint: t`Check the status of its members.` },
   },
   refusesLevel: (level) =>
     level === 'strong'
       ? {
           code: 'needs-agreement',
-          message: 'The level strong needs consensus, which a multi-primary cluster does not provide.',
-          hint: 'Use causal, read-your-writes or eventual, or a Raft cluster.',
+          message: t`The level strong needs consensus, which a multi-primary cluster does not provide.`,
+          hint: t`Use causal, read-your-writes or eventual, or a Raft cluster.`,
         }
       : null,
 } as const satisfies ProtocolDescription

@@ -5,6 +5,7 @@
  * of number that orders leaders. With `configurationGroup`, a separate Raft group decides the membership. With
  * `refusesOldCopies`, a member does not start from a stale copy of its data directory.
  */
+import { t } from '#core/base'
 import { LEADER_OPTIONS, type ProtocolDescription } from '../../machine'
 
 const { snapshotAfterEntries, inflightBytesMax } = LEADER_OPTIONS
@@ -20,8 +21,8 @@ const ORDERED = {
   roles: {},
   unsupported: {
     'restart-terms': {
-      message: 'The epochs of a configuration cannot be exhausted.',
-      hint: 'Bring members back until enough respond.',
+      message: t`The epochs of a configuration cannot be exhausted.`,
+      hint: t`Bring members back until enough respond.`,
     },
   },
   options: { snapshotAfterEntries, inflightBytesMax },

@@ -6,6 +6,7 @@
  * `notation` is its command-line name, and `changes` says whether changing it takes a rolling restart or a stopped
  * cluster.
  */
+import { t } from '#core/base'
 import { LEADER_OPTIONS, withDefaults, type Level, type OptionValue, type ProtocolDescription } from '../../machine'
 import { CONFLICTS_OPTION } from '../keys/option'
 
@@ -50,23 +51,23 @@ export const QUORUM = {
   copiesMin: (options, members) => quorumsOf(quorumOptionsOf(options), members).write,
   unsupported: {
     'change-members': {
-      message: 'The members of a quorum cluster are fixed when it is created.',
-      hint: 'Rebuild a member that lost its disk, or create another cluster.',
+      message: t`The members of a quorum cluster are fixed when it is created.`,
+      hint: t`Rebuild a member that lost its disk, or create another cluster.`,
     },
-    'transfer-leadership': { message: 'A quorum cluster has no leader.', hint: 'Send requests to any member.' },
+    'transfer-leadership': { message: t`A quorum cluster has no leader.`, hint: t`Send requests to any member.` },
     recover: {
-      message: 'A quorum cluster needs no forced recovery.',
-      hint: 'Rebuild the members that lost their disks.',
+      message: t`A quorum cluster needs no forced recovery.`,
+      hint: t`Rebuild the members that lost their disks.`,
     },
-    'restart-terms': { message: 'A quorum cluster has no terms.', hint: 'Check the status of its members.' },
+    'restart-terms': { message: t`A quorum cluster has no terms.`, hint: t`Check the status of its members.` },
   },
   refusesLevel: (level, options, members) => {
     const quorums = quorumsOf(quorumOptionsOf(options), members)
     if (!needsOverlap(level) || quorumsOverlap(quorums, members)) return null
     return {
       code: 'level-refused',
-      message: `The level ${level} needs R + W > N; here R = ${quorums.read}, W = ${quorums.write}, N = ${members}.`,
-      hint: 'Use read-your-writes or eventual, or a cluster with larger R or W.',
+      message: t`The level ${level} needs R + W > N; here R = ${quorums.read}, W = ${quorums.write}, N = ${members}.`,
+      hint: t`Use read-your-writes or eventual, or a cluster with larger R or W.`,
     }
   },
 } as const satisfies ProtocolDescription
