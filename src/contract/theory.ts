@@ -3,7 +3,7 @@
  * alert of this one.
  */
 import * as v from 'valibot'
-import type { Failure } from '#core/base'
+import type { Failure, Translations } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { notForwarded, stream } from './define'
 import { marked } from './marks'
@@ -24,10 +24,7 @@ export type TheoryRunInput = v.InferOutput<typeof runInput>
  * their folder are removed.
  */
 export interface TheoryRun<Verdict = unknown> {
-  readonly steps: readonly {
-    readonly text: { readonly en: string; readonly zh: string }
-    readonly state: 'waiting' | 'running' | 'done'
-  }[]
+  readonly steps: readonly { readonly text: Translations; readonly state: 'waiting' | 'running' | 'done' }[]
   /** An estimate; null after the end. */
   readonly leftMs: number | null
   /** The observations of the temporary cluster; null before it exists. */

@@ -5,6 +5,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Simulation } from '#managed/sim'
 import { Evaluation, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '#managed/theory'
+import '#managed/theory/chinese'
 import twoPhaseCommit from '#managed/theory/scenarios/two-phase-commit'
 import type { ShardFork } from '#managed/theory/shards/types'
 import { shardTrial } from '#managed/theory/trial'
@@ -27,7 +28,7 @@ describe.each(
     for (const seed of seeds) {
       const { asExpected, sentence, reason } = new Evaluation(scenario, { half, seed }).finish()
       expect(asExpected, `seed ${seed}: ${sentence.en}`).toBe(true)
-      expect(`${sentence.en} ${sentence.zh}`).not.toMatch(/undefined|NaN|\[object/)
+      expect(`${sentence.en} ${sentence['zh-CN']}`).not.toMatch(/undefined|NaN|\[object/)
       const { breaks, assumptions } = scenario
       if (half === 'holds' || !('without' in breaks)) continue
       expect(sentence.en).toContain((breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)?.en)

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { CHAPTERS, SCENARIOS, normaliseSettings, settingsOf, applySettings, type Text } from '.'
+import type { Translations } from '#core/base'
+import { CHAPTERS, SCENARIOS, normaliseSettings, settingsOf, applySettings } from '.'
 
-function textsOf(data: unknown): Text[] {
+function textsOf(data: unknown): Translations[] {
   if (typeof data !== 'object' || data === null) return []
-  return 'en' in data ? [data as Text] : Object.values(data).flatMap(textsOf)
+  return 'en' in data ? [data as Translations] : Object.values(data).flatMap(textsOf)
 }
 
 it('has unique ids, and is ordered by chapter', () => {
@@ -22,8 +23,8 @@ describe.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))('%s
   })
 
   it('has every text in both languages', () => {
-    for (const { en, zh } of textsOf(scenario)) expect([en, zh]).not.toContain('')
-    for (const { zh } of [title, guess.question, ...explanation]) expect(zh).toMatch(/\p{Script=Han}/u)
+    for (const { en, 'zh-CN': zh } of textsOf(scenario)) expect([en, zh]).not.toContain('')
+    for (const { 'zh-CN': zh } of [title, guess.question, ...explanation]) expect(zh).toMatch(/\p{Script=Han}/u)
     expect(guess.options[guess.answer]).toBeDefined()
   })
 

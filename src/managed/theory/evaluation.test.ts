@@ -5,7 +5,7 @@ import cap from './scenarios/cap'
 import quorum from './scenarios/quorum-replication'
 import readYourWrites from './scenarios/read-your-writes'
 
-const TEXT = { en: 'so it went', zh: '如此' }
+const TEXT = { en: 'so it went', 'zh-CN': '如此' }
 const trial = (seed: number | null, outcome: Outcome): Trial => ({
   seed: seed ?? -1,
   outcome,

@@ -3,12 +3,11 @@
  * trials with consecutive seeds until it has a verdict. The caller drives each step, so it can show progress and stop
  * at any time.
  */
-import { present } from '#core/base'
+import { listed, present, t, type Translations } from '#core/base'
 import { faultTrial } from './fault-search'
 import type { Finding, Reason } from './finding'
 import type { FaultSearch, Half, Scenario, CounterexampleSearch, Settings } from './scenario'
 import { SEED_MAX, normaliseSettings, settingsOf } from './settings'
-import { joined, type Text } from './text'
 import { isNeverAll, runTrial, searchTrial, type Trial } from './trial'
 
 /** The limit on runs with the user's own settings, so that the verdict comes within 2 s. */
@@ -30,16 +29,13 @@ export interface Verdict {
   readonly isDone: boolean
   readonly runs: number
   readonly runsMax: number
-  readonly sentence: Text
+  readonly sentence: Translations
   readonly reason: Reason | null
   /** The last run: the one that broke the statement, if one did. */
   readonly trial: Trial
   /** How many runs had which findings, in the order of their first appearance. */
-  readonly tally: readonly { readonly label: Text; readonly runs: number }[]
+  readonly tally: readonly { readonly label: Translations; readonly runs: number }[]
 }
-
-const COMMA = { en: ', ', zh: '、' }
-const SEMICOLON = { en: '; ', zh: '；' }
 
 export class Evaluation {
   readonly scenario: Scenario
@@ -50,7 +46,7 @@ export class Evaluation {
   readonly #search: CounterexampleSearch | null
   /** Null unless the half "holds" runs on the simulator with its default settings. */
   readonly #faultSearch: FaultSearch | null
-  readonly #tally = new Map<string, { readonly label: Text; runs: number }>()
+  readonly #tally = new Map<string, { readonly label: Translations; runs: number }>()
   #runs = 0
   #undecided = 0
   #last: Trial | null = null
@@ -114,20 +110,14 @@ export class Evaluation {
     const trial = faultTrial(this.scenario, search, this.settings, (this.seed + this.#runs) % (SEED_MAX + 1))
     const verdict = { ...held, runs: ++this.#runs }
     if (trial.outcome === 'broken') {
-      const { en, zh } = clausesOf(trial)
-      const sentence = {
-        en: `It breaks under the random faults of seed ${trial.seed}: ${en}.`,
-        zh: `在种子 ${trial.seed} 的随机故障下不成立：${zh}。`,
-      }
+      const clauses = clausesOf(trial)
+      const sentence = t`It breaks under the random faults of seed ${trial.seed}: ${clauses}.`
       return { ...verdict, outcome: 'breaks', isDone: true, trial, reason: reasonOf(trial), sentence }
     }
     if (trial.outcome === 'undecided') this.#undecided++
     if (verdict.runs < held.runsMax) return verdict
     const decided = search.runs - this.#undecided
-    const sentence = {
-      en: `${held.sentence.en} A search with random faults judged ${decided} more ${decided === 1 ? 'run' : 'runs'}, and found no counterexample.`,
-      zh: `${held.sentence.zh}随机故障搜索又判定了 ${decided} 次运行，没有找到反例。`,
-    }
+    const sentence = t`${held.sentence} A search with random faults judged ${decided} more ${decided === 1 ? 'run' : 'runs'}, and found no counterexample.`
     return { ...verdict, isDone: true, asExpected: true, sentence }
   }
 
@@ -142,9 +132,9 @@ export class Evaluation {
     this.#runs++
     this.#last = trial
     if (trial.outcome === 'undecided') this.#undecided++
-    const label = joined(
+    const label = listed(
       trial.findings.map((finding) => finding.label),
-      COMMA,
+      'phrases',
     )
     const row = this.#tally.get(label.en) ?? { label, runs: 0 }
     this.#tally.set(label.en, { label, runs: row.runs + 1 })
@@ -168,35 +158,23 @@ export class Evaluation {
     }
   }
 
-  #sentence(trial: Trial): Text {
+  #sentence(trial: Trial): Translations {
     const runs = this.#runs
-    const { en, zh } = isNeverAll(this.scenario) ? labelsOf(trial) : clausesOf(trial)
-    if (trial.outcome === 'undecided') return { en: `The run decides nothing: ${en}.`, zh: `这次运行无法判定：${zh}。` }
+    const clauses = isNeverAll(this.scenario) ? labelsOf(trial) : clausesOf(trial)
+    if (trial.outcome === 'undecided') return t`The run decides nothing: ${clauses}.`
     const held = runs - this.#undecided
     if (trial.outcome === 'kept' && held < runs) {
-      return {
-        en: `It holds in ${held} of ${runs} runs, and the rest decided nothing; in the last, ${en}.`,
-        zh: `${runs} 次运行中有 ${held} 次成立，其余无法判定；最后一次：${zh}。`,
-      }
+      return t`It holds in ${held} of ${runs} runs, and the rest decided nothing; in the last, ${clauses}.`
     }
     if (trial.outcome === 'kept')
-      return runs === 1
-        ? { en: `It holds: ${en}.`, zh: `成立：${zh}。` }
-        : { en: `It holds in all ${runs} runs; in the last, ${en}.`, zh: `${runs} 次运行全部成立；最后一次：${zh}。` }
-    const after =
-      runs === 1
-        ? { en: '', zh: '' }
-        : { en: `; it took ${runs} runs, up to seed ${trial.seed}`, zh: `；共运行 ${runs} 次，直到种子 ${trial.seed}` }
+      return runs === 1 ? t`It holds: ${clauses}.` : t`It holds in all ${runs} runs; in the last, ${clauses}.`
+    const after = runs === 1 ? '' : t`; it took ${runs} runs, up to seed ${trial.seed}`
     const { assumptions, breaks } = this.scenario
     const isRemoved =
       'without' in breaks && Object.entries(breaks.settings).every(([id, value]) => this.settings[id] === value)
     const removed = isRemoved && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
-    if (removed)
-      return {
-        en: `It breaks without the assumption “${removed.en}”: ${en}${after.en}.`,
-        zh: `去掉假设“${removed.zh}”后不再成立：${zh}${after.zh}。`,
-      }
-    return { en: `It breaks: ${en}${after.en}.`, zh: `不成立：${zh}${after.zh}。` }
+    if (removed) return t`It breaks without the assumption “${removed}”: ${clauses}${after}.`
+    return t`It breaks: ${clauses}${after}.`
   }
 }
 
@@ -208,19 +186,19 @@ function reasonOf({ findings }: Trial): Reason | null {
   return [...failed, ...findings].find(({ reason }) => reason !== null)?.reason ?? null
 }
 
-const withSide = ({ sides }: Trial, side: number, text: Text): Text => {
+const withSide = ({ sides }: Trial, side: number, text: Translations): Translations => {
   const title = sides.length > 1 ? sides[side]?.title : undefined
-  return title ? { en: `${text.en} (${title.en})`, zh: `${text.zh}（${title.zh}）` } : text
+  return title ? t`${text} (${title})` : text
 }
 
 /** Joins all clauses of a run that holds. For any other run, returns the first clause that explains its outcome. */
-function clausesOf(trial: Trial): Text {
+function clausesOf(trial: Trial): Translations {
   const relevant = trial.findings
     .filter(({ outcome }) => outcome === trial.outcome)
     .slice(0, trial.outcome === 'kept' ? undefined : 1)
   const isCommon = ({ clause }: Finding): boolean =>
     relevant.filter((other) => other.clause.en === clause.en).length === trial.sides.length
-  return joined(
+  return listed(
     relevant.flatMap((finding) =>
       isCommon(finding)
         ? finding.side === 0
@@ -228,38 +206,30 @@ function clausesOf(trial: Trial): Text {
           : []
         : [withSide(trial, finding.side, finding.clause)],
     ),
-    SEMICOLON,
+    'clauses',
   )
 }
 
-function labelsOf({ sides, findings }: Trial): Text {
-  return joined(
+function labelsOf({ sides, findings }: Trial): Translations {
+  return listed(
     sides.map(({ title }, side) => {
-      const { en, zh } = joined(
+      const labels = listed(
         findings.filter((finding) => finding.side === side).map(({ label }) => label),
-        COMMA,
+        'phrases',
       )
-      return { en: `“${title.en}” is ${en}`, zh: `“${title.zh}”${zh}` }
+      return t`“${title}” is ${labels}`
     }),
-    SEMICOLON,
+    'clauses',
   )
 }
 
-function searchSentence(runs: number, undecided: number, tally: Verdict['tally']): Text {
-  const { en, zh } = joined(
-    tally.map(({ label, runs: count }) => ({
-      en: `${count} ${count === 1 ? 'was' : 'were'} ${label.en}`,
-      zh: `${count} 次${label.zh}`,
-    })),
-    SEMICOLON,
+function searchSentence(runs: number, undecided: number, tally: Verdict['tally']): Translations {
+  const counts = listed(
+    tally.map(({ label, runs: count }) =>
+      count === 1 ? t.context('runs')`1 was ${label}` : t.context('runs')`${count} were ${label}`,
+    ),
+    'clauses',
   )
-  if (undecided > 0)
-    return {
-      en: `The search could not judge ${undecided} of ${runs} runs: ${en}.`,
-      zh: `${runs} 次运行中有 ${undecided} 次无法判定：${zh}。`,
-    }
-  return {
-    en: `The search found no counterexample in ${runs} ${runs === 1 ? 'run' : 'runs'}: ${en}.`,
-    zh: `搜索了 ${runs} 次运行，没有找到反例：${zh}。`,
-  }
+  if (undecided > 0) return t`The search could not judge ${undecided} of ${runs} runs: ${counts}.`
+  return t`The search found no counterexample in ${runs} ${runs === 1 ? 'run' : 'runs'}: ${counts}.`
 }

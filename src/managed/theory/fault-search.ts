@@ -3,7 +3,7 @@
  * Faults may stop all progress, so these runs check only safety: the scenario's checks, and every simulator invariant,
  * which reveals a bug long before a client could notice it.
  */
-import { present, seededRandom } from '#core/base'
+import { asTranslations, present, seededRandom, t } from '#core/base'
 import {
   generatePlan,
   generateShardPlan,
@@ -42,7 +42,7 @@ const DELAYS_MS = [5, 30, 60, 90]
 const SLOW_FLUSH_MS = 20
 /** The number of steps shown before a violation in a sharded run. */
 const STEPS_MAX = 4
-const INVARIANTS = labels('invariants kept', '不变式成立', 'invariant violated', '不变式被违反')
+const INVARIANTS = labels(t`invariants kept`, t`invariant violated`)
 const LOAD = { faultsUntilMs: 4_000, durationMs: 5_000, patienceMs: 700, pauseMs: 60, rounds: 100 }
 
 /** Three continuously active clients. Each writes its own key, and reads all keys from the members in turn. */
@@ -108,11 +108,7 @@ function withRandomFaults(scripted: SimulationPlan, { clients }: FaultSearch): S
 
 const violated = ({ invariant, message, atMs }: Violation, before: readonly Step[]): CheckResult => {
   const [name = invariant] = invariant.split(':')
-  return fail(
-    `the invariant “${name}” was violated`,
-    `不变式“${name}”被违反`,
-    trace([...before, step(atMs, message, message)]),
-  )
+  return fail(t`the invariant “${name}” was violated`, trace([...before, step(atMs, asTranslations(message))]))
 }
 
 /** Clients crash during the prepare phase, so the groups must resolve the transactions on their own. */
@@ -137,8 +133,8 @@ function shardRun(runs: ShardRuns, settings: Settings, seed: number): Trial {
   const result = first
     ? violated(first, shards.steps.filter(({ atMs }) => atMs <= first.atMs).slice(-STEPS_MAX))
     : shards.answered > 0 || shards.steps.length > 0
-      ? pass('no invariant was violated', '没有不变式被违反')
-      : undecided('no request was answered', '没有任何请求得到答复')
+      ? pass(t`no invariant was violated`)
+      : undecided(t`no request was answered`)
   return singleSideTrial(seed, { title: runs.title, shards, timeline }, [
     findingOf('invariants', 0, result, INVARIANTS),
   ])

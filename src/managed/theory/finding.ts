@@ -1,6 +1,6 @@
 /** The result of one check on one run of a theory scenario. It is plain data, so a worker can post it. */
+import type { Translations } from '#core/base'
 import type { Operation } from '../core/checker'
-import type { Text } from './text'
 
 /** `kept`: the check passed. `broken`: it failed. `undecided`: the run gave too little evidence. */
 export type Outcome = 'kept' | 'broken' | 'undecided'
@@ -8,7 +8,7 @@ export type Outcome = 'kept' | 'broken' | 'undecided'
 export interface Step {
   /** Null if the step has no time. */
   readonly atMs: number | null
-  readonly text: Text
+  readonly text: Translations
 }
 
 /** The minimal evidence for an outcome. `marked` is the `index` of the offending operation. */
@@ -23,8 +23,8 @@ export interface Finding {
   readonly side: number
   readonly outcome: Outcome
   /** The outcome in a word or two: "inconsistent". */
-  readonly label: Text
+  readonly label: Translations
   /** A clause for the verdict's sentence: no capital, no full stop. */
-  readonly clause: Text
+  readonly clause: Translations
   readonly reason: Reason | null
 }

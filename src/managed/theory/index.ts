@@ -39,5 +39,4 @@ export {
   type Tunable,
 } from './scenario'
 export { SEED_MAX, normaliseSettings, settingsOf, applySettings } from './settings'
-export type { Text } from './text'
 export { checkPlans, outcomeOf, plansOf, runTrial, type Trial, type TrialSide } from './trial'

@@ -2,10 +2,10 @@
  * Encodes a theory scenario and its settings as a link or a JSON file, for sharing. Parsing never fails: an invalid
  * part is replaced by the nearest valid value, with a note for the user.
  */
+import { t, type Translations } from '#core/base'
 import { scenarioOf } from './catalogue'
 import type { Half, Settings } from './scenario'
 import { numberOf, quoted, SEED_MAX, normaliseSettings, formatSetting, settingsOf } from './settings'
-import type { Text } from './text'
 
 const VERSION = 1
 const PREFIX = 'quorate://theory'
@@ -23,7 +23,7 @@ export interface SharedScenario {
 /** `shared` is null if the scenario is missing or unknown, which opens the catalogue. `notes` lists the corrections. */
 export interface OpenedScenario {
   readonly shared: SharedScenario | null
-  readonly notes: readonly Text[]
+  readonly notes: readonly Translations[]
 }
 
 /** Includes only the settings that differ from the defaults of the half ("holds" or "breaks"). */
@@ -49,15 +49,11 @@ function decoded(text: string): string {
   }
 }
 
-const unreadable = (en: string, zh: string): OpenedScenario => ({ shared: null, notes: [{ en, zh }] })
+const unreadable = (note: Translations): OpenedScenario => ({ shared: null, notes: [note] })
 
 export function readLink(text: string): OpenedScenario {
   const match = LINK.exec(text.trim().slice(0, SHARED_CHARACTERS_MAX))
-  if (match === null)
-    return unreadable(
-      `This is no link to a scenario. Such a link begins with ${PREFIX}/.`,
-      `这不是场景链接。场景链接以 ${PREFIX}/ 开头。`,
-    )
+  if (match === null) return unreadable(t`This is no link to a scenario. Such a link begins with ${PREFIX}/.`)
   const [, path = '', query = ''] = match
   const id = decoded(path).replace(/\/$/, '')
   if (id === '') return { shared: null, notes: [] }
@@ -77,7 +73,7 @@ export function readFile(text: string): OpenedScenario {
   } catch {
     // The parser's error would add nothing to the note below.
   }
-  return unreadable('This file holds no scenario. Choose one from the cards.', '这个文件里没有场景。请从卡片中选择。')
+  return unreadable(t`This file holds no scenario. Choose one from the cards.`)
 }
 
 function validate(given: {
@@ -85,41 +81,19 @@ function validate(given: {
 }): OpenedScenario {
   const scenario = typeof given.scenario === 'string' ? scenarioOf(given.scenario.toLowerCase()) : null
   if (scenario === null)
-    return unreadable(
-      `This version has no scenario ${quoted(given.scenario)}. Choose one from the cards.`,
-      `此版本没有${quoted(given.scenario)}这个场景。请从卡片中选择。`,
-    )
-  const notes: Text[] = []
+    return unreadable(t`This version has no scenario ${quoted(given.scenario)}. Choose one from the cards.`)
+  const notes: Translations[] = []
   const version = numberOf(given.version ?? VERSION)
-  if (version > VERSION)
-    notes.push({
-      en: 'These settings are from a newer version. Those that this version knows are used.',
-      zh: '这些设置来自更新的版本，已采用本版本认识的部分。',
-    })
+  if (version > VERSION) notes.push(t`These settings are from a newer version. Those that this version knows are used.`)
   else if (version !== VERSION)
-    notes.push({
-      en: `There is no version ${quoted(given.version)}, so the settings are read as version ${VERSION}.`,
-      zh: `没有${quoted(given.version)}这个版本，已按版本 ${VERSION} 读取。`,
-    })
+    notes.push(t`There is no version ${quoted(given.version)}, so the settings are read as version ${VERSION}.`)
   const half = given.half === 'breaks' ? 'breaks' : 'holds'
-  if ((given.half ?? half) !== half)
-    notes.push({
-      en: `There is no half ${quoted(given.half)}, so “holds” opens.`,
-      zh: `没有${quoted(given.half)}这一半，已打开“成立”。`,
-    })
+  if ((given.half ?? half) !== half) notes.push(t`There is no half ${quoted(given.half)}, so “holds” opens.`)
   const requested = numberOf(given.seed ?? scenario.seed)
   const seed = Number.isNaN(requested) ? scenario.seed : Math.max(0, Math.min(SEED_MAX, Math.round(requested)))
-  if (seed !== requested)
-    notes.push({
-      en: `The seed cannot be ${quoted(given.seed)}, so it is ${seed}.`,
-      zh: `种子不能取${quoted(given.seed)}，已改为 ${seed}。`,
-    })
+  if (seed !== requested) notes.push(t`The seed cannot be ${quoted(given.seed)}, so it is ${seed}.`)
   const isRecord = typeof given.settings === 'object' && !Array.isArray(given.settings)
-  if (!isRecord && given.settings !== undefined)
-    notes.push({
-      en: 'The settings cannot be read, so the usual ones are used.',
-      zh: '无法读取这些设置，已使用默认设置。',
-    })
+  if (!isRecord && given.settings !== undefined) notes.push(t`The settings cannot be read, so the usual ones are used.`)
   const { settings, notes: changes } = normaliseSettings(
     scenario,
     isRecord ? { ...(given.settings as object) } : {},

@@ -6,6 +6,7 @@
  * - A scenario has two halves. `holds` runs with all assumptions, and `breaks` removes one to show a violation.
  * - A side is one of the clusters that a scenario compares. Its `story` is the script of its clients and faults.
  */
+import { t, type Translations } from '#core/base'
 import type { ScriptedScenario } from '../sim'
 import type { NoisyDaySetup } from './adaptive/noisy-day'
 import type { HiddenFaultSetup } from './anomalies/hidden-fault'
@@ -16,19 +17,18 @@ import type { BurstSetup } from './serverless/burst'
 import type { ProcessCheck, ProcessSide } from './processes/plan'
 import type { QuantumSetup } from './quantum/experiments'
 import type { ShardCheck, ShardScript } from './shards/types'
-import type { Text } from './text'
 
 /** In reading order. */
 export const CHAPTERS = {
-  overview: { en: 'What a distributed system is', zh: '概述' },
-  models: { en: 'Models of time and faults', zh: '分布式系统模型' },
-  consensus: { en: 'Consensus', zh: '共识算法' },
-  consistency: { en: 'Consistency', zh: '分布式一致性' },
-  replication: { en: 'Engines of consensus and replication', zh: '共识引擎与复制引擎' },
-  running: { en: 'A system that runs', zh: '分布式系统框架' },
-  applications: { en: 'Applications', zh: '行业应用' },
-  trends: { en: 'What may come', zh: '发展趋势' },
-} as const satisfies Record<string, Text>
+  overview: t`What a distributed system is`,
+  models: t`Models of time and faults`,
+  consensus: t`Consensus`,
+  consistency: t`Consistency`,
+  replication: t`Engines of consensus and replication`,
+  running: t`A system that runs`,
+  applications: t`Applications`,
+  trends: t`What may come`,
+} as const satisfies Record<string, Translations>
 export type Chapter = keyof typeof CHAPTERS
 
 export type Setting = boolean | number | string
@@ -39,8 +39,8 @@ interface AssumptionBase {
   /** Its name in links: letters only, and none of `v`, `seed` and `half`. */
   readonly id: string
   /** If `breaks` removes the assumption, this must be a statement that the verdict can quote. */
-  readonly label: Text
-  readonly hint?: Text
+  readonly label: Translations
+  readonly hint?: Translations
 }
 
 /** `value` is the setting under which the statement holds. */
@@ -59,7 +59,7 @@ export type Assumption =
   | (AssumptionBase & {
       readonly kind: 'choice'
       readonly value: string
-      readonly options: readonly { readonly value: string; readonly label: Text }[]
+      readonly options: readonly { readonly value: string; readonly label: Translations }[]
     })
 
 /**
@@ -82,7 +82,7 @@ type TunableParts<Value> = Value extends readonly (infer Item)[]
 export type Tunable<Value> = Placeholder<Value> | TunableParts<Value>
 
 export interface Side {
-  readonly title: Text
+  readonly title: Translations
   readonly story: ScriptedScenario
 }
 
@@ -107,46 +107,46 @@ export interface RealRuns {
 /** One plan of the simulation of a sharded cluster. */
 export interface ShardRuns {
   readonly kind: 'shards'
-  readonly title: Text
+  readonly title: Translations
   readonly story: Tunable<ShardScript>
   readonly checks: readonly ShardCheck[]
   /** The names of its saga's steps. */
-  readonly names?: readonly Text[]
+  readonly names?: readonly Translations[]
 }
 
 export interface QuantumRuns {
   readonly kind: 'quantum'
-  readonly title: Text
+  readonly title: Translations
   readonly setup: Tunable<QuantumSetup>
 }
 
 export interface NoisyDayRuns {
   readonly kind: 'noisy-day'
-  readonly title: Text
+  readonly title: Translations
   readonly setup: Tunable<NoisyDaySetup>
 }
 
 export interface BurstRuns {
   readonly kind: 'burst'
-  readonly title: Text
+  readonly title: Translations
   readonly setup: Tunable<BurstSetup>
 }
 
 export interface MeshRuns {
   readonly kind: 'mesh'
-  readonly title: Text
+  readonly title: Translations
   readonly setup: Tunable<MeshSetup>
 }
 
 export interface EdgeRuns {
   readonly kind: 'edge'
-  readonly title: Text
+  readonly title: Translations
   readonly setup: Tunable<EdgeSetup>
 }
 
 export interface AnomalyRuns {
   readonly kind: 'anomalies'
-  readonly title: Text
+  readonly title: Translations
   readonly setup: Tunable<HiddenFaultSetup>
 }
 
@@ -185,11 +185,11 @@ export type Half = 'holds' | 'breaks'
 
 export interface Breaks {
   /** Describes the expected result to the user. */
-  readonly says: Text
+  readonly says: Translations
   /** The id of the assumption that is removed. */
   readonly without: string
   /** The assumption's name in the verdict, if its slider's label is not a statement. */
-  readonly called?: Text
+  readonly called?: Translations
   readonly settings: Settings
   /** Consecutive seeds are tried until one shows the violation, up to this many. */
   readonly runsMax: number
@@ -197,7 +197,7 @@ export interface Breaks {
 
 /** The second half of an impossibility result: a search for a counterexample, which must find none. */
 export interface CounterexampleSearch {
-  readonly says: Text
+  readonly says: Translations
   /** Each run takes one of these sides, in turn. */
   readonly among: readonly Tunable<Side>[]
   /** The ids of the switches that each run sets at random. */
@@ -221,14 +221,18 @@ export interface Scenario {
   /** Its number among the 37 statements in docs/internals/theory.md. */
   readonly number: number
   readonly chapter: Chapter
-  readonly title: Text
+  readonly title: Translations
   /** The statement as a formula, in Unicode. */
   readonly formula: string
   /** Each paragraph can be shown alone. */
-  readonly explanation: readonly Text[]
+  readonly explanation: readonly Translations[]
   readonly source: string
   /** A quiz before the run. `answer` is the index of the option that is correct with the default settings. */
-  readonly guess: { readonly question: Text; readonly options: readonly Text[]; readonly answer: number }
+  readonly guess: {
+    readonly question: Translations
+    readonly options: readonly Translations[]
+    readonly answer: number
+  }
   readonly runs: Runs
   /** The equivalent steps on real processes, if a simulated scenario has them. */
   readonly real?: RealRuns
@@ -236,7 +240,7 @@ export interface Scenario {
   readonly picture: Picture
   readonly assumptions: readonly Assumption[]
   /** Runs with the `value` of each assumption. */
-  readonly holds: { readonly says: Text; readonly search?: FaultSearch }
+  readonly holds: { readonly says: Translations; readonly search?: FaultSearch }
   readonly breaks: Breaks | CounterexampleSearch
   /** About how long both halves take together. */
   readonly takesSeconds: number

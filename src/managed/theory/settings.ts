@@ -1,6 +1,6 @@
 /** Validates the values that a user gives a theory scenario's assumptions, and substitutes them into its data. */
+import { t, type Translations } from '#core/base'
 import type { Assumption, Half, Scenario, Setting, Settings, Tunable } from './scenario'
-import type { Text } from './text'
 
 export const SEED_MAX = 2 ** 32 - 1
 
@@ -92,33 +92,24 @@ export function normaliseSettings(
   scenario: Scenario,
   given: Readonly<Record<string, unknown>>,
   half: Half = 'holds',
-): { readonly settings: Settings; readonly notes: readonly Text[] } {
+): { readonly settings: Settings; readonly notes: readonly Translations[] } {
   const settings = { ...settingsOf(scenario, half) }
-  const notes: Text[] = []
+  const notes: Translations[] = []
   for (const assumption of scenario.assumptions) {
     const { id, label } = assumption
     const requested = Object.hasOwn(given, id) ? given[id] : settings[id]
     const [value, isAsGiven] = nearest(assumption, requested, settings)
     settings[id] = value
     if (isAsGiven) continue
-    const zh = typeof value === 'boolean' ? (value ? '“开”' : '“关”') : ` ${value}`
-    notes.push({
-      en: `“${label.en}” cannot be ${quoted(requested)}, so it is ${formatSetting(value)}.`,
-      zh: `“${label.zh}”不能取${quoted(requested)}，已改为${zh}。`,
-    })
+    const shown = value === true ? t.context('setting')`on` : value === false ? t.context('setting')`off` : value
+    notes.push(t`“${label}” cannot be ${quoted(requested)}, so it is ${shown}.`)
   }
   const [unknownId, ...more] = Object.keys(given).filter((id) => !Object.hasOwn(settings, id))
   if (unknownId !== undefined) {
     notes.push(
       more.length === 0
-        ? {
-            en: `This scenario has no setting ${quoted(unknownId)}, so it is left out.`,
-            zh: `本场景没有${quoted(unknownId)}这项设置，已忽略。`,
-          }
-        : {
-            en: `This scenario does not have ${quoted(unknownId)} and ${more.length} more of the settings, so they are left out.`,
-            zh: `本场景没有${quoted(unknownId)}等 ${more.length + 1} 项设置，已忽略。`,
-          },
+        ? t`This scenario has no setting ${quoted(unknownId)}, so it is left out.`
+        : t`This scenario does not have ${quoted(unknownId)} and ${more.length} more of the settings, so they are left out.`,
     )
   }
   return { settings, notes }

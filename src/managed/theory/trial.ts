@@ -2,7 +2,7 @@
  * A trial is one run of a theory scenario with one seed, and the results of its checks. It has one side for each
  * cluster that the scenario compares.
  */
-import { present, seededRandom } from '#core/base'
+import { present, seededRandom, type Translations } from '#core/base'
 import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
 import { checkHiddenFault } from './anomalies/checks'
 import { runHiddenFault, type HiddenFaultRecord, type HiddenFaultSetup } from './anomalies/hidden-fault'
@@ -24,10 +24,9 @@ import { runBurst, type BurstRecord, type BurstSetup } from './serverless/burst'
 import { checkNoisyDay } from './adaptive/checks'
 import { runNoisyDay, type NoisyDayRecord, type NoisyDaySetup } from './adaptive/noisy-day'
 import { checkBurst } from './serverless/checks'
-import type { Text } from './text'
 
 export interface TrialSide {
-  readonly title: Text
+  readonly title: Translations
   /** The record of the run. Only the field for the scenario's kind is set. */
   readonly shards?: ShardRecording
   readonly anomalies?: HiddenFaultRecord

@@ -122,7 +122,7 @@ export class Nemesis {
     if (undo === null) return
     if (takesEffect && !isExplicit(fault)) trace.faultBegan(fault.kind, phase)
     trace.hash.text(fault.kind)
-    trace.emit({ kind: 'fault-began', atMs: nowMs, fault: index, what: fault, phase, text: describeFault(fault) })
+    trace.emit({ kind: 'fault-began', atMs: nowMs, fault: index, what: fault, phase, text: describeFault(fault).en })
     // Other faults may be waiting for a reconfiguration.
     if (fault.kind === 'change-members') this.#checkTriggers()
     if (!('untilMs' in fault)) return

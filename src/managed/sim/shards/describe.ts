@@ -49,7 +49,7 @@ export function describeShardFault(fault: ShardFault, affected?: readonly string
     case 'clock-drift':
       return `The clock of ${named(fault.whom)} runs at ${fault.rate} of its speed`
     default:
-      return 'whom' in fault ? `${NODE_FAULT_TEXTS[fault.kind]} ${named(fault.whom)}` : describeFault(fault)
+      return 'whom' in fault ? `${NODE_FAULT_TEXTS[fault.kind]} ${named(fault.whom)}` : describeFault(fault).en
   }
 }
 

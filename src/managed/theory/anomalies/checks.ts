@@ -1,9 +1,9 @@
 /** Checks that the anomaly detectors identify the member with the injected fault. They never see the fault plan. */
+import { t } from '#core/base'
 import { changedFirst } from '#core/foresight'
 import { describeFault } from '../../sim'
 import { findingOf } from '../checks'
 import { fail, pass, labels, step, trace, type CheckResult } from '../checks/observed'
-import { faultInChinese } from '../checks/steps'
 import type { Finding } from '../finding'
 import type { HiddenFaultRecord } from './hidden-fault'
 
@@ -15,33 +15,19 @@ function identifiesFaultyMember(record: HiddenFaultRecord): CheckResult {
   const [first] = listedChanges(record)
   const name = first?.nodeId ?? ''
   const reason = trace([
-    ...faults.map((fault) => step(fault.atMs, `${describeFault(fault)}.`, `${faultInChinese(fault)}。`)),
-    ...(first ? [step(first.noticedAtMs, `The detector names ${name}.`, `检测器指出 ${name}。`)] : []),
+    ...faults.map((fault) => step(fault.atMs, t`${describeFault(fault)}.`)),
+    ...(first ? [step(first.noticedAtMs, t`The detector names ${name}.`)] : []),
   ])
   if (first === undefined)
     return faults.length === 0
-      ? pass('there is no fault, and the detector is silent', '没有故障，检测器保持沉默')
-      : fail(
-          `the fault strikes ${faults.length} of 5 members, and none is unlike its siblings`,
-          `故障影响 5 个成员中的 ${faults.length} 个，却没有成员显得与众不同`,
-          reason,
-        )
+      ? pass(t`there is no fault, and the detector is silent`)
+      : fail(t`the fault strikes ${faults.length} of 5 members, and none is unlike its siblings`, reason)
   const fault = faults.find(({ node }) => node === name)
-  if (fault === undefined)
-    return fail(`the detector names ${name}, which has no fault`, `检测器指出 ${name}，但它没有故障`, reason)
+  if (fault === undefined) return fail(t`the detector names ${name}, which has no fault`, reason)
   const seconds = Math.round((first.noticedAtMs - fault.atMs) / 1_000)
-  return pass(
-    `the detector names ${name} ${seconds} s after its fault began`,
-    `故障开始 ${seconds} 秒后，检测器指出了 ${name}`,
-    reason,
-  )
+  return pass(t`the detector names ${name} ${seconds} s after its fault began`, reason)
 }
 
 export const checkHiddenFault = (record: HiddenFaultRecord): readonly Finding[] => [
-  findingOf(
-    'matches-the-plan',
-    0,
-    identifiesFaultyMember(record),
-    labels('as planned', '与计划一致', 'not found', '未能找出'),
-  ),
+  findingOf('matches-the-plan', 0, identifiesFaultyMember(record), labels(t`as planned`, t`not found`)),
 ]

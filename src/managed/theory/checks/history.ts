@@ -1,10 +1,11 @@
 /**
  * The theory scenarios' checks of a client history: consistency, availability, progress and durability. Each returns an
- * outcome with an explanation in English and Chinese.
+ * outcome with an explanation.
  */
+import { t, type Translations } from '#core/base'
 import { checkConsistency, checkLinearizable, formatValue, type Operation, type Value } from '../../core/checker'
 import { cutsOf, type ScriptedOperation } from '../../sim'
-import { seconds, type Text } from '../text'
+import { seconds } from '../text'
 import { fail, history, pass, undecided, type CheckResult, type ObservedRun } from './observed'
 
 const BUDGET_STEPS = 500_000
@@ -13,21 +14,14 @@ const succeeded = ({ operations }: ObservedRun, f: string): readonly ScriptedOpe
   operations.filter((each) => each.f === f && each.outcome === 'ok')
 const valuesOf = ({ output }: Operation): readonly Value[] =>
   Array.isArray(output) ? (output as readonly Value[]) : [output]
-const NO_READS = undecided('no read was answered', '没有任何读取得到答复')
+const NO_READS = undecided(t`no read was answered`)
 
 /** As in "Ben read x = 1 at n3". */
-function describe({ operations }: ObservedRun, { index, process, f, key, input, output }: Operation): Text {
+function describe({ operations }: ObservedRun, { index, process, f, key, input, output }: Operation): Translations {
   const [who, name, node] = [String(process), formatValue(key).replaceAll('"', ''), operations[index]?.node ?? '?']
-  if (f !== 'read')
-    return {
-      en: `${who} wrote ${name} = ${formatValue(input)} at ${node}`,
-      zh: `${who} 在 ${node} 写入 ${name} = ${formatValue(input)}`,
-    }
-  if (output === null) return { en: `${who} found no ${name} at ${node}`, zh: `${who} 在 ${node} 没有读到 ${name}` }
-  return {
-    en: `${who} read ${name} = ${formatValue(output)} at ${node}`,
-    zh: `${who} 在 ${node} 读到 ${name} = ${formatValue(output)}`,
-  }
+  if (f !== 'read') return t`${who} wrote ${name} = ${formatValue(input)} at ${node}`
+  if (output === null) return t`${who} found no ${name} at ${node}`
+  return t`${who} read ${name} = ${formatValue(output)} at ${node}`
 }
 
 /** Fails the check, naming the offending read and the earlier operation of the evidence that it contradicts. */
@@ -40,14 +34,9 @@ function contradiction(observed: ObservedRun, evidence: readonly Operation[], cu
     )
     .at(-1)
   const read = describe(observed, culprit)
-  if (!before)
-    return fail(
-      `${read.en}, which no order of the operations explains`,
-      `${read.zh}，任何操作顺序都无法解释这一结果`,
-      history(evidence, culprit),
-    )
+  if (!before) return fail(t`${read}, which no order of the operations explains`, history(evidence, culprit))
   const earlier = describe(observed, before)
-  return fail(`${read.en} after ${earlier.en}`, `${earlier.zh} 之后，${read.zh}`, history(evidence, culprit))
+  return fail(t`${read} after ${earlier}`, history(evidence, culprit))
 }
 
 /** With `mayBeSilent`, a system that responds to no read counts as consistent, as it does in CAP. */
@@ -59,21 +48,15 @@ export function linearizable(observed: ObservedRun, mayBeSilent: boolean): Check
     explainBudget: BUDGET_STEPS,
   })
   if (failure?.culprit) return contradiction(observed, failure.smallest, failure.culprit)
-  if (failure)
-    return fail(
-      'no order of the operations explains the answers',
-      '任何操作顺序都无法解释这些答复',
-      history(failure.smallest),
-    )
-  if (verdict !== 'linearizable')
-    return undecided('the search for an order of the operations took too long', '寻找操作顺序耗时过长')
+  if (failure) return fail(t`no order of the operations explains the answers`, history(failure.smallest))
+  if (verdict !== 'linearizable') return undecided(t`the search for an order of the operations took too long`)
   const { length } = operations.filter(({ outcome }) => outcome === 'ok')
-  return pass(`one order in time explains all ${length} answers`, `全部 ${length} 个答复都能用同一个时间顺序解释`)
+  return pass(t`one order in time explains all ${length} answers`)
 }
 
 const LEVELS = {
-  causal: { en: 'shows an effect without its cause', zh: '只见结果而不见原因' },
-  'read-your-writes': { en: 'misses a write of its own client', zh: '漏掉客户端自己的写入' },
+  causal: t`shows an effect without its cause`,
+  'read-your-writes': t`misses a write of its own client`,
 } as const
 
 export function satisfiesLevel(observed: ObservedRun, level: keyof typeof LEVELS): CheckResult {
@@ -82,24 +65,16 @@ export function satisfiesLevel(observed: ObservedRun, level: keyof typeof LEVELS
   if (verdict === 'violated' && culprit) return contradiction(observed, evidence, culprit)
   const { length } = succeeded(observed, 'read')
   if (verdict !== 'ok' || length === 0) return NO_READS
-  return pass(`none of ${length} reads ${LEVELS[level].en}`, `${length} 次读取中没有一次${LEVELS[level].zh}`)
+  return pass(t`none of ${length} reads ${LEVELS[level]}`)
 }
 
 export function converged(observed: ObservedRun): CheckResult {
   const { verdict, evidence } = checkConsistency(observed, 'kv', 'eventual-convergence')
   const [one, other] = evidence.map((each) => describe(observed, each))
-  if (one && other)
-    return fail(
-      `long after the last write, ${one.en} and ${other.en}`,
-      `最后一次写入过去很久，${one.zh}，而 ${other.zh}`,
-      history(evidence, evidence.at(-1)),
-    )
+  if (one && other) return fail(t`long after the last write, ${one} and ${other}`, history(evidence, evidence.at(-1)))
   if (verdict !== 'ok' || succeeded(observed, 'write').length === 0)
-    return undecided('too few members were read after the last write', '最后一次写入之后被读取的节点太少')
-  return pass(
-    'after the last write has spread, all readers get the same value',
-    '最后一次写入传开之后，所有读者都读到同一个值',
-  )
+    return undecided(t`too few members were read after the last write`)
+  return pass(t`after the last write has spread, all readers get the same value`)
 }
 
 /** Every request succeeds before its client times out. */
@@ -107,11 +82,10 @@ export function available({ operations }: ObservedRun): CheckResult {
   const ended = operations.filter(({ completedAt }) => completedAt !== null)
   const missed = ended.filter(({ outcome }) => outcome !== 'ok')
   const [first] = missed
-  if (ended.length === 0) return undecided('nobody asked anything', '没有任何请求')
-  if (!first) return pass(`all ${ended.length} requests were answered`, `全部 ${ended.length} 个请求都得到答复`)
+  if (ended.length === 0) return undecided(t`nobody asked anything`)
+  if (!first) return pass(t`all ${ended.length} requests were answered`)
   return fail(
-    `${missed.length} of ${ended.length} requests got no result, the first at ${first.node}`,
-    `${ended.length} 个请求中有 ${missed.length} 个没有结果，第一个在 ${first.node}`,
+    t`${missed.length} of ${ended.length} requests got no result, the first at ${first.node}`,
     history([first], first),
   )
 }
@@ -141,9 +115,9 @@ export function partitioned({ operations, events, plan }: ObservedRun): CheckRes
       (write.completedAt ?? Infinity) < (read.invokedAt ?? 0) &&
       cuts.some(([from, to]) => from === write.node && to === read.node)
     if (within.some((write) => within.some((read) => isAcross(write, read))))
-      return pass('a cut lay between a write and a later read', '一次写入和随后的读取被分区隔开')
+      return pass(t`a cut lay between a write and a later read`)
   }
-  return fail('no cut lay between a write and a later read', '没有分区把写入和随后的读取隔开', null)
+  return fail(t`no cut lay between a write and a later read`, null)
 }
 
 /** Some write is acknowledged between `fromMs` and `untilMs`. */
@@ -153,16 +127,8 @@ export function progress({ operations }: ObservedRun, fromMs: number, untilMs: n
   )
   const first = within.find(({ outcome }) => outcome === 'ok')
   const [from, until, at] = [seconds(fromMs), seconds(untilMs), seconds(first?.completedAt ?? 0)]
-  if (first)
-    return pass(
-      `a write was acknowledged at ${at.en}, within the promised ${from.en} to ${until.en}`,
-      `${at.zh}时有写入得到确认，在承诺的 ${from.zh}至 ${until.zh}之内`,
-    )
-  return fail(
-    `no write was acknowledged from ${from.en} to ${until.en}`,
-    `从 ${from.zh}到 ${until.zh}没有任何写入得到确认`,
-    history(within.slice(0, 3), within[0]),
-  )
+  if (first) return pass(t`a write was acknowledged at ${at}, within the promised ${from} to ${until}`)
+  return fail(t`no write was acknowledged from ${from} to ${until}`, history(within.slice(0, 3), within[0]))
 }
 
 /** The last read of a key returns every acknowledged write to it. Only for keys whose writes are all concurrent. */
@@ -180,14 +146,13 @@ export function nothingLost(observed: ObservedRun): CheckResult {
     const [write, read] = [describe(observed, first.write), describe(observed, first.read)]
     const evidence = [...pairs.map((pair) => pair.write).filter(({ key }) => key === first.write.key), first.read]
     return fail(
-      `${write.en}, later ${read.en}, and in all ${lost.length} of ${pairs.length} acknowledged writes are lost`,
-      `${write.zh}，后来 ${read.zh}，${pairs.length} 个已确认的写入共丢失 ${lost.length} 个`,
+      t`${write}, later ${read}, and in all ${lost.length} of ${pairs.length} acknowledged writes are lost`,
       history(evidence, first.read),
     )
   }
   if (pairs.length === 0 || pairs.some(({ read }) => !read))
-    return undecided('not every acknowledged write could be read back', '未能读回每一个已确认的写入')
-  return pass(`all ${pairs.length} acknowledged writes are still there`, `${pairs.length} 个已确认的写入全都还在`)
+    return undecided(t`not every acknowledged write could be read back`)
+  return pass(t`all ${pairs.length} acknowledged writes are still there`)
 }
 
 /**
@@ -205,9 +170,7 @@ export function seesFinishedWrites(observed: ObservedRun): CheckResult {
     if (missed)
       return contradiction(observed, [...writes.filter(({ input }) => input === read.output), missed, read], read)
   }
-  return reads.length === 0
-    ? NO_READS
-    : pass(`none of ${reads.length} reads misses a finished write`, `${reads.length} 次读取没有一次漏掉已完成的写入`)
+  return reads.length === 0 ? NO_READS : pass(t`none of ${reads.length} reads misses a finished write`)
 }
 
 /** PBFT: each result has f + 1 matching replies, and correct replicas never reply differently to one request. */
@@ -225,23 +188,14 @@ export function equalReplies({ operations, plan }: ObservedRun): CheckResult {
       accepted.filter(({ output, key }) => key === operation.key && formatValue(output) === result),
       operation,
     )
-    if (length < needed)
-      return fail(
-        `${who} believed ${length} equal replies, and ${needed} are needed`,
-        `${who} 只凭 ${length} 个相同的答复就相信了结果，而至少需要 ${needed} 个`,
-        reason,
-      )
+    if (length < needed) return fail(t`${who} believed ${length} equal replies, and ${needed} are needed`, reason)
     if (other) {
       return fail(
-        `${who} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
-        `${who} 从 ${length} 个副本得到结果 ${result}，而正确的副本 ${other.node} 对同一请求算出了 ${other.value}`,
+        t`${who} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
         reason,
       )
     }
   }
-  if (accepted.length === 0) return undecided('no request was answered', '没有任何请求得到答复')
-  return pass(
-    `each of ${accepted.length} results rests on at least ${needed} equal replies`,
-    `${accepted.length} 个结果各有至少 ${needed} 个相同的答复作依据`,
-  )
+  if (accepted.length === 0) return undecided(t`no request was answered`)
+  return pass(t`each of ${accepted.length} results rests on at least ${needed} equal replies`)
 }

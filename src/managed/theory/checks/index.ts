@@ -1,4 +1,5 @@
 /** Lists the checks that a theory scenario can name, runs a simulation, and applies them to it. */
+import { t } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { Simulation, type SimulationPlan, type TraceEvent } from '../../sim'
 import type { Finding } from '../finding'
@@ -47,37 +48,27 @@ export type Check =
   | { readonly name: 'names-link'; readonly lookAtMs: number; readonly from: string; readonly to: string }
 
 const LABELS: Readonly<Record<Check['name'], ReturnType<typeof labels>>> = {
-  linearizable: labels('consistent', '一致', 'inconsistent', '不一致'),
-  available: labels('available', '可用', 'unavailable', '不可用'),
-  partitioned: labels(
-    'cut between its clients',
-    '客户端被分区隔开',
-    'not cut between its clients',
-    '客户端未被分区隔开',
-  ),
-  converged: labels('converged', '已收敛', 'not converged', '未收敛'),
-  causal: labels('causal', '因果一致', 'not causal', '违反因果一致性'),
-  'read-your-writes': labels('own writes seen', '读到自己的写入', 'own write missed', '漏掉自己的写入'),
-  'nothing-lost': labels('nothing lost', '没有丢失', 'writes lost', '写入丢失'),
-  'sees-finished-writes': labels(
-    'finished writes seen',
-    '读到已完成的写入',
-    'finished write missed',
-    '漏掉已完成的写入',
-  ),
-  'equal-replies': labels('equal replies', '答复相同', 'two truths', '两种真相'),
-  progress: labels('progress', '有进展', 'no progress', '没有进展'),
-  'within-delta': labels('within Δ', '不超过 Δ', 'over Δ', '超过 Δ'),
-  'suspects-only-the-dead': labels('no false suspicion', '没有误判', 'false suspicion', '出现误判'),
-  'names-link': labels('link named', '指出了链路', 'link not named', '未指出链路'),
-  'one-leader': labels('one leader a term', '每个任期一个领导者', 'two leaders in a term', '同一任期两个领导者'),
-  'logs-match': labels('logs match', '日志匹配', 'logs differ', '日志不匹配'),
-  'one-lease': labels('one lease at a time', '同时只有一份租约', 'two leaders at once', '同时有两个领导者'),
-  'one-value': labels('one value a slot', '每个槽位一个值', 'two values in a slot', '同一槽位两个值'),
-  agreement: labels('one order', '顺序一致', 'two orders', '两种顺序'),
-  certificates: labels('full certificates', '证书完整', 'false certificate', '证书不实'),
-  'same-state': labels('equal states', '状态相同', 'states differ', '状态不同'),
-  'exactly-once': labels('exactly once', '恰好一次', 'carried out twice', '重复执行'),
+  linearizable: labels(t`consistent`, t`inconsistent`),
+  available: labels(t`available`, t`unavailable`),
+  partitioned: labels(t`cut between its clients`, t`not cut between its clients`),
+  converged: labels(t`converged`, t`not converged`),
+  causal: labels(t`causal`, t`not causal`),
+  'read-your-writes': labels(t`own writes seen`, t`own write missed`),
+  'nothing-lost': labels(t`nothing lost`, t`writes lost`),
+  'sees-finished-writes': labels(t`finished writes seen`, t`finished write missed`),
+  'equal-replies': labels(t`equal replies`, t`two truths`),
+  progress: labels(t`progress`, t`no progress`),
+  'within-delta': labels(t`within Δ`, t`over Δ`),
+  'suspects-only-the-dead': labels(t`no false suspicion`, t`false suspicion`),
+  'names-link': labels(t`link named`, t`link not named`),
+  'one-leader': labels(t`one leader a term`, t`two leaders in a term`),
+  'logs-match': labels(t`logs match`, t`logs differ`),
+  'one-lease': labels(t`one lease at a time`, t`two leaders at once`),
+  'one-value': labels(t`one value a slot`, t`two values in a slot`),
+  agreement: labels(t`one order`, t`two orders`),
+  certificates: labels(t`full certificates`, t`false certificate`),
+  'same-state': labels(t`equal states`, t`states differ`),
+  'exactly-once': labels(t`exactly once`, t`carried out twice`),
 }
 
 const isSafetyProperty = (name: Check['name']): name is SafetyPropertyName => Object.hasOwn(SAFETY_PROPERTIES, name)
@@ -145,12 +136,7 @@ export function findingOf(
   result: CheckResult,
   names = LABELS[check as Check['name']],
 ): Finding {
-  return {
-    check,
-    side,
-    ...result,
-    label: result.outcome === 'undecided' ? { en: 'undecided', zh: '无法判定' } : names[result.outcome],
-  }
+  return { check, side, ...result, label: result.outcome === 'undecided' ? t`undecided` : names[result.outcome] }
 }
 
 export function checkRun(plan: SimulationPlan, checks: readonly Check[], side: number): readonly Finding[] {

@@ -1,9 +1,9 @@
 /** The input of the theory scenarios' checks (one recorded simulation), and constructors for their results. */
+import type { Translations } from '#core/base'
 import type { Operation } from '../../core/checker'
 import type { ClusterMoment } from '#core/observation'
 import type { ScriptedOperation, SimulationPlan, TraceEvent, Violation } from '../../sim'
 import type { Finding, Reason, Step } from '../finding'
-import type { Text } from '../text'
 
 export interface ObservedRun {
   readonly plan: SimulationPlan
@@ -16,21 +16,17 @@ export interface ObservedRun {
 
 export type CheckResult = Pick<Finding, 'outcome' | 'clause' | 'reason'>
 
-export const pass = (en: string, zh: string, reason: Reason | null = null): CheckResult => ({
+export const pass = (clause: Translations, reason: Reason | null = null): CheckResult => ({
   outcome: 'kept',
-  clause: { en, zh },
+  clause,
   reason,
 })
-export const fail = (en: string, zh: string, reason: Reason | null): CheckResult => ({
+export const fail = (clause: Translations, reason: Reason | null): CheckResult => ({
   outcome: 'broken',
-  clause: { en, zh },
+  clause,
   reason,
 })
-export const undecided = (en: string, zh: string): CheckResult => ({
-  outcome: 'undecided',
-  clause: { en, zh },
-  reason: null,
-})
+export const undecided = (clause: Translations): CheckResult => ({ outcome: 'undecided', clause, reason: null })
 
 export const history = (operations: readonly Operation[], marked: Operation | null = null): Reason => ({
   kind: 'history',
@@ -38,15 +34,10 @@ export const history = (operations: readonly Operation[], marked: Operation | nu
   marked: marked?.index ?? null,
 })
 export const trace = (steps: readonly Step[]): Reason => ({ kind: 'trace', steps })
-export const step = (atMs: number, en: string, zh: string): Step => ({ atMs, text: { en, zh } })
+export const step = (atMs: number, text: Translations): Step => ({ atMs, text })
 
 /** The short labels of a check when it passes (`kept`) and when it fails (`broken`). */
 export const labels = (
-  passedEn: string,
-  passedZh: string,
-  failedEn: string,
-  failedZh: string,
-): Readonly<Record<'kept' | 'broken', Text>> => ({
-  kept: { en: passedEn, zh: passedZh },
-  broken: { en: failedEn, zh: failedZh },
-})
+  kept: Translations,
+  broken: Translations,
+): Readonly<Record<'kept' | 'broken', Translations>> => ({ kept, broken })

@@ -1,7 +1,7 @@
 /**
  * The checks of the edge computing model (site.ts). They compare what the centre stored with what the agent measured.
  */
-import { diff } from '#core/base'
+import { diff, t, type Translations } from '#core/base'
 import { findingOf } from '../checks'
 import { fail, pass, labels, step, trace, type CheckResult } from '../checks/observed'
 import type { Finding, Step } from '../finding'
@@ -10,12 +10,12 @@ import type { EdgeRecord } from './site'
 const ALERT_WITHIN_SECONDS = 15
 export const SENT_SHARE_MAX = 0.5
 
-const at = (second: number, en: string, zh: string): Step => step(1_000 * second, en, zh)
+const at = (second: number, text: Translations): Step => step(1_000 * second, text)
 
 const cutSteps = ({ cut }: EdgeRecord): readonly Step[] =>
   cut.toSecond === cut.fromSecond
     ? []
-    : [at(cut.fromSecond, 'The link is cut.', '链路中断。'), at(cut.toSecond, 'The link is back.', '链路恢复。')]
+    : [at(cut.fromSecond, t`The link is cut.`), at(cut.toSecond, t`The link is back.`)]
 
 const inOrder = (steps: readonly Step[]) => trace(steps.toSorted((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)))
 
@@ -27,27 +27,23 @@ function historyIsComplete(record: EdgeRecord): CheckResult {
   )
   if (wrong)
     return fail(
-      `the sample of second ${wrong.second} is altered, repeated or out of order`,
-      `第 ${wrong.second} 秒的样本被改动、重复或乱序`,
-      trace([at(wrong.arrivedAtSecond, 'The centre stores it.', '中心保存了该样本。')]),
+      t`the sample of second ${wrong.second} is altered, repeated or out of order`,
+      trace([at(wrong.arrivedAtSecond, t`The centre stores it.`)]),
     )
   const missing = samples.length - history.length
   if (missing === 0)
     return pass(
-      `the centre has all ${samples.length} samples, once and in order (repeated pages discarded: ${duplicates})`,
-      `中心按顺序收到了全部 ${samples.length} 个样本，且各只有一份（丢弃了 ${duplicates} 个重复的数据页）`,
+      t`the centre has all ${samples.length} samples, once and in order (repeated pages discarded: ${duplicates})`,
     )
   const reported = gaps.reduce((sum, { fromSecond, toSecond }) => sum + toSecond - fromSecond, 0)
   return fail(
-    `${missing} samples are lost, and the centre reports ${reported} of them as a gap`,
-    `丢失了 ${missing} 个样本，中心把其中 ${reported} 个报告为缺口`,
+    t`${missing} samples are lost, and the centre reports ${reported} of them as a gap`,
     inOrder([
       ...cutSteps(record),
       ...gaps.map(({ fromSecond, toSecond }) =>
         at(
           fromSecond,
-          `The next ${toSecond - fromSecond} samples are dropped from the full buffer before they can be sent.`,
-          `随后的 ${toSecond - fromSecond} 个样本还没发出，就因缓冲区已满被丢弃。`,
+          t`The next ${toSecond - fromSecond} samples are dropped from the full buffer before they can be sent.`,
         ),
       ),
     ]),
@@ -56,33 +52,25 @@ function historyIsComplete(record: EdgeRecord): CheckResult {
 
 function alertsInTime(record: EdgeRecord): CheckResult {
   const { failedAtSecond, alertedAtSecond } = record
-  const steps = [...cutSteps(record), at(failedAtSecond, 'The leader fails.', '领导者故障。')]
-  if (alertedAtSecond === null) return fail('nobody is alerted', '没有发出告警', inOrder(steps))
+  const steps = [...cutSteps(record), at(failedAtSecond, t`The leader fails.`)]
+  if (alertedAtSecond === null) return fail(t`nobody is alerted`, inOrder(steps))
   const seconds = alertedAtSecond - failedAtSecond
-  const clause = [`the alert fires ${seconds} s after the leader fails`, `领导者故障 ${seconds} 秒后触发告警`] as const
+  const clause = t`the alert fires ${seconds} s after the leader fails`
   return seconds <= ALERT_WITHIN_SECONDS
-    ? pass(...clause)
-    : fail(...clause, inOrder([...steps, at(alertedAtSecond, 'The alert fires.', '触发告警。')]))
+    ? pass(clause)
+    : fail(clause, inOrder([...steps, at(alertedAtSecond, t`The alert fires.`)]))
 }
 
 function filters({ sentBytes, rawBytes }: EdgeRecord): CheckResult {
   const percent = Math.round((100 * sentBytes) / rawBytes)
-  const clause = [`the link carries ${percent} % of the raw bytes`, `链路传输的字节数是原始数据的 ${percent}%`] as const
-  if (sentBytes <= SENT_SHARE_MAX * rawBytes) return pass(...clause)
-  const text = {
-    en: `${sentBytes} bytes are sent for ${rawBytes} bytes of samples.`,
-    zh: `${rawBytes} 字节的样本共发送了 ${sentBytes} 字节。`,
-  }
-  return fail(...clause, trace([{ atMs: null, text }]))
+  const clause = t`the link carries ${percent} % of the raw bytes`
+  if (sentBytes <= SENT_SHARE_MAX * rawBytes) return pass(clause)
+  const text = t`${sentBytes} bytes are sent for ${rawBytes} bytes of samples.`
+  return fail(clause, trace([{ atMs: null, text }]))
 }
 
 export const checkEdge = (record: EdgeRecord): readonly Finding[] => [
-  findingOf(
-    'keeps-history',
-    0,
-    historyIsComplete(record),
-    labels('history whole', '历史完整', 'samples lost', '样本丢失'),
-  ),
-  findingOf('alerts-in-time', 0, alertsInTime(record), labels('alert in time', '告警及时', 'alert late', '告警延误')),
-  findingOf('filters', 0, filters(record), labels('filtered', '已过滤', 'not filtered', '未过滤')),
+  findingOf('keeps-history', 0, historyIsComplete(record), labels(t`history whole`, t`samples lost`)),
+  findingOf('alerts-in-time', 0, alertsInTime(record), labels(t`alert in time`, t`alert late`)),
+  findingOf('filters', 0, filters(record), labels(t`filtered`, t`not filtered`)),
 ]

@@ -1,4 +1,5 @@
 /** The checks of the service mesh model (traffic.ts). They see only which requests were served and refused. */
+import { t } from '#core/base'
 import { findingOf } from '../checks'
 import { fail, pass, labels, step, trace, type CheckResult } from '../checks/observed'
 import type { Finding } from '../finding'
@@ -8,55 +9,40 @@ const POINTS_OFF_MAX = 2
 
 function deniesUnauthorised({ calls: { blog, intruder } }: MeshRecord): CheckResult {
   if (blog.served + intruder.served === 0)
-    return pass(
-      `none of the ${blog.refused + intruder.refused} requests of blog and the intruder reaches web`,
-      `blog 和入侵者的 ${blog.refused + intruder.refused} 个请求都没有到达 web`,
-    )
-  const [{ served, firstServedAtMs }, en, zh] =
-    blog.served > 0 ? [blog, 'blog', 'blog '] : [intruder, 'the intruder', '入侵者']
+    return pass(t`none of the ${blog.refused + intruder.refused} requests of blog and the intruder reaches web`)
+  const [{ served, firstServedAtMs }, caller] = blog.served > 0 ? [blog, 'blog'] : [intruder, t`the intruder`]
   return fail(
-    `web serves ${served} requests of ${en}`,
-    `${zh}的 ${served} 个请求得到了 web 的响应`,
-    trace([step(firstServedAtMs ?? 0, `The proxy lets ${en} in.`, `${zh}被代理放行。`)]),
+    t`web serves ${served} requests of ${caller}`,
+    trace([step(firstServedAtMs ?? 0, t`The proxy lets ${caller} in.`)]),
   )
 }
 
 function splitsTraffic({ percent, served: { v1, v2 } }: MeshRecord): CheckResult {
   const measured = (100 * v2) / (v1 + v2)
   const shown = measured.toFixed(1)
-  const clause = [
-    `version 2 gets ${shown} % for the ${percent} % asked`,
-    `版本 2 得到 ${shown}%，设定为 ${percent}%`,
-  ] as const
-  if (Math.abs(measured - percent) <= POINTS_OFF_MAX) return pass(...clause)
-  const text = { en: `It serves ${v2} of ${v1 + v2} requests.`, zh: `它处理了 ${v1 + v2} 个请求中的 ${v2} 个。` }
-  return fail(...clause, trace([{ atMs: null, text }]))
+  const clause = t`version 2 gets ${shown} % for the ${percent} % asked`
+  if (Math.abs(measured - percent) <= POINTS_OFF_MAX) return pass(clause)
+  const text = t`It serves ${v2} of ${v1 + v2} requests.`
+  return fail(clause, trace([{ atMs: null, text }]))
 }
 
 function servesThroughRenewals({ calls: { shop }, certificates }: MeshRecord): CheckResult {
   const [{ refused, firstRefusedAtMs: failedAtMs }, renewals] = [shop, certificates.length - 1]
-  if (failedAtMs === null)
-    return pass(`no request of shop fails during ${renewals} renewals`, `${renewals} 次证书续期期间，shop 没有请求失败`)
+  if (failedAtMs === null) return pass(t`no request of shop fails during ${renewals} renewals`)
   return fail(
-    `${refused} requests of shop fail`,
-    `shop 有 ${refused} 个请求失败`,
+    t`${refused} requests of shop fail`,
     trace([
-      step(failedAtMs, 'The certificate expires, and handshakes fail.', '证书过期，握手失败。'),
+      step(failedAtMs, t`The certificate expires, and handshakes fail.`),
       ...certificates
         .filter(({ installedAtMs }) => installedAtMs > failedAtMs)
         .slice(0, 1)
-        .map(({ installedAtMs }) => step(installedAtMs, 'The new certificate arrives.', '新证书到达。')),
+        .map(({ installedAtMs }) => step(installedAtMs, t`The new certificate arrives.`)),
     ]),
   )
 }
 
 export const checkMesh = (record: MeshRecord): readonly Finding[] => [
-  findingOf('keeps-out', 0, deniesUnauthorised(record), labels('kept out', '已拒之门外', 'let in', '被放行')),
-  findingOf(
-    'splits',
-    0,
-    splitsTraffic(record),
-    labels('split as asked', '分流符合设定', 'split is off', '分流偏离设定'),
-  ),
-  findingOf('serves', 0, servesThroughRenewals(record), labels('no failure', '没有失败', 'requests fail', '请求失败')),
+  findingOf('keeps-out', 0, deniesUnauthorised(record), labels(t`kept out`, t`let in`)),
+  findingOf('splits', 0, splitsTraffic(record), labels(t`split as asked`, t`split is off`)),
+  findingOf('serves', 0, servesThroughRenewals(record), labels(t`no failure`, t`requests fail`)),
 ]

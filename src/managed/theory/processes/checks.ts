@@ -1,5 +1,5 @@
 /** Applies a theory scenario's checks to the records of its run on real processes. */
-import { present } from '#core/base'
+import { present, t } from '#core/base'
 import { scriptedPlan, type TraceEvent } from '../../sim'
 import { findingOf, applyCheck } from '../checks'
 import { labels, type ObservedRun } from '../checks/observed'
@@ -15,18 +15,18 @@ import type { TabularResult } from './record-queries'
 import { altered, type Checkpoint, type RunRecord } from './record'
 
 const LABELS = {
-  'five-sets': labels('equal sets', '集合相同', 'sets differ', '集合不同'),
-  validated: labels('bad members refused', '无效节点被拒绝', 'bad member not refused', '无效节点未被拒绝'),
-  life: labels('every state explained', '每个状态都有来由', 'state not explained', '状态没有来由'),
-  'names-follow': labels('names follow', '名称跟随成员', 'a name is wrong', '名称指向有误'),
-  'measured-as-set': labels('measured as set', '测量值符合设定', 'measured otherwise', '测量值不符合设定'),
-  'unknown-not-zero': labels('unknown stays unknown', '未知就是未知', 'invented figure', '编造的数值'),
-  ledger: labels('ledger balances', '账目相符', 'ledger does not balance', '账目不符'),
-  'one-event-each': labels('events complete', '事件完整', 'events wrong', '事件有误'),
-  recomputed: labels('figures follow', '指标可以重算', 'figure differs', '指标不符'),
-  'issues-named': labels('issues named', '问题被准确指出', 'issue missed', '问题未被准确指出'),
-  'no-failed-write': labels('no failed write', '没有写入失败', 'writes stopped', '写入停止'),
-  'quorum-kept': labels('quorum kept', '保有法定人数', 'quorum lost', '失去法定人数'),
+  'five-sets': labels(t`equal sets`, t`sets differ`),
+  validated: labels(t`bad members refused`, t`bad member not refused`),
+  life: labels(t`every state explained`, t`state not explained`),
+  'names-follow': labels(t`names follow`, t`a name is wrong`),
+  'measured-as-set': labels(t`measured as set`, t`measured otherwise`),
+  'unknown-not-zero': labels(t`unknown stays unknown`, t`invented figure`),
+  ledger: labels(t`ledger balances`, t`ledger does not balance`),
+  'one-event-each': labels(t`events complete`, t`events wrong`),
+  recomputed: labels(t`figures follow`, t`figure differs`),
+  'issues-named': labels(t`issues named`, t`issue missed`),
+  'no-failed-write': labels(t`no failed write`, t`writes stopped`),
+  'quorum-kept': labels(t`quorum kept`, t`quorum lost`),
 } as const
 
 /** Converts a real run's history and partitions to the form that the checks of simulated runs take. */

@@ -2,21 +2,22 @@
  * Checks for theory scenarios on real processes: the events, metrics and alerts that the console derives must agree
  * with the injected faults and the members' raw responses.
  */
+import { joined, listed, t, type Text, type Translations } from '#core/base'
 import { isUnknown, knownOr, type NodeObservation } from '#core/observation'
 import { samplesOf } from '#core/observe'
 import { undecided } from '../checks/observed'
-import { joined, seconds, type Text } from '../text'
+import { seconds } from '../text'
 import type { ProcessStep } from './plan'
 import { responsesIn, leaderIn, resultOf, type Comparison, type TabularResult } from './record-queries'
 import type { RecordedEvent, RunRecord, ConsoleSnapshot } from './record'
-import { percent, describeStep, text } from './describe'
+import { percent, describeStep } from './describe'
 
-const EFFECTS: Readonly<Record<string, Text>> = {
-  'member-added': text('joined', '加入'),
-  'member-removed': text('left', '离开'),
-  'node-down': text('failed', '故障'),
-  'node-up': text('answers', '恢复应答'),
-  'leader-elected': text('is agreed on as leader', '被一致推为领导者'),
+const EFFECTS: Readonly<Record<string, Translations>> = {
+  'member-added': t`joined`,
+  'member-removed': t`left`,
+  'node-down': t.context('theory')`failed`,
+  'node-up': t`answers`,
+  'leader-elected': t`is agreed on as leader`,
 }
 /**
  * For each kind of step: the key of the event that records it, and the kind of event that polling must then produce.
@@ -38,49 +39,33 @@ export function oneEventEach(record: RunRecord): TabularResult {
       events.filter((each) => each.key === key),
       events.filter((each) => each.kind === effect && each.nodeId === nodeId),
     ]
-    const { en, zh } = describeStep(step)
+    const action = describeStep(step)
     const error =
       own.length !== 1
-        ? text(`the step “${en}” has ${own.length} events`, `步骤“${zh.trim()}”有 ${own.length} 个事件`)
+        ? t`the step “${action}” has ${own.length} events`
         : effect === undefined
           ? null
           : seen.length !== 1
-            ? text(
-                `${nodeId} was killed, and ${seen.length === 0 ? 'no event says' : `${seen.length} events say`} that it failed`,
-                `${nodeId} 被终止，${seen.length === 0 ? '却没有' : `却有 ${seen.length} 个`}事件报告它的故障`,
-              )
+            ? t`${nodeId} was killed, and ${seen.length === 0 ? t`no event says` : t`${seen.length} events say`} that it failed`
             : (seen[0]?.id ?? 0) < (own[0]?.id ?? 0)
-              ? text(`the failure of ${nodeId} is listed before its cause`, `${nodeId} 的故障排在了它的原因之前`)
+              ? t`the failure of ${nodeId} is listed before its cause`
               : null
     const effects = events.flatMap(({ kind, nodeId: who }: RecordedEvent) =>
-      EFFECTS[kind] ? [text(`${who} ${EFFECTS[kind].en}`, `${who} ${EFFECTS[kind].zh}`)] : [],
+      EFFECTS[kind] ? [joined(String(who), EFFECTS[kind])] : [],
     )
     return {
-      cells: [
-        seconds(atMs - record.first.moment.atMs),
-        { en, zh },
-        String(own.length),
-        joined(effects, text('; ', '；')),
-      ],
+      cells: [seconds(atMs - record.first.moment.atMs), action, String(own.length), listed(effects, 'clauses')],
       nodeIds: nodeId === null ? [] : [nodeId],
       atMs,
       error,
     }
   })
-  if (lines.length === 0) return undecided('nothing was changed', '没有做任何改动')
+  if (lines.length === 0) return undecided(t`nothing was changed`)
   return resultOf(
     record,
-    [
-      text('Time', '时间'),
-      text('Cause', '原因'),
-      text('Its events', '对应的事件数'),
-      text('Effects, in their order', '结果（按先后顺序）'),
-    ],
+    [t`Time`, t`Cause`, t`Its events`, t`Effects, in their order`],
     lines,
-    text(
-      `each of ${lines.length} changes has exactly one event, and the failure is listed after its cause`,
-      `${lines.length} 次改动各有且只有一个事件，故障排在它的原因之后`,
-    ),
+    t`each of ${lines.length} changes has exactly one event, and the failure is listed after its cause`,
   )
 }
 
@@ -90,7 +75,7 @@ const rateOf = (links: readonly { readonly messagesPerSecond: Readonly<Record<st
 const format = (value: unknown, unit = ''): string =>
   typeof value === 'number' ? `${Number(value.toFixed(2))}${unit}` : typeof value === 'bigint' ? `${value}${unit}` : '?'
 
-type Metric = readonly [name: Text, derived: string, raw: string, sources: readonly NodeObservation[]]
+type Metric = readonly [name: Translations, derived: string, raw: string, sources: readonly NodeObservation[]]
 
 function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly Metric[] {
   const {
@@ -103,32 +88,27 @@ function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly
   const largest = (all: readonly unknown[]): string =>
     format(Math.max(...all.flatMap((each) => (typeof each === 'bigint' ? [Number(each)] : []))))
   return [
-    [text('number of members', '节点数量'), format(topology.nodes.length), format(members.length), [leader]],
+    [t`number of members`, format(topology.nodes.length), format(members.length), [leader]],
     [
-      text('number of connections', '连接数量'),
+      t`number of connections`,
       format(topology.links.filter(({ state }) => state === 'up').length),
       format(links.filter(({ connected }) => connected === true).length),
       responses,
     ],
-    [text('rate of messages', '消息数量'), rateOf(topology.links), rateOf(links), responses],
+    [t`rate of messages`, rateOf(topology.links), rateOf(links), responses],
     [
-      text('consensus latency', '共识延迟'),
+      t`consensus latency`,
       format(samplesOf(leader).find(({ metric }) => metric === 'commit-p50-ms')?.value, ' ms'),
       format(leader.vitals?.['commit-p50-ms'], ' ms'),
       [leader],
     ],
     [
-      text('replication lag', '复制延迟'),
+      t`replication lag`,
       largest(lag.map(({ entries }) => entries)),
       largest(leader.groups[0]?.peers.map((peer) => peer.lag.entries) ?? []),
       [leader],
     ],
-    [
-      text('availability', '可用性'),
-      percent(margin.answering / margin.voters),
-      percent(responses.length / members.length),
-      responses,
-    ],
+    [t`availability`, percent(margin.answering / margin.voters), percent(responses.length / members.length), responses],
     ...moment.observations
       .filter((each) => !responses.includes(each))
       .flatMap((silent): Metric[] => {
@@ -139,12 +119,12 @@ function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly
         ]
         return [
           [
-            text(`position of ${silent.nodeId}`, `${silent.nodeId} 的日志位置`),
+            t`position of ${silent.nodeId}`,
             format(applied === undefined || isUnknown(applied) ? null : applied.value),
             '?',
             [silent],
           ],
-          [text(`lag of ${silent.nodeId}`, `${silent.nodeId} 的复制延迟`), format(derived), format(reported), [leader]],
+          [t`lag of ${silent.nodeId}`, format(derived), format(reported), [leader]],
         ]
       }),
   ]
@@ -153,8 +133,8 @@ function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly
 /** The console's metrics equal those recomputed from the raw responses. An unreachable member's position is unknown. */
 export function recomputed(record: RunRecord, snapshot: ConsoleSnapshot): TabularResult {
   const leader = responsesIn(snapshot).find(({ nodeId }) => nodeId === leaderIn(snapshot))
-  if (leader === undefined) return undecided('no leader answered', '没有领导者应答')
-  const toText = (value: string): Text => (value === '?' ? text('unknown', '未知') : text(value, value))
+  if (leader === undefined) return undecided(t`no leader answered`)
+  const toText = (value: string): Text => (value === '?' ? t`unknown` : value)
   const lines = metricsOf(snapshot, leader).map(([name, derived, raw, sources]): Comparison => {
     const nodeIds = sources.map(({ nodeId }) => nodeId)
     const ageMs = Math.max(0, ...sources.map(({ atMs }) => snapshot.moment.atMs - atMs))
@@ -162,28 +142,14 @@ export function recomputed(record: RunRecord, snapshot: ConsoleSnapshot): Tabula
       cells: [name, toText(derived), toText(raw), nodeIds.join(', '), `${Math.round(ageMs)} ms`],
       nodeIds,
       error:
-        derived === raw
-          ? null
-          : text(
-              `the ${name.en} is shown as ${toText(derived).en}, and the raw answers give ${toText(raw).en}`,
-              `${name.zh}显示为 ${toText(derived).zh}，而按原始答复算出的是 ${toText(raw).zh}`,
-            ),
+        derived === raw ? null : t`the ${name} is shown as ${toText(derived)}, and the raw answers give ${toText(raw)}`,
     }
   })
   return resultOf(
     record,
-    [
-      text('Figure', '指标'),
-      text('Shown', '显示值'),
-      text('Recomputed', '重算值'),
-      text('Source', '来源'),
-      text('Age', '距今'),
-    ],
+    [t`Figure`, t`Shown`, t`Recomputed`, t`Source`, t`Age`],
     lines,
-    text(
-      'all six metrics follow from the raw answers, and the position of a dead member is unknown',
-      '六项指标都能由原始答复重算出来，已停止的节点的位置为“未知”',
-    ),
+    t`all six metrics follow from the raw answers, and the position of a dead member is unknown`,
   )
 }
 
@@ -206,14 +172,11 @@ export function issuesNamed(record: RunRecord, withinMs: number): TabularResult 
       ]
       const error =
         missed !== undefined
-          ? text(`the fault was in force, and no alert said ${missed}`, `故障已经生效，却没有告警指出 ${missed}`)
+          ? t`the fault was in force, and no alert said ${missed}`
           : extra !== undefined
-            ? text(`the alert ${extra} has no fault behind it`, `告警 ${extra} 背后没有对应的故障`)
+            ? t`the alert ${extra} has no fault behind it`
             : keys.length > 0 && (afterMs ?? Infinity) > withinMs
-              ? text(
-                  `${keys[0]} took longer than ${seconds(withinMs).en} to appear`,
-                  `${keys[0]} 超过 ${seconds(withinMs).zh}才出现`,
-                )
+              ? t`${keys[0]} took longer than ${seconds(withinMs)} to appear`
               : null
       const nodeIds = derivation.issues.flatMap(({ key, nodeId, peerId }) =>
         keys.includes(key) ? [nodeId ?? [], peerId ?? []].flat() : [],
@@ -221,7 +184,7 @@ export function issuesNamed(record: RunRecord, withinMs: number): TabularResult 
       return [
         {
           cells: [
-            keys.join(', ') || text('healed', '已恢复'),
+            keys.join(', ') || t`healed`,
             withoutHostIssues(alerts).join(', ') || '–',
             keys.length === 0 || missed !== undefined || afterMs === null ? '' : seconds(afterMs),
           ],
@@ -232,14 +195,11 @@ export function issuesNamed(record: RunRecord, withinMs: number): TabularResult 
       ]
     }),
   )
-  if (lines.length === 0) return undecided('nobody looked at the issues', '没有查看健康问题')
+  if (lines.length === 0) return undecided(t`nobody looked at the issues`)
   return resultOf(
     record,
-    [text('Expected', '预期'), text('Alerts', '告警'), text('Seen after', '发现用时')],
+    [t`Expected`, t`Alerts`, t`Seen after`],
     lines,
-    text(
-      `each fault raised its own alert within ${seconds(withinMs).en} and no other, and healing ended it`,
-      `每个故障都在 ${seconds(withinMs).zh}内引发了对应的告警，没有多余的告警，恢复后告警随即结束`,
-    ),
+    t`each fault raised its own alert within ${seconds(withinMs)} and no other, and healing ended it`,
   )
 }

@@ -2,10 +2,11 @@
  * Checks for theory scenarios on real processes: a cluster's composition, and its members' validation, life cycle and
  * rolling restart. The supervisor is the part of the console that starts the processes and injects the faults.
  */
+import { asTranslations, t, type Translations } from '#core/base'
 import { isUnknown, knownOr } from '#core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { fail, history, pass, undecided } from '../checks/observed'
-import { seconds, type Text } from '../text'
+import { seconds } from '../text'
 import type { LinkEnds } from './plan'
 import {
   responsesIn,
@@ -19,26 +20,26 @@ import {
   type TabularResult,
 } from './record-queries'
 import type { RecordedEvent, RunRecord, ConsoleSnapshot } from './record'
-import { describeStep, text } from './describe'
+import { describeStep } from './describe'
 
 interface Element {
   readonly set: string
-  readonly name: Text
+  readonly name: Translations
   readonly nodeIds: readonly string[]
 }
 
-const element = (set: string, name: string | Text, ...nodeIds: readonly string[]): Element => ({
+const element = (set: string, name: string | Translations, ...nodeIds: readonly string[]): Element => ({
   set,
-  name: typeof name === 'string' ? text(name, name) : name,
+  name: asTranslations(name),
   nodeIds,
 })
 const link = (ends: LinkEnds): Element => element('C', arrow(ends), ends.from, ends.to)
-const down = (id: string): Element => element('F', text(`${id} is down`, `${id} 已停止工作`), id)
-const SERVICE = element('S', text('key-value store', '键值存储'))
+const down = (id: string): Element => element('F', t`${id} is down`, id)
+const SERVICE = element('S', t`key-value store`)
 
 function slow({ from, to }: LinkEnds): Element {
   const ids = [from, to].sort()
-  return element('F', text(`${ids.join(' – ')} is slow`, `${ids.join(' – ')} 变慢`), ...ids)
+  return element('F', t`${ids.join(' – ')} is slow`, ...ids)
 }
 
 function supervisorElements(snapshot: ConsoleSnapshot, slowFromMs: number): readonly Element[] {
@@ -80,38 +81,24 @@ export function fiveSets(record: RunRecord, snapshot: ConsoleSnapshot, slowFromM
   // Faults come first: they explain the other differences.
   const lines = [...'FNCSP']
     .flatMap((letter) => all.filter(({ set }) => set === letter))
-    .map(({ set, name: { en, zh }, nodeIds }): Comparison => {
-      const [isListed, isSeen] = [listed, seen].map((among) => among.some(({ name }) => name.en === en))
+    .map(({ set, name, nodeIds }): Comparison => {
+      const [isListed, isSeen] = [listed, seen].map((among) => among.some((each) => each.name.en === name.en))
       const error =
         isListed === isSeen
           ? null
           : isSeen
-            ? text(
-                `the members show “${en}” in ${set}, and the supervisor’s list misses it`,
-                `节点表明 ${set} 中有“${zh}”，监管者的清单却漏掉了它`,
-              )
-            : text(
-                `the supervisor lists “${en}” in ${set}, and no member shows it`,
-                `监管者的清单在 ${set} 中列有“${zh}”，却没有节点能证实`,
-              )
-      return { cells: [set, { en, zh }, isListed ? '✓' : '–', isSeen ? '✓' : '–'], nodeIds, error }
+            ? t`the members show “${name}” in ${set}, and the supervisor’s list misses it`
+            : t`the supervisor lists “${name}” in ${set}, and no member shows it`
+      return { cells: [set, name, isListed ? '✓' : '–', isSeen ? '✓' : '–'], nodeIds, error }
     })
   const sizes = [...'NCSPF']
     .map((letter) => `|${letter}| = ${all.filter(({ set }) => set === letter).length}`)
     .join(', ')
   return resultOf(
     record,
-    [
-      text('Set', '集合'),
-      text('Element', '元素'),
-      text('The supervisor lists it', '监管者的清单'),
-      text('The members show it', '节点的答复'),
-    ],
+    [t`Set`, t`Element`, t`The supervisor lists it`, t`The members show it`],
     lines,
-    text(
-      `the members and the supervisor give the same five sets, with ${sizes}`,
-      `节点和监管者给出的五个集合完全相同，${sizes}`,
-    ),
+    t`the members and the supervisor give the same five sets, with ${sizes}`,
   )
 }
 
@@ -125,54 +112,40 @@ export function rejectsInvalidMembers(record: RunRecord): TabularResult {
     const isRefused = refusal?.code === 'invalid-input' && refusal.message.includes(field)
     return [
       {
-        cells: [
-          request,
-          isRefused ? text(`refused: ${field}`, `已拒绝：${field}`) : (refusal?.code ?? text('accepted', '被接受')),
-        ],
+        cells: [request, isRefused ? t`refused: ${field}` : (refusal?.code ?? t.context('theory')`accepted`)],
         nodeIds: [],
         atMs,
-        error: isRefused
-          ? null
-          : text(`a bad member was not refused for its ${field}`, `一个无效节点没有因为 ${field} 而被拒绝`),
+        error: isRefused ? null : t`a bad member was not refused for its ${field}`,
       },
     ]
   })
-  if (lines.length === 0) return undecided('no bad member was offered', '没有提交任何无效节点')
-  return resultOf(
-    record,
-    [text('Request', '请求'), text('Answer', '答复')],
-    lines,
-    text(`${lines.length} bad members were refused with the reason`, `${lines.length} 个无效节点都被拒绝并说明了原因`),
-  )
+  if (lines.length === 0) return undecided(t`no bad member was offered`)
+  return resultOf(record, [t`Request`, t`Answer`], lines, t`${lines.length} bad members were refused with the reason`)
 }
 
-const FAILED = text('failed', '故障')
+const FAILED = t.context('theory')`failed`
 /** For each process state: its name in the theory, its legal successors, and the events that can cause it. */
 const LIFE_CYCLE: Readonly<
-  Record<string, { readonly name: Text; readonly next: readonly string[]; readonly causes: readonly string[] }>
+  Record<string, { readonly name: Translations; readonly next: readonly string[]; readonly causes: readonly string[] }>
 > = {
-  stopped: { name: text('inactive', '非活跃'), next: ['starting'], causes: ['event.node-stop'] },
+  stopped: { name: t`inactive`, next: ['starting'], causes: ['event.node-stop'] },
   starting: {
-    name: text('recovering', '恢复中'),
+    name: t`recovering`,
     next: ['running', 'stopped', 'killed', 'failed'],
     causes: ['event.members-add', 'event.node-start'],
   },
-  running: {
-    name: text('active', '活跃'),
-    next: ['stopped', 'killed', 'failed'],
-    causes: ['event.node-answers', 'event.node-up'],
-  },
+  running: { name: t`active`, next: ['stopped', 'killed', 'failed'], causes: ['event.node-answers', 'event.node-up'] },
   killed: { name: FAILED, next: ['starting'], causes: ['event.node-kill', 'event.node-ended'] },
   failed: { name: FAILED, next: ['starting'], causes: ['event.node-ended'] },
 }
-const CAUSES: Readonly<Record<string, Text>> = {
-  'event.members-add': text('it was added', '被添加'),
-  'event.node-start': text('it was started', '被启动'),
-  'event.node-stop': text('it was stopped', '被停止'),
-  'event.node-kill': text('it was killed', '被终止'),
-  'event.node-ended': text('it ended by itself', '自行退出'),
-  'event.node-answers': text('it answers', '开始应答'),
-  'event.node-up': text('it answers again', '恢复应答'),
+const CAUSES: Readonly<Record<string, Translations>> = {
+  'event.members-add': t`it was added`,
+  'event.node-start': t`it was started`,
+  'event.node-stop': t`it was stopped`,
+  'event.node-kill': t`it was killed`,
+  'event.node-ended': t`it ended by itself`,
+  'event.node-answers': t`it answers`,
+  'event.node-up': t`it answers again`,
 }
 
 /** The added member makes only legal state transitions, and each has its own recorded event as a cause. */
@@ -183,10 +156,10 @@ export function lifeCycle(record: RunRecord): TabularResult {
   )
   // It is listed as stopped before its first start, which is not a transition.
   const states = listed.filter(({ state }, i) => state !== (listed[i - 1]?.state ?? 'stopped'))
-  if (id === null || states.length === 0) return undecided('no member joined', '没有节点加入')
+  if (id === null || states.length === 0) return undecided(t`no member joined`)
   const unused = new Set<RecordedEvent>(record.events.filter(({ nodeId }) => nodeId === id))
   const lines = states.map(({ atMs, state }, i): Comparison => {
-    const [before, { name = text(state, state), causes = [] } = {}] = [
+    const [before, { name = state, causes = [] } = {}] = [
       LIFE_CYCLE[states[i - 1]?.state ?? 'stopped'],
       LIFE_CYCLE[state],
     ]
@@ -194,16 +167,10 @@ export function lifeCycle(record: RunRecord): TabularResult {
     if (cause) unused.delete(cause)
     const error =
       before?.next.includes(state) !== true
-        ? text(
-            `${id} went from ${before?.name.en ?? '?'} to ${name.en}, which is not allowed`,
-            `${id} 从“${before?.name.zh ?? '?'}”变为“${name.zh}”，这是不允许的`,
-          )
+        ? t`${id} went from ${before?.name ?? '?'} to ${name}, which is not allowed`
         : cause
           ? null
-          : text(
-              `${id} became “${name.en}”, and no event gives a cause`,
-              `${id} 变为“${name.zh}”，却没有任何事件给出原因`,
-            )
+          : t`${id} became “${name}”, and no event gives a cause`
     return {
       cells: [seconds(atMs - record.first.moment.atMs), id, name, CAUSES[cause?.key ?? ''] ?? '–'],
       nodeIds: [id],
@@ -213,12 +180,9 @@ export function lifeCycle(record: RunRecord): TabularResult {
   })
   return resultOf(
     record,
-    [text('Time', '时间'), text('Member', '节点'), text('State', '状态'), text('Cause', '原因')],
+    [t`Time`, t`Member`, t`State`, t`Cause`],
     lines,
-    text(
-      `all ${lines.length} changes of ${id} were allowed, and each has a cause`,
-      `${id} 的 ${lines.length} 次状态变化都合法，且各有原因`,
-    ),
+    t`all ${lines.length} changes of ${id} were allowed, and each has a cause`,
   )
 }
 
@@ -226,15 +190,8 @@ export function noFailedWrite({ operations }: RunRecord): TabularResult {
   const writes = operations.filter(({ f }) => f === 'write')
   const failed = writes.filter(({ outcome }) => outcome !== 'ok')
   const [first] = failed
-  if (first)
-    return fail(
-      `writes stopped, and ${String(first.process)} gave up`,
-      `写入停止，${String(first.process)} 只好放弃`,
-      history(failed.slice(0, 3), first),
-    )
-  return writes.length === 0
-    ? undecided('nobody wrote', '没有任何写入')
-    : pass(`all ${writes.length} writes were acknowledged`, `${writes.length} 次写入全部得到确认`)
+  if (first) return fail(t`writes stopped, and ${first.process} gave up`, history(failed.slice(0, 3), first))
+  return writes.length === 0 ? undecided(t`nobody wrote`) : pass(t`all ${writes.length} writes were acknowledged`)
 }
 
 /** Every member is restarted, and a majority runs at all times. */
@@ -255,11 +212,10 @@ export function quorumMaintained(record: RunRecord): TabularResult {
     })
     .sort((one, other) => one.fromMs - other.fromMs)
   const lines = restarts.map(({ id, fromMs, backMs, fewest }): Comparison => {
-    if (backMs === undefined)
-      return { cells: [id, '–', '–', '–'], nodeIds: [id], error: text(`${id} was not restarted`, `${id} 没有被重启`) }
+    if (backMs === undefined) return { cells: [id, '–', '–', '–'], nodeIds: [id], error: t`${id} was not restarted` }
     return {
       cells: [
-        id === leader ? text(`${id} (led at first)`, `${id}（起初的领导者）`) : id,
+        id === leader ? t`${id} (led at first)` : id,
         seconds(fromMs - first.moment.atMs),
         seconds(backMs - first.moment.atMs),
         String(fewest),
@@ -267,27 +223,14 @@ export function quorumMaintained(record: RunRecord): TabularResult {
       nodeIds: [id],
       atMs: fromMs,
       error:
-        fewest >= needed
-          ? null
-          : text(
-              `while ${id} was down, only ${fewest} of the members ran, and a quorum is ${needed}`,
-              `${id} 停机期间只有 ${fewest} 个节点在运行，而法定人数是 ${needed}`,
-            ),
+        fewest >= needed ? null : t`while ${id} was down, only ${fewest} of the members ran, and a quorum is ${needed}`,
     }
   })
   const order = restarts.map(({ id }) => id)
   return resultOf(
     record,
-    [
-      text('Member', '节点'),
-      text('Stopped', '停止'),
-      text('Back', '恢复'),
-      text('Fewest running meanwhile', '其间最少运行数'),
-    ],
+    [t`Member`, t.context('theory')`Stopped`, t`Back`, t`Fewest running meanwhile`],
     lines,
-    text(
-      `${order.join(', ')} were restarted in turn, and at least ${needed} always ran`,
-      `${order.join('、')} 依次重启，始终至少有 ${needed} 个节点在运行`,
-    ),
+    t`${listed(order)} were restarted in turn, and at least ${needed} always ran`,
   )
 }

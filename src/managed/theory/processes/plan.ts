@@ -1,7 +1,7 @@
 /** The script of a theory scenario on real processes: the steps to execute, and the checks to apply to their record. */
+import { t, type Translations } from '#core/base'
 import type { Level, ProtocolName } from '../../core/machine'
 import type { ProtocolOptions } from '../../core/protocols'
-import type { Text } from '../text'
 
 /** The id of a member, or `new`: the one that joined last. */
 export type MemberRef = string
@@ -53,7 +53,7 @@ export interface RequestStep {
 /** Falsifies one part of the record before it is checked, to show that the check notices. */
 export interface AlterStep {
   readonly do: 'alter'
-  readonly text: Text
+  readonly text: Translations
   /** A string selects a field. An object selects the list items that match its fields. */
   readonly path: readonly (string | Readonly<Record<string, string>>)[]
   /** The new value. Without it, the selected items are removed. */
@@ -106,7 +106,7 @@ export interface ClusterShape {
 }
 
 export interface ProcessSide {
-  readonly title: Text
+  readonly title: Translations
   readonly cluster: ClusterShape
   readonly steps: readonly ProcessStep[]
 }
@@ -118,7 +118,4 @@ export interface Procedure {
 }
 
 /** The cluster of the scenarios that test the console's own observations. */
-export const RAFT_OF_THREE = {
-  title: { en: 'Raft, three processes', zh: 'Raft，三个进程' },
-  cluster: { protocol: 'raft', nodes: 3 },
-} as const
+export const RAFT_OF_THREE = { title: t`Raft, three processes`, cluster: { protocol: 'raft', nodes: 3 } } as const

@@ -1,7 +1,7 @@
 /** Which theory scenarios can run on real processes, and with which steps. It does not import the simulator. */
+import type { Translations } from '#core/base'
 import type { Half, Scenario, Settings } from '../scenario'
 import { settingsOf, applySettings } from '../settings'
-import type { Text } from '../text'
 import type { Procedure } from './plan'
 import { stagesOf } from './describe'
 
@@ -24,5 +24,5 @@ export const canRunOnProcesses = (
   half: Half = 'holds',
 ): boolean => !(half === 'breaks' && 'among' in scenario.breaks) && procedureOf(scenario, settings) !== null
 
-export const stepsOnProcesses = (scenario: Scenario, settings: Settings): readonly Text[] =>
+export const stepsOnProcesses = (scenario: Scenario, settings: Settings): readonly Translations[] =>
   stagesOf(procedureOf(scenario, settings)?.sides ?? []).map(({ text }) => text)

@@ -1,8 +1,9 @@
 /** Helpers for the checks of real processes: queries on a snapshot, and a check's result as a table of comparisons. */
+import { t, type Translations } from '#core/base'
 import { knownOr, type LinkObservation, type NodeObservation } from '#core/observation'
 import { leaderOf } from '#core/observe'
 import { fail, pass, trace, undecided, type CheckResult } from '../checks/observed'
-import type { Text } from '../text'
+import { asSentence } from '../text'
 import type { LinkEnds } from './plan'
 import type { ExecutedStep, Row, RunRecord, ConsoleSnapshot, Table } from './record'
 import { describeStep } from './describe'
@@ -49,7 +50,7 @@ export interface TabularResult extends CheckResult {
 /** One row of a check's table. `error` is a clause that describes the mismatch, or null if the row is correct. */
 export interface Comparison extends Omit<Row, 'isWrong'> {
   readonly atMs?: number
-  readonly error: Text | null
+  readonly error: Translations | null
 }
 
 const REASON_CAUSES_MAX = 2
@@ -70,11 +71,11 @@ function causesOf(executedSteps: readonly ExecutedStep[], beforeMs: number): rea
  */
 export function resultOf(
   { first, executedSteps: executedSteps }: RunRecord,
-  columns: readonly Text[],
+  columns: readonly Translations[],
   lines: readonly Comparison[],
-  ifPassed: Text,
+  ifPassed: Translations,
 ): TabularResult {
-  if (lines.length === 0) return undecided('there was nothing to compare', '没有可供比对的内容')
+  if (lines.length === 0) return undecided(t`there was nothing to compare`)
   const table = {
     columns,
     rows: lines.map(({ cells, nodeIds, error }) => ({ cells, nodeIds, isWrong: error !== null })),
@@ -83,14 +84,14 @@ export function resultOf(
     error === null ? [] : [{ atMs: atMs === undefined ? null : atMs - first.moment.atMs, text: error }],
   )
   const [{ text } = { text: null }] = errors
-  if (text === null) return { ...pass(ifPassed.en, ifPassed.zh), table }
+  if (text === null) return { ...pass(ifPassed), table }
   // The record is altered after the run, so that step has no time.
   const causes = causesOf(executedSteps, lines.find(({ error }) => error !== null)?.atMs ?? Infinity).map(
     ({ step, atMs }) => ({ atMs: step.do === 'alter' ? null : atMs - first.moment.atMs, text: describeStep(step) }),
   )
-  const steps = [...causes, ...errors.slice(0, REASON_ERRORS_MAX)].map(({ atMs, text: { en, zh } }) => ({
-    atMs,
-    text: { en: `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, zh: `${zh.trim()}。` },
+  const steps = [...causes, ...errors.slice(0, REASON_ERRORS_MAX)].map((each) => ({
+    ...each,
+    text: asSentence(each.text),
   }))
-  return { ...fail(text.en, text.zh, trace(steps)), table }
+  return { ...fail(text, trace(steps)), table }
 }

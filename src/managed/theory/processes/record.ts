@@ -1,9 +1,8 @@
 /** The record of a theory scenario's run on real processes, which its checks read. Times are on the console's clock. */
-import type { Failure } from '#core/base'
+import type { Failure, Translations } from '#core/base'
 import type { Operation } from '../../core/checker'
 import type { ClusterMoment } from '#core/observation'
 import type { ClusterDerivation, Thresholds } from '#core/observe'
-import type { Text } from '../text'
 import type { AlterStep, WaitCondition, ClusterShape, LinkEnds, ProcessStep } from './plan'
 
 /** A process as listed by the supervisor, the part of the console that starts members and injects faults. */
@@ -94,7 +93,7 @@ export interface RunRecord {
 }
 
 export interface Row {
-  readonly cells: readonly (string | Text)[]
+  readonly cells: readonly (string | Translations)[]
   /** The members that it is about: one, or the two ends of a link. */
   readonly nodeIds: readonly string[]
   readonly isWrong: boolean
@@ -102,7 +101,7 @@ export interface Row {
 
 /** What a checker compared. */
 export interface Table {
-  readonly columns: readonly Text[]
+  readonly columns: readonly Translations[]
   readonly rows: readonly Row[]
 }
 

@@ -1,4 +1,5 @@
 /** Theory scenario: a causal read never shows an effect without its cause, but an eventual read can. */
+import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
 export default {
@@ -8,38 +9,19 @@ export default {
   seed: 1,
   picture: 'history',
   takesSeconds: 0.3,
-  title: { en: 'Causal consistency: no answer before its question', zh: '因果一致性：回答不会先于问题' },
+  title: t`Causal consistency: no answer before its question`,
   formula: 'CausalOrder(e₁, e₂) ⟹ Order(e₁, e₂)',
   explanation: [
-    {
-      en: 'Ann posts a question. Ben reads it and posts an answer. The question may have caused the answer, because Ben had seen it. This is causal order: it follows what each client has done and read, and not the clock.',
-      zh: 'Ann 发了一个问题，Ben 读到后写下回答。Ben 看过问题，所以问题可能是回答的原因。这就是因果顺序：它取决于每个客户端做过什么、读过什么，而不取决于时钟。',
-    },
-    {
-      en: 'Causal consistency promises that a client that has seen an effect also sees its causes. Writes that knew nothing of each other may appear in any order. That is weaker than strong consistency, and needs no majority.',
-      zh: '因果一致性承诺：客户端看到了结果，就一定也能看到原因。彼此互不知情的写入则可以按任意顺序出现。它比强一致性弱，但不需要多数派。',
-    },
-    {
-      en: 'Cy finds the answer at n2. Her next request goes to n3, which is far away and has neither post yet. Her request carries a vector, which says how many writes of each member she has seen, so n3 waits until it has caught up.',
-      zh: 'Cy 在 n2 读到了回答。她的下一个请求落到了远处的 n3，那里两条内容都还没到。她的请求带着一个向量，记录她见过每个节点的多少次写入，于是 n3 等自己追上之后才答复。',
-    },
-    {
-      en: 'At the level “eventual”, n3 answers at once. Cy sees an answer to a question that nobody seems to have asked.',
-      zh: '在“最终一致”级别，n3 会立刻答复。Cy 看到了一个回答，而它的问题却好像从没有人问过。',
-    },
+    t`Ann posts a question. Ben reads it and posts an answer. The question may have caused the answer, because Ben had seen it. This is causal order: it follows what each client has done and read, and not the clock.`,
+    t`Causal consistency promises that a client that has seen an effect also sees its causes. Writes that knew nothing of each other may appear in any order. That is weaker than strong consistency, and needs no majority.`,
+    t`Cy finds the answer at n2. Her next request goes to n3, which is far away and has neither post yet. Her request carries a vector, which says how many writes of each member she has seen, so n3 waits until it has caught up.`,
+    t`At the level “eventual”, n3 answers at once. Cy sees an answer to a question that nobody seems to have asked.`,
   ],
   source:
     'Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, 1978; Ahamad and others, Causal Memory, 1995; Lloyd and others, Don’t Settle for Eventual, 2011',
   guess: {
-    question: {
-      en: 'Cy has seen the answer, and asks a far replica for the question. What does she get?',
-      zh: 'Cy 已经看到回答，又向远处的副本要问题。她会得到什么？',
-    },
-    options: [
-      { en: 'Nothing: it has not arrived', zh: '什么也没有：问题还没传到' },
-      { en: 'The question, after a wait', zh: '等一会儿，得到问题' },
-      { en: 'The answer again', zh: '又一次得到回答' },
-    ],
+    question: t`Cy has seen the answer, and asks a far replica for the question. What does she get?`,
+    options: [t`Nothing: it has not arrived`, t`The question, after a wait`, t`The answer again`],
     answer: 1,
   },
   assumptions: [
@@ -47,8 +29,8 @@ export default {
       kind: 'switch',
       id: 'causal',
       value: true,
-      label: { en: 'Clients ask for causal consistency', zh: '客户端要求因果一致性' },
-      hint: { en: 'If off: they ask for “eventual”.', zh: '关闭后，只要求“最终一致”。' },
+      label: t`Clients ask for causal consistency`,
+      hint: t`If off: they ask for “eventual”.`,
     },
     {
       kind: 'slider',
@@ -58,7 +40,7 @@ export default {
       max: 1_500,
       step: 100,
       unit: 'ms',
-      label: { en: 'Delay of messages to n3', zh: '发往 n3 的消息的延迟' },
+      label: t`Delay of messages to n3`,
     },
   ],
   runs: {
@@ -66,7 +48,7 @@ export default {
     checks: [{ name: 'causal' }],
     sides: [
       {
-        title: { en: 'Multi-primary', zh: '多主复制' },
+        title: t`Multi-primary`,
         story: {
           protocol: 'multi-primary',
           nodes: 3,
@@ -109,7 +91,7 @@ export default {
     checks: [{ name: 'causal' }],
     sides: [
       {
-        title: { en: 'Multi-primary', zh: '多主复制' },
+        title: t`Multi-primary`,
         cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
         steps: [
           { do: 'partition', groups: [['n1', 'n2'], ['n3']] },
@@ -168,17 +150,11 @@ export default {
       },
     ],
   },
-  holds: {
-    search: { runs: 12 },
-    says: { en: 'A reader that has seen the answer also sees the question.', zh: '看到回答的读者一定也能看到问题。' },
-  },
+  holds: { search: { runs: 12 }, says: t`A reader that has seen the answer also sees the question.` },
   breaks: {
     without: 'causal',
     settings: { causal: false },
     runsMax: 50,
-    says: {
-      en: 'At the level “eventual” the reader sees the answer alone.',
-      zh: '在“最终一致”级别，读者只看到了回答。',
-    },
+    says: t`At the level “eventual” the reader sees the answer alone.`,
   },
 } satisfies Scenario

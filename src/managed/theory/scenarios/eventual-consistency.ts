@@ -1,4 +1,5 @@
 /** Theory scenario: multi-primary replicas converge after writes stop, provided that every partition heals. */
+import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
 export default {
@@ -8,42 +9,23 @@ export default {
   seed: 1,
   picture: 'history',
   takesSeconds: 0.3,
-  title: { en: 'Eventual consistency: all agree in the end', zh: '最终一致性：终究会一致' },
+  title: t`Eventual consistency: all agree in the end`,
   formula: 'lim(t→∞) Read(nᵢ, x) = Read(nⱼ, x)',
   explanation: [
-    {
-      en: 'In this store any member takes a write, answers at once, and tells the others later. So it works on both sides of a cut, and for a while the members hold different values.',
-      zh: '在这个存储里，任何节点都可以接受写入，立刻答复，之后再告诉其他节点。所以分区两侧都能继续工作，而各节点的值会有一段时间不同。',
-    },
-    {
-      en: 'Eventual consistency promises only this: if the writes stop, all members come to hold the same value. It does not say when, or what a read returns before that.',
-      zh: '最终一致性只承诺一件事：只要写入停止，所有节点终究会持有同一个值。它不说何时做到，也不说在此之前会读到什么。',
-    },
-    {
-      en: 'Two things make it true. Members pass updates on until everybody has them. And all settle a conflict by the same rule, whatever the order of arrival: here the write with the later time stamp wins.',
-      zh: '做到这一点靠两件事：节点不断转发更新，直到人人都有；所有节点按同一条规则解决冲突，与更新到达的顺序无关。这里的规则是时间戳较晚的写入胜出。',
-    },
-    {
-      en: 'The limit in the formula hides an assumption: every cut heals some day. If one does not, the two sides differ for ever. A run can only show that they still differ at its end.',
-      zh: '公式里的极限藏着一个假设：每次分区总有恢复的一天。如果不恢复，两侧就永远不同。一次运行只能表明，到它结束时两侧仍然不同。',
-    },
+    t`In this store any member takes a write, answers at once, and tells the others later. So it works on both sides of a cut, and for a while the members hold different values.`,
+    t`Eventual consistency promises only this: if the writes stop, all members come to hold the same value. It does not say when, or what a read returns before that.`,
+    t`Two things make it true. Members pass updates on until everybody has them. And all settle a conflict by the same rule, whatever the order of arrival: here the write with the later time stamp wins.`,
+    t`The limit in the formula hides an assumption: every cut heals some day. If one does not, the two sides differ for ever. A run can only show that they still differ at its end.`,
   ],
   source:
     'Terry and others, Managing Update Conflicts in Bayou, a Weakly Connected Replicated Storage System, 1995; Vogels, Eventually Consistent, 2008',
   guess: {
-    question: {
-      en: 'During the cut Ann writes on one side, and later Ben on the other. What do the members hold after it heals?',
-      zh: '分区期间 Ann 在一侧写入，之后 Ben 在另一侧写入。分区恢复后，各节点持有什么？',
-    },
-    options: [
-      { en: 'Ann’s value', zh: 'Ann 的值' },
-      { en: 'Ben’s value', zh: 'Ben 的值' },
-      { en: 'Each side keeps its own', zh: '两侧各留各的' },
-    ],
+    question: t`During the cut Ann writes on one side, and later Ben on the other. What do the members hold after it heals?`,
+    options: [t`Ann’s value`, t`Ben’s value`, t`Each side keeps its own`],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'heals', value: true, label: { en: 'Every cut heals', zh: '每次分区都会恢复' } },
+    { kind: 'switch', id: 'heals', value: true, label: t`Every cut heals` },
     {
       kind: 'slider',
       id: 'cutMs',
@@ -52,7 +34,7 @@ export default {
       max: 10_000,
       step: 1_000,
       unit: 'ms',
-      label: { en: 'Length of the cut', zh: '分区持续时间' },
+      label: t`Length of the cut`,
     },
   ],
   runs: {
@@ -60,7 +42,7 @@ export default {
     checks: [{ name: 'converged' }],
     sides: [
       {
-        title: { en: 'Gossiping store', zh: 'Gossip 存储' },
+        title: t`Gossiping store`,
         story: {
           protocol: 'multi-primary',
           nodes: 3,
@@ -116,7 +98,7 @@ export default {
     checks: [{ name: 'converged' }],
     sides: [
       {
-        title: { en: 'Multi-primary', zh: '多主复制' },
+        title: t`Multi-primary`,
         cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
         steps: [
           { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
@@ -137,15 +119,12 @@ export default {
   },
   holds: {
     search: { runs: 8, clients: { faultsUntilMs: 6_000 } },
-    says: {
-      en: 'The values differ during the cut, and agree after it.',
-      zh: '分区期间各节点的值不同，恢复之后归于一致。',
-    },
+    says: t`The values differ during the cut, and agree after it.`,
   },
   breaks: {
     without: 'heals',
     settings: { heals: false },
     runsMax: 50,
-    says: { en: 'A cut that never heals: the members never agree.', zh: '分区永不恢复：各节点永远不会一致。' },
+    says: t`A cut that never heals: the members never agree.`,
   },
 } satisfies Scenario

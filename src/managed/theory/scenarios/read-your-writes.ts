@@ -1,4 +1,5 @@
 /** Theory scenario: a session token lets a client read its own writes at any replica. */
+import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
 export default {
@@ -8,59 +9,29 @@ export default {
   seed: 1,
   picture: 'history',
   takesSeconds: 0.2,
-  title: { en: 'Read your writes', zh: '读己之写' },
+  title: t`Read your writes`,
   formula: 'ConsistencyLevel::ReadYourWrites',
   explanation: [
-    {
-      en: 'Ann saves a change and reloads the page. Her write went to one replica, and her read reaches another. If the write has not arrived there yet, her change seems to be gone.',
-      zh: 'Ann 保存了一处修改，然后刷新页面。写入发到了一个副本，读取却落在另一个副本上。如果写入还没传到那里，她的修改看上去就像消失了。',
-    },
-    {
-      en: 'Read your writes is the promise that this does not happen. It concerns only her own writes: other people may still see older values.',
-      zh: '“读己之写”承诺这种事不会发生。它只涉及她自己的写入：别人仍然可能看到旧值。',
-    },
-    {
-      en: 'A session, the series of her requests, keeps the promise. Each write returns a token that names it, and Ann sends the token with each read. A replica that is behind waits until it has caught up. Without the token it cannot know that it lacks anything.',
-      zh: '这个承诺靠会话（她的一连串请求）来兑现。每次写入都返回一个标明该写入的令牌，Ann 每次读取都带上它。落后的副本会等到自己追上之后再答复。没有令牌，副本就无从知道自己缺了什么。',
-    },
+    t`Ann saves a change and reloads the page. Her write went to one replica, and her read reaches another. If the write has not arrived there yet, her change seems to be gone.`,
+    t`Read your writes is the promise that this does not happen. It concerns only her own writes: other people may still see older values.`,
+    t`A session, the series of her requests, keeps the promise. Each write returns a token that names it, and Ann sends the token with each read. A replica that is behind waits until it has caught up. Without the token it cannot know that it lacks anything.`,
   ],
   source: 'Terry and others, Session Guarantees for Weakly Consistent Replicated Data, 1994, sections 3 to 5',
   guess: {
-    question: {
-      en: 'Ann sends her token to a replica that lacks her write. What does it do?',
-      zh: 'Ann 把令牌发给一个还没有她那次写入的副本。副本会怎么做？',
-    },
-    options: [
-      { en: 'It answers with the old value', zh: '用旧值答复' },
-      { en: 'It waits for the write', zh: '等那次写入到达' },
-      { en: 'It asks a leader', zh: '去问领导者' },
-    ],
+    question: t`Ann sends her token to a replica that lacks her write. What does it do?`,
+    options: [t`It answers with the old value`, t`It waits for the write`, t`It asks a leader`],
     answer: 1,
   },
   assumptions: [
-    {
-      kind: 'switch',
-      id: 'session',
-      value: true,
-      label: { en: 'Ann sends the token of her session', zh: 'Ann 带上自己的会话令牌' },
-    },
-    {
-      kind: 'slider',
-      id: 'lagMs',
-      value: 200,
-      min: 0,
-      max: 500,
-      step: 50,
-      unit: 'ms',
-      label: { en: 'Lag between replicas', zh: '副本之间的复制延迟' },
-    },
+    { kind: 'switch', id: 'session', value: true, label: t`Ann sends the token of her session` },
+    { kind: 'slider', id: 'lagMs', value: 200, min: 0, max: 500, step: 50, unit: 'ms', label: t`Lag between replicas` },
   ],
   runs: {
     kind: 'simulation',
     checks: [{ name: 'read-your-writes' }],
     sides: [
       {
-        title: { en: 'Multi-primary', zh: '多主复制' },
+        title: t`Multi-primary`,
         story: {
           protocol: 'multi-primary',
           nodes: 3,
@@ -90,7 +61,7 @@ export default {
     checks: [{ name: 'read-your-writes' }],
     sides: [
       {
-        title: { en: 'Multi-primary', zh: '多主复制' },
+        title: t`Multi-primary`,
         cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
         steps: [
           { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
@@ -128,17 +99,11 @@ export default {
       },
     ],
   },
-  holds: {
-    search: { runs: 12 },
-    says: {
-      en: 'At every replica Ann finds her own write, or waits for it.',
-      zh: '无论在哪个副本，Ann 要么读到自己的写入，要么等它到达。',
-    },
-  },
+  holds: { search: { runs: 12 }, says: t`At every replica Ann finds her own write, or waits for it.` },
   breaks: {
     without: 'session',
     settings: { session: false },
     runsMax: 20,
-    says: { en: 'Without the token, her write seems to be gone.', zh: '没有令牌，她的写入看上去消失了。' },
+    says: t`Without the token, her write seems to be gone.`,
   },
 } satisfies Scenario

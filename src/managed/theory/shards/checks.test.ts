@@ -4,7 +4,7 @@ import { checkRecording, applyShardCheck } from './checks'
 import type { ShardCheck, ShardRecording } from './types'
 
 type Part = Partial<ShardRecording>
-const TEXT = { en: 'text', zh: '文字' }
+const TEXT = { en: 'text', 'zh-CN': '文字' }
 const EMPTY: ShardRecording = {
   durationMs: 20_000,
   faultsUntilMs: 20_000,

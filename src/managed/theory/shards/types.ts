@@ -1,15 +1,15 @@
 /** The script of a theory scenario on a sharded cluster, and the recording of its run. Both are plain data. */
+import type { Translations } from '#core/base'
 import type { Move, SagaSummary } from '#core/observation'
 import type { ShardGroup, TransactionInDoubt } from '#core/observe'
 import type { ScriptResult, ShardRunMetrics, ShardOverrides, Violation } from '../../sim'
-import type { Text } from '../text'
 
 /**
  * A scripted client request. `is` gives its role in the checks: `first` writes the initial state, `last` reads the
  * final state, and `between` reads while others write.
  */
 export interface ShardRequest {
-  readonly label: Text
+  readonly label: Translations
   readonly is?: 'first' | 'last' | 'between'
   readonly atMs: number
   readonly after?: NonNullable<ShardOverrides['changes']>[number]['after']
@@ -85,14 +85,14 @@ export interface ShardRecording {
   readonly frames: readonly ShardFrame[]
   readonly steps: readonly {
     readonly atMs: number
-    readonly text: Text
+    readonly text: Translations
     readonly is: 'fault' | 'transaction' | 'outcome' | 'do' | 'undo' | 'other'
     readonly keys: readonly string[]
   }[]
   readonly locks: readonly Lock[]
   /** The faults that affected a majority of a group. */
   readonly outages: readonly (GroupSpan & { readonly kind: 'down' | 'cut' })[]
-  readonly requests: readonly (ScriptResult & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Text })[]
+  readonly requests: readonly (ScriptResult & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Translations })[]
   readonly resizes: readonly Resize[]
   /**
    * The quiescent frames, with all keys written and none moving: before each change of the slot table, and at the end.

@@ -66,7 +66,7 @@ export function formatFaultSchedule(plan: SimulationPlan): readonly string[] {
   if (plan.faults.length === 0) return ['no faults']
   return plan.faults.map((fault) => {
     const lasts = 'untilMs' in fault ? `, for ${seconds((fault.untilMs - fault.atMs) / 1000)}` : ''
-    return `${at(fault.atMs)}  ${describeFault(fault)}${lasts}`
+    return `${at(fault.atMs)}  ${describeFault(fault).en}${lasts}`
   })
 }
 

@@ -1,7 +1,7 @@
 /** `quorate theory`: lists the scenarios, and runs one variant (holds or breaks) of a scenario. */
 import { setImmediate } from 'node:timers/promises'
 import { Command } from 'commander'
-import { ok, type Result } from '#core/base'
+import { asTranslations, ok, type Result } from '#core/base'
 import { timeline } from '#managed/core/checker'
 import {
   canRunOnProcesses,
@@ -105,7 +105,7 @@ async function runInSimulator(inquiry: Evaluation, environment: TheoryEnvironmen
     clearProgress(environment, isJson)
     if (verdict.isDone) return verdict
     const stopped = `The search was stopped after ${verdict.runs} of ${verdict.runsMax} runs, so it has no verdict.`
-    return { ...verdict, reason: null, sentence: { ...verdict.sentence, en: stopped } }
+    return { ...verdict, reason: null, sentence: asTranslations(stopped) }
   }
 }
 

@@ -5,6 +5,7 @@
 import { assert, present } from '#core/base'
 import type { ScriptedOperation, SimulationPlan, TraceEvent } from '#managed/sim'
 import type { EvaluationOptions, Scenario, Settings, Verdict } from '#managed/theory'
+import '#managed/theory/chinese'
 // Not imported through the index: scenarios arrive as data, so the worker's bundle need not include them.
 import { Evaluation } from '#managed/theory/evaluation'
 import type { ShardFork } from '#managed/theory/shards/types'

@@ -2,13 +2,14 @@
 /** Injects a fault into every side at the current time, and lists the injected faults. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { localize } from '#core/base'
 import FaultTools from '../../components/simulation/FaultTools.vue'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
 import { formatVirtualTime, faultPhrase, translatePhrase } from '../../composables/simulation/event-messages'
 import { Button, Notice, Panel } from '../../ui'
 import GroupFaultTools from './GroupFaultTools.vue'
 import { isShardFork, type Fork, type Run } from './useRun'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ run: Run; frames: readonly SimulatorFrame[]; nowMs: number; isOpen: boolean }>()
 const emit = defineEmits<{ fork: [fault: Fork]; undo: [] }>()

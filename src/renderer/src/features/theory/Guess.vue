@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** The question shown before a run plays. Emits null if the user skips it. */
+import { localize } from '#core/base'
 import type { Scenario } from '#managed/theory'
 import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ guess: Scenario['guess']; hasVerdict: boolean }>()
 const emit = defineEmits<{ answer: [option: number | null] }>()

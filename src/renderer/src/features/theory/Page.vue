@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The theory page: the catalogue of scenarios, or one scenario. */
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
+import { localize } from '#core/base'
 import { scenarioOf } from '#managed/theory/catalogue'
 import { useKeys } from '../../composables'
 import { Notice } from '../../ui'
@@ -10,7 +11,7 @@ import ScenarioHeader from './ScenarioHeader.vue'
 import { useScenarioRoute } from './useScenarioRoute'
 import { usePresentation } from './usePresentation'
 import { useResults } from './useResults'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const { localize } = useTheoryMessages()
 const { shared, notes, isFresh, open, choose, change } = useScenarioRoute()

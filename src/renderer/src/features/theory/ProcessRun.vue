@@ -4,6 +4,7 @@
  */
 import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch } from 'vue'
 import { Check, Cpu, Square } from 'lucide-vue-next'
+import { localize } from '#core/base'
 import type { Scenario, SharedScenario } from '#managed/theory'
 import { needsProcesses, stepsOnProcesses } from '#managed/theory/processes/procedure'
 import { useAccess, failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
@@ -15,7 +16,7 @@ import RunSides from './RunSides.vue'
 import { useResults } from './useResults'
 import type { Run } from './useRun'
 import VerdictPanel from './VerdictPanel.vue'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 /** `wasAsked`: the user requested real processes for a simulated scenario. */
 const props = defineProps<{ scenario: Scenario; shared: SharedScenario; wasAsked: boolean }>()

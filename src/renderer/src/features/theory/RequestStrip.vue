@@ -1,12 +1,13 @@
 <script setup lang="ts">
 /** All requests of a run in start order, one row per client. Requests during a fault have a tinted background. */
 import { computed, useTemplateRef, watch } from 'vue'
+import { localize } from '#core/base'
 import type { Operation } from '#managed/core/checker'
 import type { Finding } from '#managed/theory'
 import type { ObservedFault } from '../../composables/simulation/messages'
 import { formatVirtualTime } from '../../composables/simulation/event-messages'
 import { valueText, valuesOf, verbOf } from './model'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 type Request = Operation & { readonly node: string }
 const props = defineProps<{

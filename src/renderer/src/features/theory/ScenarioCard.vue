@@ -2,14 +2,14 @@
 /** The card of one scenario: the outcomes of its `holds` and `breaks` variants, and their duration. */
 import { computed } from 'vue'
 import { Cpu, Play } from 'lucide-vue-next'
+import { localize } from '#core/base'
 import type { Scenario } from '#managed/theory'
 import { needsProcesses } from '#managed/theory/processes/procedure'
 import { IconButton, Spinner } from '../../ui'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'
-import { QUESTIONS } from './questions'
 import { isUnexpected, useResults } from './useResults'
-import { useTheoryMessages, type TheoryMessageKey } from './messages'
+import { useTheoryMessages, type TheoryMessageKey } from './useTheoryMessages'
 
 /** `isCurrent`: this card is the tab stop, and the arrow keys move from it. */
 const props = defineProps<{ scenario: Scenario; isCurrent: boolean }>()
@@ -59,7 +59,7 @@ const seconds = computed(() => {
     <RouterLink :to="`/theory/${scenario.id}`" :data-card="scenario.id" :tabindex="isCurrent ? 0 : -1">{{
       localize(scenario.title)
     }}</RouterLink>
-    <span class="question">{{ localize(QUESTIONS[scenario.id] ?? scenario.title) }}</span>
+    <span class="question">{{ localize(`questions.${scenario.id}`) }}</span>
     <p>
       <span v-for="{ half, mark, text, title } of halves" :key="half" class="half" :class="mark" :title="title"
         ><OutcomeMark :outcome="mark" :size-px="13" />{{ text }}</span

@@ -2,6 +2,7 @@
 /** All scenarios in their original order, grouped into chapters. */
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, FolderOpen, Play, Presentation, Square } from 'lucide-vue-next'
+import { localize } from '#core/base'
 import type { OpenedScenario, Scenario } from '#managed/theory'
 import { SCENARIOS, scenarioOf } from '#managed/theory/catalogue'
 import { readFile, readLink } from '#managed/theory/link'
@@ -14,7 +15,7 @@ import { nextInDirection } from '../../ui/drawing/layout'
 import ScenarioCard from './ScenarioCard.vue'
 import OutcomeMark from './OutcomeMark.vue'
 import { isUnexpected, isVerified, useResults } from './useResults'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ lastId: string | null }>()
 const emit = defineEmits<{ choose: [id: string]; open: [opened: OpenedScenario]; present: [first: Scenario] }>()
@@ -37,7 +38,7 @@ const found = computed(() => {
   return { all: SCENARIOS, notRun: remaining.value, toLookAt: unexpected.value }[filter.value].filter(
     ({ id, number, title, formula, chapter }) =>
       words.every((word) =>
-        `${id} ${number} ${title.en} ${title.zh} ${formula} ${localize(CHAPTERS[chapter])}`
+        `${id} ${number} ${title.en} ${title['zh-CN']} ${formula} ${localize(CHAPTERS[chapter])}`
           .toLowerCase()
           .includes(word),
       ),

@@ -2,6 +2,7 @@
 /** The header of a scenario: its position, links to its neighbours, and sharing actions. */
 import { computed } from 'vue'
 import { ChevronLeft, ChevronRight, Download, Presentation, X } from 'lucide-vue-next'
+import { localize } from '#core/base'
 import type { Scenario, SharedScenario } from '#managed/theory'
 import { SCENARIOS } from '#managed/theory/catalogue'
 import { fileOf, linkOf } from '#managed/theory/link'
@@ -9,7 +10,7 @@ import { CHAPTERS } from '#managed/theory/scenario'
 import { saveFile } from '../../bridge/desktop'
 import { useKeys, useToasts } from '../../composables'
 import { Button, CopyButton, IconButton } from '../../ui'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{
   scenario: Scenario

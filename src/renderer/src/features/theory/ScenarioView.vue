@@ -2,6 +2,7 @@
 /** One scenario: the explanation on the left, the run in the middle, and the verdict below. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, Dices, GitFork } from 'lucide-vue-next'
+import { localize } from '#core/base'
 import type { Half, Scenario, Settings, SharedScenario } from '#managed/theory'
 import { canRunOnProcesses, needsProcesses } from '#managed/theory/processes/procedure'
 import { normaliseSettings, settingsOf } from '#managed/theory/settings'
@@ -21,7 +22,7 @@ import type { Slide } from './usePresentation'
 import { useResults } from './useResults'
 import { useRun, type Fork } from './useRun'
 import VerdictPanel from './VerdictPanel.vue'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ scenario: Scenario; shared: SharedScenario; isFresh: boolean; slide: Slide | null }>()
 const emit = defineEmits<{ change: [shared: SharedScenario] }>()

@@ -5,10 +5,11 @@
  */
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { Search } from 'lucide-vue-next'
+import { localize } from '#core/base'
 import type { Scenario, Verdict } from '#managed/theory'
 import { Button, Progress } from '../../ui'
 import { useResults } from './useResults'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'
 
 const props = defineProps<{ scenario: Scenario; seed: number }>()

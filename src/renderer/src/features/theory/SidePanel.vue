@@ -2,6 +2,7 @@
 /** One side of a run: the cluster, the scenario's picture, the clients' requests, and each checker's finding. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { localize } from '#core/base'
 import EventList from '../../components/simulation/EventList.vue'
 import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/event-messages'
 import RunDrawing from '../../components/simulation/RunDrawing.vue'
@@ -9,7 +10,7 @@ import OutcomeMark from './OutcomeMark.vue'
 import { PICTURES } from './pictures'
 import type { PictureProps } from './pictures/props'
 import RequestStrip from './RequestStrip.vue'
-import { useTheoryMessages } from './messages'
+import { useTheoryMessages } from './useTheoryMessages'
 
 const props = defineProps<{ shown: PictureProps; isVeiled: boolean; isAlone: boolean; seed: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()

@@ -3,15 +3,17 @@ import { shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { Scenario } from '#managed/theory'
-import { useCommands } from '../../composables'
+import { useCommands, useTranslation } from '../../composables'
 
 export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
-  const { t, locale } = useI18n()
+  const { t } = useI18n()
+  const translate = useTranslation()
   const router = useRouter()
   const scenarios = shallowRef<readonly Scenario[]>([])
   watch(
     isPaletteOpen,
     async () => {
+      await import('#managed/theory/chinese')
       scenarios.value = (await import('#managed/theory/catalogue')).SCENARIOS
     },
     { once: true },
@@ -19,7 +21,7 @@ export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
   useCommands(() =>
     scenarios.value.map(({ id, title }) => ({
       id: `theory.${id}`,
-      text: locale.value === 'en' ? title.en : title.zh,
+      text: translate(title),
       group: t('shell.rail.theory'),
       words: id,
       ranksLast: true,

@@ -1,9 +1,7 @@
 import { expect, it } from 'vitest'
-import { readLink } from '#managed/theory/link'
-import { interpolate } from './messages'
+import { SCENARIOS } from '#managed/theory'
+import en from './messages.en'
 
-it('fills in the values that are given, and leaves the braces of a link as they are', () => {
-  expect(interpolate('about {n} s, {m} left', { n: 1_200 }, 'en')).toBe('about 1,200 s, {m} left')
-  const note = readLink('quorate://theory/{constructor}{valueOf}').notes[0]?.en ?? ''
-  expect(interpolate(note, {}, 'en')).toContain('“{constructor}{valueOf}”')
+it('has a question for the card of each scenario', () => {
+  expect(Object.keys(en.theory.questions).sort()).toEqual(SCENARIOS.map(({ id }) => id).sort())
 })

@@ -4,7 +4,8 @@
  */
 import { shallowRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
-import type { OpenedScenario, SharedScenario, Text } from '#managed/theory'
+import type { Translations } from '#core/base'
+import type { OpenedScenario, SharedScenario } from '#managed/theory'
 import { linkOf, readLink } from '#managed/theory/link'
 
 /** A link is this prefix followed by the page's path. */
@@ -14,7 +15,7 @@ export function useScenarioRoute() {
   const route = useRoute()
   const router = useRouter()
   const shared = shallowRef<SharedScenario | null>(null)
-  const notes = shallowRef<readonly Text[]>([])
+  const notes = shallowRef<readonly Translations[]>([])
   /** The scenario was opened without settings: the user selected it, and may want to guess the outcome. */
   const isFresh = shallowRef(false)
   let written: string | null = null

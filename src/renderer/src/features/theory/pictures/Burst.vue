@@ -1,20 +1,13 @@
 <script setup lang="ts">
 /** The backlog and the instances of a function over time, with the crash and the bill. */
 import { computed } from 'vue'
-import { present } from '#core/base'
+import { localize, present } from '#core/base'
 import { CRASH_AT_MS, STEP_MS } from '#managed/theory/serverless/burst'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  waiting: { en: 'Waiting events: up to {n}', zh: '等待中的事件：最多 {n} 个' },
-  instances: { en: 'Instances: up to {n}', zh: '实例：最多 {n} 个' },
-  crash: { en: 'crash', zh: '崩溃' },
-  seconds: { en: '{n} s', zh: '{n} 秒' },
-  bill: { en: 'Bill: {n} instance seconds', zh: '账单：{n} 实例秒' },
-}
 const [WIDTH, HEIGHT] = [660, 84]
 const record = computed(() => present(props.side.burst, 'the side is a burst'))
 const isShown = computed(() => props.nowMs > 0)
@@ -27,14 +20,14 @@ const charts = computed(() =>
     return {
       name,
       baseline,
-      title: localize(MESSAGES[name], { n: most }),
+      title: localize(`pictures.burst.${name}`, { n: most }),
       path: `M0 ${baseline}${steps.join('')}V${baseline}z`,
     }
   }),
 )
-const bill = computed(() => localize(MESSAGES.bill, { n: record.value.billedMs / 1_000 }))
+const bill = computed(() => localize('pictures.burst.bill', { n: record.value.billedMs / 1_000 }))
 const end = computed(() =>
-  localize(MESSAGES.seconds, { n: Math.round((record.value.samples.length * STEP_MS) / 1_000) }),
+  localize('pictures.burst.seconds', { n: Math.round((record.value.samples.length * STEP_MS) / 1_000) }),
 )
 </script>
 
@@ -48,7 +41,7 @@ const end = computed(() =>
       </g>
       <template v-if="isShown">
         <line class="crash" :x1="xOf(CRASH_AT_MS)" :x2="xOf(CRASH_AT_MS)" y1="22" y2="230" />
-        <text :x="xOf(CRASH_AT_MS)" y="16" text-anchor="middle">{{ localize(MESSAGES.crash) }}</text>
+        <text :x="xOf(CRASH_AT_MS)" y="16" text-anchor="middle">{{ localize('pictures.burst.crash') }}</text>
         <text :x="WIDTH / 2" y="252" text-anchor="middle">{{ bill }}</text>
       </template>
       <text y="252">0</text>

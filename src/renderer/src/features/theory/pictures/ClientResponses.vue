@@ -1,8 +1,9 @@
 <script setup lang="ts">
 /** The requests that the clients of a sharded run have sent so far, and their responses. */
 import { computed } from 'vue'
+import { localize } from '#core/base'
 import type { ShardRecording } from '#managed/theory/shards/types'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 
 const props = defineProps<{ film: ShardRecording; nowMs: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()

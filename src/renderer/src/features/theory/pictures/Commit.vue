@@ -4,9 +4,10 @@
  * responses to the clients.
  */
 import { computed } from 'vue'
+import { localize } from '#core/base'
 import type { GroupSpan } from '#managed/theory/shards/types'
 import InDoubtDrawing from '#renderer/components/shards/InDoubtDrawing.vue'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'
 import { useShardPlayback } from './useShardPlayback'
@@ -14,18 +15,6 @@ import { useShardPlayback } from './useShardPlayback'
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  group: { en: 'Group {n}', zh: '第 {n} 组' },
-  locked: { en: 'locked', zh: '已锁定' },
-  commit: { en: '✓ commits', zh: '✓ 提交' },
-  abort: { en: '✗ aborts', zh: '✗ 中止' },
-  down: { en: 'down', zh: '停机' },
-  cut: { en: 'cut off', zh: '被隔开' },
-  doubt: {
-    en: 'The transaction in doubt, as the console saw it at {n} s',
-    zh: '控制台在第 {n} 秒看到的悬而未决的事务',
-  },
-}
 /** A shorter lock has no room for its label. */
 const LABELLED_MS_MIN = 2_500
 const { whole, frame, frames, latest } = useShardPlayback(props)
@@ -62,14 +51,14 @@ const doubt = computed(
   <div class="commit-picture">
     <div class="lanes">
       <template v-for="{ id, locks, outages } of lanes" :key="id">
-        <b>{{ localize(MESSAGES.group, { n: id }) }}</b>
+        <b>{{ localize('pictures.commit.group', { n: id }) }}</b>
         <div class="lane">
           <span v-for="{ kind, fromMs, style } of outages" :key="`out ${fromMs}`" class="outage" :style="style">{{
-            localize(MESSAGES[kind])
+            localize(`pictures.commit.${kind}`)
           }}</span>
           <span v-for="{ fromMs, forMs, isOver, outcome, style } of locks" :key="fromMs" class="lock" :style="style">
-            {{ forMs >= LABELLED_MS_MIN ? localize(MESSAGES.locked) : ''
-            }}<em v-if="isOver && outcome" :class="outcome">{{ localize(MESSAGES[outcome]) }}</em>
+            {{ forMs >= LABELLED_MS_MIN ? localize('pictures.commit.locked') : ''
+            }}<em v-if="isOver && outcome" :class="outcome">{{ localize(`pictures.commit.${outcome}`) }}</em>
           </span>
           <i :style="{ left: share(shownMs) }" />
         </div>
@@ -78,7 +67,9 @@ const doubt = computed(
     </div>
     <figure>
       <template v-if="doubt?.inDoubt">
-        <figcaption class="faint">{{ localize(MESSAGES.doubt, { n: (doubt.atMs / 1_000).toFixed(1) }) }}</figcaption>
+        <figcaption class="faint">
+          {{ localize('pictures.commit.doubt', { n: (doubt.atMs / 1_000).toFixed(1) }) }}
+        </figcaption>
         <InDoubtDrawing :transaction="doubt.inDoubt" />
       </template>
     </figure>

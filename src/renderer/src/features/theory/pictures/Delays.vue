@@ -1,16 +1,13 @@
 <script setup lang="ts">
 /** Draws each message as a bar: its send time and its latency, against the bound Δ. */
 import { computed, useTemplateRef } from 'vue'
+import { localize } from '#core/base'
 import { useElementSize } from '#renderer/ui/drawing/element-size'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()
-const CAPTION = {
-  en: 'How long each message took. {over} of {all} so far took longer than Δ.',
-  zh: '每条消息的耗时。到目前为止，{all} 条中有 {over} 条超过 Δ。',
-}
 const [LEFT_PX, RIGHT_PX, TOP_PX, BOTTOM_PX] = [64, 20, 12, 22]
 const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const deltaMs = computed(() => Number(props.settings['deltaMs']))
@@ -41,7 +38,7 @@ const counts = computed(() => ({
 
 <template>
   <figure>
-    <figcaption class="faint">{{ localize(CAPTION, counts) }}</figcaption>
+    <figcaption class="faint">{{ localize('pictures.delays.caption', counts) }}</figcaption>
     <svg ref="root" aria-hidden="true">
       <path
         v-for="kind of ['later', 'within', 'over'] as const"

@@ -1,28 +1,15 @@
 <script setup lang="ts">
 /** The site, the link and the centre's history on one time axis, and the bytes that were sent. */
 import { computed } from 'vue'
-import { present } from '#core/base'
+import { localize, present } from '#core/base'
 import { SENT_SHARE_MAX } from '#managed/theory/edge/checks'
 import { DURATION_SECONDS, type Span } from '#managed/theory/edge/site'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import Bars from './Bars.vue'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  leader: { en: 'Leader', zh: '领导者' },
-  link: { en: 'Link', zh: '链路' },
-  alert: { en: 'Alert', zh: '告警' },
-  history: { en: 'At the centre', zh: '中心的历史' },
-  cut: { en: 'cut', zh: '中断' },
-  firing: { en: 'fired', zh: '已触发' },
-  late: { en: 'forwarded later', zh: '事后转发' },
-  gap: { en: 'gap', zh: '缺口' },
-  minutes: { en: '{n} min', zh: '{n} 分钟' },
-  raw: { en: 'Bytes sampled', zh: '采样的字节数' },
-  sent: { en: 'Bytes sent', zh: '发送的字节数' },
-}
 const TICK_MINUTES = [0, 10, 20, 30]
 type Part = Span & { readonly text: string; readonly tone: 'ok' | 'accent' | 'lost' }
 const part = (fromSecond: number, toSecond: number, text: string, tone: Part['tone']): readonly Part[] =>
@@ -35,17 +22,17 @@ const rows = computed(() => {
   const whole = part(0, DURATION_SECONDS, '', 'ok')
   const history = [
     ...whole,
-    ...part(gaps.at(-1)?.toSecond ?? cut.fromSecond, cut.toSecond, localize(MESSAGES.late), 'accent'),
-    ...gaps.flatMap(({ fromSecond, toSecond }) => part(fromSecond, toSecond, localize(MESSAGES.gap), 'lost')),
+    ...part(gaps.at(-1)?.toSecond ?? cut.fromSecond, cut.toSecond, localize('pictures.edge.late'), 'accent'),
+    ...gaps.flatMap(({ fromSecond, toSecond }) => part(fromSecond, toSecond, localize('pictures.edge.gap'), 'lost')),
   ]
-  const alert = part(alertedAtSecond ?? DURATION_SECONDS, DURATION_SECONDS, localize(MESSAGES.firing), 'accent')
+  const alert = part(alertedAtSecond ?? DURATION_SECONDS, DURATION_SECONDS, localize('pictures.edge.firing'), 'accent')
   return {
     leader: [
       ...part(0, failedAtSecond, samples[0]?.leader ?? '', 'ok'),
       ...part(failedAtSecond, electedAtSecond, '', 'lost'),
       ...part(electedAtSecond, DURATION_SECONDS, samples.at(-1)?.leader ?? '', 'ok'),
     ],
-    link: [...whole, ...part(cut.fromSecond, cut.toSecond, localize(MESSAGES.cut), 'lost')],
+    link: [...whole, ...part(cut.fromSecond, cut.toSecond, localize('pictures.edge.cut'), 'lost')],
     alert: isShown.value ? alert : [],
     history: isShown.value ? history : [],
   }
@@ -57,7 +44,7 @@ const percent = (seconds: number): string => `${(100 * seconds) / DURATION_SECON
   <div class="edge">
     <dl class="rows">
       <template v-for="(parts, name) of rows" :key="name">
-        <dt>{{ localize(MESSAGES[name]) }}</dt>
+        <dt>{{ localize(`pictures.edge.${name}`) }}</dt>
         <dd class="track">
           <span
             v-for="({ fromSecond, toSecond, text, tone }, at) of parts"
@@ -69,14 +56,14 @@ const percent = (seconds: number): string => `${(100 * seconds) / DURATION_SECON
         </dd>
       </template>
       <dd class="axis tabular" aria-hidden="true">
-        <small v-for="n of TICK_MINUTES" :key="n">{{ localize(MESSAGES.minutes, { n }) }}</small>
+        <small v-for="n of TICK_MINUTES" :key="n">{{ localize('pictures.edge.minutes', { n }) }}</small>
       </dd>
     </dl>
     <Bars
       v-if="isShown"
       :bars="[
-        { name: localize(MESSAGES.raw), value: record.rawBytes },
-        { name: localize(MESSAGES.sent), value: record.sentBytes, tone: 'accent' },
+        { name: localize('pictures.edge.raw'), value: record.rawBytes },
+        { name: localize('pictures.edge.sent'), value: record.sentBytes, tone: 'accent' },
       ]"
       :most="Math.max(record.rawBytes, record.sentBytes)"
       :limit="SENT_SHARE_MAX * record.rawBytes"

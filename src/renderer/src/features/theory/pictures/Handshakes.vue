@@ -2,22 +2,13 @@
 /** Makes the console perform real TLS handshakes with itself, and shows their size and duration. */
 import { computed, shallowRef } from 'vue'
 import type { Handshake } from '#contract/system'
+import { localize } from '#core/base'
 import { useConsole } from '#renderer/composables'
 import { Button } from '#renderer/ui'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import Bars from './Bars.vue'
 
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  cost: { en: '{bytes} bytes, {ms} ms', zh: '{bytes} 字节，{ms} 毫秒' },
-  done: {
-    en: 'Key shares of {group}: {client} and {server} bytes.',
-    zh: '{group} 的密钥份额：{client} 和 {server} 字节。',
-  },
-  unsupported: { en: 'The runtime of the console lacks {group}.', zh: '控制台的运行环境不支持 {group}。' },
-  failed: { en: 'The handshake with {group} failed: {message}', zh: '{group} 握手失败：{message}' },
-  again: { en: 'Connect again', zh: '重新连接' },
-}
 const client = useConsole()
 const handshakes = shallowRef<readonly Handshake[]>([])
 const failure = shallowRef<string | null>(null)
@@ -25,11 +16,17 @@ const bars = computed(() =>
   handshakes.value.flatMap((each) => {
     if (each.state !== 'done') return []
     const bytes = each.client.bytes + each.server.bytes
-    return [{ name: each.group, value: bytes, text: localize(MESSAGES.cost, { bytes, ms: each.tookMs.toFixed(1) }) }]
+    return [
+      {
+        name: each.group,
+        value: bytes,
+        text: localize('pictures.handshakes.cost', { bytes, ms: each.tookMs.toFixed(1) }),
+      },
+    ]
   }),
 )
 const describeHandshake = (each: Handshake): string =>
-  localize(MESSAGES[each.state], {
+  localize(`pictures.handshakes.${each.state}`, {
     group: each.group,
     ...(each.state === 'done' && { client: each.client.keyShareBytes, server: each.server.keyShareBytes }),
     ...(each.state === 'failed' && { message: each.message }),
@@ -48,5 +45,5 @@ void measure()
   <small v-for="each of handshakes" :key="each.group">{{ describeHandshake(each) }}</small>
   <small v-if="failure !== null">{{ localize('broke', { message: failure }) }}</small>
   <small v-else-if="handshakes.length === 0">{{ localize('working') }}</small>
-  <div><Button size="s" @press="measure">{{ localize(MESSAGES.again) }}</Button></div>
+  <div><Button size="s" @press="measure">{{ localize('pictures.handshakes.again') }}</Button></div>
 </template>

@@ -5,21 +5,18 @@
  */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { localize } from '#core/base'
 import { kindText } from '#renderer/composables/drawing/drawing'
 import { formatVirtualTime } from '#renderer/composables/simulation/event-messages'
 import { useElementSize } from '#renderer/ui/drawing/element-size'
 import { valueText, verbOf } from '../model'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'
 import { messageFlowOf } from './message-flow'
 
 const props = defineProps<PictureProps>()
 const { t } = useI18n()
 const { localize } = useTheoryMessages()
-const CAPTION = {
-  en: 'The messages that carry {client}’s “{request}”, from {from} to {until}',
-  zh: '传递 {client} 的“{request}”的消息，从 {from} 到 {until}',
-}
 const [LEFT_PX, RIGHT_PX, HUES] = [44, 12, 7]
 const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const operation = computed(() => {
@@ -46,7 +43,7 @@ const hueOf = (of: string): string =>
   <figure>
     <figcaption v-if="operation && flow" class="faint">
       {{
-        localize(CAPTION, {
+        localize('pictures.messageFlow.caption', {
           client: String(operation.process),
           request: `${verbOf(operation)} ${valueText(operation.key)}`,
           from: formatVirtualTime(flow.fromMs),

@@ -1,20 +1,13 @@
 <script setup lang="ts">
 /** The slowest response of every ten minutes under the timeout. Periods with a false suspicion are marked. */
 import { computed } from 'vue'
-import { present } from '#core/base'
+import { localize, present } from '#core/base'
 import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  legend: {
-    en: 'Line: timeout. Bars: slowest response. False suspicions: {n}',
-    zh: '折线：超时。柱形：最慢响应。误判次数：{n}',
-  },
-  seconds: { en: '{n} s', zh: '{n} 秒' },
-}
 const [LEFT, WIDTH, BASELINE, HEIGHT] = [40, 600, 230, 190]
 const periods = computed(() => (props.nowMs > 0 ? present(props.side.noisyDay, 'the side is a noisy day').periods : []))
 const step = computed(() => WIDTH / periods.value.length)
@@ -23,7 +16,7 @@ const timeoutLine = computed(() =>
   periods.value.map(({ timeoutMs }, index) => `${LEFT + (index + 1) * step.value},${yOf(timeoutMs)}`).join(' '),
 )
 const legend = computed(() =>
-  localize(MESSAGES.legend, { n: periods.value.reduce((sum, { suspicions }) => sum + suspicions, 0) }),
+  localize('pictures.noisyDay.legend', { n: periods.value.reduce((sum, { suspicions }) => sum + suspicions, 0) }),
 )
 </script>
 
@@ -32,7 +25,7 @@ const legend = computed(() =>
     <svg viewBox="0 0 660 260" role="img" :aria-label="legend">
       <text :x="LEFT" y="18">{{ legend }}</text>
       <text v-for="n of [0, 1, 2]" :key="n" :x="LEFT - 6" :y="yOf(n * 1_000) + 4" text-anchor="end">
-        {{ localize(MESSAGES.seconds, { n }) }}
+        {{ localize('pictures.noisyDay.seconds', { n }) }}
       </text>
       <rect
         v-for="({ slowestMs, suspicions }, index) of periods"

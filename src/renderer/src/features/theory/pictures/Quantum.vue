@@ -4,7 +4,7 @@
  * handshakes.
  */
 import { computed } from 'vue'
-import { present } from '#core/base'
+import { localize, present } from '#core/base'
 import type { Photon, Polarised } from '#managed/theory/quantum/experiments'
 import {
   CLASSICAL_FIDELITY,
@@ -13,29 +13,13 @@ import {
   isWrong,
   keyStatistics,
 } from '#managed/theory/quantum/statistics'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import Bars from './Bars.vue'
 import Handshakes from './Handshakes.vue'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  keys: { en: 'Keys: the first few of {n} photons', zh: '量子密钥分发：{n} 个光子中的前几个' },
-  kept: { en: 'Kept bits', zh: '保留的比特' },
-  errors: { en: 'Errors (limit 11 %)', zh: '误码率（上限 11%）' },
-  consensus: { en: 'Consensus: who leads in {n} elections', zh: '量子共识：{n} 次选举中谁当选' },
-  none: { en: 'nobody', zh: '无人' },
-  several: { en: 'several', zh: '多个' },
-  network: { en: 'Network: the fidelity of {n} qubits', zh: '量子网络：{n} 个量子比特的保真度' },
-  teleported: { en: 'Teleported over the relay', zh: '经中继隐形传态' },
-  copied: { en: 'Measured and copied', zh: '测量后复制' },
-  bound: {
-    en: 'The line is at 2/3, the best mean without entanglement.',
-    zh: '竖线位于 2/3，这是不用纠缠时平均能达到的最好值。',
-  },
-  security: { en: 'Security: real TLS 1.3 handshakes', zh: '量子安全：真实的 TLS 1.3 握手' },
-}
 const PHOTONS_SHOWN = 14
 /** The maximum of the error rate bar. */
 const ERROR_SCALE = 0.3
@@ -52,21 +36,21 @@ const errors = computed(() => keyStatistics(record.value.photons).errorRate)
 const elections = computed(() => {
   const { wins, none, several } = electionStatistics(record.value.elections)
   const failed = [
-    { name: localize(MESSAGES.none), value: none, tone: 'lost' as const },
-    { name: localize(MESSAGES.several), value: several, tone: 'lost' as const },
+    { name: localize('pictures.quantum.none'), value: none, tone: 'lost' as const },
+    { name: localize('pictures.quantum.several'), value: several, tone: 'lost' as const },
   ]
   return [...wins.map((value, at) => ({ name: `n${at + 1}`, value, tone: 'accent' as const })), ...failed]
 })
 const fidelity = (way: 'teleported' | 'copied') => {
   const value = record.value.relay[way] / record.value.relay.qubits
-  return { name: localize(MESSAGES[way]), value, text: value.toFixed(3) }
+  return { name: localize(`pictures.quantum.${way}`), value, text: value.toFixed(3) }
 }
 </script>
 
 <template>
   <div class="quantum">
     <section>
-      <h3>{{ localize(MESSAGES.keys, { n: record.photons.length }) }}</h3>
+      <h3>{{ localize('pictures.quantum.keys', { n: record.photons.length }) }}</h3>
       <table>
         <tbody>
           <tr v-for="(name, who) of PEOPLE" :key="who">
@@ -86,7 +70,7 @@ const fidelity = (way: 'teleported' | 'copied') => {
             </td>
           </tr>
           <tr>
-            <th scope="row">{{ localize(MESSAGES.kept) }}</th>
+            <th scope="row">{{ localize('pictures.quantum.kept') }}</th>
             <td v-for="(photon, at) of photons" :key="at" :class="outcomeOf(photon)">
               {{ { right: '✓', wrong: '✗' }[outcomeOf(photon)] }}
             </td>
@@ -97,7 +81,7 @@ const fidelity = (way: 'teleported' | 'copied') => {
         v-if="isShown"
         :bars="[
           {
-            name: localize(MESSAGES.errors),
+            name: localize('pictures.quantum.errors'),
             value: errors,
             text: `${(100 * errors).toFixed(1)} %`,
             tone: toneOf('shares-key'),
@@ -108,21 +92,21 @@ const fidelity = (way: 'teleported' | 'copied') => {
       />
     </section>
     <section>
-      <h3>{{ localize(MESSAGES.consensus, { n: record.elections.length }) }}</h3>
+      <h3>{{ localize('pictures.quantum.consensus', { n: record.elections.length }) }}</h3>
       <Bars v-if="isShown" :bars="elections" :most="record.elections.length / 2" />
     </section>
     <section>
-      <h3>{{ localize(MESSAGES.network, { n: record.relay.qubits }) }}</h3>
+      <h3>{{ localize('pictures.quantum.network', { n: record.relay.qubits }) }}</h3>
       <Bars
         v-if="isShown"
         :bars="[{ ...fidelity('teleported'), tone: toneOf('beats-copying') }, fidelity('copied')]"
         :most="1"
         :limit="CLASSICAL_FIDELITY"
       />
-      <small v-if="isShown">{{ localize(MESSAGES.bound) }}</small>
+      <small v-if="isShown">{{ localize('pictures.quantum.bound') }}</small>
     </section>
     <section>
-      <h3>{{ localize(MESSAGES.security) }}</h3>
+      <h3>{{ localize('pictures.quantum.security') }}</h3>
       <Handshakes v-if="isShown" />
     </section>
   </div>

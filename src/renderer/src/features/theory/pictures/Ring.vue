@@ -1,21 +1,15 @@
 <script setup lang="ts">
 /** The hash ring, the keys of each group, and how many keys each change has moved. */
 import { computed, ref } from 'vue'
+import { localize } from '#core/base'
 import ShardRing from '#renderer/components/shards/ShardRing.vue'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import Bars from './Bars.vue'
 import type { PictureProps } from './props'
 import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()
-const MESSAGES = {
-  load: { en: 'Keys in each group', zh: '各组的键数' },
-  group: { en: 'Group {id}: {keys} keys', zh: '第 {id} 组：{keys} 个键' },
-  resize: { en: 'Keys that move, from {from} to {to} groups', zh: '从 {from} 组变为 {to} 组时迁移的键' },
-  ring: { en: 'on the ring', zh: '一致性哈希' },
-  modulo: { en: 'hash modulo N', zh: '哈希对 N 取模' },
-}
 const { whole, frame, latest } = useShardPlayback(props)
 const hoveredGroup = ref<number | null>(null)
 /** The highlighted group: the hovered one, or else the only one that holds keys. */
@@ -37,13 +31,13 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
       @update:lit="hoveredGroup = $event"
     />
     <div class="figures">
-      <h3 class="faint">{{ localize(MESSAGES.load) }}</h3>
+      <h3 class="faint">{{ localize('pictures.ring.load') }}</h3>
       <ol>
         <li
           v-for="{ id, keys, state } of frame.groups"
           :key="id"
           :class="[state, { lit: lit === id }]"
-          :aria-label="localize(MESSAGES.group, { id, keys })"
+          :aria-label="localize('pictures.ring.group', { id, keys })"
           @pointerenter="hoveredGroup = id"
           @pointerleave="hoveredGroup = null"
         >
@@ -52,12 +46,12 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
         </li>
       </ol>
       <template v-for="{ fromMs, from, to, keys, moved, movedByModulo } of resizes" :key="fromMs">
-        <h3 class="faint">{{ localize(MESSAGES.resize, { from, to }) }}</h3>
+        <h3 class="faint">{{ localize('pictures.ring.resize', { from, to }) }}</h3>
         <Bars
           :most="keys"
           :bars="[
-            { name: localize(MESSAGES.ring), value: moved, tone: 'accent' },
-            { name: localize(MESSAGES.modulo), value: movedByModulo },
+            { name: localize('pictures.ring.ring'), value: moved, tone: 'accent' },
+            { name: localize('pictures.ring.modulo'), value: movedByModulo },
           ]"
         />
       </template>

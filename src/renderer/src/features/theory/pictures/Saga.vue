@@ -1,8 +1,9 @@
 <script setup lang="ts">
 /** A saga's steps and compensations, beside what readers observed. */
 import { computed } from 'vue'
+import { localize } from '#core/base'
 import SagaDrawing from '#renderer/components/shards/SagaDrawing.vue'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'
 import { useShardPlayback } from './useShardPlayback'
@@ -10,7 +11,6 @@ import { useShardPlayback } from './useShardPlayback'
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { localize } = useTheoryMessages()
-const SEEN = { en: 'What others see', zh: '其他人能看到什么' }
 const { whole, frames } = useShardPlayback(props)
 /** The latest saga step. A reader's transaction also locks and commits, but is not a step of the saga. */
 const latest = computed(() =>
@@ -38,7 +38,7 @@ const saga = computed(() => {
 <template>
   <div class="saga-picture">
     <div class="drawing">
-      <h3 class="faint">{{ localize(SEEN) }}</h3>
+      <h3 class="faint">{{ localize('pictures.saga.seen') }}</h3>
       <SagaDrawing :saga="saga" :names="names" />
     </div>
     <ClientResponses :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />

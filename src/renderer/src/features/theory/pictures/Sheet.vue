@@ -6,16 +6,15 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { derive } from '#core/observe'
-import type { Text } from '#managed/theory'
+import { localize, type Text } from '#core/base'
 import { drawingLinks, drawingNodes } from '#renderer/composables/drawing/drawing'
 import ClusterDrawing from '#renderer/ui/drawing/ClusterDrawing.vue'
-import { useTheoryMessages } from '../messages'
+import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { t, locale } = useI18n()
 const { localize } = useTheoryMessages()
-const WRONG = { en: 'The checker says no', zh: '检查器判定不成立' }
 const real = computed(() => props.side.real)
 const derivation = computed(() => real.value && derive(real.value.moment, real.value.moment.atMs))
 const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? [], new Map(), t))
@@ -31,7 +30,7 @@ const highlighted = computed(() => {
     ? { node: null, link: { from, to } }
     : { node: from, link: null }
 })
-const cellText = (cell: string | Text): string => (typeof cell === 'string' ? cell : localize(cell))
+const cellText = (cell: Text): string => (typeof cell === 'string' ? cell : localize(cell))
 </script>
 
 <template>
@@ -64,7 +63,8 @@ const cellText = (cell: string | Text): string => (typeof cell === 'string' ? ce
           >
             <th scope="row">
               <button type="button" :aria-pressed="selected?.place === `${which} ${row}`">
-                <span v-if="isWrong" role="img" :aria-label="localize(WRONG)">✗ </span>{{ cellText(first) }}
+                <span v-if="isWrong" role="img" :aria-label="localize('pictures.sheet.wrong')">✗ </span
+                >{{ cellText(first) }}
               </button>
             </th>
             <td v-for="(cell, at) of rest" :key="at">{{ cellText(cell) }}</td>
