@@ -132,10 +132,7 @@ export class Evaluation {
     this.#runs++
     this.#last = trial
     if (trial.outcome === 'undecided') this.#undecided++
-    const label = listed(
-      trial.findings.map((finding) => finding.label),
-      'phrases',
-    )
+    const label = listed(trial.findings.map((finding) => finding.label))
     const row = this.#tally.get(label.en) ?? { label, runs: 0 }
     this.#tally.set(label.en, { label, runs: row.runs + 1 })
     const isDone = this.nextSeed === null
@@ -213,10 +210,7 @@ function clausesOf(trial: Trial): Translations {
 function labelsOf({ sides, findings }: Trial): Translations {
   return listed(
     sides.map(({ title }, side) => {
-      const labels = listed(
-        findings.filter((finding) => finding.side === side).map(({ label }) => label),
-        'phrases',
-      )
+      const labels = listed(findings.filter((finding) => finding.side === side).map(({ label }) => label))
       return t`“${title}” is ${labels}`
     }),
     'clauses',

@@ -1,16 +1,18 @@
-/** English descriptions of faults, for traces and reports. */
-import { t, type Translations } from '#core/base'
+/** Descriptions of faults, for traces and reports. */
+import { compose, listed, t, type Text, type Translations } from '#core/base'
 import type { FaultEvent } from '../plan'
 
 const percent = (value: number): string => `${Math.round(value * 1000) / 10} %`
-const names = (ids: readonly string[]): string => ids.join(', ')
 
 function describePartition(fault: Extract<FaultEvent, { kind: 'partition' }>): Translations {
   switch (fault.shape) {
     case 'groups':
-      return t`The network parts into ${fault.groups.map(names).join(' | ')}`
+      return t`The network parts into ${compose(
+        fault.groups.map((group) => listed(group)),
+        (groups) => groups.join(' | '),
+      )}`
     case 'one-way':
-      return t`What ${names(fault.from)} sends does not reach ${names(fault.to)}`
+      return t`What ${listed(fault.from)} sends does not reach ${listed(fault.to)}`
     case 'ring':
       return t`Each node hears only its neighbours in a ring`
     case 'bridge':

@@ -142,7 +142,7 @@ export class Nemesis {
       atMs: this.#cluster.nowMs,
       fault: index,
       what: active.fault,
-      text: describeEffect(active.fault),
+      text: describeEffect(active.fault).en,
     })
   }
 

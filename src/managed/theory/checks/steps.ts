@@ -15,12 +15,7 @@ function stepOf(event: TraceEvent): Step | null {
   if (event.kind === 'role' && event.role === 'leader')
     return step(atMs, t`${event.node} becomes the leader (${event.epoch}).`)
   if (event.kind === 'misbehaviour') return step(atMs, t`${event.node} has proof that ${event.of} lied.`)
-  if (event.kind === 'applied')
-    return step(
-      atMs,
-      `${event.node} applies “${event.command}” at place ${event.order}.`,
-      `${event.node} 在第 ${event.order} 个位置执行“${event.command}”。`,
-    )
+  if (event.kind === 'applied') return step(atMs, t`${event.node} applies “${event.command}” at place ${event.order}.`)
   if (event.kind === 'invoked' && event.f !== 'read')
     return step(atMs, t`${event.client} asks: ${event.f} ${event.key} ${event.value ?? ''}.`)
   return null

@@ -46,9 +46,9 @@ export function oneEventEach(record: RunRecord): TabularResult {
         : effect === undefined
           ? null
           : seen.length !== 1
-            ? t`${nodeId} was killed, and ${seen.length === 0 ? t`no event says` : t`${seen.length} events say`} that it failed`
+            ? t`${String(nodeId)} was killed, and ${seen.length === 0 ? t`no event says` : t`${seen.length} events say`} that it failed`
             : (seen[0]?.id ?? 0) < (own[0]?.id ?? 0)
-              ? t`the failure of ${nodeId} is listed before its cause`
+              ? t`the failure of ${String(nodeId)} is listed before its cause`
               : null
     const effects = events.flatMap(({ kind, nodeId: who }: RecordedEvent) =>
       EFFECTS[kind] ? [joined(String(who), EFFECTS[kind])] : [],
@@ -176,7 +176,7 @@ export function issuesNamed(record: RunRecord, withinMs: number): TabularResult 
           : extra !== undefined
             ? t`the alert ${extra} has no fault behind it`
             : keys.length > 0 && (afterMs ?? Infinity) > withinMs
-              ? t`${keys[0]} took longer than ${seconds(withinMs)} to appear`
+              ? t`${String(keys[0])} took longer than ${seconds(withinMs)} to appear`
               : null
       const nodeIds = derivation.issues.flatMap(({ key, nodeId, peerId }) =>
         keys.includes(key) ? [nodeId ?? [], peerId ?? []].flat() : [],

@@ -2,7 +2,7 @@
  * Checks for theory scenarios on real processes: a cluster's composition, and its members' validation, life cycle and
  * rolling restart. The supervisor is the part of the console that starts the processes and injects the faults.
  */
-import { asTranslations, t, type Translations } from '#core/base'
+import { asTranslations, listed, t, type Translations } from '#core/base'
 import { isUnknown, knownOr } from '#core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { fail, history, pass, undecided } from '../checks/observed'
@@ -76,13 +76,13 @@ function observedElements(snapshot: ConsoleSnapshot, slowFromMs: number): readon
 
 /** The supervisor and the members agree on the nodes (N), links (C), services (S), protocols (P) and faults (F). */
 export function fiveSets(record: RunRecord, snapshot: ConsoleSnapshot, slowFromMs: number): TabularResult {
-  const [listed, seen] = [supervisorElements(snapshot, slowFromMs), observedElements(snapshot, slowFromMs)]
-  const all = [...new Map([...listed, ...seen].map((each) => [each.name.en, each])).values()]
+  const [supervised, seen] = [supervisorElements(snapshot, slowFromMs), observedElements(snapshot, slowFromMs)]
+  const all = [...new Map([...supervised, ...seen].map((each) => [each.name.en, each])).values()]
   // Faults come first: they explain the other differences.
   const lines = [...'FNCSP']
     .flatMap((letter) => all.filter(({ set }) => set === letter))
     .map(({ set, name, nodeIds }): Comparison => {
-      const [isListed, isSeen] = [listed, seen].map((among) => among.some((each) => each.name.en === name.en))
+      const [isListed, isSeen] = [supervised, seen].map((among) => among.some((each) => each.name.en === name.en))
       const error =
         isListed === isSeen
           ? null
@@ -151,11 +151,11 @@ const CAUSES: Readonly<Record<string, Translations>> = {
 /** The added member makes only legal state transitions, and each has its own recorded event as a cause. */
 export function lifeCycle(record: RunRecord): TabularResult {
   const id = record.executedSteps.find(({ step }) => step.do === 'add')?.nodeId ?? null
-  const listed = record.lists.flatMap(({ atMs, processes }) =>
+  const reported = record.lists.flatMap(({ atMs, processes }) =>
     processes.flatMap(({ nodeId, state }) => (nodeId === id ? [{ atMs, state }] : [])),
   )
   // It is listed as stopped before its first start, which is not a transition.
-  const states = listed.filter(({ state }, i) => state !== (listed[i - 1]?.state ?? 'stopped'))
+  const states = reported.filter(({ state }, i) => state !== (reported[i - 1]?.state ?? 'stopped'))
   if (id === null || states.length === 0) return undecided(t`no member joined`)
   const unused = new Set<RecordedEvent>(record.events.filter(({ nodeId }) => nodeId === id))
   const lines = states.map(({ atMs, state }, i): Comparison => {

@@ -59,7 +59,7 @@ function electsOne({ elections }: QuantumRecord): CheckResult {
   if (chiSquare <= CHI_SQUARE_MAX) return pass(t`each of ${all} elections had one leader, in fair shares (χ² = ${chi})`)
   return fail(
     t`the members do not win equally often (χ² = ${chi})`,
-    trace([untimedStep(t`They won ${listed(wins)} times.`)]),
+    trace([untimedStep(t`They won ${listed(wins.map(String))} times.`)]),
   )
 }
 

@@ -8,10 +8,11 @@ type RecordedStep = ShardRecording['steps'][number]
 function describeFault({ kind, fault, group }: ShardEvent): Translations | null {
   if (fault === undefined) return null
   const nodes = [...fault.nodes].sort()
-  const members = t`${listed(nodes)} of group ${group}`
+  const members = t`${listed(nodes)} of group ${String(group)}`
   if (fault.kind === 'disk-lies')
-    return kind === 'fault' ? t`The disks of group ${group} say “flushed” and keep nothing.` : null
-  if (fault.kind === 'cut') return kind === 'fault' ? t`The network cuts group ${group} off.` : t`The cut heals.`
+    return kind === 'fault' ? t`The disks of group ${String(group)} say “flushed” and keep nothing.` : null
+  if (fault.kind === 'cut')
+    return kind === 'fault' ? t`The network cuts group ${String(group)} off.` : t`The cut heals.`
   const isSingular = fault.nodes.length === 1
   if (kind === 'healed') return isSingular ? t`${members} starts again.` : t`${members} start again.`
   return fault.kind === 'power-loss'
@@ -34,16 +35,16 @@ function describeEvent({
     return [
       'outcome',
       outcome === 'commit'
-        ? t`Group ${group} commits, and unlocks its keys.`
-        : t`Group ${group} aborts, and unlocks its keys.`,
+        ? t`Group ${String(group)} commits, and unlocks its keys.`
+        : t`Group ${String(group)} aborts, and unlocks its keys.`,
     ]
-  if (step === 'begin') return ['transaction', t`Group ${group} begins a transaction as its coordinator.`]
-  if (step === 'prepare') return ['transaction', t`Group ${group} locks ${names}, and says yes.`]
-  if (step === 'pre-commit') return ['transaction', t`Group ${group} pre-commits: it knows that all said yes.`]
-  if (step === 'saga-begin') return ['other', t`Group ${group} logs the beginning of the saga.`]
-  if (step === 'saga-do') return ['do', t`Group ${group} does a step: it writes ${names}.`]
-  if (step === 'saga-undo') return ['undo', t`Group ${group} undoes the step that wrote ${names}.`]
-  if (step === 'own') return ['other', t`Group ${group} has copied the keys of a move, and owns their slots.`]
+  if (step === 'begin') return ['transaction', t`Group ${String(group)} begins a transaction as its coordinator.`]
+  if (step === 'prepare') return ['transaction', t`Group ${String(group)} locks ${names}, and says yes.`]
+  if (step === 'pre-commit') return ['transaction', t`Group ${String(group)} pre-commits: it knows that all said yes.`]
+  if (step === 'saga-begin') return ['other', t`Group ${String(group)} logs the beginning of the saga.`]
+  if (step === 'saga-do') return ['do', t`Group ${String(group)} does a step: it writes ${names}.`]
+  if (step === 'saga-undo') return ['undo', t`Group ${String(group)} undoes the step that wrote ${names}.`]
+  if (step === 'own') return ['other', t`Group ${String(group)} has copied the keys of a move, and owns their slots.`]
   return null
 }
 
