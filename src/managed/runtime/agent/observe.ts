@@ -1,6 +1,6 @@
 /** Builds the node's observation for the console: the protocol's status, and the metrics of transport and log. */
 import type { FromAgent } from '#contract/agent'
-import { localize, t } from '#core/base'
+import { bySurface, localize, t } from '#core/base'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '#core/observation'
 import type { Driver, PeerTraffic, Quiescence } from '../driver'
@@ -29,7 +29,10 @@ export interface ObserverOptions {
 const TERMS_USED_UP: Alarm = {
   code: 'terms-used-up',
   ...localize({
-    text: t`Its terms are used up, so it elects nobody. If all members run, "quorate cluster recover NAME --restart-terms" brings the cluster back.`,
+    text: bySurface(
+      'Its terms are used up, so it elects nobody. If all members run, "quorate cluster recover NAME --restart-terms" brings the cluster back.',
+      t`Its terms are used up, so it elects nobody. If all members run, restarting the terms from the Operate menu brings the cluster back.`,
+    ),
   }),
 }
 

@@ -1,5 +1,5 @@
 /** Theory scenario: a function scales from zero and back, and handles every event if interrupted runs are retried. */
-import { t } from '#core/base'
+import { bySurface, t } from '#core/base'
 import type { Scenario } from '../scenario'
 
 export default {
@@ -14,7 +14,10 @@ export default {
   explanation: [
     t`A function has no process until an event arrives. Here 1,000 events arrive within three seconds: instances start up to a limit, work off the backlog, and end. Idle time costs nothing, because only runs are metered.`,
     t`An instance can die at any moment, so an event stays stored until its run has succeeded. That is delivery at least once: after a crash some events run twice and are billed twice, and the function must tolerate that.`,
-    t`This run is a model, with the scheduler of the real thing. In Quorate, quorate function add runs your own code in this way on failovers, alerts and calls.`,
+    bySurface(
+      t`This run is a model, with the scheduler of the real thing. In Quorate, quorate function add runs your own code in this way on failovers, alerts and calls.`,
+      t`This run is a model, with the scheduler of the real thing. In Quorate, a function added on the Functions page runs your own code in this way on failovers, alerts and calls.`,
+    ),
   ],
   source: 'Jonas et al., Cloud Programming Simplified: A Berkeley View on Serverless Computing, 2019',
   guess: {

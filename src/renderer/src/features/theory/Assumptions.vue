@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The assumptions of a scenario as switches, sliders and selects. */
 import { RotateCcw, Unlink } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { Assumption, Scenario, Setting, Settings } from '#managed/theory'
 import { Button, Select, Slider, Switch } from '../../ui'
 import { variantOf, isSearch } from './model'

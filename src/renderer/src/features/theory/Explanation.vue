@@ -1,6 +1,5 @@
 <script setup lang="ts">
 /** The text of a scenario: all of it, or the part for one slide. */
-import { localize } from '#core/base'
 import type { Scenario } from '#managed/theory'
 import type { Slide } from './usePresentation'
 import Formula from './Formula.vue'

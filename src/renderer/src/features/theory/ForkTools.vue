@@ -2,7 +2,6 @@
 /** Injects a fault into every side at the current time, and lists the injected faults. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { localize } from '#core/base'
 import FaultTools from '../../components/simulation/FaultTools.vue'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
 import { formatVirtualTime, faultPhrase, translatePhrase } from '../../composables/simulation/event-messages'

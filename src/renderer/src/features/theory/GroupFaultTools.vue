@@ -2,7 +2,6 @@
 /** Injects a fault into one group of a sharded cluster at the current time. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { localize } from '#core/base'
 import type { ShardRecording, ShardFork } from '#managed/theory/shards/types'
 import { Field, Select } from '../../ui'
 import ForkForm from '../../components/simulation/ForkForm.vue'

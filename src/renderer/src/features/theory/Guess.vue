@@ -1,6 +1,5 @@
 <script setup lang="ts">
 /** The question shown before a run plays. Emits null if the user skips it. */
-import { localize } from '#core/base'
 import type { Scenario } from '#managed/theory'
 import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The theory page: the catalogue of scenarios, or one scenario. */
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
-import { localize } from '#core/base'
 import { scenarioOf } from '#managed/theory/catalogue'
 import { useKeys } from '../../composables'
 import { Notice } from '../../ui'

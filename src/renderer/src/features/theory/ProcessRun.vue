@@ -4,7 +4,6 @@
  */
 import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch } from 'vue'
 import { Check, Cpu, Square } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { Scenario, SharedScenario } from '#managed/theory'
 import { needsProcesses, stepsOnProcesses } from '#managed/theory/processes/procedure'
 import { useAccess, failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** All requests of a run in start order, one row per client. Requests during a fault have a tinted background. */
 import { computed, useTemplateRef, watch } from 'vue'
-import { localize } from '#core/base'
 import type { Operation } from '#managed/core/checker'
 import type { Finding } from '#managed/theory'
 import type { ObservedFault } from '../../composables/simulation/messages'

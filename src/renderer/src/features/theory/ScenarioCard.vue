@@ -2,7 +2,6 @@
 /** The card of one scenario: the outcomes of its `holds` and `breaks` variants, and their duration. */
 import { computed } from 'vue'
 import { Cpu, Play } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { Scenario } from '#managed/theory'
 import { needsProcesses } from '#managed/theory/processes/procedure'
 import { IconButton, Spinner } from '../../ui'

@@ -2,7 +2,6 @@
 /** All scenarios in their original order, grouped into chapters. */
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, FolderOpen, Play, Presentation, Square } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { OpenedScenario, Scenario } from '#managed/theory'
 import { SCENARIOS, scenarioOf } from '#managed/theory/catalogue'
 import { readFile, readLink } from '#managed/theory/link'

@@ -2,7 +2,6 @@
 /** The header of a scenario: its position, links to its neighbours, and sharing actions. */
 import { computed } from 'vue'
 import { ChevronLeft, ChevronRight, Download, Presentation, X } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { Scenario, SharedScenario } from '#managed/theory'
 import { SCENARIOS } from '#managed/theory/catalogue'
 import { fileOf, linkOf } from '#managed/theory/link'

@@ -2,7 +2,6 @@
 /** One scenario: the explanation on the left, the run in the middle, and the verdict below. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, Dices, GitFork } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { Half, Scenario, Settings, SharedScenario } from '#managed/theory'
 import { canRunOnProcesses, needsProcesses } from '#managed/theory/processes/procedure'
 import { normaliseSettings, settingsOf } from '#managed/theory/settings'

@@ -5,7 +5,6 @@
  */
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { Search } from 'lucide-vue-next'
-import { localize } from '#core/base'
 import type { Scenario, Verdict } from '#managed/theory'
 import { Button, Progress } from '../../ui'
 import { useResults } from './useResults'

@@ -2,7 +2,6 @@
 /** One side of a run: the cluster, the scenario's picture, the clients' requests, and each checker's finding. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { localize } from '#core/base'
 import EventList from '../../components/simulation/EventList.vue'
 import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/event-messages'
 import RunDrawing from '../../components/simulation/RunDrawing.vue'

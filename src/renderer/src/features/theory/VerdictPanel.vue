@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The verdict in one sentence, with its minimal evidence. It is greyed out while a newer one is computed. */
 import { computed } from 'vue'
-import { localize } from '#core/base'
 import type { Verdict } from '#managed/theory'
 import HistoryDrawing from '../../components/history/HistoryDrawing.vue'
 import { formatVirtualTime } from '../../composables/simulation/event-messages'

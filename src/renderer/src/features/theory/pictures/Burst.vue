@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The backlog and the instances of a function over time, with the crash and the bill. */
 import { computed } from 'vue'
-import { localize, present } from '#core/base'
+import { present } from '#core/base'
 import { CRASH_AT_MS, STEP_MS } from '#managed/theory/serverless/burst'
 import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'

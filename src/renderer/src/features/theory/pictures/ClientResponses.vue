@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The requests that the clients of a sharded run have sent so far, and their responses. */
 import { computed } from 'vue'
-import { localize } from '#core/base'
 import type { ShardRecording } from '#managed/theory/shards/types'
 import { useTheoryMessages } from '../useTheoryMessages'
 

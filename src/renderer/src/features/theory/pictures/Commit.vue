@@ -4,7 +4,6 @@
  * responses to the clients.
  */
 import { computed } from 'vue'
-import { localize } from '#core/base'
 import type { GroupSpan } from '#managed/theory/shards/types'
 import InDoubtDrawing from '#renderer/components/shards/InDoubtDrawing.vue'
 import { useTheoryMessages } from '../useTheoryMessages'

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** Draws each message as a bar: its send time and its latency, against the bound Δ. */
 import { computed, useTemplateRef } from 'vue'
-import { localize } from '#core/base'
 import { useElementSize } from '#renderer/ui/drawing/element-size'
 import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'

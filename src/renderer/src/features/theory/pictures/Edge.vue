@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The site, the link and the centre's history on one time axis, and the bytes that were sent. */
 import { computed } from 'vue'
-import { localize, present } from '#core/base'
+import { present } from '#core/base'
 import { SENT_SHARE_MAX } from '#managed/theory/edge/checks'
 import { DURATION_SECONDS, type Span } from '#managed/theory/edge/site'
 import { useTheoryMessages } from '../useTheoryMessages'

@@ -2,7 +2,6 @@
 /** Makes the console perform real TLS handshakes with itself, and shows their size and duration. */
 import { computed, shallowRef } from 'vue'
 import type { Handshake } from '#contract/system'
-import { localize } from '#core/base'
 import { useConsole } from '#renderer/composables'
 import { Button } from '#renderer/ui'
 import { useTheoryMessages } from '../useTheoryMessages'

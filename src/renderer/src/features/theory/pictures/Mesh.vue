@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The callers, the proxy of `web` and its two versions, with the rate of each line. A refused line is crossed. */
 import { computed } from 'vue'
-import { localize, present } from '#core/base'
+import { present } from '#core/base'
 import { DURATION_MS } from '#managed/theory/mesh/traffic'
 import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'

@@ -5,7 +5,6 @@
  */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { localize } from '#core/base'
 import { kindText } from '#renderer/composables/drawing/drawing'
 import { formatVirtualTime } from '#renderer/composables/simulation/event-messages'
 import { useElementSize } from '#renderer/ui/drawing/element-size'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The slowest response of every ten minutes under the timeout. Periods with a false suspicion are marked. */
 import { computed } from 'vue'
-import { localize, present } from '#core/base'
+import { present } from '#core/base'
 import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
 import { useTheoryMessages } from '../useTheoryMessages'
 import type { PictureProps } from './props'

@@ -4,7 +4,7 @@
  * handshakes.
  */
 import { computed } from 'vue'
-import { localize, present } from '#core/base'
+import { present } from '#core/base'
 import type { Photon, Polarised } from '#managed/theory/quantum/experiments'
 import {
   CLASSICAL_FIDELITY,

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The hash ring, the keys of each group, and how many keys each change has moved. */
 import { computed, ref } from 'vue'
-import { localize } from '#core/base'
 import ShardRing from '#renderer/components/shards/ShardRing.vue'
 import { useTheoryMessages } from '../useTheoryMessages'
 import Bars from './Bars.vue'

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** A saga's steps and compensations, beside what readers observed. */
 import { computed } from 'vue'
-import { localize } from '#core/base'
 import SagaDrawing from '#renderer/components/shards/SagaDrawing.vue'
 import { useTheoryMessages } from '../useTheoryMessages'
 import ClientResponses from './ClientResponses.vue'

@@ -6,7 +6,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { derive } from '#core/observe'
-import { localize, type Text } from '#core/base'
+import type { Text } from '#core/base'
 import { drawingLinks, drawingNodes } from '#renderer/composables/drawing/drawing'
 import ClusterDrawing from '#renderer/ui/drawing/ClusterDrawing.vue'
 import { useTheoryMessages } from '../useTheoryMessages'
