@@ -1,5 +1,5 @@
 /** The condition of a failover that the old primary takes no more writes. */
-import {  errorText , joined, remedy, t } from '#core/base'
+import { errorText, joined, remedy, t } from '#core/base'
 import { OperationError, type Condition } from './verb'
 
 export const FENCED = 'old-primary-fenced'

@@ -11,8 +11,6 @@ import type { NodeObservation } from '#core/observation'
 import type { Participation } from './added-step'
 import type { Effect } from './effects'
 
-export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
-
 /** A cluster when its plan is made. It is stored with the plan, so that the next console derives the same steps. */
 export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivation'> {
   readonly info: ClusterInfo

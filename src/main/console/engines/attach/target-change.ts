@@ -1,6 +1,7 @@
 /** Decides whether a changed target still leads to its cluster. */
 import { isDeepStrictEqual } from 'node:util'
 import { isSocketFile, type ConnectionTestReport, type Target } from '#contract/engines'
+import { withForm } from '#contract/failure'
 import { isLoopbackHost } from '#contract/loopback'
 import { bySurface, fail, ok, t, type Result, type Text } from '#core/base'
 import { canonicalEndpoint, canonicalHost, newMembership, type Membership } from '../polling/membership'
@@ -25,13 +26,16 @@ export const ANOTHER_CLUSTER = fail(
 )
 
 const unconfirmed = (reason: Text) =>
-  fail(
-    'different-clusters',
-    t`${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
-    bySurface(
-      'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster set`.',
-      t`Attach another cluster on its own. If it is the same cluster, confirm that under All settings in its Settings tab.`,
+  withForm(
+    fail(
+      'different-clusters',
+      t`${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
+      bySurface(
+        'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster set`.',
+        t`Attach another cluster on its own. If it is the same cluster, confirm that under All settings in its Settings tab.`,
+      ),
     ),
+    { needsConsent: 'sameCluster' },
   )
 
 const isOnOwnHost = (endpoint: string): boolean => isSocketFile(endpoint) || isLoopbackHost(canonicalHost(endpoint))

@@ -5,7 +5,7 @@
 import { hostname } from 'node:os'
 import * as v from 'valibot'
 import type { DiscoveryName } from '#contract/discovery'
-import {  errorText , oneLine, t, TextError, type Text } from '#core/base'
+import { errorText, oneLine, t, TextError, type Text } from '#core/base'
 import { readBody, reasonOf, send, TooLargeError } from '#main/outgoing'
 import { publishableEndpoints, type Directory, type RunningPublisher } from './directory'
 
