@@ -1,7 +1,16 @@
 /**
- * Evaluates one half of a theory scenario: "holds", with all its assumptions, or "breaks", with one removed. It runs
- * trials with consecutive seeds until it has a verdict. The caller drives each step, so it can show progress and stop
- * at any time.
+ * Evaluates a theory scenario: an executable demonstration of a statement such as CAP. The caller drives each step, so
+ * it can show progress and stop at any time.
+ *
+ * - A scenario has two halves: `holds` runs with all its assumptions, and `breaks` removes one. Settings are the values
+ *   of the assumptions.
+ * - A run executes the scenario with one seed, on each cluster (side) that it compares. A `Trial` is a run's result.
+ * - A finding is the result of one check on one side. It has a short label, and a clause for the verdict's sentence.
+ * - The outcome of a trial or a finding is `kept` (passed), `broken` (failed) or `undecided` (too little evidence).
+ *
+ * `holds` makes one scripted run, which a fault search may follow: more runs, with random faults. `breaks` tries
+ * consecutive seeds until one fails. An impossibility result (`isNeverAll`: no side passes all checks) has no
+ * assumption to remove, so its `breaks` is a counterexample search, which must find nothing.
  */
 import { listed, present, t, type Translations } from '#core/base'
 import { faultTrial } from './fault-search'
@@ -30,6 +39,7 @@ export interface Verdict {
   readonly runs: number
   readonly runsMax: number
   readonly sentence: Translations
+  /** The evidence, as a history or a trace; null if there is none to show. */
   readonly reason: Reason | null
   /** The last run: the one that broke the statement, if one did. */
   readonly trial: Trial
@@ -43,45 +53,42 @@ export class Evaluation {
   readonly seed: number
   readonly settings: Settings
   readonly runsMax: number
-  readonly #search: CounterexampleSearch | null
+  readonly #counterexampleSearch: CounterexampleSearch | null
   /** Null unless the half "holds" runs on the simulator with its default settings. */
   readonly #faultSearch: FaultSearch | null
   readonly #tally = new Map<string, { readonly label: Translations; runs: number }>()
   #runs = 0
-  #undecided = 0
-  #last: Trial | null = null
+  #undecidedRuns = 0
+  #lastTrial: Trial | null = null
   /** The verdict of the scripted run, once it has held and the runs with random faults begin. */
   #scriptedVerdict: Verdict | null = null
 
-  /** Real processes need only one run, because their steps produce the violation deterministically. */
   constructor(
     scenario: Scenario,
     { half, seed = scenario.seed, settings = {} }: EvaluationOptions,
-    on: 'simulator' | 'processes' = 'simulator',
+    target: 'simulator' | 'processes' = 'simulator',
   ) {
     const { breaks } = scenario
     this.scenario = scenario
     this.half = half
     this.seed = seed
-    this.#search = half === 'breaks' && 'among' in breaks ? breaks : null
-    this.settings = normaliseSettings(scenario, this.#search ? {} : settings, half).settings
-    const hasDefaultsOf = (of: Half): boolean =>
-      Object.entries(settingsOf(scenario, of)).every(([id, value]) => this.settings[id] === value)
+    // Only a counterexample search has `among`, the clusters that it tries.
+    this.#counterexampleSearch = half === 'breaks' && 'among' in breaks ? breaks : null
+    this.settings = normaliseSettings(scenario, this.#counterexampleSearch ? {} : settings, half).settings
+    const hasDefaultsOf = (candidate: Half): boolean =>
+      Object.entries(settingsOf(scenario, candidate)).every(([id, value]) => this.settings[id] === value)
     this.#faultSearch =
-      (half === 'holds' && on === 'simulator' && hasDefaultsOf('holds') && scenario.holds.search) || null
-    if (this.#search) this.runsMax = breaks.runsMax
-    else
-      this.runsMax =
-        on === 'processes' || hasDefaultsOf('holds') || isNeverAll(scenario)
-          ? 1
-          : hasDefaultsOf('breaks')
-            ? breaks.runsMax
-            : Math.min(CUSTOM_RUNS_MAX, breaks.runsMax)
+      (half === 'holds' && target === 'simulator' && hasDefaultsOf('holds') && scenario.holds.search) || null
+    if (this.#counterexampleSearch) this.runsMax = breaks.runsMax
+    // Real processes produce the violation deterministically, and the other two cases expect none.
+    else if (target === 'processes' || hasDefaultsOf('holds') || isNeverAll(scenario)) this.runsMax = 1
+    else if (hasDefaultsOf('breaks')) this.runsMax = breaks.runsMax
+    else this.runsMax = Math.min(CUSTOM_RUNS_MAX, breaks.runsMax)
   }
 
   /** The seed of the next run; null after the last. */
   get nextSeed(): number | null {
-    return this.#runs >= this.runsMax || this.#last?.outcome === 'broken'
+    return this.#runs >= this.runsMax || this.#lastTrial?.outcome === 'broken'
       ? null
       : (this.seed + this.#runs) % (SEED_MAX + 1)
   }
@@ -89,13 +96,14 @@ export class Evaluation {
   /** Makes the next run. Returns the verdict so far. */
   step(): Verdict {
     if (this.#scriptedVerdict && this.#faultSearch) return this.#searchFaults(this.#scriptedVerdict, this.#faultSearch)
-    const seed = present(this.nextSeed, 'the inquiry is not done')
+    const seed = present(this.nextSeed, 'the evaluation is not done')
     const verdict = this.add(
-      this.#search
-        ? searchTrial(this.scenario, this.#search, this.settings, seed)
+      this.#counterexampleSearch
+        ? searchTrial(this.scenario, this.#counterexampleSearch, this.settings, seed)
         : runTrial(this.scenario, this.settings, seed),
     )
     if (this.#faultSearch === null || verdict.outcome !== 'holds') return verdict
+    // The verdict is provisional until the fault search ends.
     this.#scriptedVerdict = {
       ...verdict,
       isDone: false,
@@ -106,21 +114,22 @@ export class Evaluation {
   }
 
   /** Makes one run with random faults. The verdict retains the scripted run, unless this one breaks the statement. */
-  #searchFaults(held: Verdict, search: FaultSearch): Verdict {
+  #searchFaults(scriptedVerdict: Verdict, search: FaultSearch): Verdict {
     const trial = faultTrial(this.scenario, search, this.settings, (this.seed + this.#runs) % (SEED_MAX + 1))
-    const verdict = { ...held, runs: ++this.#runs }
+    const verdict = { ...scriptedVerdict, runs: ++this.#runs }
     if (trial.outcome === 'broken') {
       const clauses = clausesOf(trial)
       const sentence = t`It breaks under the random faults of seed ${trial.seed}: ${clauses}.`
       return { ...verdict, outcome: 'breaks', isDone: true, trial, reason: reasonOf(trial), sentence }
     }
-    if (trial.outcome === 'undecided') this.#undecided++
-    if (verdict.runs < held.runsMax) return verdict
-    const decided = search.runs - this.#undecided
-    const sentence = t`${held.sentence} A search with random faults judged ${decided} more ${decided === 1 ? 'run' : 'runs'}, and found no counterexample.`
+    if (trial.outcome === 'undecided') this.#undecidedRuns++
+    if (verdict.runs < scriptedVerdict.runsMax) return verdict
+    const decided = search.runs - this.#undecidedRuns
+    const sentence = t`${scriptedVerdict.sentence} A search with random faults judged ${decided} more ${decided === 1 ? 'run' : 'runs'}, and found no counterexample.`
     return { ...verdict, isDone: true, asExpected: true, sentence }
   }
 
+  /** Makes all remaining runs. */
   finish(): Verdict {
     let verdict = this.step()
     while (!verdict.isDone) verdict = this.step()
@@ -130,27 +139,28 @@ export class Evaluation {
   /** Adds a finished run, which may have been made elsewhere, such as on real processes. Returns the verdict so far. */
   add(trial: Trial): Verdict {
     this.#runs++
-    this.#last = trial
-    if (trial.outcome === 'undecided') this.#undecided++
+    this.#lastTrial = trial
+    if (trial.outcome === 'undecided') this.#undecidedRuns++
     const label = listed(trial.findings.map((finding) => finding.label))
     const row = this.#tally.get(label.en) ?? { label, runs: 0 }
     this.#tally.set(label.en, { label, runs: row.runs + 1 })
     const isDone = this.nextSeed === null
-    const isUndecided = this.#search ? this.#undecided > 0 : trial.outcome === 'undecided'
+    // A search can report "no counterexample" only if every run was decided.
+    const isUndecided = this.#counterexampleSearch ? this.#undecidedRuns > 0 : trial.outcome === 'undecided'
     const outcome = trial.outcome === 'broken' ? 'breaks' : isUndecided ? 'undecided' : 'holds'
     const tally = [...this.#tally.values()]
     return {
       outcome,
       isDone,
-      asExpected: isDone && outcome === (this.#search ? 'holds' : this.half),
+      asExpected: isDone && outcome === (this.#counterexampleSearch ? 'holds' : this.half),
       runs: this.#runs,
       runsMax: this.runsMax,
       trial,
       tally,
-      reason: this.#search && outcome !== 'breaks' ? null : reasonOf(trial),
+      reason: this.#counterexampleSearch && outcome !== 'breaks' ? null : reasonOf(trial),
       sentence:
-        this.#search && outcome !== 'breaks'
-          ? searchSentence(this.#runs, this.#undecided, tally)
+        this.#counterexampleSearch && outcome !== 'breaks'
+          ? searchSentence(this.#runs, this.#undecidedRuns, tally)
           : this.#sentence(trial),
     }
   }
@@ -159,19 +169,21 @@ export class Evaluation {
     const runs = this.#runs
     const clauses = isNeverAll(this.scenario) ? labelsOf(trial) : clausesOf(trial)
     if (trial.outcome === 'undecided') return t`The run decides nothing: ${clauses}.`
-    const held = runs - this.#undecided
-    if (trial.outcome === 'kept' && held < runs) {
-      return t`It holds in ${held} of ${runs} runs, and the rest decided nothing; in the last, ${clauses}.`
+    const passedRuns = runs - this.#undecidedRuns
+    if (trial.outcome === 'kept' && passedRuns < runs) {
+      return t`It holds in ${passedRuns} of ${runs} runs, and the rest decided nothing; in the last, ${clauses}.`
     }
     if (trial.outcome === 'kept')
       return runs === 1 ? t`It holds: ${clauses}.` : t`It holds in all ${runs} runs; in the last, ${clauses}.`
-    const after = runs === 1 ? '' : t`; it took ${runs} runs, up to seed ${trial.seed}`
+    const attemptsNote = runs === 1 ? '' : t`; it took ${runs} runs, up to seed ${trial.seed}`
     const { assumptions, breaks } = this.scenario
+    // `without` is the id of the assumption that `breaks` removes, and `called` overrides its label. The sentence names
+    // it only if the user has not changed the settings that remove it.
     const isRemoved =
       'without' in breaks && Object.entries(breaks.settings).every(([id, value]) => this.settings[id] === value)
-    const removed = isRemoved && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
-    if (removed) return t`It breaks without the assumption “${removed}”: ${clauses}${after}.`
-    return t`It breaks: ${clauses}${after}.`
+    const removedAssumption = isRemoved && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
+    if (removedAssumption) return t`It breaks without the assumption “${removedAssumption}”: ${clauses}${attemptsNote}.`
+    return t`It breaks: ${clauses}${attemptsNote}.`
   }
 }
 
@@ -183,7 +195,7 @@ function reasonOf({ findings }: Trial): Reason | null {
   return [...failed, ...findings].find(({ reason }) => reason !== null)?.reason ?? null
 }
 
-const withSide = ({ sides }: Trial, side: number, text: Translations): Translations => {
+const withSideTitle = ({ sides }: Trial, side: number, text: Translations): Translations => {
   const title = sides.length > 1 ? sides[side]?.title : undefined
   return title ? t`${text} (${title})` : text
 }
@@ -193,20 +205,22 @@ function clausesOf(trial: Trial): Translations {
   const relevant = trial.findings
     .filter(({ outcome }) => outcome === trial.outcome)
     .slice(0, trial.outcome === 'kept' ? undefined : 1)
-  const isCommon = ({ clause }: Finding): boolean =>
+  // A clause that all sides share is given once, without a side's title.
+  const isOnEverySide = ({ clause }: Finding): boolean =>
     relevant.filter((other) => other.clause.en === clause.en).length === trial.sides.length
   return listed(
     relevant.flatMap((finding) =>
-      isCommon(finding)
+      isOnEverySide(finding)
         ? finding.side === 0
           ? [finding.clause]
           : []
-        : [withSide(trial, finding.side, finding.clause)],
+        : [withSideTitle(trial, finding.side, finding.clause)],
     ),
     'clauses',
   )
 }
 
+/** Describes each side by its labels, as in "“Raft” is consistent, unavailable". */
 function labelsOf({ sides, findings }: Trial): Translations {
   return listed(
     sides.map(({ title }, side) => {

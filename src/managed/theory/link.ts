@@ -1,6 +1,9 @@
 /**
  * Encodes a theory scenario and its settings as a link or a JSON file, for sharing. Parsing never fails: an invalid
  * part is replaced by the nearest valid value, with a note for the user.
+ *
+ * The half selects the variant to run: `holds` with all assumptions, or `breaks` with one removed. Settings are the
+ * values of the assumptions.
  */
 import { t, type Translations } from '#core/base'
 import { scenarioOf } from './catalogue'
@@ -68,35 +71,35 @@ export function readLink(text: string): OpenedScenario {
 
 export function readFile(text: string): OpenedScenario {
   try {
-    const given: unknown = text.length > SHARED_CHARACTERS_MAX ? null : JSON.parse(text.replace(/^\uFEFF/, ''))
-    if (typeof given === 'object' && given !== null && 'scenario' in given) return validate(given)
+    const input: unknown = text.length > SHARED_CHARACTERS_MAX ? null : JSON.parse(text.replace(/^\uFEFF/, ''))
+    if (typeof input === 'object' && input !== null && 'scenario' in input) return validate(input)
   } catch {
     // The parser's error would add nothing to the note below.
   }
   return unreadable(t`This file holds no scenario. Choose one from the cards.`)
 }
 
-function validate(given: {
+function validate(input: {
   readonly [Name in 'version' | 'scenario' | 'half' | 'seed' | 'settings']?: unknown
 }): OpenedScenario {
-  const scenario = typeof given.scenario === 'string' ? scenarioOf(given.scenario.toLowerCase()) : null
+  const scenario = typeof input.scenario === 'string' ? scenarioOf(input.scenario.toLowerCase()) : null
   if (scenario === null)
-    return unreadable(t`This version has no scenario ${quoted(given.scenario)}. Choose one from the cards.`)
+    return unreadable(t`This version has no scenario ${quoted(input.scenario)}. Choose one from the cards.`)
   const notes: Translations[] = []
-  const version = numberOf(given.version ?? VERSION)
+  const version = numberOf(input.version ?? VERSION)
   if (version > VERSION) notes.push(t`These settings are from a newer version. Those that this version knows are used.`)
   else if (version !== VERSION)
-    notes.push(t`There is no version ${quoted(given.version)}, so the settings are read as version ${VERSION}.`)
-  const half = given.half === 'breaks' ? 'breaks' : 'holds'
-  if ((given.half ?? half) !== half) notes.push(t`There is no half ${quoted(given.half)}, so “holds” opens.`)
-  const requested = numberOf(given.seed ?? scenario.seed)
+    notes.push(t`There is no version ${quoted(input.version)}, so the settings are read as version ${VERSION}.`)
+  const half = input.half === 'breaks' ? 'breaks' : 'holds'
+  if ((input.half ?? half) !== half) notes.push(t`There is no half ${quoted(input.half)}, so “holds” opens.`)
+  const requested = numberOf(input.seed ?? scenario.seed)
   const seed = Number.isNaN(requested) ? scenario.seed : Math.max(0, Math.min(SEED_MAX, Math.round(requested)))
-  if (seed !== requested) notes.push(t`The seed cannot be ${quoted(given.seed)}, so it is ${seed}.`)
-  const isRecord = typeof given.settings === 'object' && !Array.isArray(given.settings)
-  if (!isRecord && given.settings !== undefined) notes.push(t`The settings cannot be read, so the usual ones are used.`)
+  if (seed !== requested) notes.push(t`The seed cannot be ${quoted(input.seed)}, so it is ${seed}.`)
+  const isRecord = typeof input.settings === 'object' && !Array.isArray(input.settings)
+  if (!isRecord && input.settings !== undefined) notes.push(t`The settings cannot be read, so the usual ones are used.`)
   const { settings, notes: changes } = normaliseSettings(
     scenario,
-    isRecord ? { ...(given.settings as object) } : {},
+    isRecord ? { ...(input.settings as object) } : {},
     half,
   )
   return { shared: { id: scenario.id, half, seed, settings }, notes: [...notes, ...changes] }

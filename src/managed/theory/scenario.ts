@@ -114,6 +114,7 @@ export interface ShardRuns {
   readonly names?: readonly Translations[]
 }
 
+/** This kind and the following ones each run a dedicated model, with `setup` as its parameters. */
 export interface QuantumRuns {
   readonly kind: 'quantum'
   readonly title: Translations
@@ -183,6 +184,7 @@ export type Picture =
 
 export type Half = 'holds' | 'breaks'
 
+/** The half that removes an assumption, by applying `settings`. */
 export interface Breaks {
   /** Describes the expected result to the user. */
   readonly says: Translations

@@ -1,4 +1,9 @@
-/** Validates the values that a user gives a theory scenario's assumptions, and substitutes them into its data. */
+/**
+ * Validates the values that a user gives a theory scenario's assumptions, and substitutes them into its data.
+ *
+ * An assumption is a parameter (a switch, slider or choice), and a setting is its value. The half `holds` uses the
+ * defaults; `breaks` overrides some to cause a violation.
+ */
 import { t, type Translations } from '#core/base'
 import type { Assumption, Half, Scenario, Setting, Settings, Tunable } from './scenario'
 
@@ -17,6 +22,10 @@ export const formatSetting = (setting: Setting): string =>
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null
 
+/**
+ * A placeholder names an assumption in `$`. It becomes the branch (`on`, `off` or one of `cases`) that matches the
+ * setting, and is omitted if none does. Without branches it becomes the setting, scaled by `times` and `plus`.
+ */
 function resolve(data: unknown, settings: Settings): unknown {
   if (Array.isArray(data)) return data.map((item) => resolve(item, settings)).filter((item) => item !== undefined)
   if (!isRecord(data)) return data
@@ -49,33 +58,34 @@ const BOOLEANS = new Map([
 const QUOTED_CHARACTERS_MAX = 24
 
 /** Quotes untrusted input, truncated and without control characters. */
-export function quoted(given: unknown): string {
+export function quoted(input: unknown): string {
   const characters = [
-    ...(typeof given === 'string' ? given : isRecord(given) ? '…' : String(given)).replace(/\p{C}/gu, ''),
+    ...(typeof input === 'string' ? input : isRecord(input) ? '…' : String(input)).replace(/\p{C}/gu, ''),
   ]
   return `“${characters.slice(0, QUOTED_CHARACTERS_MAX).join('')}${characters.length > QUOTED_CHARACTERS_MAX ? '…' : ''}”`
 }
 
 /** NaN unless it is a number, or the text of one. */
-export const numberOf = (given: unknown): number =>
-  typeof given === 'number' ? given : typeof given === 'string' && given.trim() !== '' ? Number(given) : NaN
+export const numberOf = (input: unknown): number =>
+  typeof input === 'number' ? input : typeof input === 'string' && input.trim() !== '' ? Number(input) : NaN
 
 /** Returns the nearest valid setting, and whether it equals the given one. */
-function nearest(assumption: Assumption, given: unknown, earlier: Settings): readonly [Setting, boolean] {
-  const fallback = earlier[assumption.id] ?? assumption.value
+function nearest(assumption: Assumption, input: unknown, currentSettings: Settings): readonly [Setting, boolean] {
+  const fallback = currentSettings[assumption.id] ?? assumption.value
   switch (assumption.kind) {
     case 'switch': {
-      const value = isRecord(given) ? undefined : BOOLEANS.get(String(given).toLowerCase())
+      const value = isRecord(input) ? undefined : BOOLEANS.get(String(input).toLowerCase())
       return [value ?? fallback, value !== undefined]
     }
     case 'choice': {
-      const option = assumption.options.find(({ value }) => value === given)
+      const option = assumption.options.find(({ value }) => value === input)
       return [option?.value ?? fallback, option !== undefined]
     }
     case 'slider': {
       const { min, step, atMost } = assumption
-      const requested = numberOf(given)
-      const max = Math.min(assumption.max, atMost === undefined ? Infinity : Number(earlier[atMost]))
+      const requested = numberOf(input)
+      // `atMost` names an earlier slider that caps this one.
+      const max = Math.min(assumption.max, atMost === undefined ? Infinity : Number(currentSettings[atMost]))
       const stepped = min + Math.round(((Number.isNaN(requested) ? Number(fallback) : requested) - min) / step) * step
       // Steps such as 0.1 do not add up exactly.
       const value = Number(Math.max(min, Math.min(max, stepped)).toPrecision(12))
@@ -90,21 +100,21 @@ function nearest(assumption: Assumption, given: unknown, earlier: Settings): rea
  */
 export function normaliseSettings(
   scenario: Scenario,
-  given: Readonly<Record<string, unknown>>,
+  input: Readonly<Record<string, unknown>>,
   half: Half = 'holds',
 ): { readonly settings: Settings; readonly notes: readonly Translations[] } {
   const settings = { ...settingsOf(scenario, half) }
   const notes: Translations[] = []
   for (const assumption of scenario.assumptions) {
     const { id, label } = assumption
-    const requested = Object.hasOwn(given, id) ? given[id] : settings[id]
+    const requested = Object.hasOwn(input, id) ? input[id] : settings[id]
     const [value, isAsGiven] = nearest(assumption, requested, settings)
     settings[id] = value
     if (isAsGiven) continue
     const shown = value === true ? t.context('setting')`on` : value === false ? t.context('setting')`off` : value
     notes.push(t`“${label}” cannot be ${quoted(requested)}, so it is ${shown}.`)
   }
-  const [unknownId, ...more] = Object.keys(given).filter((id) => !Object.hasOwn(settings, id))
+  const [unknownId, ...more] = Object.keys(input).filter((id) => !Object.hasOwn(settings, id))
   if (unknownId !== undefined) {
     notes.push(
       more.length === 0

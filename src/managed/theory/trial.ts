@@ -1,6 +1,10 @@
 /**
  * A trial is one run of a theory scenario with one seed, and the results of its checks. It has one side for each
  * cluster that the scenario compares.
+ *
+ * A scenario demonstrates a statement, such as CAP; `runs` says what it executes, and settings are the values of its
+ * assumptions. A finding is one check's result on one side: `kept` (passed), `broken` (failed) or `undecided`. A plan
+ * is a simulation's whole input, built from a side's script (`story`).
  */
 import { present, seededRandom, type Translations } from '#core/base'
 import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
@@ -75,6 +79,7 @@ export const isNeverAll = ({ runs }: Scenario): boolean => 'claim' in runs
 export function outcomeOfSides(scenario: Scenario, bySide: readonly (readonly Finding[])[]): Outcome {
   const outcomes = bySide.map(outcomeOf)
   if (!isNeverAll(scenario)) return outcomeOf(bySide.flat())
+  // A side that passes every check refutes the impossibility.
   return outcomes.includes('kept') ? 'broken' : outcomes.includes('undecided') ? 'undecided' : 'kept'
 }
 
@@ -89,9 +94,9 @@ export function plansOf(
   sides = scenario.runs.kind === 'simulation' ? scenario.runs.sides : [],
 ): readonly PlannedSide[] {
   const invariants = invariantsOf(checksOf(scenario, settings))
-  return applySettings<readonly Side[]>(sides, settings).map(({ title, story: script }) => ({
+  return applySettings<readonly Side[]>(sides, settings).map(({ title, story }) => ({
     title,
-    plan: scriptedPlan(script, seed, invariants),
+    plan: scriptedPlan(story, seed, invariants),
   }))
 }
 
@@ -163,7 +168,7 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
   }
 }
 
-/** One run of a counterexample search. The seed selects the side and sets the switches. */
+/** One run of a counterexample search. The seed picks a side from `among`, and sets the switches listed in `draws`. */
 export function searchTrial(
   scenario: Scenario,
   { among, draws }: CounterexampleSearch,

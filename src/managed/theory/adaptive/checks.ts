@@ -1,4 +1,8 @@
-/** Checks a failure detector's simulated day (noisy-day.ts) for accuracy and completeness. */
+/**
+ * Checks a failure detector's simulated day (noisy-day.ts) for accuracy and completeness.
+ *
+ * `pass` and `fail` take a clause (a phrase for the verdict's sentence) and the evidence.
+ */
 import { present, t } from '#core/base'
 import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
 import { findingOf } from '../checks'
@@ -6,7 +10,8 @@ import { fail, pass, labels, step, trace, type CheckResult } from '../checks/obs
 import type { Finding } from '../finding'
 import { PERIOD_MS, type NoisyDayRecord } from './noisy-day'
 
-function isAccurate({ periods }: NoisyDayRecord): CheckResult {
+/** Accuracy: the healthy member is suspected at most once in the day, which is recorded in equal periods. */
+function checkAccuracy({ periods }: NoisyDayRecord): CheckResult {
   const count = periods.reduce((sum, { suspicions }) => sum + suspicions, 0)
   const clause = t`false suspicions in a day: ${count}`
   if (count <= 1) return pass(clause)
@@ -18,14 +23,18 @@ function isAccurate({ periods }: NoisyDayRecord): CheckResult {
   )
 }
 
-function isComplete({ periods }: NoisyDayRecord): CheckResult {
-  const [afterMs = Infinity, { max }] = [periods.at(-1)?.timeoutMs, TIMEOUT_BOUNDS_MS]
-  const clause = t`the hang is noticed after ${afterMs} ms`
-  if (afterMs <= max) return pass(clause)
+/** Completeness: the member hangs at the end of the day, so the last timeout is the time to detect that. */
+function checkCompleteness({ periods }: NoisyDayRecord): CheckResult {
+  const [detectionMs = Infinity, { max }] = [periods.at(-1)?.timeoutMs, TIMEOUT_BOUNDS_MS]
+  const clause = t`the hang is noticed after ${detectionMs} ms`
+  if (detectionMs <= max) return pass(clause)
   return fail(clause, trace([step(periods.length * PERIOD_MS, t`The bound is ${max} ms.`)]))
 }
 
+/**
+ * One finding for each check, with its labels for passing and failing. 0 is the index of the only system under test.
+ */
 export const checkNoisyDay = (record: NoisyDayRecord): readonly Finding[] => [
-  findingOf('accurate', 0, isAccurate(record), labels(t`rarely wrong`, t`often wrong`)),
-  findingOf('complete', 0, isComplete(record), labels(t`hang noticed`, t`noticed late`)),
+  findingOf('accurate', 0, checkAccuracy(record), labels(t`rarely wrong`, t`often wrong`)),
+  findingOf('complete', 0, checkCompleteness(record), labels(t`hang noticed`, t`noticed late`)),
 ]

@@ -28,6 +28,7 @@ export interface HiddenFaultRecord {
 
 /** The fault begins this long before the end. */
 const FAULT_BEFORE_END_MS = [13_000, 17_000] as const
+/** The range of the fault's duration. */
 const FAULT_MS = [4_000, 11_000] as const
 /** Each phase of the load has its own rate. */
 const PHASE_MS = [3_000, 12_000] as const
@@ -40,14 +41,15 @@ const logUniform = (random: Random, [low, high]: readonly [number, number]): num
 function generateLoad(random: Random, durationMs: number): ScriptedClient[] {
   const clients: ScriptedClient[] = []
   for (let fromMs = 0; fromMs < durationMs;) {
-    const [forMs, pauseMs] = [logUniform(random, PHASE_MS), 1_000 / logUniform(random, WRITES_PER_SECOND)]
-    const [steps, rounds] = [[{ f: 'write', key: 'k' } as const], Math.round(forMs / pauseMs)]
+    const [phaseMs, pauseMs] = [logUniform(random, PHASE_MS), 1_000 / logUniform(random, WRITES_PER_SECOND)]
+    const [steps, rounds] = [[{ f: 'write', key: 'k' } as const], Math.round(phaseMs / pauseMs)]
     clients.push({ name: `c${clients.length + 1}`, fromMs, steps, rounds, pauseMs })
-    fromMs += forMs
+    fromMs += phaseMs
   }
   return clients
 }
 
+/** Gives one random fault to `struck` consecutive members, wrapping around the list. */
 function generateFaults(random: Random, { struck, durationMs }: HiddenFaultSetup): HiddenFault[] {
   const atMs = Math.round(durationMs - logUniform(random, FAULT_BEFORE_END_MS))
   const time = { atMs, untilMs: Math.round(atMs + logUniform(random, FAULT_MS)) }
@@ -77,21 +79,22 @@ export function hiddenFaultPlan(
   return { ...plan, faults, disk: { ...plan.disk, flushMeanMs: logUniform(random, [1, 4]) } }
 }
 
+/** Feeds each second's metrics (a `moment`) to the anomaly detectors (`ClusterWatch`), and records them for charts. */
 export function runHiddenFault(setup: HiddenFaultSetup, seed: number): HiddenFaultRecord {
   const plan = hiddenFaultPlan(setup, seed)
-  const [watch, findings] = [new ClusterWatch(), [] as MetricAnomaly[]]
-  const responses = new Map<string, NodeObservation>()
+  const [detectors, findings] = [new ClusterWatch(), [] as MetricAnomaly[]]
+  const lastResponses = new Map<string, NodeObservation>()
   const series: Partial<Record<SignalName, (number | null)[][]>> = {}
   for (const moment of new Simulation(plan).metered()) {
     const peers = moment.observations.flatMap(({ groups }) => groups[0]?.peers ?? [])
     const watched = { ...moment, lag: peers.map(({ id, lag }) => ({ nodeId: id, ...lag })) }
-    findings.push(...watch.add(watched))
-    for (const { signal, values } of readingsOf(watched, responses).values())
+    findings.push(...detectors.add(watched))
+    for (const { signal, values } of readingsOf(watched, lastResponses).values())
       for (const [nodeId, each] of values) {
         series[signal] ??= MEMBER_IDS.map(() => Array<null>(plan.durationMs / 1_000 + 1).fill(null))
         series[signal][MEMBER_IDS.indexOf(nodeId)]?.splice(moment.atMs / 1_000, 1, median(each))
       }
-    for (const each of moment.observations) if (each.reachability === 'ok') responses.set(each.nodeId, each)
+    for (const each of moment.observations) if (each.reachability === 'ok') lastResponses.set(each.nodeId, each)
   }
   return { durationMs: plan.durationMs, faults: plan.faults, findings, series }
 }

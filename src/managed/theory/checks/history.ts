@@ -1,6 +1,10 @@
 /**
  * The theory scenarios' checks of a client history: consistency, availability, progress and durability. Each returns an
  * outcome with an explanation.
+ *
+ * As in Jepsen, an operation has a function `f` and a client `process`. `invoked` and `completed` are positions in the
+ * history; `invokedAt` and `completedAt` are times in ms. `pass` and `fail` take a clause (a phrase for the verdict's
+ * sentence) and the evidence. `history` builds evidence from operations, and marks the offending one.
  */
 import { t, type Translations } from '#core/base'
 import { checkConsistency, checkLinearizable, formatValue, type Operation, type Value } from '../../core/checker'
@@ -8,20 +12,22 @@ import { cutsOf, type ScriptedOperation } from '../../sim'
 import { seconds } from '../text'
 import { fail, history, pass, undecided, type CheckResult, type ObservedRun } from './observed'
 
+/** Limits the search for a linearization, and that for a minimal counterexample. */
 const BUDGET_STEPS = 500_000
 
 const succeeded = ({ operations }: ObservedRun, f: string): readonly ScriptedOperation[] =>
   operations.filter((each) => each.f === f && each.outcome === 'ok')
+/** The values that a read returned: several if the key has siblings. */
 const valuesOf = ({ output }: Operation): readonly Value[] =>
   Array.isArray(output) ? (output as readonly Value[]) : [output]
 const NO_READS = undecided(t`no read was answered`)
 
 /** As in "Ben read x = 1 at n3". */
 function describe({ operations }: ObservedRun, { index, process, f, key, input, output }: Operation): Translations {
-  const [who, name, node] = [String(process), formatValue(key).replaceAll('"', ''), operations[index]?.node ?? '?']
-  if (f !== 'read') return t`${who} wrote ${name} = ${formatValue(input)} at ${node}`
-  if (output === null) return t`${who} found no ${name} at ${node}`
-  return t`${who} read ${name} = ${formatValue(output)} at ${node}`
+  const [client, name, node] = [String(process), formatValue(key).replaceAll('"', ''), operations[index]?.node ?? '?']
+  if (f !== 'read') return t`${client} wrote ${name} = ${formatValue(input)} at ${node}`
+  if (output === null) return t`${client} found no ${name} at ${node}`
+  return t`${client} read ${name} = ${formatValue(output)} at ${node}`
 }
 
 /** Fails the check, naming the offending read and the earlier operation of the evidence that it contradicts. */
@@ -54,20 +60,22 @@ export function linearizable(observed: ObservedRun, mayBeSilent: boolean): Check
   return pass(t`one order in time explains all ${length} answers`)
 }
 
-const LEVELS = {
+/** For each consistency level, what a read that violates it does. */
+const VIOLATION_PHRASES = {
   causal: t`shows an effect without its cause`,
   'read-your-writes': t`misses a write of its own client`,
 } as const
 
-export function satisfiesLevel(observed: ObservedRun, level: keyof typeof LEVELS): CheckResult {
+export function satisfiesLevel(observed: ObservedRun, level: keyof typeof VIOLATION_PHRASES): CheckResult {
   const { verdict, evidence } = checkConsistency(observed, 'kv', level)
   const culprit = evidence.at(-1)
   if (verdict === 'violated' && culprit) return contradiction(observed, evidence, culprit)
   const { length } = succeeded(observed, 'read')
   if (verdict !== 'ok' || length === 0) return NO_READS
-  return pass(t`none of ${length} reads ${LEVELS[level]}`)
+  return pass(t`none of ${length} reads ${VIOLATION_PHRASES[level]}`)
 }
 
+/** Eventual consistency: once the last write has spread, all readers get the same value. */
 export function converged(observed: ObservedRun): CheckResult {
   const { verdict, evidence } = checkConsistency(observed, 'kv', 'eventual-convergence')
   const [one, other] = evidence.map((each) => describe(observed, each))
@@ -96,17 +104,18 @@ export function available({ operations }: ObservedRun): CheckResult {
  */
 export function partitioned({ operations, events, plan }: ObservedRun): CheckResult {
   const ids = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
-  for (const began of events) {
+  for (const event of events) {
     if (
-      began.kind !== 'fault-began' ||
-      began.what.kind !== 'partition' ||
-      !['groups', 'isolate'].includes(began.what.shape)
+      event.kind !== 'fault-began' ||
+      event.what.kind !== 'partition' ||
+      !['groups', 'isolate'].includes(event.what.shape)
     )
       continue
-    const untilMs = began.atMs + began.what.untilMs - began.what.atMs
-    const cuts = cutsOf(began.what, ids)
-    const within = operations.filter(
-      ({ invokedAt, completedAt }) => (invokedAt ?? 0) >= began.atMs && (completedAt ?? Infinity) < untilMs,
+    const untilMs = event.atMs + event.what.untilMs - event.what.atMs
+    // The directed links that the partition severs.
+    const cuts = cutsOf(event.what, ids)
+    const inWindow = operations.filter(
+      ({ invokedAt, completedAt }) => (invokedAt ?? 0) >= event.atMs && (completedAt ?? Infinity) < untilMs,
     )
     const isAcross = (write: ScriptedOperation, read: ScriptedOperation): boolean =>
       write.f === 'write' &&
@@ -114,7 +123,7 @@ export function partitioned({ operations, events, plan }: ObservedRun): CheckRes
       write.key === read.key &&
       (write.completedAt ?? Infinity) < (read.invokedAt ?? 0) &&
       cuts.some(([from, to]) => from === write.node && to === read.node)
-    if (within.some((write) => within.some((read) => isAcross(write, read))))
+    if (inWindow.some((write) => inWindow.some((read) => isAcross(write, read))))
       return pass(t`a cut lay between a write and a later read`)
   }
   return fail(t`no cut lay between a write and a later read`, null)
@@ -122,13 +131,13 @@ export function partitioned({ operations, events, plan }: ObservedRun): CheckRes
 
 /** Some write is acknowledged between `fromMs` and `untilMs`. */
 export function progress({ operations }: ObservedRun, fromMs: number, untilMs: number): CheckResult {
-  const within = operations.filter(
+  const inWindow = operations.filter(
     ({ f, completedAt }) => f !== 'read' && completedAt !== null && completedAt >= fromMs && completedAt <= untilMs,
   )
-  const first = within.find(({ outcome }) => outcome === 'ok')
+  const first = inWindow.find(({ outcome }) => outcome === 'ok')
   const [from, until, at] = [seconds(fromMs), seconds(untilMs), seconds(first?.completedAt ?? 0)]
   if (first) return pass(t`a write was acknowledged at ${at}, within the promised ${from} to ${until}`)
-  return fail(t`no write was acknowledged from ${from} to ${until}`, history(within.slice(0, 3), within[0]))
+  return fail(t`no write was acknowledged from ${from} to ${until}`, history(inWindow.slice(0, 3), inWindow[0]))
 }
 
 /** The last read of a key returns every acknowledged write to it. Only for keys whose writes are all concurrent. */
@@ -178,7 +187,7 @@ export function equalReplies({ operations, plan }: ObservedRun): CheckResult {
   const needed = Math.floor((plan.nodes - 1) / 3) + 1
   const accepted = operations.filter(({ outcome, f }) => outcome === 'ok' && f !== 'read')
   for (const operation of accepted) {
-    const [who, result] = [String(operation.process), formatValue(operation.output)]
+    const [client, result] = [String(operation.process), formatValue(operation.output)]
     const replies = Object.entries(operation.replies).map(([node, value]) => ({ node, value: formatValue(value) }))
     const { length } = replies.filter(({ value }) => value === result)
     const other = replies.find(
@@ -188,10 +197,10 @@ export function equalReplies({ operations, plan }: ObservedRun): CheckResult {
       accepted.filter(({ output, key }) => key === operation.key && formatValue(output) === result),
       operation,
     )
-    if (length < needed) return fail(t`${who} believed ${length} equal replies, and ${needed} are needed`, reason)
+    if (length < needed) return fail(t`${client} believed ${length} equal replies, and ${needed} are needed`, reason)
     if (other) {
       return fail(
-        t`${who} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
+        t`${client} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
         reason,
       )
     }

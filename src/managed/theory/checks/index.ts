@@ -1,4 +1,9 @@
-/** Lists the checks that a theory scenario can name, runs a simulation, and applies them to it. */
+/**
+ * Lists the checks that a theory scenario can name, runs a simulation, and applies them to it.
+ *
+ * A finding is a check's result with a short label. `side` is the index of the checked cluster, among those that the
+ * scenario compares. A plan is a simulation's whole input.
+ */
 import { t } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { Simulation, type SimulationPlan, type TraceEvent } from '../../sim'
@@ -27,6 +32,7 @@ import {
 import { labels, type CheckResult, type ObservedRun } from './observed'
 
 export type Check =
+  /** With `mayBeSilent`, a cluster that responds to no read counts as consistent, as in CAP. */
   | { readonly name: 'linearizable'; readonly mayBeSilent?: true }
   | {
       readonly name:
@@ -45,8 +51,10 @@ export type Check =
   | { readonly name: 'nothing-lost'; readonly lookAtMs: number; readonly node: string }
   | { readonly name: 'within-delta'; readonly deltaMs: number }
   | { readonly name: 'suspects-only-the-dead'; readonly timeoutMs: number }
+  /** At `lookAtMs`, the console's health issues report this link as failed, and no other. */
   | { readonly name: 'names-link'; readonly lookAtMs: number; readonly from: string; readonly to: string }
 
+/** Each check's label when it passes, and when it fails. */
 const LABELS: Readonly<Record<Check['name'], ReturnType<typeof labels>>> = {
   linearizable: labels(t`consistent`, t`inconsistent`),
   available: labels(t`available`, t`unavailable`),
@@ -74,8 +82,9 @@ const LABELS: Readonly<Record<Check['name'], ReturnType<typeof labels>>> = {
 const isSafetyProperty = (name: Check['name']): name is SafetyPropertyName => Object.hasOwn(SAFETY_PROPERTIES, name)
 
 export function applyCheck(check: Check, observed: ObservedRun): CheckResult {
-  const early = isSafetyProperty(check.name) ? null : unlessEndedEarly(observed)
-  if (early) return early
+  // An invariant violation ends the run early, which leaves all checks but the safety properties undecided.
+  const earlyEndResult = isSafetyProperty(check.name) ? null : unlessEndedEarly(observed)
+  if (earlyEndResult) return earlyEndResult
   switch (check.name) {
     case 'linearizable':
       return linearizable(observed, check.mayBeSilent === true)
@@ -111,6 +120,7 @@ export function applyCheck(check: Check, observed: ObservedRun): CheckResult {
 export const invariantsOf = (checks: readonly Check[]): readonly string[] =>
   checks.flatMap(({ name }) => (isSafetyProperty(name) ? SAFETY_PROPERTIES[name].invariants : []))
 
+/** Runs the plan and records it. At each `lookAtMs` of a check, it also polls all members (a `moment`). */
 export function observe(plan: SimulationPlan, checks: readonly Check[]): ObservedRun {
   const events: TraceEvent[] = []
   const simulation = new Simulation(plan, {

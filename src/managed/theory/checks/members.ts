@@ -1,6 +1,9 @@
 /**
  * The theory scenarios' checks of a simulated cluster's internals: safety properties, message delays and failure
  * detection.
+ *
+ * `pass` and `fail` take a clause (a phrase for the verdict's sentence) and the evidence. `moments` holds a poll of all
+ * members for each time `lookAtMs` that a check requests.
  */
 import { listed, t, type Translations } from '#core/base'
 import { derive } from '#core/observe'
@@ -12,9 +15,9 @@ import { stepsOf } from './steps'
 interface SafetyProperty {
   /** The simulator invariants that make up the property. */
   readonly invariants: readonly string[]
-  readonly kept: Translations
-  /** `{node}` is replaced by the member at which the violation was detected. */
-  readonly broken: (nodeId: string) => Translations
+  readonly passClause: Translations
+  /** Takes the member at which the violation was detected. */
+  readonly failClause: (nodeId: string) => Translations
   /** The kinds of event to show before a violation. A run without the first kind has not exercised the property. */
   readonly eventKinds: readonly [TraceEvent['kind'], ...TraceEvent['kind'][]]
 }
@@ -23,50 +26,50 @@ export const SAFETY_PROPERTIES = {
   'one-leader': {
     invariants: ['Election Safety'],
     eventKinds: ['role'],
-    kept: t`no term had two leaders`,
-    broken: (nodeId) => t`${nodeId} became the second leader of one term`,
+    passClause: t`no term had two leaders`,
+    failClause: (nodeId) => t`${nodeId} became the second leader of one term`,
   },
   'logs-match': {
     invariants: ['Log Matching', 'Leader Completeness'],
     eventKinds: ['applied', 'role'],
-    kept: t`the logs match, and each leader held all that was committed`,
-    broken: (nodeId) => t`the log of ${nodeId} contradicts another log, or lacks a committed entry`,
+    passClause: t`the logs match, and each leader held all that was committed`,
+    failClause: (nodeId) => t`the log of ${nodeId} contradicts another log, or lacks a committed entry`,
   },
   'one-lease': {
     invariants: ['Leader Lease'],
     eventKinds: ['role'],
-    kept: t`each lease had ended before the next leader was elected`,
-    broken: (nodeId) => t`${nodeId} was elected while the old leader still trusted its lease, so two led at once`,
+    passClause: t`each lease had ended before the next leader was elected`,
+    failClause: (nodeId) => t`${nodeId} was elected while the old leader still trusted its lease, so two led at once`,
   },
   'one-value': {
     invariants: ['Consistency'],
     eventKinds: ['invoked', 'restart', 'role'],
-    kept: t`only one value was chosen in each slot`,
-    broken: () => t`a second value was chosen in a slot that had one already`,
+    passClause: t`only one value was chosen in each slot`,
+    failClause: () => t`a second value was chosen in a slot that had one already`,
   },
   agreement: {
     invariants: ['Agreement'],
     eventKinds: ['invoked', 'misbehaviour', 'applied'],
-    kept: t`all correct replicas executed the same requests in the same order`,
-    broken: (nodeId) => t`${nodeId} committed another request than a second correct replica did at the same place`,
+    passClause: t`all correct replicas executed the same requests in the same order`,
+    failClause: (nodeId) => t`${nodeId} committed another request than a second correct replica did at the same place`,
   },
   certificates: {
     invariants: ['Certificates'],
     eventKinds: ['applied'],
-    kept: t`every certificate held the words of 2f + 1 replicas`,
-    broken: (nodeId) => t`${nodeId} trusted a certificate that too few replicas had signed`,
+    passClause: t`every certificate held the words of 2f + 1 replicas`,
+    failClause: (nodeId) => t`${nodeId} trusted a certificate that too few replicas had signed`,
   },
   'same-state': {
     invariants: ['State Equality', 'State Machine Safety'],
     eventKinds: ['applied'],
-    kept: t`all members had equal fingerprints after equal numbers of commands`,
-    broken: (nodeId) => t`after the same commands, ${nodeId} and another member are in different states`,
+    passClause: t`all members had equal fingerprints after equal numbers of commands`,
+    failClause: (nodeId) => t`after the same commands, ${nodeId} and another member are in different states`,
   },
   'exactly-once': {
     invariants: ['Exactly-Once'],
     eventKinds: ['applied'],
-    kept: t`no command took effect twice`,
-    broken: (nodeId) => t`${nodeId} carried out one command twice`,
+    passClause: t`no command took effect twice`,
+    failClause: (nodeId) => t`${nodeId} carried out one command twice`,
   },
 } as const satisfies Record<string, SafetyProperty>
 export type SafetyPropertyName = keyof typeof SAFETY_PROPERTIES
@@ -77,10 +80,11 @@ export function checkSafetyProperty({ violation, events }: ObservedRun, name: Sa
   const property: SafetyProperty = SAFETY_PROPERTIES[name]
   if (violation === null)
     return events.some(({ kind }) => kind === property.eventKinds[0])
-      ? pass(property.kept)
+      ? pass(property.passClause)
       : undecided(t`too little happened`)
+  // An invariant's name may have a detail after a colon.
   if (!property.invariants.includes(violation.invariant.split(':')[0] ?? '')) return ENDED_EARLY
-  const clause = property.broken(violation.nodeId ?? '?')
+  const clause = property.failClause(violation.nodeId ?? '?')
   return fail(clause, trace([...stepsOf(events, property.eventKinds), step(violation.atMs, asSentence(clause))]))
 }
 
@@ -110,19 +114,20 @@ export function suspectsOnlyTheDead({ events, plan }: ObservedRun, timeoutMs: nu
       (event) => (event.kind === 'crash' || event.kind === 'restart') && event.node === node && event.atMs <= atMs,
     )?.kind !== 'crash'
   const deliveries = events.flatMap((event) => (event.kind === 'delivered' ? [event] : []))
-  const next = new Map<string, number>()
+  // By link. Walking backwards tells each delivery when the silence after it ends.
+  const nextDeliveryMs = new Map<string, number>()
   const suspicions = deliveries
     .toReversed()
     .flatMap(({ from, to, atMs: receivedAtMs }) => {
-      const [atMs, untilMs] = [receivedAtMs + timeoutMs, next.get(`${from} ${to}`)]
-      next.set(`${from} ${to}`, receivedAtMs)
+      const [atMs, untilMs] = [receivedAtMs + timeoutMs, nextDeliveryMs.get(`${from} ${to}`)]
+      nextDeliveryMs.set(`${from} ${to}`, receivedAtMs)
       return atMs < (untilMs ?? plan.durationMs) && isUp(to, atMs) ? [{ from, to, receivedAtMs, atMs, untilMs }] : []
     })
     .reverse()
-  const wrong = suspicions.find(({ from, atMs }) => isUp(from, atMs))
+  const falseSuspicion = suspicions.find(({ from, atMs }) => isUp(from, atMs))
   if (deliveries.length === 0) return undecided(t`no message arrived`)
-  if (wrong) {
-    const { from, to, receivedAtMs, atMs, untilMs } = wrong
+  if (falseSuspicion) {
+    const { from, to, receivedAtMs, atMs, untilMs } = falseSuspicion
     return fail(
       t`after ${timeoutMs} ms of silence ${to} took ${from} for dead, although it was running`,
       trace([
@@ -132,9 +137,11 @@ export function suspectsOnlyTheDead({ events, plan }: ObservedRun, timeoutMs: nu
       ]),
     )
   }
-  const [right] = suspicions
-  const found = right ? t`, and found at ${seconds(right.atMs)} that ${right.from} had crashed` : ''
-  return pass(t`a time-out of ${timeoutMs} ms suspected no living member${found}`)
+  const [trueSuspicion] = suspicions
+  const detectionNote = trueSuspicion
+    ? t`, and found at ${seconds(trueSuspicion.atMs)} that ${trueSuspicion.from} had crashed`
+    : ''
+  return pass(t`a time-out of ${timeoutMs} ms suspected no living member${detectionNote}`)
 }
 
 /** The console's health issues name this direction of this link, and no other link. */
@@ -144,13 +151,13 @@ export function namesLink(
 ): CheckResult {
   const moment = moments.get(lookAtMs)
   if (!moment) return undecided(t`nobody looked at the cluster`)
-  const named = derive(moment, lookAtMs)
+  const failedLinks = derive(moment, lookAtMs)
     .issues.filter(({ code }) => code === 'link-failed')
     .map(({ key }) => key.slice('link-failed:'.length))
-  if (named.join() === `${from}>${to}`) return pass(t`the health issue names the link from ${from} to ${to}`)
+  if (failedLinks.join() === `${from}>${to}`) return pass(t`the health issue names the link from ${from} to ${to}`)
   return fail(
     t`the health issues do not name just the link from ${from} to ${to}`,
-    trace([step(lookAtMs, t`Links named as failed: ${named.length > 0 ? listed(named) : t`none`}.`)]),
+    trace([step(lookAtMs, t`Links named as failed: ${failedLinks.length > 0 ? listed(failedLinks) : t`none`}.`)]),
   )
 }
 
@@ -160,6 +167,7 @@ export function withLag(
   { moments }: ObservedRun,
   { lookAtMs, node }: { readonly lookAtMs: number; readonly node: string },
 ): CheckResult {
+  // `onlyHere`: acknowledged updates that no other member is known to hold.
   const lag = moments.get(lookAtMs)?.observations.find(({ nodeId }) => nodeId === node)?.groups[0]?.store
     ?.onlyHere.updates
   if (result.outcome !== 'broken' || typeof lag !== 'number') return result

@@ -11,9 +11,14 @@ export interface ObservedRun {
   readonly events: readonly TraceEvent[]
   /** The members' observations at each `lookAtMs` that a check specifies. */
   readonly moments: ReadonlyMap<number, ClusterMoment>
+  /** The invariant violation that ended the run; null if there was none. */
   readonly violation: Violation | null
 }
 
+/**
+ * `outcome` is `kept` (passed), `broken` (failed) or `undecided` (too little evidence). `clause` is a phrase for the
+ * verdict's sentence, and `reason` is the evidence.
+ */
 export type CheckResult = Pick<Finding, 'outcome' | 'clause' | 'reason'>
 
 export const pass = (clause: Translations, reason: Reason | null = null): CheckResult => ({
@@ -28,11 +33,13 @@ export const fail = (clause: Translations, reason: Reason | null): CheckResult =
 })
 export const undecided = (clause: Translations): CheckResult => ({ outcome: 'undecided', clause, reason: null })
 
+/** Evidence made of client operations. `marked` is the offending one. */
 export const history = (operations: readonly Operation[], marked: Operation | null = null): Reason => ({
   kind: 'history',
   operations: [...operations].sort((one, other) => one.index - other.index),
   marked: marked?.index ?? null,
 })
+/** Evidence made of timed sentences. */
 export const trace = (steps: readonly Step[]): Reason => ({ kind: 'trace', steps })
 export const step = (atMs: number, text: Translations): Step => ({ atMs, text })
 

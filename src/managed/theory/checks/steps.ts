@@ -8,6 +8,7 @@ import { step } from './observed'
 const EVENTS_MAX = 4
 const FAULTS_MAX = 5
 
+/** One line of the trace; null for an event that is never shown. */
 function stepOf(event: TraceEvent): Step | null {
   const { atMs } = event
   if (event.kind === 'fault-began') return step(atMs, t`${describeFault(event.what)}.`)
@@ -23,8 +24,8 @@ function stepOf(event: TraceEvent): Step | null {
 
 /** Returns the last faults, and the last events of these kinds, in the order of time. */
 export function stepsOf(events: readonly TraceEvent[], kinds: readonly TraceEvent['kind'][]): readonly Step[] {
-  const last = (of: readonly TraceEvent['kind'][], count: number): readonly TraceEvent[] =>
-    events.filter((event) => of.includes(event.kind) && stepOf(event) !== null).slice(-count)
+  const last = (wantedKinds: readonly TraceEvent['kind'][], count: number): readonly TraceEvent[] =>
+    events.filter((event) => wantedKinds.includes(event.kind) && stepOf(event) !== null).slice(-count)
   const selected = new Set([...last(['fault-began'], FAULTS_MAX), ...last(kinds, EVENTS_MAX)])
   return events.flatMap((event) => (selected.has(event) ? (stepOf(event) ?? []) : []))
 }

@@ -52,11 +52,14 @@ export const DURATION_SECONDS = 1_800
 const CUT_AT_SECOND = 300
 /** The leader fails this long after the cut begins. */
 const FAILURE_SECONDS = { least: 20, most: 50 }
+/** The size of a page. There is one sample a second. */
 const PAGE_SECONDS = { least: 10, most: 120 }
+/** The chance of losing a page, and that of losing its acknowledgement. */
 const LOSS_SHARE = 0.05
+/** The chance that a sample shows replication lag. */
 const LAG_SHARE = 0.03
 
-function samplesOf(random: Random, failedAtSecond: number): Sample[] {
+function generateSamples(random: Random, failedAtSecond: number): Sample[] {
   const electedAtSecond = failedAtSecond + random.integer(2, 6)
   return Array.from({ length: DURATION_SECONDS }, (_, second) => ({
     leader: second < failedAtSecond ? 'n1' : second < electedAtSecond ? null : 'n2',
@@ -96,26 +99,27 @@ class Centre {
 export function runSite({ cutSeconds, bufferSeconds, alertsAt, sends }: EdgeSetup, seed: number): EdgeRecord {
   const random = seededRandom(seed)
   const failedAtSecond = CUT_AT_SECOND + random.integer(FAILURE_SECONDS.least, FAILURE_SECONDS.most)
-  const samples = samplesOf(random, failedAtSecond)
+  const samples = generateSamples(random, failedAtSecond)
   const cut = { fromSecond: CUT_AT_SECOND, toSecond: CUT_AT_SECOND + cutSeconds }
   const centre = new Centre()
-  let [oldestSecond, sentBytes] = [0, 0]
-  for (let now = 1; oldestSecond < samples.length; now += 1) {
+  let [firstUnacknowledged, sentBytes] = [0, 0]
+  for (let now = 1; firstUnacknowledged < samples.length; now += 1) {
     const sampled = Math.min(now, samples.length)
-    oldestSecond = Math.max(oldestSecond, sampled - bufferSeconds)
-    const isDue = sampled - oldestSecond >= PAGE_SECONDS.least || sampled === samples.length
+    firstUnacknowledged = Math.max(firstUnacknowledged, sampled - bufferSeconds)
+    const isDue = sampled - firstUnacknowledged >= PAGE_SECONDS.least || sampled === samples.length
     if (!isDue || (now >= cut.fromSecond && now < cut.toSecond)) continue
-    const toSecond = Math.min(sampled, oldestSecond + PAGE_SECONDS.most)
-    const page = pageOf(samples, { fromSecond: oldestSecond, toSecond }, sends)
+    const toSecond = Math.min(sampled, firstUnacknowledged + PAGE_SECONDS.most)
+    const page = pageOf(samples, { fromSecond: firstUnacknowledged, toSecond }, sends)
     sentBytes += toJson(page).length
     if (random.next() < LOSS_SHARE) continue
     centre.receive(page, now)
     const isAcknowledged = random.next() >= LOSS_SHARE
-    if (isAcknowledged) oldestSecond = toSecond
+    if (isAcknowledged) firstUnacknowledged = toSecond
   }
   const { history, gaps, duplicates } = centre
-  const seen = alertsAt === 'centre' ? history : samples.map((sample, at) => ({ sample, arrivedAtSecond: at + 1 }))
-  const alertedAtSecond = seen.find(({ sample }) => sample.leader !== 'n1')?.arrivedAtSecond ?? null
+  const ruleInput = alertsAt === 'centre' ? history : samples.map((sample, at) => ({ sample, arrivedAtSecond: at + 1 }))
+  // The rule fires on the first sample in which n1 no longer leads.
+  const alertedAtSecond = ruleInput.find(({ sample }) => sample.leader !== 'n1')?.arrivedAtSecond ?? null
   const rawBytes = samples.reduce((sum, sample) => sum + toJson(sample).length, 0)
   return { samples, history, gaps, cut, failedAtSecond, alertedAtSecond, duplicates, sentBytes, rawBytes }
 }

@@ -1,10 +1,16 @@
-/** The checks of the service mesh model (traffic.ts). They see only which requests were served and refused. */
+/**
+ * The checks of the service mesh model (traffic.ts). They see only which requests were served and refused.
+ * The service `shop` may call `web`; the service `blog` and an intruder must not.
+ *
+ * `pass` and `fail` take a clause (a phrase for the verdict's sentence) and the evidence.
+ */
 import { t } from '#core/base'
 import { findingOf } from '../checks'
 import { fail, pass, labels, step, trace, type CheckResult } from '../checks/observed'
 import type { Finding } from '../finding'
 import type { MeshRecord } from './traffic'
 
+/** How far version 2's measured share may be from the configured one, in percentage points. */
 const POINTS_OFF_MAX = 2
 
 function deniesUnauthorised({ calls: { blog, intruder } }: MeshRecord): CheckResult {
@@ -41,6 +47,9 @@ function servesThroughRenewals({ calls: { shop }, certificates }: MeshRecord): C
   )
 }
 
+/**
+ * One finding for each check, with its labels for passing and failing. 0 is the index of the only system under test.
+ */
 export const checkMesh = (record: MeshRecord): readonly Finding[] => [
   findingOf('keeps-out', 0, deniesUnauthorised(record), labels(t`kept out`, t`let in`)),
   findingOf('splits', 0, splitsTraffic(record), labels(t`split as asked`, t`split is off`)),

@@ -6,6 +6,7 @@ import { seededRandom } from '#core/base'
 import { verdictOf, type MeshRule } from '#core/mesh'
 
 export interface MeshSetup {
+  /** Whether a rule denies calls from `blog`. */
   readonly rule: 'deny' | 'none'
   /** What the proxy takes as the caller's identity. */
   readonly trusts: 'certificate' | 'claim'
@@ -52,7 +53,7 @@ export function runMesh({ rule, trusts, renews, percent }: MeshSetup, seed: numb
       expiresAtMs: atMs + LIFETIME_MS,
     })
   const served = { v1: 0, v2: 0 }
-  const callsOf = (caller: Caller): Calls => {
+  const simulateCalls = (caller: Caller): Calls => {
     const { claims, hasCertificate, perSecond } = CALLERS[caller]
     const times = Array.from({ length: (perSecond * DURATION_MS) / 1_000 }, (_, at) => (1_000 * at) / perSecond)
     const isServed = (atMs: number): boolean =>
@@ -70,6 +71,6 @@ export function runMesh({ rule, trusts, renews, percent }: MeshSetup, seed: numb
       firstRefusedAtMs: times.find((atMs) => !isServed(atMs)) ?? null,
     }
   }
-  const calls = { shop: callsOf('shop'), blog: callsOf('blog'), intruder: callsOf('intruder') }
+  const calls = { shop: simulateCalls('shop'), blog: simulateCalls('blog'), intruder: simulateCalls('intruder') }
   return { percent, calls, served, certificates }
 }

@@ -1,4 +1,10 @@
-/** Applies a theory scenario's checks to the records of its run on real processes. */
+/**
+ * Applies a theory scenario's checks to the records of its run on real processes.
+ *
+ * A side is one of the clusters that the scenario compares, and a finding is one check's result on one side. A `look`
+ * step saves the console's view of the cluster as a named checkpoint, in `record.looks`. `first` and `last` are the
+ * views before and after all steps, and a view's `moment` is its poll of the members.
+ */
 import { present, t } from '#core/base'
 import { scriptedPlan, type TraceEvent } from '../../sim'
 import { findingOf, applyCheck } from '../checks'
@@ -14,6 +20,7 @@ import type { Procedure, ProcessCheck } from './plan'
 import type { TabularResult } from './record-queries'
 import { altered, type Checkpoint, type RunRecord } from './record'
 
+/** Each check's label when it passes, and when it fails. */
 const LABELS = {
   'five-sets': labels(t`equal sets`, t`sets differ`),
   validated: labels(t`bad members refused`, t`bad member not refused`),
@@ -30,23 +37,32 @@ const LABELS = {
 } as const
 
 /** Converts a real run's history and partitions to the form that the checks of simulated runs take. */
-function observedIn({ cluster: { protocol, nodes }, first, last, executedSteps, operations }: RunRecord): ObservedRun {
-  const since = (atMs: number): number => atMs - first.moment.atMs
+function toObservedRun({
+  cluster: { protocol, nodes },
+  first,
+  last,
+  executedSteps,
+  operations,
+}: RunRecord): ObservedRun {
+  const sinceStartMs = (atMs: number): number => atMs - first.moment.atMs
   const events = executedSteps.flatMap(({ step, atMs }, fault): TraceEvent[] => {
     if (step.do !== 'partition') return []
-    const untilMs = since(executedSteps.slice(fault).find((later) => later.step.do === 'heal')?.atMs ?? Infinity)
+    const untilMs = sinceStartMs(
+      executedSteps.slice(fault).find((laterStep) => laterStep.step.do === 'heal')?.atMs ?? Infinity,
+    )
     return [
       {
         kind: 'fault-began',
-        atMs: since(atMs),
+        atMs: sinceStartMs(atMs),
         fault,
         phase: 'idle',
         text: '',
-        what: { kind: 'partition', shape: 'groups', groups: step.groups, atMs: since(atMs), untilMs },
+        what: { kind: 'partition', shape: 'groups', groups: step.groups, atMs: sinceStartMs(atMs), untilMs },
       },
     ]
   })
-  const plan = scriptedPlan({ protocol, nodes, durationMs: since(last.moment.atMs), clients: [] }, 0)
+  // The plan only describes the cluster and is never run, so its seed is arbitrary.
+  const plan = scriptedPlan({ protocol, nodes, durationMs: sinceStartMs(last.moment.atMs), clients: [] }, 0)
   return {
     plan,
     events,
@@ -60,11 +76,11 @@ export function checkRecord(check: ProcessCheck, record: RunRecord, side = 0): F
   const checkpoint = (wanted: string): Checkpoint =>
     present(
       record.looks.find(({ name }) => name === wanted),
-      'a check names a look of its steps',
+      'a check names a checkpoint of its steps',
     )
   const labelled = (name: keyof typeof LABELS, checked: TabularResult): Finding & TabularResult =>
     findingOf(name, side, checked, LABELS[name])
-  const since = (name: string): number =>
+  const checkpointMs = (name: string): number =>
     record.executedSteps.reduce(
       (atMs, executed) => (executed.step.do === 'look' && executed.step.name === name ? executed.atMs : atMs),
       NaN,
@@ -99,12 +115,12 @@ export function checkRecord(check: ProcessCheck, record: RunRecord, side = 0): F
         check.name,
         side,
         applyCheck(
-          { name: check.name, fromMs: since(check.look), untilMs: since(check.untilLook) },
-          observedIn(record),
+          { name: check.name, fromMs: checkpointMs(check.look), untilMs: checkpointMs(check.untilLook) },
+          toObservedRun(record),
         ),
       )
     default:
-      return findingOf(check.name, side, applyCheck(check, observedIn(record)))
+      return findingOf(check.name, side, applyCheck(check, toObservedRun(record)))
   }
 }
 
@@ -120,13 +136,14 @@ export function checkRecords(
       (all, step) => (step.do === 'alter' ? altered(all, step) : all),
       present(records[side], 'each side has run'),
     )
-    const found = checks.map((check) => checkRecord(check, record, side))
+    const results = checks.map((check) => checkRecord(check, record, side))
+    // The window shows the last named checkpoint, and the checks' tables (`sheet`).
     const { moment } = record.looks.findLast(({ name }) => name !== '') ?? record.last
     return {
-      findings: found.map(({ table: _table, ...finding }) => finding),
+      findings: results.map(({ table: _table, ...finding }) => finding),
       side: {
         title,
-        real: { moment, operations: record.operations, sheet: found.flatMap(({ table }) => table ?? []) },
+        real: { moment, operations: record.operations, sheet: results.flatMap(({ table }) => table ?? []) },
       },
     }
   })

@@ -1,4 +1,10 @@
-/** Evaluates the conditions that a theory scenario on real processes waits for. plan.ts describes each. */
+/**
+ * Evaluates the conditions that a theory scenario on real processes waits for. plan.ts describes each.
+ *
+ * A snapshot is the console's view of the cluster: `moment` holds the members' raw responses to a poll, and
+ * `derivation` what the console computed from them. An issue is a health problem that the console found; it raises an
+ * alert unless its rule is off.
+ */
 import { withoutHostIssues } from './console'
 import { measurementsOf, REPLICATION } from './links'
 import type { WaitCondition } from './plan'
@@ -15,10 +21,12 @@ function areLinked(snapshot: ConsoleSnapshot, ids: readonly string[]): boolean {
   )
 }
 
+/** The cluster has a quorum, perhaps with no member to spare (`at-risk`), and its leader responds. */
 const hasLeader = (snapshot: ConsoleSnapshot): boolean =>
   ['quorate', 'at-risk'].includes(snapshot.derivation.state) &&
   responseOf(snapshot, leaderIn(snapshot) ?? '') !== undefined
 
+/** The leader commits writes (it reports a commit latency), and this member's lag is positive or unknown. */
 function isLagging(snapshot: ConsoleSnapshot, id: string): boolean {
   const leader = responseOf(snapshot, leaderIn(snapshot) ?? '')
   const lag = leader?.groups[0]?.peers.find((peer) => peer.id === id)?.lag.entries
@@ -35,6 +43,7 @@ function isReplicating(snapshot: ConsoleSnapshot): boolean {
   )
 }
 
+/** Exactly these issues exist, and the alerts match them. Issues that a busy host causes are ignored. */
 function hasOnlyIssues(
   { derivation, alerts, thresholds: { rulesOff = [] } }: ConsoleSnapshot,
   keys: readonly string[],
@@ -51,6 +60,7 @@ export function conditionHolds(condition: WaitCondition, snapshot: ConsoleSnapsh
   const ids = snapshot.processes.map(({ nodeId }) => nodeId)
   const { derivation } = snapshot
   switch (condition.is) {
+    // Every member responds and votes, and every link is up.
     case 'whole':
       return (
         derivation.state === 'quorate' &&
@@ -58,6 +68,7 @@ export function conditionHolds(condition: WaitCondition, snapshot: ConsoleSnapsh
         areLinked(snapshot, ids) &&
         pairsOf(ids).every((ends) => linkIn(snapshot, ends)?.connected === true)
       )
+    // Only this member is unreachable.
     case 'silent':
       return areLinked(
         snapshot,
@@ -71,6 +82,7 @@ export function conditionHolds(condition: WaitCondition, snapshot: ConsoleSnapsh
       return isReplicating(snapshot)
     case 'lagging':
       return hasLeader(snapshot) && isLagging(snapshot, condition.node)
+    // All members have applied the same data.
     case 'level':
       return (
         responsesIn(snapshot).length === ids.length &&
@@ -78,8 +90,10 @@ export function conditionHolds(condition: WaitCondition, snapshot: ConsoleSnapsh
       )
     case 'slow':
       return (rttOf(snapshot, condition) ?? 0) >= condition.atLeastMs
+    // The measured delay and loss match the injected faults.
     case 'measured':
       return measurementsOf(first, snapshot).every(({ isClose }) => isClose)
+    // The link has lost or duplicated a frame, and every link reports its counts.
     case 'counted':
       return (
         (frameCountsOf(first, snapshot, condition)?.[condition.what] ?? 0) > 0 &&

@@ -1,6 +1,10 @@
 /**
  * Checks for theory scenarios on real processes: the events, metrics and alerts that the console derives must agree
  * with the injected faults and the members' raw responses.
+ *
+ * A snapshot is the console's view of the cluster: `moment` holds the members' raw responses to a poll, and
+ * `derivation` what the console computed from them. `record.looks` are the snapshots saved at checkpoints. `resultOf`
+ * turns a table's columns and rows into a result, which fails if any row has an `error`.
  */
 import { joined, listed, t, type Text, type Translations } from '#core/base'
 import { isUnknown, knownOr, type NodeObservation } from '#core/observation'
@@ -12,7 +16,7 @@ import { responsesIn, leaderIn, resultOf, type Comparison, type TabularResult } 
 import type { RecordedEvent, RunRecord, ConsoleSnapshot } from './record'
 import { percent, describeStep } from './describe'
 
-const EFFECTS: Readonly<Record<string, Translations>> = {
+const EFFECT_PHRASES: Readonly<Record<string, Translations>> = {
   'member-added': t`joined`,
   'member-removed': t`left`,
   'node-down': t.context('theory')`failed`,
@@ -22,7 +26,9 @@ const EFFECTS: Readonly<Record<string, Translations>> = {
 /**
  * For each kind of step: the key of the event that records it, and the kind of event that polling must then produce.
  */
-const RECORDED: Readonly<Partial<Record<ProcessStep['do'], { readonly key: string; readonly effect?: string }>>> = {
+const EXPECTED_EVENTS: Readonly<
+  Partial<Record<ProcessStep['do'], { readonly key: string; readonly effect?: string }>>
+> = {
   add: { key: 'event.members-add' },
   remove: { key: 'event.members-remove' },
   kill: { key: 'event.node-kill', effect: 'node-down' },
@@ -31,41 +37,42 @@ const RECORDED: Readonly<Partial<Record<ProcessStep['do'], { readonly key: strin
 
 /** Each change has exactly one event. A kill is also detected by polling, exactly once and after its cause. */
 export function oneEventEach(record: RunRecord): TabularResult {
-  const changes = record.executedSteps.filter(({ step }) => RECORDED[step.do])
-  const lines = changes.map(({ step, nodeId, atMs, afterEvent }, i): Comparison => {
-    const { key, effect } = RECORDED[step.do] ?? {}
+  const changes = record.executedSteps.filter(({ step }) => EXPECTED_EVENTS[step.do])
+  const rows = changes.map(({ step, nodeId, atMs, afterEvent }, i): Comparison => {
+    const { key, effect } = EXPECTED_EVENTS[step.do] ?? {}
+    // The events between this change and the next. `afterEvent` is the id of the last event before a step.
     const events = record.events.filter(({ id }) => id > afterEvent && id <= (changes[i + 1]?.afterEvent ?? Infinity))
-    const [own, seen] = [
+    const [stepEvents, effectEvents] = [
       events.filter((each) => each.key === key),
       events.filter((each) => each.kind === effect && each.nodeId === nodeId),
     ]
     const action = describeStep(step)
     const error =
-      own.length !== 1
-        ? t`the step “${action}” has ${own.length} events`
+      stepEvents.length !== 1
+        ? t`the step “${action}” has ${stepEvents.length} events`
         : effect === undefined
           ? null
-          : seen.length !== 1
-            ? t`${String(nodeId)} was killed, and ${seen.length === 0 ? t`no event says` : t`${seen.length} events say`} that it failed`
-            : (seen[0]?.id ?? 0) < (own[0]?.id ?? 0)
+          : effectEvents.length !== 1
+            ? t`${String(nodeId)} was killed, and ${effectEvents.length === 0 ? t`no event says` : t`${effectEvents.length} events say`} that it failed`
+            : (effectEvents[0]?.id ?? 0) < (stepEvents[0]?.id ?? 0)
               ? t`the failure of ${String(nodeId)} is listed before its cause`
               : null
-    const effects = events.flatMap(({ kind, nodeId: who }: RecordedEvent) =>
-      EFFECTS[kind] ? [joined(String(who), EFFECTS[kind])] : [],
+    const effects = events.flatMap(({ kind, nodeId: memberId }: RecordedEvent) =>
+      EFFECT_PHRASES[kind] ? [joined(String(memberId), EFFECT_PHRASES[kind])] : [],
     )
     return {
-      cells: [seconds(atMs - record.first.moment.atMs), action, String(own.length), listed(effects, 'clauses')],
+      cells: [seconds(atMs - record.first.moment.atMs), action, String(stepEvents.length), listed(effects, 'clauses')],
       nodeIds: nodeId === null ? [] : [nodeId],
       atMs,
       error,
     }
   })
-  if (lines.length === 0) return undecided(t`nothing was changed`)
+  if (rows.length === 0) return undecided(t`nothing was changed`)
   return resultOf(
     record,
     [t`Time`, t`Cause`, t`Its events`, t`Effects, in their order`],
-    lines,
-    t`each of ${lines.length} changes has exactly one event, and the failure is listed after its cause`,
+    rows,
+    t`each of ${rows.length} changes has exactly one event, and the failure is listed after its cause`,
   )
 }
 
@@ -75,6 +82,7 @@ const rateOf = (links: readonly { readonly messagesPerSecond: Readonly<Record<st
 const format = (value: unknown, unit = ''): string =>
   typeof value === 'number' ? `${Number(value.toFixed(2))}${unit}` : typeof value === 'bigint' ? `${value}${unit}` : '?'
 
+/** A metric as the console derived it, and as recomputed from the raw responses `sources`. "?" means unknown. */
 type Metric = readonly [name: Translations, derived: string, raw: string, sources: readonly NodeObservation[]]
 
 function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly Metric[] {
@@ -111,20 +119,20 @@ function metricsOf(snapshot: ConsoleSnapshot, leader: NodeObservation): readonly
     [t`availability`, percent(margin.answering / margin.voters), percent(responses.length / members.length), responses],
     ...moment.observations
       .filter((each) => !responses.includes(each))
-      .flatMap((silent): Metric[] => {
-        const applied = positions.find(({ nodeId }) => nodeId === silent.nodeId)?.applied
+      .flatMap((unreachable): Metric[] => {
+        const applied = positions.find(({ nodeId }) => nodeId === unreachable.nodeId)?.applied
         const [derived, reported] = [
-          lag.find(({ nodeId }) => nodeId === silent.nodeId)?.entries,
-          leader.groups[0]?.peers.find(({ id }) => id === silent.nodeId)?.lag.entries,
+          lag.find(({ nodeId }) => nodeId === unreachable.nodeId)?.entries,
+          leader.groups[0]?.peers.find(({ id }) => id === unreachable.nodeId)?.lag.entries,
         ]
         return [
           [
-            t`position of ${silent.nodeId}`,
+            t`position of ${unreachable.nodeId}`,
             format(applied === undefined || isUnknown(applied) ? null : applied.value),
             '?',
-            [silent],
+            [unreachable],
           ],
-          [t`lag of ${silent.nodeId}`, format(derived), format(reported), [leader]],
+          [t`lag of ${unreachable.nodeId}`, format(derived), format(reported), [leader]],
         ]
       }),
   ]
@@ -135,7 +143,7 @@ export function recomputed(record: RunRecord, snapshot: ConsoleSnapshot): Tabula
   const leader = responsesIn(snapshot).find(({ nodeId }) => nodeId === leaderIn(snapshot))
   if (leader === undefined) return undecided(t`no leader answered`)
   const toText = (value: string): Text => (value === '?' ? t`unknown` : value)
-  const lines = metricsOf(snapshot, leader).map(([name, derived, raw, sources]): Comparison => {
+  const rows = metricsOf(snapshot, leader).map(([name, derived, raw, sources]): Comparison => {
     const nodeIds = sources.map(({ nodeId }) => nodeId)
     const ageMs = Math.max(0, ...sources.map(({ atMs }) => snapshot.moment.atMs - atMs))
     return {
@@ -148,7 +156,7 @@ export function recomputed(record: RunRecord, snapshot: ConsoleSnapshot): Tabula
   return resultOf(
     record,
     [t`Figure`, t`Shown`, t`Recomputed`, t`Source`, t`Age`],
-    lines,
+    rows,
     t`all six metrics follow from the raw answers, and the position of a dead member is unknown`,
   )
 }
@@ -162,10 +170,10 @@ export const withoutHostIssues = (keys: readonly string[]): readonly string[] =>
  * At each checkpoint that waited for an exact set of issues, just those alerts are open, and the first came in time.
  */
 export function issuesNamed(record: RunRecord, withinMs: number): TabularResult {
-  const lines = record.looks.flatMap(({ until, alerts, afterMs, moment, derivation }) =>
-    until.flatMap((state): Comparison[] => {
-      if (state.is !== 'only') return []
-      const { keys } = state
+  const rows = record.looks.flatMap(({ until, alerts, afterMs, moment, derivation }) =>
+    until.flatMap((condition): Comparison[] => {
+      if (condition.is !== 'only') return []
+      const { keys } = condition
       const [missed, extra] = [
         keys.find((key) => !alerts.includes(key)),
         withoutHostIssues(alerts).find((key) => !keys.includes(key)),
@@ -195,11 +203,11 @@ export function issuesNamed(record: RunRecord, withinMs: number): TabularResult 
       ]
     }),
   )
-  if (lines.length === 0) return undecided(t`nobody looked at the issues`)
+  if (rows.length === 0) return undecided(t`nobody looked at the issues`)
   return resultOf(
     record,
     [t`Expected`, t`Alerts`, t`Seen after`],
-    lines,
+    rows,
     t`each fault raised its own alert within ${seconds(withinMs)} and no other, and healing ended it`,
   )
 }

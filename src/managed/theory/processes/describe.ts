@@ -1,4 +1,9 @@
-/** Describes the steps of a theory scenario on real processes, and estimates their durations. */
+/**
+ * Describes the steps of a theory scenario on real processes, and estimates their durations.
+ *
+ * A `look` step waits for conditions, `ask` is a client request, and `alter` falsifies the record to test a check. A
+ * side is one of the clusters that a scenario compares.
+ */
 import { listed, t, type Text, type Translations } from '#core/base'
 import { PROTOCOLS } from '../../core/protocols'
 import { allOf } from '../text'
@@ -48,11 +53,11 @@ export function describeStep(step: ProcessStep): Translations {
   const member = describeMember('node' in step ? step.node : '')
   switch (step.do) {
     case 'look': {
-      const states = allOf(
+      const conditions = allOf(
         step.until.map(describeCondition),
         (one, other) => t.context('conditions')`${one} and ${other}`,
       )
-      return t`Wait until ${states}`
+      return t`Wait until ${conditions}`
     }
     case 'kill':
       return t`Kill ${member}`
@@ -128,6 +133,7 @@ const START_DURATION_MS = 1_500
 /** The client timeout for a request that is allowed to fail. */
 export const SHORT_TIMEOUT_MS = 700
 
+/** One line of the progress display, with its estimated duration. */
 export interface Stage {
   readonly text: Translations
   readonly takesMs: number

@@ -1,6 +1,10 @@
 /**
  * Checks for theory scenarios on real processes: a cluster's composition, and its members' validation, life cycle and
  * rolling restart. The supervisor is the part of the console that starts the processes and injects the faults.
+ *
+ * A snapshot is the console's view of the cluster; `record.first` is the one before any step. `record.lists` holds the
+ * supervisor's process list after each change. `resultOf` turns a table's columns and rows into a result, which fails
+ * if any row has an `error`.
  */
 import { asTranslations, listed, t, type Translations } from '#core/base'
 import { isUnknown, knownOr } from '#core/observation'
@@ -22,6 +26,10 @@ import {
 import type { RecordedEvent, RunRecord, ConsoleSnapshot } from './record'
 import { describeStep } from './describe'
 
+/**
+ * An element of one of the five sets that define a distributed system: nodes (N), links (C), services (S), protocols
+ * (P) and faults (F). `set` is the letter.
+ */
 interface Element {
   readonly set: string
   readonly name: Translations
@@ -34,14 +42,15 @@ const element = (set: string, name: string | Translations, ...nodeIds: readonly 
   nodeIds,
 })
 const link = (ends: LinkEnds): Element => element('C', arrow(ends), ends.from, ends.to)
-const down = (id: string): Element => element('F', t`${id} is down`, id)
+const downFault = (id: string): Element => element('F', t`${id} is down`, id)
 const SERVICE = element('S', t`key-value store`)
 
-function slow({ from, to }: LinkEnds): Element {
+function slowFault({ from, to }: LinkEnds): Element {
   const ids = [from, to].sort()
   return element('F', t`${ids.join(' – ')} is slow`, ...ids)
 }
 
+/** The elements according to the supervisor. A delay of at least `slowFromMs` counts as a fault. */
 function supervisorElements(snapshot: ConsoleSnapshot, slowFromMs: number): readonly Element[] {
   const { processes, protocol, hasLoad, linkFaults } = snapshot
   return [
@@ -49,8 +58,8 @@ function supervisorElements(snapshot: ConsoleSnapshot, slowFromMs: number): read
     ...pairsOf(runningIn(snapshot)).map(link),
     ...(hasLoad ? [SERVICE] : []),
     element('P', protocol),
-    ...processes.flatMap(({ nodeId, state }) => (state === 'running' ? [] : [down(nodeId)])),
-    ...linkFaults.filter(({ latencyMs }) => latencyMs >= slowFromMs).map(slow),
+    ...processes.flatMap(({ nodeId, state }) => (state === 'running' ? [] : [downFault(nodeId)])),
+    ...linkFaults.filter(({ latencyMs }) => latencyMs >= slowFromMs).map(slowFault),
   ]
 }
 
@@ -59,30 +68,33 @@ function observedElements(snapshot: ConsoleSnapshot, slowFromMs: number): readon
   const responses = responsesIn(snapshot)
   const groups = responses.flatMap((each) => each.groups)
   const ids = [...new Set(groups.flatMap(({ members }) => knownOr(members, []).map(({ id }) => id)))]
-  const links = responses.flatMap(({ nodeId: from, links: own }) =>
-    own.flatMap(({ peerId: to, connected }) => (connected === true ? [{ from, to }] : [])),
+  const links = responses.flatMap(({ nodeId: from, links: peerLinks }) =>
+    peerLinks.flatMap(({ peerId: to, connected }) => (connected === true ? [{ from, to }] : [])),
   )
   return [
     ...ids.map((id) => element('N', id, id)),
     ...links.map(link),
     ...(responses.some(({ extras }) => Number(extras['clients']) > 0) ? [SERVICE] : []),
+    // The kind of epoch (`fence`) that members report, such as a term or a ballot, identifies the protocol.
     ...PROTOCOL_NAMES.filter((name) =>
       groups.some(({ fence }) => !isUnknown(fence) && fence.kind === PROTOCOLS[name].epoch),
     ).map((name) => element('P', name)),
-    ...ids.filter((id) => !responses.some(({ nodeId }) => nodeId === id)).map(down),
-    ...links.filter((ends) => (rttOf(snapshot, ends) ?? 0) >= slowFromMs).map(slow),
+    ...ids.filter((id) => !responses.some(({ nodeId }) => nodeId === id)).map(downFault),
+    ...links.filter((ends) => (rttOf(snapshot, ends) ?? 0) >= slowFromMs).map(slowFault),
   ]
 }
 
 /** The supervisor and the members agree on the nodes (N), links (C), services (S), protocols (P) and faults (F). */
 export function fiveSets(record: RunRecord, snapshot: ConsoleSnapshot, slowFromMs: number): TabularResult {
-  const [supervised, seen] = [supervisorElements(snapshot, slowFromMs), observedElements(snapshot, slowFromMs)]
-  const all = [...new Map([...supervised, ...seen].map((each) => [each.name.en, each])).values()]
+  const [supervised, observed] = [supervisorElements(snapshot, slowFromMs), observedElements(snapshot, slowFromMs)]
+  const all = [...new Map([...supervised, ...observed].map((each) => [each.name.en, each])).values()]
   // Faults come first: they explain the other differences.
-  const lines = [...'FNCSP']
+  const rows = [...'FNCSP']
     .flatMap((letter) => all.filter(({ set }) => set === letter))
     .map(({ set, name, nodeIds }): Comparison => {
-      const [isListed, isSeen] = [supervised, seen].map((among) => among.some((each) => each.name.en === name.en))
+      const [isListed, isSeen] = [supervised, observed].map((elements) =>
+        elements.some((each) => each.name.en === name.en),
+      )
       const error =
         isListed === isSeen
           ? null
@@ -97,7 +109,7 @@ export function fiveSets(record: RunRecord, snapshot: ConsoleSnapshot, slowFromM
   return resultOf(
     record,
     [t`Set`, t`Element`, t`The supervisor lists it`, t`The members show it`],
-    lines,
+    rows,
     t`the members and the supervisor give the same five sets, with ${sizes}`,
   )
 }
@@ -105,8 +117,9 @@ export function fiveSets(record: RunRecord, snapshot: ConsoleSnapshot, slowFromM
 /** The field that the validation error must name. */
 const FIELDS = { id: 'nodeId', address: 'host.name', port: 'port' } as const
 
+/** Each attempt to add an invalid member (an `offer` step) is refused with an error that names the field. */
 export function rejectsInvalidMembers(record: RunRecord): TabularResult {
-  const lines = record.executedSteps.flatMap(({ step, atMs, refusal }): Comparison[] => {
+  const rows = record.executedSteps.flatMap(({ step, atMs, refusal }): Comparison[] => {
     if (step.do !== 'offer') return []
     const [field, request] = [FIELDS[step.flaw], describeStep(step)]
     const isRefused = refusal?.code === 'invalid-input' && refusal.message.includes(field)
@@ -119,8 +132,8 @@ export function rejectsInvalidMembers(record: RunRecord): TabularResult {
       },
     ]
   })
-  if (lines.length === 0) return undecided(t`no bad member was offered`)
-  return resultOf(record, [t`Request`, t`Answer`], lines, t`${lines.length} bad members were refused with the reason`)
+  if (rows.length === 0) return undecided(t`no bad member was offered`)
+  return resultOf(record, [t`Request`, t`Answer`], rows, t`${rows.length} bad members were refused with the reason`)
 }
 
 const FAILED = t.context('theory')`failed`
@@ -157,17 +170,17 @@ export function lifeCycle(record: RunRecord): TabularResult {
   // It is listed as stopped before its first start, which is not a transition.
   const states = reported.filter(({ state }, i) => state !== (reported[i - 1]?.state ?? 'stopped'))
   if (id === null || states.length === 0) return undecided(t`no member joined`)
-  const unused = new Set<RecordedEvent>(record.events.filter(({ nodeId }) => nodeId === id))
-  const lines = states.map(({ atMs, state }, i): Comparison => {
-    const [before, { name = state, causes = [] } = {}] = [
+  const unmatchedEvents = new Set<RecordedEvent>(record.events.filter(({ nodeId }) => nodeId === id))
+  const rows = states.map(({ atMs, state }, i): Comparison => {
+    const [previous, { name = state, causes = [] } = {}] = [
       LIFE_CYCLE[states[i - 1]?.state ?? 'stopped'],
       LIFE_CYCLE[state],
     ]
-    const cause = [...unused].find(({ key }) => causes.includes(key))
-    if (cause) unused.delete(cause)
+    const cause = [...unmatchedEvents].find(({ key }) => causes.includes(key))
+    if (cause) unmatchedEvents.delete(cause)
     const error =
-      before?.next.includes(state) !== true
-        ? t`${id} went from ${before?.name ?? '?'} to ${name}, which is not allowed`
+      previous?.next.includes(state) !== true
+        ? t`${id} went from ${previous?.name ?? '?'} to ${name}, which is not allowed`
         : cause
           ? null
           : t`${id} became “${name}”, and no event gives a cause`
@@ -181,8 +194,8 @@ export function lifeCycle(record: RunRecord): TabularResult {
   return resultOf(
     record,
     [t`Time`, t`Member`, t`State`, t`Cause`],
-    lines,
-    t`all ${lines.length} changes of ${id} were allowed, and each has a cause`,
+    rows,
+    t`all ${rows.length} changes of ${id} were allowed, and each has a cause`,
   )
 }
 
@@ -201,36 +214,39 @@ export function quorumMaintained(record: RunRecord): TabularResult {
   const leader = leaderIn(first)
   const restarts = runningIn(first)
     .map((id) => {
-      const away = lists.filter((list) => !runningIn(list).includes(id))
+      const listsWhileDown = lists.filter((list) => !runningIn(list).includes(id))
       return {
         id,
-        fromMs: away[0]?.atMs ?? Infinity,
-        backMs: lists.find((list) => list.atMs >= (away.at(-1)?.atMs ?? Infinity) && runningIn(list).includes(id))
-          ?.atMs,
-        fewest: Math.min(...away.map((list) => runningIn(list).length)),
+        fromMs: listsWhileDown[0]?.atMs ?? Infinity,
+        backMs: lists.find(
+          (list) => list.atMs >= (listsWhileDown.at(-1)?.atMs ?? Infinity) && runningIn(list).includes(id),
+        )?.atMs,
+        fewestRunning: Math.min(...listsWhileDown.map((list) => runningIn(list).length)),
       }
     })
     .sort((one, other) => one.fromMs - other.fromMs)
-  const lines = restarts.map(({ id, fromMs, backMs, fewest }): Comparison => {
+  const rows = restarts.map(({ id, fromMs, backMs, fewestRunning }): Comparison => {
     if (backMs === undefined) return { cells: [id, '–', '–', '–'], nodeIds: [id], error: t`${id} was not restarted` }
     return {
       cells: [
         id === leader ? t`${id} (led at first)` : id,
         seconds(fromMs - first.moment.atMs),
         seconds(backMs - first.moment.atMs),
-        String(fewest),
+        String(fewestRunning),
       ],
       nodeIds: [id],
       atMs: fromMs,
       error:
-        fewest >= needed ? null : t`while ${id} was down, only ${fewest} of the members ran, and a quorum is ${needed}`,
+        fewestRunning >= needed
+          ? null
+          : t`while ${id} was down, only ${fewestRunning} of the members ran, and a quorum is ${needed}`,
     }
   })
   const order = restarts.map(({ id }) => id)
   return resultOf(
     record,
     [t`Member`, t.context('theory')`Stopped`, t`Back`, t`Fewest running meanwhile`],
-    lines,
+    rows,
     t`${listed(order)} were restarted in turn, and at least ${needed} always ran`,
   )
 }

@@ -28,11 +28,14 @@ export type WaitCondition =
   | (LinkEnds & { readonly is: 'slow'; readonly atLeastMs: number })
   /** The links' measurements match the injected faults. */
   | { readonly is: 'measured' }
+  /** The receiver has counted a lost (`missing`) or duplicated (`doubled`) frame on this link. */
   | (LinkEnds & { readonly is: 'counted'; readonly what: 'missing' | 'doubled' })
+  /** The console reports this health issue, such as `node-failed:n3`. */
   | { readonly is: 'issue'; readonly key: string }
   /** Exactly these issues exist, and the alerts match them. */
   | { readonly is: 'only'; readonly keys: readonly string[] }
 
+/** A client reads or writes these keys. */
 export interface RequestStep {
   readonly do: 'ask'
   readonly client: string
@@ -105,6 +108,7 @@ export interface ClusterShape {
   readonly options?: ProtocolOptions
 }
 
+/** One of the clusters that a scenario compares, and the steps to execute on it. */
 export interface ProcessSide {
   readonly title: Translations
   readonly cluster: ClusterShape

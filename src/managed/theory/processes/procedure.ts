@@ -1,4 +1,9 @@
-/** Which theory scenarios can run on real processes, and with which steps. It does not import the simulator. */
+/**
+ * Which theory scenarios can run on real processes, and with which steps. It does not import the simulator.
+ *
+ * A procedure is the clusters to start (`sides`), their steps, and the checks. Settings are the values of the
+ * scenario's assumptions. The half `holds` runs with all assumptions, and `breaks` looks for a violation.
+ */
 import type { Translations } from '#core/base'
 import type { Half, Scenario, Settings } from '../scenario'
 import { settingsOf, applySettings } from '../settings'
@@ -9,15 +14,17 @@ export const needsProcesses = ({ runs }: Scenario): boolean => runs.kind === 'pr
 
 /** Null if real processes cannot run the scenario with these settings. */
 export function procedureOf({ runs, real }: Scenario, settings: Settings): Procedure | null {
-  const data = runs.kind === 'processes' ? runs : real
-  if (data === undefined || Object.entries(data.needs ?? {}).some(([id, value]) => settings[id] !== value)) return null
+  // `real` is the counterpart of a simulated scenario on processes. It may require certain settings (`needs`).
+  const template = runs.kind === 'processes' ? runs : real
+  if (template === undefined || Object.entries(template.needs ?? {}).some(([id, value]) => settings[id] !== value))
+    return null
   return {
-    sides: applySettings<Procedure['sides']>(data.sides, settings),
-    checks: applySettings<Procedure['checks']>(data.checks, settings),
+    sides: applySettings<Procedure['sides']>(template.sides, settings),
+    checks: applySettings<Procedure['checks']>(template.checks, settings),
   }
 }
 
-/** A counterexample search runs only on the simulator. */
+/** A counterexample search (a `breaks` with `among`, the clusters to try) runs only on the simulator. */
 export const canRunOnProcesses = (
   scenario: Scenario,
   settings = settingsOf(scenario, 'holds'),

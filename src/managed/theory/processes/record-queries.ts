@@ -1,4 +1,10 @@
-/** Helpers for the checks of real processes: queries on a snapshot, and a check's result as a table of comparisons. */
+/**
+ * Helpers for the checks of real processes: queries on a snapshot, and a check's result as a table of comparisons.
+ *
+ * A snapshot is the console's view of the cluster: `moment` holds the members' raw responses to a poll, and
+ * `derivation` what the console computed from them. A clause is a phrase for the verdict's sentence. Among the steps,
+ * `look` only observes, `alter` falsifies the record, and `rules` with `isOff` disables alerts.
+ */
 import { t, type Translations } from '#core/base'
 import { knownOr, type LinkObservation, type NodeObservation } from '#core/observation'
 import { leaderOf } from '#core/observe'
@@ -21,6 +27,7 @@ export const pairsOf = (ids: readonly string[]): readonly LinkEnds[] =>
   ids.flatMap((from) => ids.flatMap((to) => (from === to ? [] : [{ from, to }])))
 export const arrow = ({ from, to }: LinkEnds): string => `${from} → ${to}`
 
+/** The link's round-trip time in ms; null if it is unknown. */
 export function rttOf(snapshot: ConsoleSnapshot, ends: LinkEnds): number | null {
   const link = linkIn(snapshot, ends)
   return link === undefined ? null : knownOr(link.rttMs, null)
@@ -37,9 +44,9 @@ export function frameCountsOf(
 ): Readonly<Record<'sent' | 'received' | 'missing' | 'doubled', number>> | null {
   const [before, now] = [first, snapshot].map((each) => responseOf(each, to)?.extras)
   if (before === undefined || now?.[`framesReceived.${from}`] === undefined) return null
-  const since = (name: string): number =>
+  const increaseOf = (name: string): number =>
     Number(now[`frames${name}.${from}`] ?? 0) - Number(before[`frames${name}.${from}`] ?? 0)
-  const [received, missing, doubled] = [since('Received'), since('Missing'), since('Doubled')]
+  const [received, missing, doubled] = [increaseOf('Received'), increaseOf('Missing'), increaseOf('Doubled')]
   return { sent: received + missing - doubled, received, missing, doubled }
 }
 
@@ -58,11 +65,13 @@ const REASON_ERRORS_MAX = 3
 
 /** Returns the last steps that changed the cluster before an error, and those that hid something from the check. */
 function causesOf(executedSteps: readonly ExecutedStep[], beforeMs: number): readonly ExecutedStep[] {
-  const hiding = executedSteps.filter(({ step }) => step.do === 'alter' || (step.do === 'rules' && step.isOff))
+  const concealingSteps = executedSteps.filter(({ step }) => step.do === 'alter' || (step.do === 'rules' && step.isOff))
   const last = executedSteps
-    .filter((executed) => executed.step.do !== 'look' && executed.atMs <= beforeMs && !hiding.includes(executed))
+    .filter(
+      (executed) => executed.step.do !== 'look' && executed.atMs <= beforeMs && !concealingSteps.includes(executed),
+    )
     .slice(-REASON_CAUSES_MAX)
-  return executedSteps.filter((executed) => last.includes(executed) || hiding.includes(executed))
+  return executedSteps.filter((executed) => last.includes(executed) || concealingSteps.includes(executed))
 }
 
 /**
@@ -70,23 +79,23 @@ function causesOf(executedSteps: readonly ExecutedStep[], beforeMs: number): rea
  * followed by the first few errors.
  */
 export function resultOf(
-  { first, executedSteps: executedSteps }: RunRecord,
+  { first, executedSteps }: RunRecord,
   columns: readonly Translations[],
-  lines: readonly Comparison[],
-  ifPassed: Translations,
+  comparisons: readonly Comparison[],
+  passClause: Translations,
 ): TabularResult {
-  if (lines.length === 0) return undecided(t`there was nothing to compare`)
+  if (comparisons.length === 0) return undecided(t`there was nothing to compare`)
   const table = {
     columns,
-    rows: lines.map(({ cells, nodeIds, error }) => ({ cells, nodeIds, isWrong: error !== null })),
+    rows: comparisons.map(({ cells, nodeIds, error }) => ({ cells, nodeIds, isWrong: error !== null })),
   }
-  const errors = lines.flatMap(({ atMs, error }) =>
+  const errors = comparisons.flatMap(({ atMs, error }) =>
     error === null ? [] : [{ atMs: atMs === undefined ? null : atMs - first.moment.atMs, text: error }],
   )
   const [{ text } = { text: null }] = errors
-  if (text === null) return { ...pass(ifPassed), table }
+  if (text === null) return { ...pass(passClause), table }
   // The record is altered after the run, so that step has no time.
-  const causes = causesOf(executedSteps, lines.find(({ error }) => error !== null)?.atMs ?? Infinity).map(
+  const causes = causesOf(executedSteps, comparisons.find(({ error }) => error !== null)?.atMs ?? Infinity).map(
     ({ step, atMs }) => ({ atMs: step.do === 'alter' ? null : atMs - first.moment.atMs, text: describeStep(step) }),
   )
   const steps = [...causes, ...errors.slice(0, REASON_ERRORS_MAX)].map((each) => ({

@@ -19,7 +19,9 @@ export interface InjectedLinkFault extends LinkEnds {
 
 /** The console's view of the cluster at one time. */
 export interface ConsoleSnapshot {
+  /** The members' raw responses to one poll. */
   readonly moment: ClusterMoment
+  /** What the console computed from them: topology, lag and health issues. */
   readonly derivation: ClusterDerivation
   readonly thresholds: Thresholds
   /** These four fields come from the supervisor, not from polling the members. */
@@ -49,6 +51,7 @@ export interface ExecutedStep {
   readonly atMs: number
   /** The id of the last event before it began. */
   readonly afterEvent: number
+  /** The error with which the console rejected the step; null if it did not. */
   readonly refusal: Failure | null
 }
 
@@ -110,9 +113,14 @@ export interface RealSide {
   /** From the last named checkpoint, or else the end of the run. */
   readonly moment: ClusterMoment
   readonly operations: readonly RealOperation[]
+  /** The tables of all checks. */
   readonly sheet: readonly Table[]
 }
 
+/**
+ * Copies `data` with `value` at the path. In a path, a string selects a field, and an object the list items that match
+ * it. Without a value, those items are removed.
+ */
 function replaceAt(data: unknown, [next, ...rest]: AlterStep['path'], value: AlterStep['value']): unknown {
   if (next === undefined) return value
   const fields = data as Readonly<Record<string, unknown>>
@@ -124,5 +132,6 @@ function replaceAt(data: unknown, [next, ...rest]: AlterStep['path'], value: Alt
   )
 }
 
+/** Returns a falsified copy of the record, to show that a check notices. */
 export const altered = (record: RunRecord, { path, value }: Pick<AlterStep, 'path' | 'value'>): RunRecord =>
   replaceAt(record, path, value) as RunRecord

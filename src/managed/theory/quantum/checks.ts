@@ -1,4 +1,8 @@
-/** Checks the three quantum experiments: BB84 key distribution, leader election with a W state, and teleportation. */
+/**
+ * Checks the three quantum experiments: BB84 key distribution, leader election with a W state, and teleportation.
+ *
+ * `pass` and `fail` take a clause (a phrase for the verdict's sentence) and the evidence.
+ */
 import { listed, t, type Translations } from '#core/base'
 import { findingOf } from '../checks'
 import { fail, pass, labels, trace, undecided, type CheckResult } from '../checks/observed'
@@ -22,6 +26,7 @@ function traceOf({ alice, eve, bob }: Photon, number: number): readonly Step[] {
   ]
 }
 
+/** Alice and Bob compare a sample of their bits. Too many errors reveal the eavesdropper Eve. */
 function sharesKey({ photons }: QuantumRecord): CheckResult {
   const { compared, errors, errorRate, keyBits, differing } = keyStatistics(photons)
   if (compared === 0) return undecided(t`no bits were compared`)
@@ -39,30 +44,33 @@ function sharesKey({ photons }: QuantumRecord): CheckResult {
   )
 }
 
+/** In each election exactly one member measures 1 and leads, and all win about equally often. */
 function electsOne({ elections }: QuantumRecord): CheckResult {
-  const all = elections.length
-  if (all === 0) return undecided(t`there was no election`)
+  const electionCount = elections.length
+  if (electionCount === 0) return undecided(t`there was no election`)
   const { wins, none, several, chiSquare } = electionStatistics(elections)
   if (none + several > 0) {
-    const at = elections.findIndex((leaders) => leaders.length !== 1)
-    const names = elections[at]?.map((member) => `n${member + 1}`) ?? []
+    const index = elections.findIndex((leaders) => leaders.length !== 1)
+    const names = elections[index]?.map((member) => `n${member + 1}`) ?? []
     return fail(
-      t`of ${all} elections, ${none} had no leader and ${several} had several`,
+      t`of ${electionCount} elections, ${none} had no leader and ${several} had several`,
       trace([
         names.length === 0
-          ? untimedStep(t`In election ${at + 1}, all members measure 0.`)
-          : untimedStep(t`In election ${at + 1}, ${allOf(names)} measure 1.`),
+          ? untimedStep(t`In election ${index + 1}, all members measure 0.`)
+          : untimedStep(t`In election ${index + 1}, ${allOf(names)} measure 1.`),
       ]),
     )
   }
   const chi = chiSquare.toFixed(1)
-  if (chiSquare <= CHI_SQUARE_MAX) return pass(t`each of ${all} elections had one leader, in fair shares (χ² = ${chi})`)
+  if (chiSquare <= CHI_SQUARE_MAX)
+    return pass(t`each of ${electionCount} elections had one leader, in fair shares (χ² = ${chi})`)
   return fail(
     t`the members do not win equally often (χ² = ${chi})`,
     trace([untimedStep(t`They won ${listed(wins.map(String))} times.`)]),
   )
 }
 
+/** Teleportation preserves more qubits than measuring them and preparing copies could. */
 function beatsCopying({ relay: { qubits, teleported, copied } }: QuantumRecord): CheckResult {
   if (qubits === 0) return undecided(t`no qubit was sent`)
   const fidelity = (teleported / qubits).toFixed(3)
@@ -76,6 +84,9 @@ function beatsCopying({ relay: { qubits, teleported, copied } }: QuantumRecord):
   )
 }
 
+/**
+ * One finding for each check, with its labels for passing and failing. 0 is the index of the only system under test.
+ */
 export const checkQuantum = (record: QuantumRecord): readonly Finding[] => [
   findingOf('shares-key', 0, sharesKey(record), labels(t`key kept`, t`key thrown away`)),
   findingOf('elects-one', 0, electsOne(record), labels(t`one leader, fairly`, t`election fails`)),

@@ -10,6 +10,7 @@ export interface QuantumSetup {
   /** The fraction of photons that Eve intercepts and resends, from 0 to 1. */
   readonly interceptedShare: number
   readonly elections: number
+  /** Whether the members' qubits are entangled in a W state, or independent. */
   readonly state: keyof typeof ELECTIONS
   readonly qubits: number
   /** The chance that the relay replaces a qubit by a random one. */
@@ -23,6 +24,7 @@ export interface Polarised {
 
 export interface Photon {
   readonly alice: Polarised
+  /** What the eavesdropper measured; null if she let the photon pass. */
   readonly eve: Polarised | null
   readonly bob: Polarised
   /** `dropped`: the bases differ. `compared`: Alice and Bob disclose the bit, to estimate the error rate. */
@@ -61,6 +63,7 @@ function sendPhoton(random: Random, interceptedShare: number): Photon {
   return { alice, eve, bob, use: alice.axis === bob.axis ? pick(random, ['compared', 'key'] as const) : 'dropped' }
 }
 
+/** Samples a joint measurement, and returns the members that saw 1. Bit i of an index of `chances` is member i. */
 function elect(random: Random, chances: readonly number[]): readonly number[] {
   let draw = random.next()
   const result = chances.findIndex((chance) => (draw -= chance) < 0)

@@ -9,6 +9,7 @@ export const CLASSICAL_FIDELITY = 2 / 3
 
 export const isWrong = ({ alice, bob }: Photon): boolean => alice.bit !== bob.bit
 
+/** `errors` counts the mismatches in the bits that Alice and Bob compare publicly, `differing` those in the key. */
 export function keyStatistics(photons: readonly Photon[]) {
   const [compared = [], key = []] = (['compared', 'key'] as const).map((wanted) =>
     photons.filter(({ use }) => use === wanted),
@@ -23,6 +24,7 @@ export function keyStatistics(photons: readonly Photon[]) {
   }
 }
 
+/** `none` and `several` count elections without a single leader. `chiSquare` tests the wins for uniformity. */
 export function electionStatistics(elections: QuantumRecord['elections']) {
   const wins = Array.from(
     { length: MEMBERS },

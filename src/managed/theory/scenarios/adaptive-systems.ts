@@ -1,4 +1,8 @@
-/** Theory scenario: an adaptive failure detector stays accurate on a noisy link, where a fixed timeout does not. */
+/**
+ * Theory scenario: an adaptive failure detector stays accurate on a noisy link, where a fixed timeout does not.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 

@@ -1,4 +1,8 @@
-/** Theory scenario: comparing replicas' metrics finds a faulty member, as long as the majority is healthy. */
+/**
+ * Theory scenario: comparing replicas' metrics finds a faulty member, as long as the majority is healthy.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -43,6 +47,7 @@ export default {
   holds: { says: t`The member that the plan struck is first in “what changed first”.` },
   breaks: {
     without: 'struck',
+    // The removed assumption's name in the verdict.
     called: t`Only a minority is faulty`,
     settings: { struck: 3 },
     runsMax: 1,

@@ -1,4 +1,9 @@
-/** Theory scenario: four PBFT replicas agree despite one Byzantine member, but not despite two. */
+/**
+ * Theory scenario: four PBFT replicas agree despite one Byzantine member, but not despite two.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -38,6 +43,7 @@ export default {
             cases: {
               1: [{ node: 'n1', kind: 'liar', behaviour: 'equivocate', fromMs: 0, untilMs: 6_000 }],
               2: [
+                // Twins: two copies of a member run under one identity, and each talks to one of `halves`.
                 { node: 'n1', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] },
                 { node: 'n2', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] },
               ],
@@ -65,6 +71,7 @@ export default {
     without: 'liars',
     settings: { liars: 2 },
     runsMax: 50,
+    // The removed assumption's name in the verdict.
     called: t`At most f of 3f + 1 replicas lie`,
     says: t`With two liars there are two truths.`,
   },

@@ -1,4 +1,9 @@
-/** Theory scenario (CAP): in a partition, Raft gives up availability, and a multi-primary register consistency. */
+/**
+ * Theory scenario (CAP): in a partition, Raft gives up availability, and a multi-primary register consistency.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` seeks a counterexample.
+ * Each of `sides` is a cluster, and `story` is its script. `patienceMs` is the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { ScriptedScenario } from '../../sim'
 import type { ProcessStep } from '../processes/plan'
@@ -157,6 +162,7 @@ export default {
   ],
   runs: {
     kind: 'simulation',
+    // The statement holds if no cluster passes all three checks.
     claim: 'never-all',
     checks: [{ name: 'linearizable', mayBeSilent: true }, { name: 'available' }, { name: 'partitioned' }],
     sides: [
@@ -164,6 +170,7 @@ export default {
       { title: GOSSIP, story: { ...SCRIPT, protocol: 'multi-primary' } },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     checks: [{ name: 'linearizable', mayBeSilent: true }, { name: 'available' }, { name: 'partitioned' }],
     sides: [
@@ -179,6 +186,7 @@ export default {
   breaks: {
     says: t`A search for a run that is consistent and available during a cut finds none.`,
     runsMax: 1_000,
+    // Each run sets these switches at random, and tries one cluster of `among`.
     draws: ['majority'],
     among: [
       { title: RAFT, story: { ...PROOF, protocol: 'raft' } },

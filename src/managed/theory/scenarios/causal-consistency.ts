@@ -1,4 +1,9 @@
-/** Theory scenario: a causal read never shows an effect without its cause, but an eventual read can. */
+/**
+ * Theory scenario: a causal read never shows an effect without its cause, but an eventual read can.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -87,6 +92,7 @@ export default {
       },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     checks: [{ name: 'causal' }],
     sides: [

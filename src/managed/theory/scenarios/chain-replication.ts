@@ -1,4 +1,9 @@
-/** Theory scenario: chain replication is linearizable with reads at the tail, but not with reads in the middle. */
+/**
+ * Theory scenario: chain replication is linearizable with reads at the tail, but not with reads in the middle.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 

@@ -1,4 +1,9 @@
-/** Theory scenario: consistent hashing balances load and moves few keys, unless all keys share one hash tag. */
+/**
+ * Theory scenario: consistent hashing balances load and moves few keys, unless all keys share one hash tag.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -48,6 +53,7 @@ export default {
       workload: {
         clients: 2,
         thinkMs: 50,
+        // Clients only read the preloaded (`filled`) keys.
         mix: { filled: 1 },
         filled: { keys: 10_000, prefix: { $: 'spread', on: 'user/', off: '{sale}/' } },
       },
@@ -60,6 +66,7 @@ export default {
           $: 'crash',
           on: {
             kind: 'crash',
+            // The target. From `atMs` on, the fault waits for the protocol step `after`.
             whom: { group: 'source', who: 'leader' },
             atMs: 2_200,
             untilMs: 3_200,

@@ -1,4 +1,11 @@
-/** Theory scenario: Raft loses no acknowledged write in crashes, unless a disk acknowledges flushes falsely. */
+/**
+ * Theory scenario: Raft loses no acknowledged write in crashes, unless a disk acknowledges flushes falsely.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
+ * the clients' timeout. `#` in a key is the client's round number. A `look` step waits for its conditions, then saves a
+ * checkpoint. `whole`: all members and links are up. `led`: there is a leader.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -65,6 +72,7 @@ export default {
       },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     needs: { honestDisk: true },
     checks: [{ name: 'nothing-lost' }, { name: 'progress', look: 'minority', untilLook: 'back' }],

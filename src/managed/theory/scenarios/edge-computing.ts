@@ -1,4 +1,8 @@
-/** Theory scenario: store and forward preserves an edge site's history, as long as the buffer outlasts the outage. */
+/**
+ * Theory scenario: store and forward preserves an edge site's history, as long as the buffer outlasts the outage.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -54,6 +58,7 @@ export default {
   holds: { says: t`The site alerts during the cut. Afterwards the centre has the whole history, once and in order.` },
   breaks: {
     without: 'buffer',
+    // The removed assumption's name in the verdict.
     called: t`The buffer outlasts the outage`,
     settings: { buffer: 4 },
     runsMax: 1,

@@ -1,4 +1,10 @@
-/** Theory scenario: multi-primary replicas converge after writes stop, provided that every partition heals. */
+/**
+ * Theory scenario: multi-primary replicas converge after writes stop, provided that every partition heals.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. A `look` step
+ * waits for its conditions, then saves a checkpoint. `level`: all members hold the same data.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -94,6 +100,7 @@ export default {
       },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     checks: [{ name: 'converged' }],
     sides: [

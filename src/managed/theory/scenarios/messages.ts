@@ -1,4 +1,9 @@
-/** Theory scenario on real processes: sequence numbers reveal lost and duplicated messages on each link. */
+/**
+ * Theory scenario on real processes: sequence numbers reveal lost and duplicated messages on each link.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ * A `look` step waits for its conditions, then saves a checkpoint.
+ */
 import { t } from '#core/base'
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'

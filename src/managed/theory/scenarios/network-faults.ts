@@ -1,4 +1,10 @@
-/** Theory scenario: Raft stays linearizable under partitions, loss and delay, and quorums with R = W = 1 do not. */
+/**
+ * Theory scenario: Raft stays linearizable under partitions, loss and delay, and quorums with R = W = 1 do not.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
+ * the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -87,6 +93,7 @@ export default {
       },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     checks: [{ name: 'linearizable' }],
     sides: [

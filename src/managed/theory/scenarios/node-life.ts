@@ -1,4 +1,9 @@
-/** Theory scenario on real processes: members are validated, and each state transition is legal and has a cause. */
+/**
+ * Theory scenario on real processes: members are validated, and each state transition is legal and has a cause.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ * A `look` step waits for its conditions, then saves a checkpoint. `whole`: all members and links are up.
+ */
 import { t } from '#core/base'
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
@@ -41,6 +46,7 @@ export default {
       {
         ...RAFT_OF_THREE,
         steps: [
+          // Attempts to add an invalid member.
           { do: 'offer', flaw: 'id' },
           { do: 'offer', flaw: 'address' },
           { do: 'offer', flaw: 'port' },

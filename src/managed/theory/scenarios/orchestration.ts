@@ -1,4 +1,9 @@
-/** Theory scenario on real processes: a rolling restart fails no write, whereas restarting all members at once does. */
+/**
+ * Theory scenario on real processes: a rolling restart fails no write, whereas restarting all members at once does.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ * A `look` step waits for its conditions, then saves a checkpoint. `whole`: all members and links are up.
+ */
 import { t } from '#core/base'
 import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
@@ -41,6 +46,7 @@ export default {
       {
         ...RAFT_OF_THREE,
         steps: [
+          // A client writes throughout. `raise-option` changes an option that needs a restart.
           { do: 'write-on' },
           { $: 'inTurn', off: { do: 'stop-all' } },
           { do: 'raise-option' },

@@ -1,4 +1,9 @@
-/** Theory scenario: Paxos chooses one value for each slot, unless an acceptor loses its durable state. */
+/**
+ * Theory scenario: Paxos chooses one value for each slot, unless an acceptor loses its durable state.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 

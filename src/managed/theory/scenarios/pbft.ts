@@ -1,4 +1,10 @@
-/** Theory scenario: PBFT's phases and view change give consistent replies with f Byzantine replicas, but not f + 1. */
+/**
+ * Theory scenario: PBFT's phases and view change give consistent replies with f Byzantine replicas, but not f + 1.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
+ * the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -50,6 +56,7 @@ export default {
             $: 'fewLiars',
             on: [{ $: 'mute', on: { node: 'n1', kind: 'liar', behaviour: 'silent', fromMs: 1_200, untilMs: 6_000 } }],
             off: [
+              // Twins: two copies of a member run under one identity, and each talks to one of `halves`.
               { node: 'n1', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] },
               { node: 'n2', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] },
             ],

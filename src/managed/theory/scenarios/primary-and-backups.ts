@@ -1,4 +1,10 @@
-/** Theory scenario: synchronous backups survive the primary's loss, whereas asynchronous ones lose their lag. */
+/**
+ * Theory scenario: synchronous backups survive the primary's loss, whereas asynchronous ones lose their lag.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `#` in a key is
+ * the client's round number.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -38,6 +44,7 @@ export default {
   ],
   runs: {
     kind: 'simulation',
+    // Reads n1's lag just before its disk is lost.
     checks: [{ name: 'nothing-lost', node: 'n1', lookAtMs: 2_999 }],
     sides: [
       {

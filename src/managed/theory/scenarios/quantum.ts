@@ -1,4 +1,8 @@
-/** Theory scenario: quantum key distribution (BB84), leader election, teleportation and post-quantum TLS. */
+/**
+ * Theory scenario: quantum key distribution (BB84), leader election, teleportation and post-quantum TLS.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -71,6 +75,7 @@ export default {
   holds: { says: t`Both keys are equal, each election has one leader, and each qubit arrives as it was.` },
   breaks: {
     without: 'intercepted',
+    // The removed assumption's name in the verdict.
     called: t`Nobody measures the photons on their way`,
     settings: { intercepted: 100 },
     runsMax: 3,

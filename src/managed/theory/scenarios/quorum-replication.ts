@@ -1,4 +1,9 @@
-/** Theory scenario: with R + W > N reads see every completed write, and with write-back they are linearizable. */
+/**
+ * Theory scenario: with R + W > N reads see every completed write, and with write-back they are linearizable.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { asTranslations, t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -60,6 +65,7 @@ export default {
             {
               kind: 'late',
               from: 'n1',
+              // The messages that carry a value. `has` is the reply to a read.
               messages: ['store', 'repair', 'hint', 'has'],
               byMs: 150,
               atMs: 0,
@@ -100,6 +106,7 @@ export default {
     without: 'r',
     settings: { r: 1, w: 1 },
     runsMax: 50,
+    // The removed assumption's name in the verdict.
     called: asTranslations('R + W > N'),
     says: t`With R + W ≤ N a read misses a finished write.`,
   },

@@ -1,4 +1,10 @@
-/** Theory scenario: Raft's elections and logs are safe with any clocks, but its leases need bounded clock drift. */
+/**
+ * Theory scenario: Raft's elections and logs are safe with any clocks, but its leases need bounded clock drift.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
+ * the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -102,6 +108,7 @@ export default {
     without: 'clock',
     settings: { clock: 20 },
     runsMax: 50,
+    // The removed assumption's name in the verdict.
     called: t`Clocks drift no more than the lease allows for`,
     says: t`A leader with a slow clock trusts its lease too long: two lead at once.`,
   },

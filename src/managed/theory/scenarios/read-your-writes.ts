@@ -1,4 +1,9 @@
-/** Theory scenario: a session token lets a client read its own writes at any replica. */
+/**
+ * Theory scenario: a session token lets a client read its own writes at any replica.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -57,6 +62,7 @@ export default {
       },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     checks: [{ name: 'read-your-writes' }],
     sides: [

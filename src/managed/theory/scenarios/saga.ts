@@ -1,4 +1,9 @@
-/** Theory scenario: a saga completes or is compensated in reverse order, but is not isolated from readers. */
+/**
+ * Theory scenario: a saga completes or is compensated in reverse order, but is not isolated from readers.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. `patienceMs` is the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -60,6 +65,7 @@ export default {
           $: 'crash',
           on: {
             kind: 'crash',
+            // The target. From `atMs` on, the fault waits for the protocol step `after`.
             whom: { group: 'coordinator', who: 'leader' },
             atMs: 3_000,
             untilMs: 4_000,
@@ -67,6 +73,7 @@ export default {
           },
         },
       ],
+      // `asks` is the operation. `is` marks setup (`first`), intermediate reads (`between`) and final reads (`last`).
       requests: [
         {
           $: 'soldOut',

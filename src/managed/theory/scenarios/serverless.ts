@@ -1,4 +1,8 @@
-/** Theory scenario: a function scales from zero and back, and handles every event if interrupted runs are retried. */
+/**
+ * Theory scenario: a function scales from zero and back, and handles every event if interrupted runs are retried.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ */
 import { bySurface, t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -45,6 +49,7 @@ export default {
   },
   breaks: {
     without: 'retry',
+    // The removed assumption's name in the verdict.
     called: t`Interrupted events are retried`,
     settings: { retry: false },
     runsMax: 1,

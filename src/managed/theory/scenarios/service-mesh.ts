@@ -1,4 +1,8 @@
-/** Theory scenario: a mesh proxy authenticates and authorises callers, splits traffic and renews certificates. */
+/**
+ * Theory scenario: a mesh proxy authenticates and authorises callers, splits traffic and renews certificates.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 

@@ -1,4 +1,9 @@
-/** Theory scenario: strong reads are linearizable at every Raft member, whereas eventual reads can be stale. */
+/**
+ * Theory scenario: strong reads are linearizable at every Raft member, whereas eventual reads can be stale.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -83,6 +88,7 @@ export default {
       },
     ],
   },
+  // The same demonstration on real processes. An `ask` step is a client request.
   real: {
     checks: [{ name: 'linearizable' }],
     sides: [

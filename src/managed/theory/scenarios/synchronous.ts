@@ -1,4 +1,9 @@
-/** Theory scenario: a timeout is a perfect failure detector only if message delays are bounded. */
+/**
+ * Theory scenario: a timeout is a perfect failure detector only if message delays are bounded.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ * Each of `sides` is a cluster, and `story` is its script.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 

@@ -1,4 +1,9 @@
-/** Theory scenario: three-phase commit does not block on a coordinator's crash, but loses atomicity in a partition. */
+/**
+ * Theory scenario: three-phase commit does not block on a coordinator's crash, but loses atomicity in a partition.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. `patienceMs` is the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -73,6 +78,7 @@ export default {
       faults: [
         {
           kind: 'crash',
+          // The target. From `atMs` on, the fault waits for the protocol step `after`.
           whom: { group: 'coordinator', who: 'majority' },
           atMs: 2_500,
           untilMs: 14_500,
@@ -90,6 +96,7 @@ export default {
           },
         },
       ],
+      // `asks` is the operation. `is` marks setup (`first`), intermediate reads (`between`) and final reads (`last`).
       requests: [
         {
           label: t`Give Ann 100`,

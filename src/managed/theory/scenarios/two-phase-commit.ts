@@ -1,4 +1,9 @@
-/** Theory scenario: two-phase commit blocks without its coordinator, and is atomic only if the decision is durable. */
+/**
+ * Theory scenario: two-phase commit blocks without its coordinator, and is atomic only if the decision is durable.
+ *
+ * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
+ * (`search`); `breaks` removes one assumption. `patienceMs` is the clients' timeout.
+ */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'
 
@@ -65,6 +70,7 @@ export default {
       faults: [
         {
           kind: 'crash',
+          // The target. From `atMs` on, the fault waits for the protocol step `after`.
           whom: { group: 'coordinator', who: 'majority' },
           atMs: 2_500,
           untilMs: { $: 'downMs', plus: 2_500 },
@@ -88,6 +94,7 @@ export default {
           after: { step: 'resolve' },
         },
       ],
+      // `asks` is the operation. `is` marks setup (`first`), intermediate reads (`between`) and final reads (`last`).
       requests: [
         {
           label: t`Give Ann 100`,

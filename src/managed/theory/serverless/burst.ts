@@ -6,13 +6,15 @@ import { Backlog, backoffMs, type BacklogItem } from '#core/backlog'
 import { seededRandom } from '#core/base'
 
 export interface BurstSetup {
+  /** The maximum number of concurrent instances. */
   readonly limit: number
   /** What becomes of an event whose run is interrupted. */
   readonly interrupted: 'retried' | 'dropped'
 }
 
+/** One invocation of the function. It is incomplete if the crash interrupted it. */
 export interface BurstRun {
-  /** From 1. */
+  /** The event's number, from 1. */
   readonly event: number
   readonly fromMs: number
   readonly toMs: number
@@ -31,6 +33,7 @@ export interface BurstRecord {
 export const [EVENTS, STEP_MS, CRASH_AT_MS] = [1_000, 50, 6_000]
 const ARRIVAL = { fromMs: 2_000, perStep: 20 }
 const RUN_STEPS = { least: 2, most: 8 }
+/** How long the recording continues after the last work. */
 const IDLE_MS = 3_000
 
 type Item = BacklogItem & { readonly event: number }
@@ -51,6 +54,8 @@ export function runBurst({ limit, interrupted }: BurstSetup, seed: number): Burs
     }
     for (let i = 0; i < ARRIVAL.perStep && nowMs >= ARRIVAL.fromMs && arrived < EVENTS; i += 1) {
       arrived += 1
+      // The backlog is a work queue that limits concurrency for each owner, and runs each lane serially. Here there is
+      // one owner, and each event has its own lane.
       backlog.add({ owner: '', lane: String(arrived), dueMs: 0, event: arrived })
     }
     for (let item; (item = backlog.take(nowMs, { overall: limit, of: () => limit }));)

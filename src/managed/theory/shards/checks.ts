@@ -1,4 +1,13 @@
-/** The checks of the theory scenarios on sharded clusters: consistent hashing, atomic commit and sagas. */
+/**
+ * The checks of the theory scenarios on sharded clusters: consistent hashing, atomic commit and sagas.
+ *
+ * - A group is a replica group that owns some of the keys. A frame is a sample of the cluster; it is quiescent if no
+ *   keys are moving.
+ * - A scripted request's `is` gives its role: `first` writes the initial state, `last` reads the final state, and
+ *   `between` reads earlier. The transfers and sagas under test have none.
+ * - A recorded step's `is` gives its kind: `outcome` is a commit or abort, `do` a saga's step, `undo` a compensation.
+ * - `pass` and `fail` take a clause (a phrase for the verdict's sentence) and the evidence.
+ */
 import { listed, t } from '#core/base'
 import { isUnfinished } from '#core/observation/slots'
 import { findingOf } from '../checks'
@@ -18,7 +27,8 @@ const heldMs = ({ fromMs, untilMs }: Lock, { durationMs }: ShardRecording): numb
 const responseStep = ({ answeredAtMs, label, answer }: ShardRecording['requests'][number]): Step =>
   step(answeredAtMs, t`${label}: ${answer}.`)
 
-function evenLoad({ quiescentFrames }: ShardRecording, times: number): CheckResult {
+/** No group holds more than `factor` times the mean number of keys. */
+function evenLoad({ quiescentFrames }: ShardRecording, factor: number): CheckResult {
   const loads = quiescentFrames.flatMap(({ atMs, groups }) => {
     const all = sum(groups.map(({ keys }) => keys))
     return all === 0
@@ -32,40 +42,44 @@ function evenLoad({ quiescentFrames }: ShardRecording, times: number): CheckResu
           ratio: (keys * groups.length) / all,
         }))
   })
-  const over = loads.find(({ ratio }) => ratio > times)
+  const excess = loads.find(({ ratio }) => ratio > factor)
   if (loads.length === 0) return undecided(t`the groups hold no keys`)
-  if (over === undefined) {
+  if (excess === undefined) {
     const most = Math.max(...loads.map(({ ratio }) => ratio)).toFixed(2)
     return pass(t`before and after each change, no group holds over ${most} times the mean`)
   }
   const [keys, all, mean, ratio] = [
-    formatCount(over.keys),
-    formatCount(over.all),
-    formatCount(over.all / over.groups),
-    over.ratio.toFixed(1),
+    formatCount(excess.keys),
+    formatCount(excess.all),
+    formatCount(excess.all / excess.groups),
+    excess.ratio.toFixed(1),
   ]
   return fail(
-    t`group ${over.id} holds ${keys} of ${all} keys, ${ratio} times the mean`,
+    t`group ${excess.id} holds ${keys} of ${all} keys, ${ratio} times the mean`,
     trace([
-      step(over.atMs, t`${over.groups} groups should hold about ${mean} keys each. Group ${over.id} holds ${keys}.`),
+      step(
+        excess.atMs,
+        t`${excess.groups} groups should hold about ${mean} keys each. Group ${excess.id} holds ${keys}.`,
+      ),
     ]),
   )
 }
 
-function fewMoves({ resizes, frames }: ShardRecording, times: number): CheckResult {
+/** Resizing `from` one number of groups `to` another moves at most `factor` · K/N of the K keys. */
+function fewMoves({ resizes, frames }: ShardRecording, factor: number): CheckResult {
   if (frames.at(-1)?.moves.some(isUnfinished) === true) return undecided(t`a move has not ended`)
   if (resizes.length === 0) return undecided(t`no group was added or removed`)
-  const over = resizes.find(({ from, to, keys, moved }) => moved > (times * keys) / Math.max(from, to))
+  const excess = resizes.find(({ from, to, keys, moved }) => moved > (factor * keys) / Math.max(from, to))
   const clause = listed(
-    (over ? [over] : resizes).map(
+    (excess ? [excess] : resizes).map(
       ({ from, to, moved, movedByModulo }) =>
         t`from ${from} to ${to} groups ${formatCount(moved)} keys move (modulo N: ${formatCount(movedByModulo)})`,
     ),
     'phrases',
   )
-  if (over === undefined) return pass(clause)
-  const bound = formatCount((times * over.keys) / Math.max(over.from, over.to))
-  return fail(clause, trace([step(over.fromMs, t`At most ${times} K/N = ${bound} keys should move.`)]))
+  if (excess === undefined) return pass(clause)
+  const bound = formatCount((factor * excess.keys) / Math.max(excess.from, excess.to))
+  return fail(clause, trace([step(excess.fromMs, t`At most ${factor} K/N = ${bound} keys should move.`)]))
 }
 
 function noReadMisses({ violations, answered }: ShardRecording): CheckResult {
@@ -77,25 +91,30 @@ function noReadMisses({ violations, answered }: ShardRecording): CheckResult {
     : pass(t`none of ${formatCount(answered)} reads misses its key`)
 }
 
-function allOrNone(recording: ShardRecording, wanted: number): CheckResult {
+/** Atomicity: no transaction both committed and aborted (`mixed`), and the final balances add up to `expected`. */
+function allOrNone(recording: ShardRecording, expected: number): CheckResult {
   const { committed, aborted, mixed } = recording.transactions
-  const last = recording.requests.filter(({ is }) => is === 'last')
-  if (committed + aborted + mixed === 0 || last.length === 0 || last.some(({ values }) => values.length === 0))
+  const finalReads = recording.requests.filter(({ is }) => is === 'last')
+  if (
+    committed + aborted + mixed === 0 ||
+    finalReads.length === 0 ||
+    finalReads.some(({ values }) => values.length === 0)
+  )
     return undecided(t`the accounts could not be read after a transfer`)
   if (mixed === 0 && recording.requests.some(({ is, outcome }) => is === 'first' && outcome !== 'committed'))
     return undecided(t`the accounts were not filled for certain`)
-  const total = sum(last.map(({ values }) => Number(values[0])))
-  if (mixed > 0 || total !== wanted) {
+  const total = sum(finalReads.map(({ values }) => Number(values[0])))
+  if (mixed > 0 || total !== expected) {
     const balances = listed(
-      last.map(({ answer }) => answer),
+      finalReads.map(({ answer }) => answer),
       'phrases',
     )
     const sinceMs = recording.requests.findLast(({ is }) => is === undefined)?.askedAtMs ?? 0
     return fail(
-      t`a transfer is half done: ${balances}, which makes ${total} and should make ${wanted}`,
+      t`a transfer is half done: ${balances}, which makes ${total} and should make ${expected}`,
       lastSteps([
         ...recording.steps.filter(({ is, atMs }) => (is === 'fault' || is === 'outcome') && atMs >= sinceMs),
-        step(Math.max(...last.map(({ answeredAtMs }) => answeredAtMs)), t`Clients read ${balances}.`),
+        step(Math.max(...finalReads.map(({ answeredAtMs }) => answeredAtMs)), t`Clients read ${balances}.`),
       ]),
     )
   }
@@ -105,7 +124,7 @@ function allOrNone(recording: ShardRecording, wanted: number): CheckResult {
   )
 }
 
-/** A group that is down itself cannot unlock, so only the locks of the others count. */
+/** No lock lasts longer than `withinMs`. A group that is down cannot unlock, so its locks do not count. */
 function neverBlocks(recording: ShardRecording, withinMs: number): CheckResult {
   const isDown = ({ group, fromMs, untilMs }: Lock): boolean =>
     recording.outages.some(
@@ -127,28 +146,29 @@ function neverBlocks(recording: ShardRecording, withinMs: number): CheckResult {
   )
 }
 
+/** The saga either wrote all its keys, or compensated its steps in reverse order and left none. */
 function doneOrUndone({ requests, steps }: ShardRecording): CheckResult {
   const saga = requests.find(({ outcome }) => outcome === 'done' || outcome === 'undone')
-  const last = requests.find(
+  const finalRead = requests.find(
     ({ is, values, askedAtMs }) => is === 'last' && values.length > 0 && askedAtMs >= (saga?.answeredAtMs ?? 0),
   )
-  if (saga === undefined || last === undefined)
+  if (saga === undefined || finalRead === undefined)
     return undecided(t`the saga has not ended, or its keys could not be read`)
-  const [done = [], undone = []] = (['do', 'undo'] as const).map((wanted) =>
-    steps.filter(({ is }) => is === wanted).map(({ keys }) => keys.join()),
+  const [done = [], undone = []] = (['do', 'undo'] as const).map((expected) =>
+    steps.filter(({ is }) => is === expected).map(({ keys }) => keys.join()),
   )
-  if (saga.outcome === 'done' && undone.length === 0 && !last.values.includes(null))
+  if (saga.outcome === 'done' && undone.length === 0 && !finalRead.values.includes(null))
     return pass(t`all ${done.length} steps of the saga are done`)
   if (
     saga.outcome === 'undone' &&
     undone.join(' ') === done.toReversed().join(' ') &&
-    last.values.every((value) => value === null)
+    finalRead.values.every((value) => value === null)
   ) {
     return pass(t`the saga undoes its ${done.length} finished steps in reverse order, and leaves nothing`)
   }
   return fail(
     t`the saga is neither done nor undone in reverse order`,
-    lastSteps([...steps.filter(({ is }) => is === 'do' || is === 'undo'), responseStep(last)]),
+    lastSteps([...steps.filter(({ is }) => is === 'do' || is === 'undo'), responseStep(finalRead)]),
   )
 }
 

@@ -1,4 +1,10 @@
-/** Runs a theory scenario's script on a simulated sharded cluster, and records it for the checks and for playback. */
+/**
+ * Runs a theory scenario's script on a simulated sharded cluster, and records it for the checks and for playback.
+ *
+ * Keys hash to slots, and the slot table assigns slots to replica groups. `table.plan` is the table's latest
+ * rebalancing; any other `plan` is the simulation's input, which `calmPlan` builds with no random faults. A frame is
+ * the cluster's state at one time, `figures` are the simulator's metrics, and `filled` describes the preloaded keys.
+ */
 import { present, utf8Encode } from '#core/base'
 import { derive, type ShardCondition } from '#core/observe'
 import { isPlanRunning } from '../../core/shards'
@@ -23,7 +29,8 @@ interface Sample {
   readonly figures: ShardRunMetrics
 }
 
-const scriptedOf = ({ atMs, after, asks }: ShardRequest): Scripted => ({
+/** `asks` is the operation, and `after` a protocol step that it waits for. */
+const toSimulatorRequest = ({ atMs, after, asks }: ShardRequest): Scripted => ({
   atMs,
   ...(after && { after }),
   ...('key' in asks ? asks : { kind: asks.kind, text: JSON.stringify(asks.body) }),
@@ -34,6 +41,7 @@ function sampleOf(simulation: ShardSimulation): Sample {
   const { figures } = simulation.report()
   // Deriving costs more than the run, and only transactions and sagas need it.
   const derived = simulation.plan.workload.script.length > 0 ? derive(simulation.moment(), atMs).shards : undefined
+  // `going`: the group has a leader. By `STARTED_MS`, each initial group should have one.
   const stateOf = (id: number, slots: string): ShardCondition =>
     simulation.isLed(id) ? 'going' : slots === '' || atMs < STARTED_MS ? 'starting' : 'leaderless'
   const groups = figures.table.groups.map(({ id, slots }) => ({
@@ -54,7 +62,10 @@ function sampleOf(simulation: ShardSimulation): Sample {
   }
 }
 
-/** Assumes that a group has one prepared transaction at a time, as it does in these scenarios. */
+/**
+ * Each span from a group's prepare to its commit or abort. Assumes that a group has one prepared transaction at a time,
+ * as it does in these scenarios.
+ */
 function locksOf(events: readonly ShardEvent[]): readonly Lock[] {
   return events.flatMap(({ step, group, atMs }, at) => {
     if (step !== 'prepare' || group === undefined) return []
@@ -63,6 +74,7 @@ function locksOf(events: readonly ShardEvent[]): readonly Lock[] {
   })
 }
 
+/** The spans in which a group is down or cut off. A single member's fault or a false flush causes no outage. */
 function outagesOf(events: readonly ShardEvent[]): ShardRecording['outages'] {
   return events.flatMap(({ kind, fault, group, atMs }) => {
     if (
@@ -85,10 +97,11 @@ function outagesOf(events: readonly ShardEvent[]): ShardRecording['outages'] {
   })
 }
 
+/** Counts the keys moved between quiescent samples, and those that hashing modulo N would have moved. */
 function resizesOf(quiescent: readonly Sample[], { workload: { filled } }: ShardPlan): readonly Resize[] {
   const hashes = Array.from({ length: filled.keys }, (_, at) => murmur3(utf8Encode(`${filled.prefix}${at}`)))
   return quiescent.slice(1).map((after, at) => {
-    const before = present(quiescent[at], 'a change has a rest before it')
+    const before = present(quiescent[at], 'a quiescent sample precedes each resize')
     const [from, to] = [before.frame.groups.length, after.frame.groups.length]
     return {
       fromMs: before.frame.atMs,
@@ -113,14 +126,16 @@ export function recordRun(
 ): ShardRecording {
   const plan = calmPlan('transactions', seed, {
     ...overrides,
-    workload: { ...overrides.workload, script: requests.map(scriptedOf) },
+    workload: { ...overrides.workload, script: requests.map(toSimulatorRequest) },
   })
   const events: ShardEvent[] = []
-  let dueMs = 0
+  let nextFrameMs = 0
   const onEvent = (event: ShardEvent): void => {
     events.push(event)
-    if (stepOf(event) !== null || event.step === 'saga-note' || event.step === 'finish') dueMs = 0
+    // Take a frame at once after a displayed event, a saga's progress record, or the end of a move.
+    if (stepOf(event) !== null || event.step === 'saga-note' || event.step === 'finish') nextFrameMs = 0
   }
+  // `isGoingOn`: continue after an invariant violation.
   const simulation = new ShardSimulation(plan, { onEvent, isGoingOn: true })
   const samples: Sample[] = []
   const isOver = (): boolean =>
@@ -128,18 +143,19 @@ export function recordRun(
     simulation.nowMs >= plan.durationMs &&
     !samples.slice(-1).some((sample) => isPlanRunning(sample.figures.table))
   do {
-    if (simulation.nowMs < dueMs) continue
+    if (simulation.nowMs < nextFrameMs) continue
     samples.push(sampleOf(simulation))
-    dueMs = simulation.nowMs + FRAME_EVERY_MS
+    nextFrameMs = simulation.nowMs + FRAME_EVERY_MS
   } while (!isOver() && simulation.step())
   samples.push(sampleOf(simulation))
   const { figures, violations, counts } = simulation.report()
+  // The last sample before each new rebalancing, and the final one.
   const quiescent = samples.filter(
     (sample, at) => sample.figures.table.plan.id !== samples[at + 1]?.figures.table.plan.id,
   )
-  const isFilled = ({ groups }: ShardFrame): boolean =>
+  const isPreloaded = ({ groups }: ShardFrame): boolean =>
     groups.reduce((sum, { keys }) => sum + keys, 0) >= plan.workload.filled.keys
-  // The checks must know if a final read got no response.
+  // The checks must know if a final read got no response. `at` is a request's index in the script.
   const unanswered = requests.flatMap(({ is, atMs }, at) =>
     is === 'last' && !figures.answers.some((answer) => answer.at === at)
       ? [{ at, askedAtMs: atMs, answeredAtMs: simulation.nowMs, outcome: 'unknown', values: [] }]
@@ -153,7 +169,7 @@ export function recordRun(
     locks: locksOf(events),
     outages: outagesOf(events),
     resizes: resizesOf(quiescent, plan),
-    quiescentFrames: quiescent.map(({ frame }) => frame).filter(isFilled),
+    quiescentFrames: quiescent.map(({ frame }) => frame).filter(isPreloaded),
     transactions: figures.transactions,
     answered: counts.operationsOk,
     violations,

@@ -1,4 +1,9 @@
-/** Describes a simulated sharded cluster's events and responses, for the theory scenarios. */
+/**
+ * Describes a simulated sharded cluster's events and responses, for the theory scenarios.
+ *
+ * An event is the start (`fault`) or end (`healed`) of a fault, or a protocol `step` that a replica group applied. A
+ * `RecordedStep` is a line of the displayed timeline, and `is` is its category.
+ */
 import { listed, t, type Translations } from '#core/base'
 import type { ScriptResult, ShardEvent } from '../../sim'
 import type { ShardRecording, ShardRequest } from './types'
@@ -66,6 +71,7 @@ const OUTCOMES: Readonly<Record<string, Translations>> = {
   locked: t`refused: locked`,
 }
 
+/** Lists the values read, or else names the outcome. `asks` is the requested operation. */
 export function describeResponse({ outcome, values }: ScriptResult, { asks }: ShardRequest): Translations {
   if (values.length === 0) return OUTCOMES[outcome] ?? t`failed (${outcome})`
   const keys = 'key' in asks ? [asks.key] : (asks.body.read ?? [])

@@ -1,4 +1,8 @@
-/** The script of a theory scenario on a sharded cluster, and the recording of its run. Both are plain data. */
+/**
+ * The script of a theory scenario on a sharded cluster, and the recording of its run. Both are plain data.
+ *
+ * Keys hash to slots, each replica group owns some slots, and a move transfers slots between groups.
+ */
 import type { Translations } from '#core/base'
 import type { Move, SagaSummary } from '#core/observation'
 import type { ShardGroup, TransactionInDoubt } from '#core/observe'
@@ -12,6 +16,7 @@ export interface ShardRequest {
   readonly label: Translations
   readonly is?: 'first' | 'last' | 'between'
   readonly atMs: number
+  /** Delays the request until a member applies this protocol step. */
   readonly after?: NonNullable<ShardOverrides['changes']>[number]['after']
   /** `body` is the JSON that `quorate data transact` or `saga` takes. */
   readonly asks:
@@ -49,6 +54,7 @@ export interface ShardFrame {
   readonly atMs: number
   readonly groups: readonly (Pick<ShardGroup, 'id' | 'slots' | 'state'> & { readonly keys: number })[]
   readonly moves: readonly Move[]
+  /** A prepared transaction that awaits its decision; null if there is none. */
   readonly inDoubt: TransactionInDoubt | null
   readonly saga: SagaSummary | null
 }
@@ -83,6 +89,7 @@ export interface ShardRecording {
   /** No fault begins after this time. The recording continues while slots are moving. */
   readonly faultsUntilMs: number
   readonly frames: readonly ShardFrame[]
+  /** The displayed timeline. `outcome` is a commit or abort, `do` a saga's step, and `undo` its compensation. */
   readonly steps: readonly {
     readonly atMs: number
     readonly text: Translations
