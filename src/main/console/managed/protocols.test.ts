@@ -156,7 +156,7 @@ describe('what the nodes of a cluster run with', () => {
     sandbox = make()
     expect(await sandbox.load()).toMatchObject({
       files: [],
-      unreadable: [{ reason: 'cluster.json has unexpected content.' }],
+      unreadable: [{ reason: { en: 'cluster.json has unexpected content.' } }],
     })
   })
 })

@@ -52,7 +52,9 @@ it('its file is of a kind that an older console does not know, so that console n
   )
   expect(await readClusterFiles(later.directory)).toMatchObject({
     files: [],
-    unreadable: [{ reason: expect.stringContaining('"shop" is a cluster of the kind "raft-shards-2"') as unknown }],
+    unreadable: [
+      { reason: { en: expect.stringContaining('"shop" is a cluster of the kind "raft-shards-2"') as unknown } },
+    ],
   })
 })
 
