@@ -455,7 +455,7 @@ export const PLANTED_TENTATIVE_BUGS = [
     edits: [
       {
         file: 'src/managed/core/statemachine/revocable.ts',
-        text: "assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')",
+        text: "assert(this.#hash === null, 'a snapshot contains no tentative commands')",
         run: '',
       },
       {

@@ -5,6 +5,10 @@
  *
  * "Direct" operations need no leader: reads below `strong`, operations for one named member, and everything in a
  * leaderless group. They go to the members round-robin, and move on if one cannot serve them.
+ *
+ * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
+ * session has seen. The reply to such a request is `ok-at`, with the state's position and staleness (`standing`). A
+ * connection is silent if it has requests outstanding and has received nothing for a while.
  */
 import { assert } from '#core/base'
 import type { ClientReply } from '../wire'
@@ -153,6 +157,7 @@ export class ClusterClient implements OperationClient {
     this.connections.members = members
   }
 
+  /** Replies that contradicted a quorum, by member. Only the PBFT client has any. */
   outvoted(): ReadonlyMap<string, number> {
     return NONE
   }
@@ -341,6 +346,7 @@ export class ClusterClient implements OperationClient {
     else if (this.leaderId !== null && this.connections.get(this.leaderId)?.isSilent === true) this.search()
   }
 
+  /** Sends a read to a second member, because the first is silent. */
   private hedgeRead(pending: PendingOperation): void {
     const { kind, member } = pending.operation
     const other = kind === 'propose' || member !== undefined ? null : this.connections.next(pending.avoided)

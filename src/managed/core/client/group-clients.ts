@@ -1,6 +1,10 @@
 /**
  * The transport of a sharded client's router: one `ClusterClient` per group, which tracks that group's leader. All
  * share one connection per process.
+ *
+ * The router maps keys to groups with the shard table. A request's `demand` is its consistency level, with the position
+ * that its session has seen. A reply's `standing` is the position and staleness of the state that served it. `by` is
+ * the member that replied.
  */
 import {
   CONFIGURATION_GROUP,
@@ -59,6 +63,7 @@ export class GroupClients implements Environment {
     return [...this.clients.values()].every((client) => client.isIdle)
   }
 
+  /** Returns the group's client, and creates it on first use. */
   of(group: number): ClusterClient {
     const known = this.clients.get(group)
     if (known !== undefined) return known

@@ -8,7 +8,7 @@ export interface LevelOptions {
   readonly positions: SessionPositions
   /** Pins requests to this member. Default: any member that can serve them. */
   readonly member?: string | undefined
-  /** See `Operation`. */
+  /** Affinity: operations with the same number go to the same member while it responds. */
   readonly lane?: number
   /** Called with the source of each reply, before its operation completes. */
   readonly onSource?: (source: Source) => void
@@ -16,6 +16,7 @@ export interface LevelOptions {
 
 /** Attaches the level and the session's position to the operation, and advances the position on success. */
 export function withLevel(operation: Operation, { level, positions, member, lane, onSource }: LevelOptions): Operation {
+  // `look` is a local read without any guarantee.
   if (operation.kind === 'look') return { ...operation, member }
   return {
     ...operation,

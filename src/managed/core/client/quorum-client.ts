@@ -123,6 +123,7 @@ export class QuorumClient implements OperationClient {
     this.connections.closeRemoved()
   }
 
+  /** How many replies of each member contradicted the accepted result. */
   outvoted(): ReadonlyMap<string, number> {
     return this.contradictions
   }

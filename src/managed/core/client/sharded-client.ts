@@ -2,6 +2,11 @@
  * Makes a sharded cluster look like one group. Operations on keys go through the router, which has sessions of its own
  * in the groups. So the session of a caller is needed only for locks: it is opened in the configuration group with its
  * first lock, and a lost configuration group stops nothing else.
+ *
+ * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
+ * session has seen. A reply's `standing` is the position and staleness of the state that served it. `once` is a write
+ * without a session, and `ask` a query through the log. A `Procedure` is a coroutine that yields to wait for replies
+ * and timers.
  */
 import {
   CONFIGURATION_GROUP,
@@ -100,6 +105,7 @@ export class ShardedClient implements OperationClient {
       return this.completeSoon(operation, NOT_ROUTED)
     if ('operation' in command)
       return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, routeOptions)
+    // Opening, renewing or closing a session needs no request unless it has used a lock.
     const clientId = unpackClientId(command.clientId)
     if (!this.lockSessions.has(clientId)) return this.completeSoon(operation, DONE)
     if (command.kind === 'close-session') this.lockSessions.delete(clientId)
@@ -120,6 +126,7 @@ export class ShardedClient implements OperationClient {
     this.groups.connections.members = members
   }
 
+  /** Replies that contradicted a quorum, by member. Only the PBFT client has any. */
   outvoted(): ReadonlyMap<string, number> {
     return NONE
   }

@@ -1,6 +1,10 @@
 /**
  * The state machine of the configuration group: sessions, locks and the shard table. It stores no data, and redirects
  * data requests to the owning group.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. As an `Extension` of the base state machine, it
+ * intercepts requests (null lets one pass), handles its own commands, and adds to snapshots and to the state hash
+ * (`addTo`).
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { ShardTable } from '#core/observation'
@@ -35,6 +39,7 @@ class Configuration implements Extension {
     this.#bytes = encodeTable(table)
   }
 
+  /** Encodes a redirect to the key's owner. Version 0 means that no particular move caused it. */
   #moved(key: string): Uint8Array {
     return encodeReply({ kind: 'moved', group: ownerOf(this.table, slotOf(key)), version: 0 })
   }

@@ -1,6 +1,8 @@
 /**
  * Replica placement: assigns groups to nodes. It prefers distinct zones, then even numbers of replicas and leaders per
  * node, and makes few changes.
+ *
+ * A group's `wanted` lists the nodes that should hold its replicas. A leaving group is being removed.
  */
 import { fail, ok, t, type Result } from '#core/base'
 import type { ShardEntry } from '#core/observation'
@@ -65,8 +67,8 @@ export function cheapest<Item>(items: readonly Item[], costOf: (item: Item) => n
 function spreadReplicas(groups: readonly Placement[], nodes: readonly ShardNode[]): void {
   const zoneOf = new Map(nodes.map(({ id, zone }) => [id, zone === null ? `node ${id}` : `zone ${zone}`]))
   const loads = new Map(nodes.map(({ id }) => [id, groups.filter(({ members }) => members.includes(id)).length]))
-  const count = (id: string, more: number): void => {
-    loads.set(id, (loads.get(id) ?? 0) + more)
+  const addLoad = (id: string, delta: number): void => {
+    loads.set(id, (loads.get(id) ?? 0) + delta)
   }
   // A shared zone weighs more than any load.
   const costGiven =
@@ -84,7 +86,7 @@ function spreadReplicas(groups: readonly Placement[], nodes: readonly ShardNode[
     while (members.length < REPLICAS) {
       const id = bestGiven(members)
       members.push(id)
-      count(id, 1)
+      addLoad(id, 1)
     }
   }
   const swapAt = (members: string[], at: number): { gain: number; apply: () => void } => {
@@ -93,9 +95,10 @@ function spreadReplicas(groups: readonly Placement[], nodes: readonly ShardNode[
     const joining = bestGiven(others)
     const apply = (): void => {
       members[at] = joining
-      count(leaving, -1)
-      count(joining, 1)
+      addLoad(leaving, -1)
+      addLoad(joining, 1)
     }
+    // The leaving node's load includes this replica, hence the 1.
     return { gain: costGiven(others)(leaving) - 1 - costGiven(others)(joining), apply }
   }
   // Each swap adds a zone to a group or lowers the sum of the squared loads, so the loop ends.
@@ -129,6 +132,7 @@ function spreadLeaders(groups: readonly Placement[], ids: readonly string[]): vo
     if (transfer) transfer.group.leader = transfer.id
     return transfer !== undefined
   }
+  // A shift improves the balance only if the receiver leads at least two groups fewer.
   for (let isChanging = true; isChanging;)
     isChanging = ids.some((id) => ledBy(id).length > 1 && shiftLeader(id, ledBy(id).length - 2, new Set([id])))
 }

@@ -15,6 +15,7 @@ export interface GroupRequest {
   readonly kind: 'propose' | 'read' | 'look'
   /** It may be sent several times, so duplicates must be harmless. */
   readonly payload: Uint8Array
+  /** The consistency level, and the session position that the replica must have reached. */
   readonly demand?: ConsistencyRequirement
   /** Sends the request to this member only. */
   readonly member?: string
@@ -26,7 +27,9 @@ export type GroupResponse =
       readonly kind: 'answered'
       readonly reply: Uint8Array
       readonly repeated: boolean
+      /** The member that replied. */
       readonly by: string
+      /** The position and staleness of that member's state, if the request had a `demand`. */
       readonly standing?: Freshness
     }
   /** It certainly had no effect. */

@@ -1,6 +1,10 @@
 /**
  * The state machine of a data group. It extends the base state machine with slot ownership, moves and the transaction
  * ledger. It replies `moved` for keys that it does not own, and `locked` for those of a prepared transaction.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. The ledger is a group's replicated state of
+ * transactions and sagas. As an `Extension` of the base state machine, it intercepts requests (null lets one pass),
+ * handles its own commands, and adds to snapshots and to the state hash (`addTo`).
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import type { ShardObservation, ShardTable } from '#core/observation'
@@ -103,6 +107,7 @@ class Shard implements Extension {
     return refusal && encodeReply(refusal)
   }
 
+  /** Scans the owned keys. Replies `locked` if an awaited transaction will write in the range that the page covers. */
   #scan(query: Scan, isAwaited: (id: string) => boolean = () => true): Reply {
     const range = { prefix: '', to: null, ...query }
     const isVisible = this.ownership.holdsForeignKeys ? (key: string) => this.ownership.owns(slotOf(key)) : undefined
@@ -118,6 +123,7 @@ class Shard implements Extension {
     )
   }
 
+  /** A scan's page with the slots that it covers, so that a client can merge the pages of all groups. */
   #ownedPage({ query, awaited }: OwnedScan): OwnedPage {
     const ids = new Set(awaited)
     const isAwaited = (id: string): boolean => awaited === null || ids.has(id)
@@ -210,6 +216,7 @@ export class ShardMachine extends ReplicatedMachine<Shard> {
     return this.extension.ownership.owns(slot)
   }
 
+  /** The other group of the slot's last move, if the slot is not owned here. */
   peerOf(slot: number): number | undefined {
     return this.extension.ownership.peerOf(slot)
   }

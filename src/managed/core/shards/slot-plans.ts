@@ -1,6 +1,9 @@
 /**
  * Plans which slots move between groups. Every plan starts from the current table, and moves as few slots as its goal
  * allows.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. A leaving group is being removed. The load
+ * bound (`boundOf`) is 10% above the mean number of slots.
  */
 import type { Move, ShardEntry } from '#core/observation'
 import { cheapest } from './placement'
@@ -16,6 +19,7 @@ export function evenOut(
   groups: readonly ShardEntry[],
   minimumOf: (id: number, mean: number) => number = () => 0,
 ): readonly Transfer[] {
+  // `slots` is what a group owns, and `count` how many it should own. Settle the counts first, then the transfers.
   const shares = groups.map(({ id, slots, isLeaving }) => ({
     id,
     isLeaving,
@@ -24,6 +28,7 @@ export function evenOut(
   }))
   const staying = shares.filter(({ isLeaving }) => !isLeaving)
   type Share = (typeof shares)[number]
+  // `cheapest` returns the item with the lowest value.
   const fullest = (): Share => cheapest(staying, ({ count }) => -count) as Share
   const emptiest = (): Share => cheapest(staying, ({ count }) => count) as Share
   const moveOne = (from: Share, to: Share): void => {

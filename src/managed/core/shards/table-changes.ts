@@ -1,6 +1,11 @@
 /**
  * All changes of the shard table, as one pure function. The configuration group applies it, and the console calls it
  * for dry runs.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. A plan is an operator's latest change, with the
+ * slot moves that it needs; one runs at a time. A leaving group is being emptied for removal. A group's version rises
+ * with each change of its slots; the higher of its own and the shard table's wins. A forced recovery restarts a group
+ * from a survivor, and may lose committed entries.
  */
 import { fail, ok, t, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, SlotRanges, TablePlan } from '#core/observation'
@@ -106,13 +111,13 @@ function applyChange(table: ShardTable, change: TableChange): ChangeResult {
     case 'assign':
       return assign(table, change.groups)
     case 'give-up':
-      return giveUp(table, change.group, change.members)
+      return replaceLostGroup(table, change.group, change.members)
     case 'members':
       return groupOf(table, change.group)
         ? ok(withGroup(table, change.group, () => ({ members: change.members })))
         : noSuchGroup(table, change.group)
     case 'move-state':
-      return advance(table, change)
+      return advanceMove(table, change)
     case 'ahead':
       return adopt(table, change)
     case 'reclaim': {
@@ -151,6 +156,7 @@ function applyPlanChange(table: ShardTable, change: PlanChange): ChangeResult {
         beginPlan(
           { ...table, groups },
           { kind: 'balance' },
+          // Every group gets at least 90% of the mean.
           evenOut(groups, (_, mean) => Math.floor(0.9 * mean)),
         ),
       )
@@ -181,6 +187,7 @@ const noSuchGroup = (table: ShardTable, id: number): ChangeResult =>
     t`Choose one of the groups ${rangesOf(table.groups.map((group) => group.id))}.`,
   )
 
+/** Replaces the plan, with one waiting move per transfer. `kept`: finished moves of a plan that is resumed. */
 function beginPlan(
   table: ShardTable,
   plan: Pick<TablePlan, 'kind'> & Partial<TablePlan>,
@@ -262,26 +269,33 @@ function moveSlots(table: ShardTable, ranges: SlotRanges, to: number): ChangeRes
   )
 }
 
-/** A group that the plan removed comes back under a new id. */
+/**
+ * Plans the reverse of the last plan. A group that it added is removed, and one that it removed returns under a new id.
+ */
 function undo(table: ShardTable, nodes: readonly ShardNode[]): ChangeResult {
-  const { added: removed, removed: gone } = table.plan
+  const removed = table.plan.added
+  const previouslyRemoved = table.plan.removed
   const done = table.moves.filter(({ state }) => state === 'done')
-  const added = gone !== null && !groupOf(table, gone) ? table.nextGroupId : null
+  const added = previouslyRemoved !== null && !groupOf(table, previouslyRemoved) ? table.nextGroupId : null
   if (done.length === 0 && added === null && removed === null)
     return fail('nothing-to-do', t`The last change moved no slots.`, t`There is nothing to undo.`)
-  const transfers = done.map(({ slots, from, to }) => ({ slots, from: to, to: from === gone ? (added ?? from) : from }))
+  const transfers = done.map(({ slots, from, to }) => ({
+    slots,
+    from: to,
+    to: from === previouslyRemoved ? (added ?? from) : from,
+  }))
   return ok(beginPlan(added === null ? table : withNewGroup(table, nodes), { kind: 'undo', added, removed }, transfers))
 }
 
 function resume(table: ShardTable): ChangeResult {
-  const left = table.moves.filter(({ state }) => state === 'taken-back')
-  if (left.length === 0 && !isRemovalOpen(table))
+  const rolledBack = table.moves.filter(({ state }) => state === 'taken-back')
+  if (rolledBack.length === 0 && !isRemovalOpen(table))
     return fail('nothing-to-do', t`No move was rolled back.`, t`There is nothing to continue.`)
   return ok(
     beginPlan(
       table,
       table.plan,
-      left,
+      rolledBack,
       table.moves.filter(({ state }) => state === 'done'),
     ),
   )
@@ -295,6 +309,7 @@ function cancel(table: ShardTable): ChangeResult {
     : fail('nothing-to-do', t`No move is left that could be cancelled.`, t`Undo the change once it has ended.`)
 }
 
+/** Rolls back every move that has not handed over its slots yet. */
 function stop(table: ShardTable, failure: MoveFailure): ShardTable {
   const moves = table.moves.map((move): Move => {
     if (move.state === 'waiting') return { ...move, state: 'taken-back', failure }
@@ -323,7 +338,7 @@ function assign(table: ShardTable, groups: Extract<TableChange, { kind: 'assign'
   )
 }
 
-function giveUp(table: ShardTable, id: number, members: readonly string[]): ChangeResult {
+function replaceLostGroup(table: ShardTable, id: number, members: readonly string[]): ChangeResult {
   const lost = groupOf(table, id)
   const [preferredLeader = ''] = members
   if (!lost) return noSuchGroup(table, id)
@@ -354,6 +369,7 @@ function giveUp(table: ShardTable, id: number, members: readonly string[]): Chan
   })
 }
 
+/** Accepts the slots that a group reports, if its version is ahead of the table. */
 function adopt(
   table: ShardTable,
   { group: id, groupVersion, slots, lastMoveId }: Extract<TableChange, { kind: 'ahead' }>,
@@ -364,16 +380,16 @@ function adopt(
     (move) => move.to === id && (move.state === 'moving' || move.state === 'taking-back') && covers(slots, move.slots),
   )
   if (!entry || groupVersion <= entry.version || hasArrived) return STALE
-  const given = transfersTo(table.groups, slotsIn(slots), id)
+  const reassigned = transfersTo(table.groups, slotsIn(slots), id)
     .filter(({ from }) => from !== id)
     .reduce(handOver, table)
   return ok({
-    ...withGroup(given, id, () => ({ version: groupVersion })),
+    ...withGroup(reassigned, id, () => ({ version: groupVersion })),
     nextMoveId: Math.max(table.nextMoveId, lastMoveId + 1),
   })
 }
 
-function advance(
+function advanceMove(
   table: ShardTable,
   { id, state, failure }: Extract<TableChange, { kind: 'move-state' }>,
 ): ChangeResult {
@@ -390,13 +406,14 @@ function advance(
   return ok(state === 'taken-back' ? keepGroupIfStopped(overrule(next, move)) : next)
 }
 
+/** Reassigns the slots, and raises both groups' versions. */
 function handOver(table: ShardTable, { slots, from, to }: Transfer): ShardTable {
   const moved = new Set(slotsIn(slots))
-  const given = withGroup(table, from, (group) => ({
+  const reassigned = withGroup(table, from, (group) => ({
     version: group.version + 1,
     slots: rangesOf(slotsIn(group.slots).filter((slot) => !moved.has(slot))),
   }))
-  return withGroup(given, to, (group) => ({
+  return withGroup(reassigned, to, (group) => ({
     version: group.version + 1,
     slots: rangesOf([...slotsIn(group.slots), ...moved]),
   }))

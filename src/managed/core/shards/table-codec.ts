@@ -1,4 +1,10 @@
-/** The encoding of the shard table, its changes and their results. Decoding never throws. */
+/**
+ * The encoding of the shard table, its changes and their results. Decoding never throws.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. It also holds the latest plan (an operator's
+ * change) and its slot moves. table-changes.ts explains each change. Data groups are numbered from 1, so 0 encodes "no
+ * group".
+ */
 import { ByteWriter, fail, ok, readWhole, type ByteReader, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, TablePlan } from '#core/observation'
 import { CODES, readChoice, readRanges, readSerial } from './codes'

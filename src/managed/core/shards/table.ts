@@ -1,4 +1,9 @@
-/** The shard table, which assigns slots and members to groups: lookups, and the construction of the initial table. */
+/**
+ * The shard table, which assigns slots and members to groups: lookups, and the construction of the initial table.
+ *
+ * Keys hash to slots. A group's `founders` are its initial members, `members` its current ones, and `wanted` those that
+ * it should have. A plan is an operator's latest change, with its slot moves. A leaving group is being removed.
+ */
 import { fail, ok, utf8Encode, type Result } from '#core/base'
 import type { Move, ShardEntry, ShardTable } from '#core/observation'
 import { checkNodes, placeGroups, type ShardNode } from './placement'

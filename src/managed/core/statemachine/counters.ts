@@ -1,4 +1,9 @@
-/** The state machine's named counters. Every counter starts at 0, so one at 0 is not stored. */
+/**
+ * The state machine's named counters. Every counter starts at 0, so one at 0 is not stored.
+ *
+ * `#sum` is an order-independent hash of the contents, updated with each change. `addTo` adds it to the state hash that
+ * replicas compare.
+ */
 import type { ByteReader } from '#core/base'
 import { readInteger, writeInteger } from './codec'
 import { FingerprintSum } from './fingerprint-sum'

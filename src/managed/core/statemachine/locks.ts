@@ -3,6 +3,9 @@
  * resource can reject a former holder (Kleppmann, "How to do distributed locking", 2016; the sequencers of Burrows'
  * Chubby, OSDI 2006, section 2.4). Waiters are served in FIFO order. A lock is freed when its holder releases it or the
  * holder's session ends, both of which take a command in the log.
+ *
+ * `#sum` is an order-independent hash of the contents, updated with each change. `addTo` adds it to the state hash that
+ * replicas compare.
  */
 import type { ByteReader } from '#core/base'
 import { readPackedClientId, unpackClientId } from './client-id'

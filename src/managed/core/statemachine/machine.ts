@@ -1,6 +1,11 @@
 /**
  * The replicated state machine: key-value pairs, locks, queues, counters and sets, with client sessions for
  * exactly-once semantics. It is independent of the protocol, and sees only the sequence of commands.
+ *
+ * `operate` is a write in a session, `once` a write without one, and `ask` a query through the log. The query `place`
+ * reads a logical session clock. New sessions and sessionless writes are dated with it (`after`), so that very late
+ * duplicates can be rejected. A sharded cluster adds an `Extension`, which may intercept requests and has commands and
+ * state of its own.
  */
 import { fail, ok, present, type Result } from '#core/base'
 import { decodeCommand, type DecodedCommand } from './commands'
@@ -99,11 +104,11 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     lowestOutstanding,
     operation,
   }: Extract<DecodedCommand, { kind: 'operate' }>): Uint8Array {
-    const answer = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
-    if (answer.kind === 'answered') return answer.reply
-    if (answer.kind !== 'fresh') return BARE_REPLIES[answer.kind]
+    const result = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
+    if (result.kind === 'answered') return result.reply
+    if (result.kind !== 'fresh') return BARE_REPLIES[result.kind]
     const reply = this.#extension?.interceptOperation(operation) ?? this.#execute(clientId, operation)
-    answer.session.cacheReply(sequence, reply)
+    result.session.cacheReply(sequence, reply)
     return reply
   }
 
@@ -123,6 +128,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
         return bytesOf(this.#state.locks.operate(clientId, operation))
       case 'transact':
         return encodeReply(this.transact(operation.transaction))
+      // Totally ordered writes leave no siblings, so no causal context is valid here.
       case 'replace': {
         const { key, value, context } = operation
         return context === null
@@ -167,8 +173,8 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
     if (query === null) return this.#extension?.query(bytes) ?? BARE_REPLIES.malformed
-    const answer = this.#extension?.interceptQuery(query)
-    if (answer) return answer
+    const result = this.#extension?.interceptQuery(query)
+    if (result) return result
     const { pairs, locks, queues, counters, sets, sessions } = this.#state
     switch (query.kind) {
       case 'versions':

@@ -1,4 +1,9 @@
-/** The state machine's named FIFO queues. An empty queue is not stored. */
+/**
+ * The state machine's named FIFO queues. An empty queue is not stored.
+ *
+ * `#sum` is an order-independent hash of the contents, updated with each change. `addTo` adds it to the state hash that
+ * replicas compare.
+ */
 import type { ByteReader } from '#core/base'
 import { FingerprintSum, type Digest } from './fingerprint-sum'
 import { Fingerprint } from './hash'

@@ -97,8 +97,8 @@ describe('a state machine with rollback', () => {
   it('refuses snapshots and committed commands while commands are tentative', () => {
     const machine = new Revocable(new ReplicatedMachine())
     machine.tentative.apply(open[0] as Uint8Array)
-    expect(() => machine.snapshot()).toThrow('may be taken back')
-    expect(() => machine.apply(open[1] as Uint8Array)).toThrow('may be taken back')
+    expect(() => machine.snapshot()).toThrow('contains no tentative commands')
+    expect(() => machine.apply(open[1] as Uint8Array)).toThrow('tentative ones are pending')
     machine.tentative.undo()
     machine.tentative.undo()
     expect(machine.snapshot()).toEqual(new ReplicatedMachine().snapshot())

@@ -36,7 +36,7 @@ export class Revocable implements StateMachine {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    assert(this.#hash === null, 'nothing is decided behind what may be taken back')
+    assert(this.#hash === null, 'no command is applied while tentative ones are pending')
     if (this.#commandBytes >= Math.max(COMMAND_BYTES_MIN, this.#base.length)) this.snapshot()
     this.#retain(command.slice())
     return this.#inner.apply(command)
@@ -74,7 +74,7 @@ export class Revocable implements StateMachine {
   }
 
   snapshot(): Uint8Array {
-    assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')
+    assert(this.#hash === null, 'a snapshot contains no tentative commands')
     const snapshot = this.#inner.snapshot()
     this.#rebase(snapshot)
     return snapshot

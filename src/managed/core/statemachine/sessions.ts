@@ -105,10 +105,14 @@ export class Sessions {
     this.#onEnded = onEnded
   }
 
-  /** See the command `open-session` for `after`. */
+  /**
+   * Opens or renews a session. `after` dates the request on the session clock; renewals and earlier versions pass null.
+   * The reply `open-after` gives a valid date (`place`) to retry with.
+   */
   open(clientId: string, after: number | null): 'done' | 'session-expired' | Extract<Reply, { kind: 'open-after' }> {
     if (this.#ended.has(clientId)) return 'session-expired'
     if (after !== null) this.#floor ??= this.#lowestFloor()
+    // An undated request counts as the oldest possible.
     const begins = after ?? 0
     const isRefused =
       this.#floor !== null && (begins < this.#floor || begins > this.#clock) && !this.#sessions.has(clientId)

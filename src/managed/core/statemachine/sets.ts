@@ -1,4 +1,9 @@
-/** The state machine's named sets. An empty set is not stored. */
+/**
+ * The state machine's named sets. An empty set is not stored.
+ *
+ * `#sum` is an order-independent hash of the contents, updated with each change. `addTo` adds it to the state hash that
+ * replicas compare.
+ */
 import { fromHex, toHex, type ByteReader } from '#core/base'
 import { FingerprintSum } from './fingerprint-sum'
 import { Fingerprint } from './hash'

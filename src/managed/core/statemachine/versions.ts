@@ -6,6 +6,7 @@ import { readKey, readOptional, writeOptional } from './codec'
 
 /** Who made a write, and when. */
 export interface Origin {
+  /** The write's unique id, as in dotted version vectors: its writer and that writer's counter. */
   readonly dot: Dot
   /** The hybrid clock's timestamp, which decides last-write-wins. */
   readonly stamp: number

@@ -7,6 +7,11 @@
  *
  * The numbers of kinds and codes are part of the format: only append. Every request gets one final reply. With PBFT's
  * tentative execution, `tentative` replies may precede it.
+ *
+ * A request's `demand` is its consistency level, with the position that its session has seen. A reply's `standing` is
+ * the position and staleness of the state that served it. A `DemandRefusal` says why it cannot be met: the member lags
+ * (`not-yet`), holds no data, does not offer the level, or the position is from another cluster or before a forced
+ * recovery (`other-lineage`).
  */
 import { ByteReader, ByteWriter } from '#core/base'
 import type { ConsistencyRequirement, DemandRefusal, Freshness } from '../machine'

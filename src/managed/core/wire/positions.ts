@@ -1,6 +1,10 @@
 /**
  * The codec of session positions: in a request with the consistency level, in a reply with the state's staleness.
  * Decoding never throws; invalid input fails the reader.
+ *
+ * A position is how much a session has seen: a log index, or a vector of named counters. A lineage names a group's
+ * history between forced recoveries; positions are comparable only within one. The request's form is called a demand,
+ * and the reply's a standing.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { LEVELS, type ConsistencyRequirement, type Position, type Freshness } from '../machine'

@@ -25,7 +25,7 @@ export const QUIESCENCE_FRAMES = 127
 export interface Group {
   readonly driver: Driver
   readonly wal: Wal
-  /** Only in a group that has clients. It runs from `add` to `stop`. */
+  /** Expires client sessions, from `add` to `stop`. Only a group with clients has it. */
   readonly expiry?: Pick<SessionExpiry, 'start' | 'stop'>
   /** The driver, or its wrapper. */
   readonly runner: { tick(): void; flush(): void; describe(): GroupObservation }
@@ -46,10 +46,12 @@ export interface NodeGroups {
   redirectTarget(number: number): string | null
   receive(from: string, frame: Uint8Array, number: number): void
   tick(): void
+  /** Passes on a hint that a member's process has exited. */
   gone(memberId: string): void
   control(request: GroupControl, done: (outcome: ControlOutcome) => void): void
   describe(): readonly GroupObservation[]
   alarms(): readonly Alarm[]
+  /** Free-form counters for the node's status report. */
   extras(): NodeObservation['extras']
   stop(): void
 }

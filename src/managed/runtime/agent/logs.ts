@@ -1,5 +1,8 @@
 /**
  * Opens and closes a node's write-ahead logs, one per group. If any is corrupt or lost, the whole member is corrupt.
+ *
+ * Each log has a durability mark, which records how far it is durable. A copy outside the node's directory
+ * (`outsideMark`) detects a restored backup. `hasLived` means that the node has run before, so its logs must exist.
  */
 import path from 'node:path'
 import { ok, t, type Result } from '#core/base'
@@ -64,6 +67,7 @@ export async function openLogs(
   for (const { group, ...location } of logLocations(start)) {
     const opened = await open({ ...location, hasLived: hasRunBefore() })
     if (!opened.ok) {
+      // Once one log has proved that the directory is this node's, another node's log in it is corruption.
       const error = fixed.size > 0 ? foreignAsCorrupt(opened.error) : opened.error
       await closeLogs({ fixed, shards: null })
       return {

@@ -27,6 +27,7 @@ import { LoadGenerator } from './load'
 import { startNode, type RunningNode } from './node'
 import { ConsistencyTestRunner } from './consistency-test/runner'
 
+/** Exit codes. `abandoned`: the console disconnected, or never sent a start message. */
 const EXIT = { stopped: 0, failed: 1, abandoned: 2 } as const
 
 type Role =
@@ -34,11 +35,12 @@ type Role =
   | { readonly kind: 'starting' }
   | { readonly kind: 'node'; readonly node: RunningNode }
   | { readonly kind: 'load'; readonly load: LoadGenerator }
-  | { readonly kind: 'probe'; readonly prober: ConsistencyTestRunner }
+  | { readonly kind: 'probe'; readonly runner: ConsistencyTestRunner }
 
 let role: Role = { kind: 'none' }
 /** Link faults that arrive before the node is up apply from its first frame. */
 let rules: readonly LinkRule[] = []
+/** The injected Byzantine behaviour, for PBFT. */
 let behaviour: Behaviour = 'honest'
 let addresses: readonly PeerAddress[] | null = null
 /** How many forced recoveries each group has had. */
@@ -50,7 +52,7 @@ const channel = openConsoleChannel({
   onMessage: (message) => {
     const parsed = parseToAgent(message)
     if (typeof parsed === 'string')
-      failed(
+      exitWithFailure(
         fail(
           'bad-start',
           t`A message of the console cannot be read: ${parsed}.`,
@@ -60,17 +62,17 @@ const channel = openConsoleChannel({
     else receive(parsed)
   },
   onClose: () => {
-    end(EXIT.abandoned)
+    requestStop(EXIT.abandoned)
   },
 })
 const startTimer = setTimeout(() => {
-  if (role.kind === 'none') end(EXIT.abandoned)
+  if (role.kind === 'none') requestStop(EXIT.abandoned)
 }, AGENT_PROCESS_LIMITS.firstMessageTimeoutMs)
 
-function crashed(thrown: unknown): void {
+function handleCrash(thrown: unknown): void {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
   const invariant = error instanceof AssertionError
-  failed(
+  exitWithFailure(
     fail(
       'invariant-broken',
       invariant
@@ -81,11 +83,11 @@ function crashed(thrown: unknown): void {
     error.stack,
   )
 }
-process.on('uncaughtException', crashed)
+process.on('uncaughtException', handleCrash)
 // In a utility process of Electron it would only be a warning.
-process.on('unhandledRejection', crashed)
+process.on('unhandledRejection', handleCrash)
 process.on('SIGTERM', () => {
-  end(EXIT.stopped)
+  requestStop(EXIT.stopped)
 })
 // A terminal signals the whole process group, but only the console decides when its nodes stop.
 process.on('SIGINT', () => {
@@ -97,12 +99,16 @@ function receive(message: ToAgent): void {
   switch (message.kind) {
     case 'start-node':
       if (role.kind === 'none') startAsNode(message)
-      else failed(fail('bad-start', t`This process runs already.`, t`Start another process for another node.`).error)
+      else
+        exitWithFailure(
+          fail('bad-start', t`This process runs already.`, t`Start another process for another node.`).error,
+        )
       return
     case 'start-load':
     case 'start-probe':
-      if (role.kind === 'none') startAsLoad(message)
-      else failed(fail('bad-start', t`This process runs already.`, t`Start another process for the load.`).error)
+      if (role.kind === 'none') startAsClients(message)
+      else
+        exitWithFailure(fail('bad-start', t`This process runs already.`, t`Start another process for the load.`).error)
       return
     case 'observe':
       if (role.kind === 'node') role.node.observe(message.id)
@@ -131,18 +137,18 @@ function receive(message: ToAgent): void {
       if (role.kind === 'load') role.load.adjust(message.settings)
       return
     case 'end-probe':
-      if (role.kind === 'probe') role.prober.end(message.cluster)
+      if (role.kind === 'probe') role.runner.end(message.cluster)
       return
     case 'stop':
-      end(EXIT.stopped)
+      requestStop(EXIT.stopped)
       return
     default:
       unreachable(message)
   }
 }
 
-function updateRecoveries(ofGroupZero = 0, ofOthers: GroupRecoveries = []): void {
-  for (const { group, count } of [{ group: 0, count: ofGroupZero }, ...ofOthers])
+function updateRecoveries(groupZeroCount = 0, otherGroups: GroupRecoveries = []): void {
+  for (const { group, count } of [{ group: 0, count: groupZeroCount }, ...otherGroups])
     recoveries.set(group, Math.max(count, recoveries.get(group) ?? 0))
 }
 
@@ -160,11 +166,11 @@ function startAsNode(start: NodeStart): void {
   updateRecoveries(start.recoveries, start.shards?.recoveries)
   startNode(start, rules, {
     send: channel.send,
-    onFailed: failed,
+    onFailed: exitWithFailure,
     recoveries: (group) => recoveries.get(group) ?? 0,
   }).then((started) => {
     if (!started.ok) {
-      failed(started.error)
+      exitWithFailure(started.error)
       return
     }
     const node = started.value
@@ -173,15 +179,15 @@ function startAsNode(start: NodeStart): void {
     node.behave(behaviour)
     if (addresses !== null) node.setAddresses(addresses)
     channel.send({ kind: 'ready', port: node.port, recoveredEntries: node.recoveredEntries })
-    if (isStopRequested) finish(EXIT.stopped)
-  }, crashed)
+    if (isStopRequested) stopAndExit(EXIT.stopped)
+  }, handleCrash)
 }
 
-function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
+function startAsClients(start: LoadStart | ConsistencyTestStart): void {
   clearTimeout(startTimer)
   const credentials = readCredentials(start.credentialsFile)
   if (!credentials.ok) {
-    failed(
+    exitWithFailure(
       fail(
         'bad-start',
         t`The clients cannot prove who they are: ${textOf(credentials.error, 'message')}`,
@@ -192,7 +198,7 @@ function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
   }
   const key = start.clientKeyFile === undefined ? null : readPrivateKey(start.clientKeyFile)
   if (key?.ok === false) {
-    failed(
+    exitWithFailure(
       fail(
         'bad-start',
         t`The clients cannot sign: ${textOf(key.error, 'message')}`,
@@ -209,7 +215,7 @@ function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
       isSharded: start.isSharded,
       ...(key && { signCommand: commandSigner(key.value) }),
     })
-    role = { kind: 'probe', prober: new ConsistencyTestRunner(cluster, start.plan, channel) }
+    role = { kind: 'probe', runner: new ConsistencyTestRunner(cluster, start.plan, channel) }
     return
   }
   role = {
@@ -220,7 +226,7 @@ function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
   }
 }
 
-function failed(failure: Failure<AgentFailureCode>, detail?: string): void {
+function exitWithFailure(failure: Failure<AgentFailureCode>, detail?: string): void {
   if (isExiting) return
   if (detail !== undefined) channel.send({ kind: 'log', level: 'error', text: detail.slice(0, 4000) })
   channel.send({
@@ -239,14 +245,15 @@ function failed(failure: Failure<AgentFailureCode>, detail?: string): void {
   })
 }
 
-function end(code: number): void {
+/** Begins an orderly stop. A node that is still starting stops once it is up. */
+function requestStop(code: number): void {
   if (isExiting) return
   isStopRequested = true
   exitSoon(code)
-  if (role.kind !== 'starting') finish(code)
+  if (role.kind !== 'starting') stopAndExit(code)
 }
 
-function finish(code: number): void {
+function stopAndExit(code: number): void {
   if (isExiting) return
   isExiting = true
   const exit = (): void => {
@@ -256,7 +263,7 @@ function finish(code: number): void {
   }
   if (role.kind === 'node') role.node.stop(exit)
   else if (role.kind === 'load') role.load.stop(exit)
-  else if (role.kind === 'probe') role.prober.stop(exit)
+  else if (role.kind === 'probe') role.runner.stop(exit)
   else exit()
 }
 

@@ -20,6 +20,7 @@ export interface MeterOptions {
 export class MetricsMeter {
   private readonly options: MeterOptions
   private readonly commits = new Histogram()
+  /** Tracks flush latency across several readings. */
   private readonly sustained = new SustainedFlushes()
   private readonly leaderChanges = new HourCount()
   /** Since the last reading. */
@@ -70,6 +71,7 @@ export class MetricsMeter {
       : { ...this.metrics, 'flush-sustained-ms': rounded(flushingMs), 'flush-p99-ms': rounded(flushingMs) }
   }
 
+  /** The flushes of all logs since the last call: their total count, and the worst percentiles. */
   private newFlushes(): ReturnType<Wal['flushesAfter']> {
     return this.options
       .wals()

@@ -1,4 +1,11 @@
-/** Starts one node: opens its logs, and wires up the transport, the groups, the state machine and the ticker. */
+/**
+ * Starts one node: opens its logs, and wires up the transport, the groups, the state machine and the ticker.
+ *
+ * A node runs one replica of each of its replication groups. The console is the managing process, and `start` is its
+ * start message. Link rules are injected network faults. Quiescence is the slower ticking of an idle cluster, and
+ * accusations are evidence of other members' Byzantine behaviour. A lineage names a group's history between forced
+ * recoveries; positions are comparable only within one.
+ */
 import { fail, localize, ok, present, t, textOf, type Failure, type Result, type Text } from '#core/base'
 import { lineageOf, type ControlOutcome, type MachineEvent } from '../../core/machine'
 import type { Alarm } from '#core/observation'
@@ -135,8 +142,9 @@ function credentialsOf({
   requiresPostQuantum = false,
 }: NodeStart): Result<Credentials, 'bad-start'> {
   requirePostQuantum(requiresPostQuantum)
-  const unmet = postQuantumFailure()
-  if (unmet !== null) return fail('bad-start', notStarted(textOf(unmet, 'message')), textOf(unmet, 'hint'))
+  const tlsFailure = postQuantumFailure()
+  if (tlsFailure !== null)
+    return fail('bad-start', notStarted(textOf(tlsFailure, 'message')), textOf(tlsFailure, 'hint'))
   const read = readCredentials(credentialsFile)
   if (read.ok && read.value.kind === 'peer' && read.value.name === nodeId && read.value.clusterId === clusterId)
     return read
@@ -202,6 +210,7 @@ function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
     },
     onFrame: (from, frame, group, isOptional) => {
       currentGroups()
+      // Quiescence uses optional frames, which earlier versions ignore. All others go to their group.
       if (!isOptional || group !== QUIESCENCE_FRAMES || !quiescence.receive(from, frame))
         groups.receive(from, frame, group)
     },
@@ -216,6 +225,7 @@ function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
             onClients: (change) => {
               clients += change
             },
+            // Clients must not send a sharded cluster's internal commands, nor unsigned ones where signing is required.
             accepts: (command) =>
               start.shards ? !isForMembersOnly(command) : (chosen.commands?.isSigned(command) ?? true),
           }),
@@ -225,7 +235,7 @@ function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
     peerIds = addresses.map(({ nodeId }) => nodeId).filter((id) => id !== start.nodeId)
     transport.setMembers(addresses)
   }
-  const changed = rateLimited(() => {
+  const notifyChanged = rateLimited(() => {
     host.send({ kind: 'changed' })
   })
   const onEvent = (event: MachineEvent, group: number): void => {
@@ -235,12 +245,12 @@ function assemble(parts: NodeParts): Result<Assembled, 'corrupt'> {
     } else if (event.kind === 'members-changed') updateAddresses()
     else if (event.kind === 'forgot') dataLossAlarms.splice(0, 1, dataLossAlarm(event, group, start))
     else if (event.kind === 'removed' && group === GROUP.data) log.info('This node is no member of its group any more.')
-    changed()
+    notifyChanged()
   }
-  const opened = groupsOf(parts, {
+  const opened = openNodeGroups(parts, {
     transport,
     onEvent,
-    onChanged: changed,
+    onChanged: notifyChanged,
     onBusy: () => {
       quiescence.wake()
     },
@@ -284,7 +294,7 @@ const handshakeOptionsOf = ({ protocol, shards }: NodeStart): Pick<TcpOptions, '
     ? { protocol: SHARDED_PROTOCOL, requiresClientProtocol: true }
     : { protocol, requiresClientProtocol: PROTOCOLS[protocol].toleratesByzantine }
 
-function groupsOf(
+function openNodeGroups(
   { start, chosen, logs, host }: NodeParts,
   {
     onChanged,
@@ -340,6 +350,7 @@ const dataLossAlarm = (
   }),
 })
 
+/** Builds the state machine, with rollback (`Revocable`) and signed commands if PBFT needs them. */
 function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): StateMachine {
   const bare = options.tentative === true ? new Revocable(new ReplicatedMachine()) : new ReplicatedMachine()
   return commands === undefined ? bare : new SignedCommands(bare)
@@ -458,19 +469,19 @@ function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: 
 
 /** Calls immediately, then at most once per `changedIntervalMs`. Calls in between are merged into one trailing call. */
 function rateLimited(call: () => void): () => void {
-  let waiting = false
-  let again = false
+  let isThrottled = false
+  let isCallPending = false
   const wake = (): void => {
-    waiting = false
-    if (again) fire()
+    isThrottled = false
+    if (isCallPending) fire()
   }
   const fire = (): void => {
-    if (waiting) {
-      again = true
+    if (isThrottled) {
+      isCallPending = true
       return
     }
-    again = false
-    waiting = true
+    isCallPending = false
+    isThrottled = true
     call()
     setTimeout(wake, AGENT_PROCESS_LIMITS.changedIntervalMs).unref()
   }

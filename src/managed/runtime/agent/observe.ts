@@ -1,4 +1,9 @@
-/** Builds the node's observation for the console: the protocol's status, and the metrics of transport and log. */
+/**
+ * Builds the node's observation for the console: the protocol's status, and the metrics of transport and log.
+ *
+ * `groups.main` is the group whose status represents the node, and `groups.metered` are those that count towards its
+ * metrics. `vitals` are the health metrics, and `extras` free-form counters. A quiesced node is idle, and ticks slowly.
+ */
 import type { FromAgent } from '#contract/agent'
 import { bySurface, localize, t } from '#core/base'
 import { EPOCH_END } from '../../core/machine'
@@ -26,6 +31,7 @@ export interface ObserverOptions {
   readonly send: (message: FromAgent) => void
 }
 
+/** Raised once the term exceeds `EPOCH_END`, close to the largest safe integer. */
 const TERMS_USED_UP: Alarm = {
   code: 'terms-used-up',
   ...localize({

@@ -1,4 +1,9 @@
-/** Opens the groups of a node on their logs, and connects the data group with the configuration group. */
+/**
+ * Opens the groups of a node on their logs, and connects the data group with the configuration group.
+ *
+ * Only primary-backup and chain replication have a configuration group: a Raft group that stores the data group's
+ * membership. A witness runs that group alone.
+ */
 import { ok, type Result } from '#core/base'
 import type { MachineEvent } from '../../core/machine'
 import { hasConfigurationGroup } from '../../core/protocols'
@@ -29,7 +34,7 @@ export function openGroups(
   { start, logs, transport, data, onEvent, ...listeners }: GroupParts,
 ): Result<undefined, 'corrupt'> {
   const members = start.members.map(toReportedMember)
-  const shared = (number: number, { wal, recovered }: OpenedWal) => {
+  const commonOptions = (number: number, { wal, recovered }: OpenedWal) => {
     const endTurn = (): void => {
       if (groups.isStopped) return
       groups.get(number)?.runner.flush()
@@ -58,7 +63,7 @@ export function openGroups(
   let configuration: ConfigurationGroup | null = null
   if (dataLog) {
     const opened = Driver.open({
-      ...shared(GROUP.data, dataLog),
+      ...commonOptions(GROUP.data, dataLog),
       ...data,
       groupId: start.clusterId,
       limits: limitsOf(start.options),
@@ -80,7 +85,7 @@ export function openGroups(
   }
   if (configurationLog) {
     const opened = ConfigurationGroup.open({
-      ...shared(GROUP.configuration, configurationLog),
+      ...commonOptions(GROUP.configuration, configurationLog),
       members,
       forcedMembers: forcedMembersOf(start),
       keys: [KEY],

@@ -1,4 +1,9 @@
-/** Builds a node's protocol machine from its start message. */
+/**
+ * Builds a node's protocol machine from its start message.
+ *
+ * In that message, `isRefill` means that the member is being rebuilt from an empty disk. `forced` describes a forced
+ * recovery, which restarts a group without its quorum. `restartedTerm` is set when an operator resets exhausted terms.
+ */
 import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { entriesRetained, type Protocol, type ProtocolName, type Signer } from '../../core/machine'
 import type { ReportedMember } from '#core/observation'

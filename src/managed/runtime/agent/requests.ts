@@ -1,4 +1,11 @@
-/** Serves the clients of a node: their commands and queries go to the driver, its outcomes go back as replies. */
+/**
+ * Serves the clients of a node: their commands and queries go to the driver, its outcomes go back as replies.
+ *
+ * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
+ * session has seen. A reply's `standing` is the position and staleness of the state that served it. Kinds and codes
+ * that end in `-at` carry these two; `unmet` means that the level could not be provided. `room` reports backpressure
+ * from the client's send buffer.
+ */
 import type { Freshness } from '../../core/machine'
 import { encodeReply, decodeRequest, type ClientReply, type ClientRequest } from '../../core/wire'
 import type { PeerAddress } from '#contract/agent'

@@ -1,4 +1,9 @@
-/** The groups of a node in a sharded cluster: a `ShardMember` on real logs, links and timers. */
+/**
+ * The groups of a node in a sharded cluster: a `ShardMember` on real logs, links and timers.
+ *
+ * The `ShardMember` runs the configuration group, which stores the shard table, and the data groups that the table
+ * assigns to this node. This file adapts it to `NodeGroups`, the interface that a node uses with or without shards.
+ */
 import { ok, present, type Result } from '#core/base'
 import type { ControlOutcome, Protocol } from '../../core/machine'
 import type { Alarm, GroupObservation, ReportedMember, NodeObservation } from '#core/observation'
@@ -26,9 +31,12 @@ export interface ShardedParts extends Pick<MemberOptions, 'nowMs' | 'recoveries'
   readonly onChanged: () => void
 }
 
-type Running = NodeGroups['main'] & { readonly expiry: SessionExpiry }
+type RunningGroup = NodeGroups['main'] & { readonly expiry: SessionExpiry }
 
-/** The shard table chooses the leaders of data groups, so `prefer` applies only to the configuration group. */
+/**
+ * Builds a group's Raft. The option `prefer` (preferred leaders) applies only to the configuration group, because the
+ * shard table chooses the other leaders. `forced` is the membership after a forced recovery.
+ */
 function protocolOfGroup({ start, shards }: ShardedParts, group: number): Protocol {
   if (group === CONFIGURATION_GROUP) return raftWith(start)
   return raftWith({
@@ -40,15 +48,16 @@ function protocolOfGroup({ start, shards }: ShardedParts, group: number): Protoc
 
 export class ShardedGroups implements NodeGroups {
   readonly #member: ShardMember
-  readonly #running: ReadonlyMap<number, Running>
+  readonly #running: ReadonlyMap<number, RunningGroup>
 
   static open(parts: ShardedParts): Result<ShardedGroups, 'corrupt'> {
     const { start, shards, configurationLog, logs, transport, nowMs, onChanged } = parts
-    const running = new Map<number, Running>()
-    const due = new Set<number>()
+    const running = new Map<number, RunningGroup>()
+    const groupsToFlush = new Set<number>()
+    // Once per event loop turn: persists, sends and applies for each group that has had inputs.
     const endTurn = (): void => {
-      const groups = [...due]
-      due.clear()
+      const groups = [...groupsToFlush]
+      groupsToFlush.clear()
       if (!opened.ok) return
       for (const group of groups) opened.value.flush(group)
       // Send first, so that peers work in parallel with the local disk write.
@@ -72,8 +81,8 @@ export class ShardedGroups implements NodeGroups {
         transport.sendFairly(to, group, frame)
       },
       requestFlush: (group) => {
-        if (due.size === 0) setImmediate(endTurn)
-        due.add(group)
+        if (groupsToFlush.size === 0) setImmediate(endTurn)
+        groupsToFlush.add(group)
       },
       onOpened: (group, driver, machine) => {
         const wal =
@@ -99,20 +108,22 @@ export class ShardedGroups implements NodeGroups {
     return opened.ok ? ok(new ShardedGroups(opened.value, running)) : opened
   }
 
-  private constructor(member: ShardMember, running: ReadonlyMap<number, Running>) {
+  private constructor(member: ShardMember, running: ReadonlyMap<number, RunningGroup>) {
     this.#member = member
     this.#running = running
   }
 
-  get main(): Running {
+  /** The group whose status represents this node. */
+  get main(): RunningGroup {
     return present(this.#running.get(CONFIGURATION_GROUP), 'every process runs the configuration group')
   }
 
-  get all(): readonly Running[] {
+  get all(): readonly RunningGroup[] {
     return [...this.#running.values()]
   }
 
-  get metered(): readonly Running[] {
+  /** The groups that count towards the node's metrics. */
+  get metered(): readonly RunningGroup[] {
     return this.all
   }
 
@@ -125,7 +136,7 @@ export class ShardedGroups implements NodeGroups {
   }
 
   redirectTarget(group: number): string | null {
-    return this.#member.memberOf(group)
+    return this.#member.redirectTarget(group)
   }
 
   receive(from: string, frame: Uint8Array, group: number): void {
@@ -136,6 +147,7 @@ export class ShardedGroups implements NodeGroups {
     this.#member.tick()
   }
 
+  /** Passes on a hint that a member's process has exited. */
   gone(memberId: string): void {
     this.#member.gone(memberId)
   }

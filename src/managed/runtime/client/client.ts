@@ -1,4 +1,9 @@
-/** The promise-based client API, on top of the callbacks of `core/client`. */
+/**
+ * The promise-based client API, on top of the callbacks of `core/client`.
+ *
+ * The query `place` reads a logical session clock. New sessions and sessionless writes are dated with it (`after`), so
+ * that very late duplicates can be rejected.
+ */
 import { randomBytes } from 'node:crypto'
 import { fail, ok, t, type Result } from '#core/base'
 import {
@@ -138,6 +143,7 @@ export function operateOnce(
         },
       })
     }
+    // A leaderless group has no sessions, and so no session clock to read.
     if (cluster.isLeaderless === true) return propose(0)
     cluster.run({
       kind: 'look',

@@ -1,5 +1,8 @@
 /**
  * A client's connection to one node. It matches replies by request id, and batches the writes of one event loop turn.
+ *
+ * A request's `demand` is its consistency level, with the position that its session has seen. It selects the request
+ * kinds that end in `-at`.
  */
 import type { Socket } from 'node:net'
 import { CLIENT_LIMITS, type Connection as ConnectionPort, type OnReply, type Operation } from '../../core/client'
@@ -117,6 +120,7 @@ export class Connection implements ConnectionPort {
       return
     }
     const onReply = this.pending.get(reply.id)
+    // PBFT's tentative reply is followed by a final one.
     if (reply.code !== 'tentative') this.pending.delete(reply.id)
     onReply?.(reply)
   }

@@ -123,7 +123,10 @@ export class ConfigurationGroup {
     return { ...this.driver.describe(), purpose: 'configuration' }
   }
 
-  /** A duplicate is harmless, because a key never holds the same configuration twice. */
+  /**
+   * Encodes the compare-and-swap as a command without a session (`once`), dated with the state machine's logical clock
+   * (the query `place`). A duplicate is harmless, because a key never holds the same configuration twice.
+   */
   #commandOf(key: string, { expected, next }: Request): Uint8Array {
     const clientId = toHex(Uint8Array.from({ length: 8 }, () => this.#options.random.integer(0, 256)))
     const place = this.#queryLocal({ kind: 'place' })

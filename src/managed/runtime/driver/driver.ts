@@ -13,6 +13,11 @@
  *
  * The driver is synchronous and protocol-independent, with no clock, timer or randomness of its own. So the same code
  * runs in a process and in the simulator.
+ *
+ * `machine` is the replication protocol, and `stateMachine` the application's data. A token is the number that matches
+ * a request with its result from the protocol. A request's `demand` is its consistency level, with the position that
+ * its session has seen. A request that cannot get it ends as `unmet`. Quiescence is the slower ticking of an idle
+ * cluster.
  */
 import { assert, ok, present, type Failure, type Result } from '#core/base'
 import type {
@@ -56,6 +61,7 @@ import { Writes } from './writes'
 
 /** An entry's size in the log without its command, so that empty entries count too. */
 const ENTRY_OVERHEAD_BYTES = 24
+/** The default for `room`, a client's backpressure: its send buffer always has space. */
 const ALWAYS_FREE = (): Room => 'free'
 
 export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
@@ -66,11 +72,13 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #reads: Reads
   /** Separate from `#reads`: they wait only for the turn's budget, and do not prevent quiescence. */
   readonly #localReads: Reads
+  /** Serves requests that name a consistency level. */
   readonly #levels: Levels
   /** Null unless the protocol is leaderless. */
   readonly #leaderless: LeaderlessRequests | null
   readonly #controls = new Controls()
   readonly #traffic: GroupTraffic
+  /** The log writes in flight, in order. */
   readonly #writes = new Writes()
   readonly #tentative: TentativeExecutor
   readonly #snapshots: Snapshots
@@ -133,7 +141,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
         storage.release(location)
       },
       installed: (head) => {
-        this.#installed(head)
+        this.#onInstalled(head)
       },
     })
     this.#traffic = new GroupTraffic(nodeId, members, machine)
@@ -355,13 +363,13 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   }
 
   #persist(persist: Persist): void {
-    if (!this.#writes.add(persist)) return this.#durable(persist)
+    if (!this.#writes.add(persist)) return this.#onDurable(persist)
     if (persist.records.length === 0) return
     this.#appends++
     // A leaderless protocol has already applied its records.
     if (this.#leaderless) for (const { payload } of persist.records) this.#snapshots.applied(payload.length)
     const locations = this.#append(persist.records, () => {
-      for (const each of this.#writes.completed(persist)) this.#durable(each)
+      for (const each of this.#writes.completed(persist)) this.#onDurable(each)
       this.#requestFlush()
     })
     this.machine.located(persist.completion, locations)
@@ -375,7 +383,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     })
   }
 
-  #durable(persist: Persist): void {
+  #onDurable(persist: Persist): void {
     this.#send(persist.thenSend)
     this.machine.persisted(persist.completion)
   }
@@ -393,6 +401,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     }
   }
 
+  /** Works through the queued state changes within the turn's budget, and takes a snapshot if one is due. */
   #advanceState(): void {
     this.#applyBudget.begin()
     while (!this.#snapshots.isInstalling && !this.#applyBudget.isSpent) {
@@ -428,7 +437,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     return false
   }
 
-  #installed(head: SnapshotHead): void {
+  #onInstalled(head: SnapshotHead): void {
     this.#appliedIndex = head.index
     this.#options.onRestored?.(head.index)
     this.machine.installed(head)
@@ -459,6 +468,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       const reply = replies[commands++] ?? stateMachine.apply(command)
       this.#applyBudget.chargeCommand(reply)
       onApply?.(index, command, reply)
+      // Token 0 means that no local client waits for the command.
       if (token !== 0) this.#proposals.complete(token, reply)
     }
     this.#entriesApplied += count

@@ -2,6 +2,9 @@
  * Bounds the staleness of this member's state. A leader's message proves little: it may be delayed, or the leader
  * deposed. So the member periodically makes a linearizable read of its own. Once it has applied that read's index, it
  * holds every write that was acknowledged before the read began.
+ *
+ * A token is the number that matches a request with its result from the protocol. A turn is one batch of the protocol's
+ * inputs, and quiescence is the slower ticking of an idle cluster.
  */
 import type { Effects, Timing } from '../../core/machine'
 
@@ -21,7 +24,7 @@ export class FreshnessTracker {
   readonly #beginRead: () => number | null
   /** For how many more ticks replies wait for the read in flight. */
   #awaitedTicks = 0
-  #ticksLeft = 0
+  #ticksUntilNextRead = 0
   #read: InternalRead | null = null
   /** The start time of the last completed read; null before the first. */
   #freshAtMs: number | null = null
@@ -33,6 +36,7 @@ export class FreshnessTracker {
     this.#beginRead = beginRead
   }
 
+  /** An upper bound on the state's staleness; null until a read has completed. */
   ageMs(): number | null {
     return this.#freshAtMs === null ? null : this.#nowMs() - this.#freshAtMs
   }
@@ -43,7 +47,7 @@ export class FreshnessTracker {
 
   tick(): void {
     this.#awaitedTicks--
-    if (--this.#ticksLeft <= 0 && this.#read === null) this.#begin()
+    if (--this.#ticksUntilNextRead <= 0 && this.#read === null) this.#begin()
   }
 
   /**
@@ -61,9 +65,10 @@ export class FreshnessTracker {
     const token = this.#beginRead()
     if (token === null) return
     this.#read = { token, startMs: this.#nowMs(), index: null }
-    this.#ticksLeft = INTERVAL_ELECTION_TIMEOUTS * this.#timing.electionTicks
+    this.#ticksUntilNextRead = INTERVAL_ELECTION_TIMEOUTS * this.#timing.electionTicks
   }
 
+  /** Follows the read in flight. `safeReads` have a confirmed read index; `droppedReads` have failed. */
   endTurn({ safeReads, droppedReads }: Pick<Effects, 'safeReads' | 'droppedReads'>, appliedIndex: number): void {
     const read = this.#read
     if (read === null) return

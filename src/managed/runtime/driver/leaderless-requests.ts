@@ -1,6 +1,11 @@
 /**
  * Passes commands and queries to a leaderless protocol, which enforces consistency levels and computes replies itself.
  * They share the limits and counters of proposals and reads.
+ *
+ * A token is the number that matches a request with its result from the protocol. A request's `demand` is its
+ * consistency level, with the position that its session has seen. A reply's `standing` is the position and staleness of
+ * the state that served it. A lineage names a group's history between forced recoveries; positions are comparable only
+ * within one.
  */
 import type {
   ConsistencyRequirement,
@@ -37,6 +42,7 @@ export class LeaderlessRequests {
   ): void {
     const { level, after } = demand ?? STRONG
     this.#waiting.set(token, { kind, wantsPosition: demand !== undefined })
+    // A leaderless position is a version vector, so a log index must come from another cluster.
     if (after !== null && (after.lineage !== this.#lineage() || 'index' in after))
       this.#settle(token, { kind: 'other-lineage' })
     else if (this.#machine.request?.({ token, kind, bytes, level, after: after?.vector ?? new Map() }) !== true)
@@ -58,6 +64,7 @@ export class LeaderlessRequests {
       return isQuery ? this.#reads.complete(token, reply, standing) : this.#proposals.complete(token, reply, standing)
     }
     const { kind } = outcome
+    // `unmet`: the level could not be provided. A read with an unknown outcome can simply be retried (`not-yet`).
     const refusal =
       kind === 'busy' ? { kind } : ({ kind: 'unmet', why: kind === 'unknown' ? 'not-yet' : kind } as const)
     if (isQuery) this.#reads.end(token, refusal)

@@ -4,6 +4,11 @@
  * it after everything that any client has seen.
  *
  * Positions are comparable only within one lineage, the history of a group between two forced recoveries.
+ *
+ * A request's `demand` is its consistency level, with the position that its session has seen. A reply's `standing` is
+ * the position and staleness of the state that served it. A request is refused (`unmet`) with `other-lineage`, with
+ * `no-data` at a witness, or with `not-yet` if the member does not catch up in time. A token is the number that matches
+ * a request with its result from the protocol.
  */
 import type {
   ConsistencyRequirement,
@@ -52,6 +57,7 @@ export class Levels {
         ? null
         : new FreshnessTracker(levels.nowMs, timing, () => {
             const token = newToken()
+            // `true`: a follower asks the leader for a read index instead of redirecting.
             return machine.read(token, true).kind === 'waiting' ? token : null
           })
   }
@@ -100,6 +106,7 @@ export class Levels {
     this.#freshness?.tick()
   }
 
+  /** After each batch of inputs: releases the reads whose position is applied, and fails the overdue ones. */
   endTurn(effects: Effects): void {
     this.#freshness?.endTurn(effects, this.#appliedIndex())
     if (this.#waiting.length === 0 || this.#freshness?.isAwaited === true) return

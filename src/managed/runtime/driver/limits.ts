@@ -1,6 +1,9 @@
 import { SNAPSHOT_AFTER_BYTES, type MachineLimits } from '../../core/machine'
 
-/** Limits of a driver and its machine, all per node. */
+/**
+ * Per-node limits of a driver and the replication protocol (machine) that it runs. A turn is one batch of inputs, whose
+ * effects are handled together. Controls are requests such as membership changes.
+ */
 export interface DriverLimits extends MachineLimits {
   /** Proposals that wait for the end of the turn or for their commit. */
   readonly proposalsWaitingMax: number

@@ -1,5 +1,8 @@
 /**
  * Tracks this node's proposals by token: they are batched during a turn, then passed to the machine until completion.
+ *
+ * A turn is one batch of inputs, whose effects are handled together. A token is the number that matches a request with
+ * its result from the protocol. A reply's `standing` is the position and staleness of the state that served it.
  */
 import type { LeadershipTerm, Freshness } from '../../core/machine'
 import type { OnTentative, ProposalOutcome } from './types'
@@ -56,6 +59,7 @@ export class Proposals {
     done(outcome)
   }
 
+  /** PBFT: delivers the result of an execution that has not committed yet. */
   replyTentatively(token: number, reply: Uint8Array, term: LeadershipTerm): void {
     this.#onTentative.get(token)?.(reply, term)
   }

@@ -1,6 +1,9 @@
 /**
  * This node's pending reads. A linearizable read waits until it is safe (the protocol has confirmed its read index),
  * then until that index is applied, then for a turn with budget left.
+ *
+ * A turn is one batch of inputs, whose effects are handled together. A token is the number that matches a request with
+ * its result from the protocol. A reply's `standing` is the position and staleness of the state that served it.
  */
 import type { SafeReads, Freshness } from '../../core/machine'
 import type { Room } from '../ports'
@@ -11,6 +14,7 @@ import type { ReadOutcome } from './types'
 interface Read {
   readonly query: Uint8Array
   readonly done: (outcome: ReadOutcome) => void
+  /** The state of the client's send buffer: `free`, `full`, or `gone` after a disconnect. */
   readonly room: () => Room
 }
 
@@ -123,14 +127,14 @@ export class Reads {
 
   /** If the client's buffer is full, blocks the read; or rejects it, if other clients may need its slot. */
   #hasRoom(token: number, { done, room }: Read): boolean {
-    const found = room()
-    if (found === 'free') return true
-    if (found === 'full' && this.waiting <= this.#limits.readsWaitingMax / 2) {
+    const bufferState = room()
+    if (bufferState === 'free') return true
+    if (bufferState === 'full' && this.waiting <= this.#limits.readsWaitingMax / 2) {
       this.#blocked.push(token)
       return false
     }
     this.#reads.delete(token)
-    this.refuse(done, found === 'full' ? { kind: 'busy' } : { kind: 'dropped', why: 'client-gone' })
+    this.refuse(done, bufferState === 'full' ? { kind: 'busy' } : { kind: 'dropped', why: 'client-gone' })
     return false
   }
 

@@ -36,6 +36,7 @@ export function recover<Machine extends ProtocolMachine>(
   })
   const stateMachine = recovery.state ? stateMachineOf(recovery.state) : options.stateMachine
   for (const record of options.recovered) {
+    // Low record types belong to the protocol, and the others to snapshots.
     if (record.type <= MACHINE_RECORD_TYPE_MAX) {
       const read = recovery.record(record)
       if (!read.ok) return read
@@ -54,13 +55,14 @@ export function recover<Machine extends ProtocolMachine>(
   return machine.ok ? ok({ machine: machine.value, store, stateMachine }) : machine
 }
 
+/** Adapts the replica that a leaderless protocol maintains itself. */
 const stateMachineOf = (state: LeaderlessState): StateMachine => ({
   query: (query) => state.query(query),
   snapshot: () => state.snapshot(),
   restore: (snapshot) => state.restore(snapshot),
   hash: () => state.hash(),
   apply: () => {
-    throw new AssertionError('a store hands out no commands')
+    throw new AssertionError('a leaderless protocol emits no commands to apply')
   },
 })
 
@@ -70,6 +72,7 @@ function restoreNewest(
 ): Result<undefined, 'corrupt'> {
   const head = store.latest()
   if (head === null) return ok()
+  // The head is the snapshot's metadata. A witness stores no state, so its snapshots have no chunks.
   if (head.chunks > 0) {
     const state = store.state()
     const isRestored = state !== null && stateMachine.restore(state).ok

@@ -1,6 +1,8 @@
 /**
  * Locates this node's newest durable snapshot in the log, and reads it back chunk by chunk. An incomplete snapshot is
  * ignored during recovery, and compacted with the records around it.
+ *
+ * A snapshot is stored as chunk records, followed by an end record with its head (index, size and hash).
  */
 import { assert, fail, ok, present, type Result } from '#core/base'
 import type {
@@ -58,6 +60,7 @@ export class SnapshotStore implements SnapshotSource {
     return this.#newest?.head ?? null
   }
 
+  /** Reads a chunk to send to a peer. Null if it does not exist, or a newer snapshot has replaced this one. */
   read(head: SnapshotHead, chunk: number): Uint8Array | null {
     const newest = this.#newest
     if (newest === null || newest.head.index !== head.index || newest.head.stateHash !== head.stateHash) return null

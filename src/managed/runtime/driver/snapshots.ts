@@ -3,6 +3,9 @@
  * log gradually, between the protocol's records. The end record commits the snapshot, with the protocol's hard state in
  * the same write. Once that is durable, the protocol is notified and the earlier log is released. One snapshot is
  * written at a time.
+ *
+ * A snapshot's head is its metadata: index, size and hash. `machine` is the replication protocol, and a witness is a
+ * member that votes but stores no state.
  */
 import { assert, present } from '#core/base'
 import type { LogRecord, ProtocolMachine, ReceivedSnapshot, RecordLocation, SnapshotHead } from '../../core/machine'
@@ -50,7 +53,7 @@ export class Snapshots {
   #installed = 0
   #refused = 0
   #bytesWritten = 0
-  #released: RecordLocation = 0
+  #releasedUpTo: RecordLocation = 0
 
   constructor(host: SnapshotsHost) {
     this.#host = host
@@ -171,6 +174,7 @@ export class Snapshots {
       this.#bytesWritten += data.length
     }
     writing.isEnded = locations.length + records.length === chunks.length
+    // The snapshot's own records, without the protocol's hard state that follows them.
     const own = records.length + (writing.isEnded ? 1 : 0)
     if (writing.isEnded) records.push(encodeEnd({ id, head }), ...machine.hardRecords())
     const at = append(records, () => {
@@ -190,10 +194,10 @@ export class Snapshots {
     if (writing.isReceived) {
       this.#installed++
       if (head.chunks > 0) {
-        const state = present(joinChunks(writing.chunks, head.stateBytes), 'a snapshot that was tried out is whole')
+        const state = present(joinChunks(writing.chunks, head.stateBytes), 'a verified snapshot is complete')
         assert(
           stateMachine.restore(state).ok && stateMachine.hash() === head.stateHash,
-          'a snapshot that was tried out restores',
+          'a verified snapshot can be restored',
         )
       }
       installed(head)
@@ -211,8 +215,8 @@ export class Snapshots {
     const { machine, store, release } = this.#host
     const oldest = present(store.oldest(), 'there is a durable snapshot')
     const location = Math.min(oldest, machine.oldestNeeded() ?? oldest)
-    if (location <= this.#released) return
-    this.#released = location
+    if (location <= this.#releasedUpTo) return
+    this.#releasedUpTo = location
     release(location)
   }
 }

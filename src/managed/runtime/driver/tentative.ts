@@ -38,13 +38,14 @@ export class TentativeExecutor {
    * nothing if the state machine cannot roll back.
    */
   execute(tentative: Tentative, proposals: Proposals): void {
-    assert(this.#pending === null, 'one tentative execution stands at a time')
+    assert(this.#pending === null, 'at most one tentative execution is pending')
     const { tentative: execution } = this.#stateMachine
     if (!execution) return
     const replies = tentative.commands.map(({ command }) => execution.apply(command))
     this.#pending = { ...tentative, replies }
     for (const [i, { token }] of tentative.commands.entries()) {
       const reply = replies[i]
+      // A token identifies a local client's proposal; 0 means that there is none.
       if (token !== 0 && reply !== undefined) proposals.replyTentatively(token, reply, tentative.term)
     }
   }
@@ -58,7 +59,7 @@ export class TentativeExecutor {
     const decided = committed.filter(({ index, command }) => command !== null && index === pending.index)
     assert(
       committed[0]?.index === pending.index && decided.length === pending.commands.length,
-      'what is decided is what was executed before',
+      'the committed commands are those that were executed tentatively',
     )
     this.#pending = null
     this.confirmed++

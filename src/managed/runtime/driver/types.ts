@@ -1,4 +1,10 @@
-/** The driver's options, request outcomes and statistics. */
+/**
+ * The driver's options, request outcomes and statistics.
+ *
+ * The driver runs a replication protocol (the machine) on storage and a transport. A turn is one batch of inputs, whose
+ * effects are handled together. A reply's `standing` is the position and staleness of the state that served it. A
+ * lineage names a group's history between forced recoveries; positions are comparable only within one.
+ */
 import type { Failure, Random } from '#core/base'
 import type {
   DemandRefusal,

@@ -51,6 +51,7 @@ class Dial implements Dialled {
   readonly #reader = new FrameReader(HANDSHAKE_LIMITS.proofBytesMax)
   readonly #handshakeTimer: NodeJS.Timeout
   #socket: net.Socket
+  /** The challenge-response authentication on a local socket; null over TLS. */
   #proof: DiallerProof | null = null
   #certificate: X509Certificate | null = null
   #isEstablished = false
@@ -116,8 +117,8 @@ class Dial implements Dialled {
     socket.setNoDelay(true)
     this.#attach(socket)
     socket.once('secureConnect', () => {
-      const unmet = postQuantumFailure()
-      if (unmet !== null) return this.end(unmet.message, true)
+      const tlsFailure = postQuantumFailure()
+      if (tlsFailure !== null) return this.end(tlsFailure.message, true)
       this.#certificate = socket.getPeerX509Certificate() ?? null
       this.#sendHello(socket)
     })

@@ -17,6 +17,7 @@ export class HandshakeBudget {
     this.#nowMs = nowMs
   }
 
+  /** Spends a token of the address. Returns false if it has none, and the handshake must be refused. */
   take(from: string | undefined): boolean {
     // All loopback addresses share one bucket.
     const address = from === undefined || /^(::ffff:)?127\.|^::1$/.test(from) ? 'loopback' : from

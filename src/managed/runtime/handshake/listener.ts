@@ -44,6 +44,10 @@ export interface ListenerOptions {
   readonly admit: (hello: Hello, socket: net.Socket) => ConnectionHandler
 }
 
+/**
+ * `proving`: challenge-response authentication on the local socket. `greeting`: authenticated, and waiting for the
+ * dialler's hello, to which the welcome is the reply.
+ */
 type State =
   | { readonly kind: 'proving'; readonly proof: ServerProof }
   | { readonly kind: 'greeting'; readonly certificate: X509Certificate }
@@ -64,7 +68,9 @@ export class Listener {
   readonly #sockets = new Map<net.Socket, net.Socket>()
   /** The oldest first. */
   readonly #unauthenticated = new Map<net.Socket, NodeJS.Timeout>()
+  /** Rate-limits TLS handshakes. */
   readonly #handshakes = new HandshakeBudget(() => performance.now())
+  /** Bounds the memory of partially received frames. */
   readonly #unfinished = new UnfinishedFrames(() => performance.now())
 
   constructor(options: ListenerOptions) {

@@ -3,6 +3,10 @@
  * retries. A call is a client request that travels over the links between members:
  *
  *     frame: kind u8 | request or reply of core/wire
+ *
+ * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
+ * session has seen. A reply's `standing` is the position and staleness of the state that served it. Request kinds and
+ * reply codes that end in `-at` carry these two.
  */
 import { nextBackoff, ByteWriter } from '#core/base'
 import type { GroupResponse, GroupRequest, Environment } from '../../core/shards'
@@ -60,6 +64,7 @@ export class Calls implements Environment {
   readonly #attempts = new Map<number, { readonly call: Call; readonly to: string }>()
   /** The presumed leader of each group: the member that replied last, or that a redirect named. */
   readonly #leaders = new Map<number, string>()
+  /** When each member's process was reported to have exited. It is avoided for a while. */
   readonly #goneAtMs = new Map<string, number>()
   #nextId: number
 
@@ -122,6 +127,7 @@ export class Calls implements Environment {
     return this.nowMs() - (this.#goneAtMs.get(memberId) ?? -Infinity) < this.#host.limits.goneForMs
   }
 
+  /** Picks the member for the next attempt: the pinned one, the presumed leader, or the next candidate. */
   #targetOf(call: Call): string {
     const { group, member, kind } = call.request
     const { nodeId, leaderOf, candidatesOf } = this.#host
@@ -232,6 +238,7 @@ export function replyOf(id: number, outcome: Outcome | { readonly kind: 'malform
         : { code: 'ok', id, payload: outcome.reply }
     case 'not-leader':
       return { code: 'not-leader', id, leaderId: outcome.leaderId ?? '', host: '', port: 0 }
+    // The requested consistency could not be provided.
     case 'unmet':
       return { code: outcome.why, id }
     case 'dropped':

@@ -1,6 +1,9 @@
 /**
  * Exchanges free disk space between members, so that a slot move is rolled back before it fills the disk of a member of
  * its target group.
+ *
+ * Its frames travel under `CALLS`, the reserved group id for RPC between members. A `Procedure` is a coroutine that
+ * yields to wait for replies and timers.
  */
 import { ByteReader, ByteWriter } from '#core/base'
 import { pause, type Procedure } from '../../core/shards'
@@ -40,12 +43,12 @@ export class DiskSpace {
   }
 
   /** Returns false if one of the members is known to lack the room for `bytes` more. */
-  *hasRoom(memberIds: readonly string[], bytes: number): Procedure<boolean> {
+  *hasSpace(memberIds: readonly string[], bytes: number): Procedure<boolean> {
     const { nowMs, send } = this.#host
     const { spaceReserveBytes, spaceFactor, spaceWaitMs, lowSpaceWaitMs, spaceReportTtlMs } = this.#limits
     const requestedAtMs = nowMs()
     const request = Uint8Array.of(CALL_KINDS.spaceRequest)
-    const lacksRoom = (id: string): boolean => {
+    const lacksSpace = (id: string): boolean => {
       const report = this.#reports.get(id)
       return (
         report !== undefined &&
@@ -53,15 +56,16 @@ export class DiskSpace {
         (report.freeBytes ?? Infinity) < spaceReserveBytes + spaceFactor * bytes
       )
     }
+    // Wait longer for a member that was last short of space: without a new report, the move is rolled back.
     const isAwaited = (id: string): boolean =>
       (this.#reports.get(id)?.atMs ?? -Infinity) < requestedAtMs &&
-      nowMs() - requestedAtMs < (lacksRoom(id) ? lowSpaceWaitMs : spaceWaitMs)
+      nowMs() - requestedAtMs < (lacksSpace(id) ? lowSpaceWaitMs : spaceWaitMs)
     for (const id of memberIds) {
       if (id === this.#host.nodeId) this.receive(id, request)
       else send(id, CALLS, request, 'space-question')
     }
     while (memberIds.some(isAwaited)) yield* pause(POLL_INTERVAL_MS)
-    return !memberIds.some(lacksRoom)
+    return !memberIds.some(lacksSpace)
   }
 
   #report(to: string, freeBytes: number | null): void {

@@ -1,5 +1,7 @@
 /**
  * Runs a leader's background procedures for one term. They are cancelled when it ends; the next leader restarts them.
+ *
+ * A `Procedure` is a coroutine that yields to wait for replies and timers. Its `Environment` provides those.
  */
 import { environmentWhile, run, type Procedure, type Environment } from '../../core/shards'
 import type { Driver } from '../driver'
@@ -7,24 +9,24 @@ import type { Driver } from '../driver'
 export class Leadership {
   readonly #driver: Driver
   readonly #term: number
-  readonly #reach: Environment
+  readonly #env: Environment
   readonly #running = new Set<string>()
   /** The log holds entries of earlier leaders up to here. */
   readonly #inheritedIndex: number
   #isEnded = false
 
   /** Returns the driver's current leadership: `previous` if that term continues, and null if it is not the leader. */
-  static of(driver: Driver, reach: Environment, previous: Leadership | null): Leadership | null {
+  static of(driver: Driver, env: Environment, previous: Leadership | null): Leadership | null {
     if (previous !== null && previous.#isCurrent()) return previous
-    return driver.machine.status().isLeader ? new Leadership(driver, reach) : null
+    return driver.machine.status().isLeader ? new Leadership(driver, env) : null
   }
 
-  private constructor(driver: Driver, reach: Environment) {
+  private constructor(driver: Driver, env: Environment) {
     const { term, lastIndex } = driver.machine.status()
     this.#driver = driver
     this.#term = term
     this.#inheritedIndex = lastIndex
-    this.#reach = environmentWhile(reach, () => this.#isCurrent())
+    this.#env = environmentWhile(env, () => this.#isCurrent())
   }
 
   /** All entries of earlier terms are applied. */
@@ -40,10 +42,10 @@ export class Leadership {
   start(name: string, begin: () => Procedure<unknown>): void {
     if (this.#running.has(name)) return
     this.#running.add(name)
-    run(begin(), this.#reach, () => this.#running.delete(name))
+    run(begin(), this.#env, () => this.#running.delete(name))
   }
 
-  /** The group was closed. */
+  /** Cancels the procedures, because the group was closed. */
   end(): void {
     this.#isEnded = true
   }

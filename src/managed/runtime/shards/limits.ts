@@ -1,4 +1,9 @@
-/** Timeouts, intervals and size limits of a sharded cluster's member. */
+/**
+ * Timeouts, intervals and size limits of a sharded cluster's member.
+ *
+ * A call is an RPC from one member to a group. The table assigns hash slots to groups, and a move copies slots to
+ * another group in pages.
+ */
 
 export const MEMBER_LIMITS = {
   /** Fits a slot move's page with the largest value, or a prepare with the largest transaction, including headers. */

@@ -5,6 +5,9 @@
  * A group must never restart from an empty log on a process where it has run before. So its log is retained until the
  * group's removal is durable in the configuration group's log. After a restart that log is replayed from an older
  * table, so no group log is created until the replay is complete.
+ *
+ * Keys hash to slots. The table assigns slots and members to data groups; its plan is the list of slot moves that an
+ * operator's change needs. Each group's replica is run by a `Driver`, in turns: the inputs between two flushes.
  */
 import { ok, present, type Failure, type Result } from '#core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
@@ -34,20 +37,25 @@ import type { GroupLog, MemberOptions } from './types'
 export class ShardMember {
   readonly #options: MemberOptions
   readonly #limits: MemberLimits
-  readonly #configuration: ConfigurationMachine
+  readonly #configurationState: ConfigurationMachine
+  /** RPC to any group, for background work. Its frames carry the reserved group id `CALLS`. */
   readonly #calls: Calls
+  /** Exchanges free disk space with the other members, also under `CALLS`. */
   readonly #space: DiskSpace
   readonly #drivers = new Map<number, Driver>()
-  readonly #groups = new Map<number, DataGroup>()
+  readonly #dataGroups = new Map<number, DataGroup>()
   /** The groups that have a log here, open or not. */
-  readonly #logs: Set<number>
+  readonly #groupsWithLog: Set<number>
   /** The groups whose log is being opened, closed or deleted. */
-  readonly #changing = new Set<number>()
+  readonly #pendingLogs = new Set<number>()
+  /** Runs the slot moves while this member leads the configuration group; otherwise null. */
   #leadership: Leadership | null = null
+  /** The progress of the slot move that this member drives; null if it drives none. */
   #progress: MoveProgress | null = null
   /** The last index of the configuration group's log at the start. */
   #recoveredIndex = 0
-  #reconciled: { readonly table: ShardTable; readonly atMs: number } | null = null
+  /** The table and time of the last `#reconcile`. Null forces one at the next tick. */
+  #lastReconcile: { readonly table: ShardTable; readonly atMs: number } | null = null
   #isStopped = false
 
   static open(options: MemberOptions): Result<ShardMember, 'corrupt'> {
@@ -60,8 +68,8 @@ export class ShardMember {
   private constructor(options: MemberOptions) {
     this.#options = options
     this.#limits = { ...MEMBER_LIMITS, ...options.memberLimits }
-    this.#configuration = new ConfigurationMachine(options.firstTable, options.sessionLimits)
-    this.#logs = new Set(options.logs.found.keys())
+    this.#configurationState = new ConfigurationMachine(options.firstTable, options.sessionLimits)
+    this.#groupsWithLog = new Set(options.logs.found.keys())
     this.#space = new DiskSpace(options, this.#limits)
     this.#calls = new Calls({
       ...options,
@@ -81,7 +89,7 @@ export class ShardMember {
 
   /** The local, possibly stale copy of the shard table. */
   get table(): ShardTable {
-    return this.#configuration.table
+    return this.#configurationState.table
   }
 
   /** Undefined if the group does not run here. */
@@ -91,7 +99,7 @@ export class ShardMember {
 
   tick(): void {
     for (const driver of this.#drivers.values()) driver.tick()
-    if (this.#options.nowMs() - (this.#reconciled?.atMs ?? -Infinity) >= this.#limits.reconcileEveryMs)
+    if (this.#options.nowMs() - (this.#lastReconcile?.atMs ?? -Infinity) >= this.#limits.reconcileEveryMs)
       this.#reconcile()
   }
 
@@ -103,6 +111,7 @@ export class ShardMember {
     else if (!this.#isStopped && !this.#space.receive(from, frame)) this.#calls.receive(from, frame)
   }
 
+  /** Passes on a hint that a member's process has exited. */
   gone(memberId: string): void {
     for (const driver of this.#drivers.values()) driver.gone(memberId)
     this.#calls.gone(memberId)
@@ -112,12 +121,13 @@ export class ShardMember {
   flush(group: number): void {
     this.driverOf(group)?.flush()
     if (this.#isStopped) return
-    this.#groups.get(group)?.flushed()
-    if (group === CONFIGURATION_GROUP && this.#reconciled?.table !== this.table) this.#reconcile()
+    this.#dataGroups.get(group)?.flushed()
+    if (group === CONFIGURATION_GROUP && this.#lastReconcile?.table !== this.table) this.#reconcile()
   }
 
   /** Executes a client's request. `done` is called exactly once, possibly before `serve` returns. */
   serve(request: GroupRequest, done: (outcome: Outcome | { readonly kind: 'malformed' }) => void): void {
+    // Clients must not send the internal commands that members exchange, such as the steps of a move.
     if (request.kind === 'propose' && isForMembersOnly(request.payload)) done({ kind: 'malformed' })
     else this.#execute(request, done)
   }
@@ -125,14 +135,14 @@ export class ShardMember {
   /**
    * Returns a member to redirect a client to, for a group that does not run here. Null if the table lacks the group.
    */
-  memberOf(group: number): string | null {
+  redirectTarget(group: number): string | null {
     const others = groupOf(this.table, group)?.members.filter((id) => id !== this.#options.nodeId) ?? []
     return others[this.#options.random.integer(0, others.length)] ?? null
   }
 
   /** Proposes an operator's change of the table to the configuration group. */
   changeTable(command: Uint8Array, done: (outcome: ControlOutcome) => void): void {
-    this.#main.propose(command, (outcome) => {
+    this.#configurationDriver.propose(command, (outcome) => {
       if (outcome.kind === 'not-leader' || outcome.kind === 'unknown') return done(outcome)
       if (outcome.kind !== 'applied')
         return done({
@@ -145,12 +155,13 @@ export class ShardMember {
     })
   }
 
-  /** The configuration group comes first. */
+  /** Reports all local groups to the console: first the configuration group, whose kind is `meta` there. */
   describe(): readonly GroupObservation[] {
-    const progress = this.#progress !== null && this.#main.machine.status().isLeader ? [this.#progress] : []
-    const groups = [...this.#groups.values()].sort((one, other) => one.id - other.id)
+    const progress =
+      this.#progress !== null && this.#configurationDriver.machine.status().isLeader ? [this.#progress] : []
+    const groups = [...this.#dataGroups.values()].sort((one, other) => one.id - other.id)
     return [
-      { ...this.#main.describe(), kind: 'meta', placement: { table: this.table, progress } },
+      { ...this.#configurationDriver.describe(), kind: 'meta', placement: { table: this.table, progress } },
       ...groups.map((group) => group.describe()),
     ]
   }
@@ -161,38 +172,50 @@ export class ShardMember {
     for (const driver of this.#drivers.values()) driver.stop()
   }
 
-  get #main(): Driver {
+  get #configurationDriver(): Driver {
     return present(this.driverOf(CONFIGURATION_GROUP), 'every process runs the configuration group')
   }
 
+  /**
+   * Passes a request to its group's driver. `look` is a local, possibly stale read, which is refused (`unmet`) without
+   * a replica. `demand` is the requested consistency level and session position.
+   */
   #execute({ group, kind, payload, demand }: GroupRequest, done: (outcome: Outcome) => void): void {
     const driver = this.driverOf(group)
     if (driver === undefined)
-      done(kind === 'look' ? { kind: 'unmet', why: 'no-data' } : { kind: 'not-leader', leaderId: this.memberOf(group) })
+      done(
+        kind === 'look'
+          ? { kind: 'unmet', why: 'no-data' }
+          : { kind: 'not-leader', leaderId: this.redirectTarget(group) },
+      )
     else if (kind === 'look') done({ kind: 'answered', reply: driver.state.query(payload) })
     else if (kind === 'read') driver.read(payload, done, undefined, demand)
     else driver.propose(payload, done, undefined, demand)
   }
 
-  /** A group that the table does not know yet may run on any process. */
+  /** The members that may run a group: all of them, if the local table does not list it yet. */
   #candidatesOf(group: number): readonly string[] {
     const entry = groupOf(this.table, group)
-    return entry ? membersOf(entry) : this.#main.machine.members.map(({ id }) => id)
+    return entry ? membersOf(entry) : this.#configurationDriver.machine.members.map(({ id }) => id)
   }
 
   #addressOf(memberId: string): string {
     return (
-      [...this.#main.machine.members, ...this.#options.members].find(({ id }) => id === memberId)?.address ?? memberId
+      [...this.#configurationDriver.machine.members, ...this.#options.members].find(({ id }) => id === memberId)
+        ?.address ?? memberId
     )
   }
 
-  /** Groups with a log here run before the table is known: their keys do not depend on the configuration group. */
+  /**
+   * Opens every group that has a log here. Data groups start before the table is known, so that they serve their keys
+   * even if the configuration group is down.
+   */
   #openExisting(): Result<unknown, 'corrupt'> {
     const { configurationLog, members, logs, onOpened } = this.#options
-    const opened = this.#openDriver(CONFIGURATION_GROUP, configurationLog, members, this.#configuration)
+    const opened = this.#openDriver(CONFIGURATION_GROUP, configurationLog, members, this.#configurationState)
     if (!opened.ok) return opened
     this.#recoveredIndex = opened.value.machine.status().lastIndex
-    onOpened?.(CONFIGURATION_GROUP, opened.value, this.#configuration)
+    onOpened?.(CONFIGURATION_GROUP, opened.value, this.#configurationState)
     for (const [id, log] of logs.found) {
       const running = this.#startGroup(id, log.founders, log)
       if (!running.ok) return running
@@ -222,11 +245,11 @@ export class ShardMember {
       onApply,
       onRestored,
     } = this.#options
-    const isMain = group === CONFIGURATION_GROUP
+    const isConfiguration = group === CONFIGURATION_GROUP
     const opened = Driver.open({
       storage: log.storage,
       recovered: log.recovered,
-      groupId: isMain ? 'configuration' : String(group),
+      groupId: isConfiguration ? 'configuration' : String(group),
       nodeId,
       members,
       timing,
@@ -236,7 +259,11 @@ export class ShardMember {
       nowMs,
       protocol: protocol(group),
       limits: { commandBytesMax: this.#limits.commandBytesMax, ...limits },
-      levels: { lineage: () => lineageOf(isMain ? clusterId : `${clusterId}/${group}`, recoveries?.(group)), nowMs },
+      // A lineage names a group's history between forced recoveries. Log indexes are comparable only within one.
+      levels: {
+        lineage: () => lineageOf(isConfiguration ? clusterId : `${clusterId}/${group}`, recoveries?.(group)),
+        nowMs,
+      },
       transport: {
         send: (to, frame, kind) => {
           send(to, group, frame, kind)
@@ -247,13 +274,13 @@ export class ShardMember {
         requestFlush(group)
       },
       onEvent: (event) => {
-        this.#groups.get(group)?.handleEvent(event)
+        this.#dataGroups.get(group)?.handleEvent(event)
         onEvent?.(event, group)
         // A new leader looks for its work at the next tick.
-        if (event.kind === 'role-changed') this.#reconciled = null
+        if (event.kind === 'role-changed') this.#lastReconcile = null
       },
       onApply: (index, command, reply) => {
-        this.#groups.get(group)?.applied(index, command)
+        this.#dataGroups.get(group)?.applied(index, command)
         onApply?.(group, index, command, reply)
       },
       onRestored: (index) => {
@@ -267,6 +294,7 @@ export class ShardMember {
     return opened
   }
 
+  /** Runs a data group on its open log. `founders` are the members that the group was created with. */
   #startGroup(id: number, founders: readonly string[], log: GroupLog): Result<unknown, 'corrupt'> {
     const { firstTable, sessionLimits, ledgerLimits, onOpened } = this.#options
     const machine = new ShardMachine(id, firstTable, sessionLimits, ledgerLimits)
@@ -275,11 +303,11 @@ export class ShardMember {
     const host = {
       ...this.#options,
       limits: this.#limits,
-      reach: this.#calls,
+      env: this.#calls,
       table: () => this.table,
       addressOf: (member: string) => this.#addressOf(member),
     }
-    this.#groups.set(id, new DataGroup(id, opened.value, machine, host))
+    this.#dataGroups.set(id, new DataGroup(id, opened.value, machine, host))
     onOpened?.(id, opened.value, machine)
     return opened
   }
@@ -294,15 +322,16 @@ export class ShardMember {
     }))
   }
 
+  /** Makes the local groups match the table, and starts the leaders' background work. */
   #reconcile(): void {
     if (this.#isStopped) return
-    this.#reconciled = { table: this.table, atMs: this.#options.nowMs() }
-    for (const id of new Set([...this.#logs, ...this.table.groups.map((entry) => entry.id)]))
-      if (!this.#changing.has(id)) this.#reconcileGroup(id)
-    const groups = [...this.#groups.values()]
+    this.#lastReconcile = { table: this.table, atMs: this.#options.nowMs() }
+    for (const id of new Set([...this.#groupsWithLog, ...this.table.groups.map((entry) => entry.id)]))
+      if (!this.#pendingLogs.has(id)) this.#reconcileGroup(id)
+    const groups = [...this.#dataGroups.values()]
     for (const group of groups) group.reconcile()
     const before = this.#leadership
-    this.#leadership = Leadership.of(this.#main, this.#calls, before)
+    this.#leadership = Leadership.of(this.#configurationDriver, this.#calls, before)
     if (this.#leadership !== before) this.#progress = null
     if (this.#leadership?.isCaughtUp === true && isPlanRunning(this.table))
       this.#leadership.start('moves', () =>
@@ -312,7 +341,7 @@ export class ShardMember {
             this.#progress = progress
           },
           limits: { ...this.#options.moveLimits },
-          hasSpace: (group, bytes) => this.#space.hasRoom(this.#candidatesOf(group), bytes),
+          hasSpace: (group, bytes) => this.#space.hasSpace(this.#candidatesOf(group), bytes),
         }),
       )
     if (this.#leadership?.isBusy === true || groups.some(({ isBusy }) => isBusy)) this.#options.onBusy?.()
@@ -321,21 +350,22 @@ export class ShardMember {
   /** Opens, closes or deletes one group, to match the table. */
   #reconcileGroup(id: number): void {
     const { nodeId, logs } = this.#options
-    const { appliedIndex, persistedIndex, lastIndex } = this.#main.machine.status()
+    const { appliedIndex, persistedIndex, lastIndex } = this.#configurationDriver.machine.status()
     const isReplayed = appliedIndex >= Math.min(this.#recoveredIndex, lastIndex)
     const entry = groupOf(this.table, id)
+    // Ids are never reused, so an allocated id that the table lacks belongs to a removed group.
     const isRemoved = entry === undefined && id < this.table.nextGroupId
     const isAssigned = entry !== undefined && membersOf(entry).includes(nodeId)
-    const group = this.#groups.get(id)
+    const group = this.#dataGroups.get(id)
     if (group === undefined) {
-      if (isAssigned && (isReplayed || this.#logs.has(id))) this.#open(entry)
+      if (isAssigned && (isReplayed || this.#groupsWithLog.has(id))) this.#open(entry)
       else if (isRemoved && persistedIndex >= appliedIndex)
-        this.#changeLog(
+        this.#runLogOperation(
           id,
           (done) => {
             logs.remove(id, done)
           },
-          () => this.#logs.delete(id),
+          () => this.#groupsWithLog.delete(id),
         )
       return
     }
@@ -344,27 +374,30 @@ export class ShardMember {
     // of its removal from.
     const isMember = group.driver.machine.members.some((member) => member.id === nodeId)
     const isOrphaned =
-      isReplayed && this.#main.machine.status().leaderId !== null && group.driver.machine.status().leaderId === null
+      isReplayed &&
+      this.#configurationDriver.machine.status().leaderId !== null &&
+      group.driver.machine.status().leaderId === null
     if (isRemoved || !isMember || isOrphaned) this.#close(group)
   }
 
-  #changeLog(id: number, begin: (done: () => void) => void, then?: () => void): void {
-    this.#changing.add(id)
+  /** Runs an asynchronous open, close or delete of a log. The group is not reconciled until it completes. */
+  #runLogOperation(id: number, begin: (done: () => void) => void, then?: () => void): void {
+    this.#pendingLogs.add(id)
     begin(() => {
-      this.#changing.delete(id)
+      this.#pendingLogs.delete(id)
       then?.()
     })
   }
 
   #open({ id, founders }: ShardEntry): void {
-    this.#changeLog(id, (done) => {
+    this.#runLogOperation(id, (done) => {
       this.#options.logs.open(id, founders, (opened) => {
         if (this.#isStopped) return
         // The other groups keep running. A move to this group is rolled back for the same lack of space.
         if (!opened.ok && opened.error.code === 'no-space') return this.#calls.after(this.#limits.createRetryMs, done)
         const running = opened.ok ? this.#startGroup(id, founders, opened.value) : opened
         if (!running.ok) return this.#fail(running.error)
-        this.#logs.add(id)
+        this.#groupsWithLog.add(id)
         done()
       })
     })
@@ -373,17 +406,18 @@ export class ShardMember {
   #close(group: DataGroup): void {
     const { id } = group
     group.stop()
-    this.#groups.delete(id)
+    this.#dataGroups.delete(id)
     this.#drivers.delete(id)
     this.#options.onClosed?.(id)
-    this.#changeLog(id, (done) => {
+    this.#runLogOperation(id, (done) => {
       this.#options.logs.close(id, done)
     })
   }
 
   #fail(failure: Failure<StorageFailureCode>): void {
     if (this.#isStopped) return
-    if (failure.code === 'no-space') this.#space.reportFull(this.#main.machine.members.map(({ id }) => id))
+    if (failure.code === 'no-space')
+      this.#space.reportFull(this.#configurationDriver.machine.members.map(({ id }) => id))
     this.stop()
     this.#options.onStopped(failure)
   }

@@ -1,6 +1,8 @@
 /**
  * Chooses a data group leader's next step towards the members and the leader in the shard table: add a learner, remove
  * a member, or transfer leadership.
+ *
+ * `wanted` is the membership that the table prescribes; `members` is the group's actual one.
  */
 import type { Control, MemberChange } from '../../core/machine'
 import type { GroupObservation, ReportedMember, ShardEntry } from '#core/observation'
@@ -27,10 +29,12 @@ export function nextStep(
   const missing = wanted.find((id) => !members.some((member) => member.id === id))
   if (missing !== undefined)
     return change({ kind: 'set', id: missing, address: addressOf(missing), member: 'learner', promote: true })
-  const isReplaced = wanted.every(isVoter)
-  const surplus = members.find(({ id, voter }) => id !== nodeId && !wanted.includes(id) && (isReplaced || !voter))
+  const areAllWantedVoters = wanted.every(isVoter)
+  const surplus = members.find(
+    ({ id, voter }) => id !== nodeId && !wanted.includes(id) && (areAllWantedVoters || !voter),
+  )
   if (surplus !== undefined) return change({ kind: 'remove', id: surplus.id })
-  const mustLeave = isReplaced && !wanted.includes(nodeId)
+  const mustLeave = areAllWantedVoters && !wanted.includes(nodeId)
   const successors = mustLeave
     ? [preferredLeader, ...wanted]
     : mayTransfer && preferredLeader !== nodeId
@@ -63,6 +67,7 @@ export class InSyncTracker {
     this.#sinceMs = new Map(inSync.map(({ id }) => [id, this.#sinceMs.get(id) ?? nowMs]))
   }
 
+  /** True if the follower has been in sync for long enough to become leader. */
   has(memberId: string, nowMs: number): boolean {
     return nowMs - (this.#sinceMs.get(memberId) ?? Infinity) >= this.#limits.inSyncForMs
   }

@@ -1,4 +1,9 @@
-/** Inbound connections after authentication: decides whether to accept a peer or client, and dispatches its frames. */
+/**
+ * Inbound connections after authentication: decides whether to accept a peer or client, and dispatches its frames.
+ *
+ * A peer's frame begins with a type byte (`HEAD_…`). A ping with `PIGGYBACK_TIMESTAMP` carries an optional group frame,
+ * which earlier versions ignore. Other pings carry a sequence number, to measure loss. An `Outbox` is a send buffer.
+ */
 import type { Socket } from 'node:net'
 import { ByteReader } from '#core/base'
 import type { Hello, Refusal } from '../../core/wire'
@@ -21,6 +26,7 @@ export interface InboundHost extends Pick<
   readonly peers: Map<string, Socket>
 }
 
+/** Returns what is wrong with the dialler's first message, or null to accept it. `stranger`: not a member. */
 export function refusalOf(hello: Hello, host: InboundHost): Refusal | null {
   if (hello.clusterId !== host.credentials.clusterId) return 'cluster'
   if (hello.to !== host.credentials.name) return 'node'
@@ -53,12 +59,12 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Connectio
     if (reader.failed) socket.destroy()
     else host.onFrame(peerId, reader.raw(reader.left), group, isOptional)
   }
-  const pieces = new Reassembler((group, frame) => {
+  const reassembler = new Reassembler((group, frame) => {
     host.onFrame(peerId, frame, group, false)
   })
-  const count = host.linkTo(peerId)?.frameCounter.connection()
+  const countFrame = host.linkTo(peerId)?.frameCounter.connection()
   const onFrame = (frame: Uint8Array): void => {
-    count?.(sequenceOf(frame))
+    countFrame?.(sequenceOf(frame))
     const link = host.linkTo(peerId)
     link?.markReceived()
     if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0, false)
@@ -66,7 +72,7 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Connectio
     else if (frame[0] === HEAD_PING && frame[1] === PIGGYBACK_TIMESTAMP && frame.length > 2)
       onGroupFrame(new ByteReader(frame, 2), true)
     else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
-    else if (frame[0] !== HEAD_FRAGMENT || !pieces.add(new ByteReader(frame, 1))) socket.destroy()
+    else if (frame[0] !== HEAD_FRAGMENT || !reassembler.add(new ByteReader(frame, 1))) socket.destroy()
   }
   return {
     frameBytesMax: TCP_LIMITS.frameBytesMax,
@@ -83,6 +89,7 @@ function admitClient(socket: Socket, host: InboundHost): ConnectionHandler {
   const connection: ClientConnection = {
     room: () => (socket.destroyed ? 'gone' : outbox.unread < TCP_LIMITS.clientReadsBytesMax ? 'free' : 'full'),
     send: (frame) => {
+      // -1: frames to clients have no type byte.
       if (!socket.destroyed && !outbox.add(-1, frame)) host.clients.disconnect(socket, 'it has too many unread answers')
     },
     close: () => {

@@ -1,4 +1,9 @@
-/** The outgoing half of a link: dials one peer, redials with backoff, sends frames, and measures the RTT with pings. */
+/**
+ * The outgoing half of a link: dials one peer, redials with backoff, sends frames, and measures the RTT with pings.
+ *
+ * A link rule is an injected network fault, which the `Shaper` applies. `Lanes` shares the link fairly between groups,
+ * and the `Outbox` is the send buffer. The welcome is the peer's reply that completes the handshake.
+ */
 import { nextBackoff, assert, ByteReader, ByteWriter } from '#core/base'
 import type { KeyExchange } from '#core/observation'
 import type { LinkStatistics } from '../ports'

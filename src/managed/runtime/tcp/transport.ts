@@ -1,6 +1,8 @@
 /**
  * A node's network transport: one listener for peers and clients, and one outgoing link per peer, shared by all groups.
  * Writes are batched per turn of the event loop.
+ *
+ * A link rule is an injected network fault. An `Outbox` is a connection's send buffer, and is dirty until flushed.
  */
 import type { Socket } from 'node:net'
 import { ByteWriter, type Result } from '#core/base'

@@ -37,7 +37,7 @@ export interface ClientHandlers {
 }
 
 export interface TcpOptions {
-  /** This member's own. */
+  /** This member's identity, certificate and private key. */
   readonly credentials: Credentials
   readonly listen: { readonly host: string; readonly port: number }
   /** The cluster's protocol, regardless of its groups. A dialler that declares another is refused. */

@@ -10,6 +10,7 @@ export class Batch {
   /** Its offset in the segment. */
   readonly start: number
   readonly number: number
+  /** The callbacks of the appends in this batch. */
   readonly done: Done[] = []
   records = 0
   bytes = 0
@@ -71,6 +72,7 @@ export class Batch {
     return this.start + at
   }
 
+  /** Adds `flag` to the last record, and checksums it. Byte 15 of a header holds the flags, and byte 14 the type. */
   private finish(flag: number): void {
     const at = this.last
     this.memory[at + 15] = present(this.memory[at + 15], 'the record lies in the batch') | flag

@@ -1,4 +1,8 @@
-/** `identity.json` binds a log directory to one node of one cluster, and to one log id. */
+/**
+ * `identity.json` binds a log directory to one node of one cluster, and to one log id.
+ *
+ * The durability mark is a separate file that records how far the log is durable, so that truncation is detected.
+ */
 import { fail, fromJson, ok, t, toJson, utf8Decode, utf8Encode, type Result } from '#core/base'
 import type { Disk } from '../ports'
 import { corrupt } from './failures'

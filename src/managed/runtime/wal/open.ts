@@ -1,4 +1,10 @@
-/** Opens the log of one node: identity, recovery, repair of a torn tail, and the first segment. */
+/**
+ * Opens the log of one node: identity, recovery, repair of a torn tail, and the first segment.
+ *
+ * The durability mark is a separate file that records how far the log is durable, so that truncation is detected. The
+ * `outside` mark is a copy in another directory, which detects a restored backup. The origin is the log's first segment
+ * after compaction; earlier ones are released.
+ */
 import { assert, fail, ok, t, type Result } from '#core/base'
 import type { Disk, RecordLocation, RecoveredRecord } from '../ports'
 import { corrupt, storageFailure, type OpenFailureCode } from './failures'
@@ -51,17 +57,17 @@ export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, Ope
   )
   assert(segmentBytes % 8 === 0, 'segmentBytes is a multiple of 8')
   try {
-    const owned = claimDirectory(disk, options)
-    if (!owned.ok) return owned
-    const recovered = recover(disk, owned.value, options.onProgress)
+    const logId = claimDirectory(disk, options)
+    if (!logId.ok) return logId
+    const recovered = recover(disk, logId.value, options.onProgress)
     if (!recovered.ok) return recovered
     const { records, torn, tail } = recovered.value
-    const newest =
-      options.outside && owned.value !== undefined && tail
-        ? checkOutsideMark(disk, options.outside, owned.value, locationOf(tail.segment, tail.offset))
+    const markCheck =
+      options.outside && logId.value !== undefined && tail
+        ? checkOutsideMark(disk, options.outside, logId.value, locationOf(tail.segment, tail.offset))
         : ok()
-    if (!newest.ok) return newest
-    const wal = startWal(disk, options, segmentBytes, recovered.value, owned.value)
+    if (!markCheck.ok) return markCheck
+    const wal = startWal(disk, options, segmentBytes, recovered.value, logId.value)
     return ok({
       wal,
       recovered: readRecords(disk, recovered.value),

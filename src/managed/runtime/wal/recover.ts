@@ -4,6 +4,10 @@
  * write reach the disk in any order), the write was torn and never acknowledged. A valid record of a later batch proves
  * that the bad one had been durable, which is corruption. See Alagappan et al., "Protocol-Aware Recovery for
  * Consensus-Based Storage", FAST 2018. The last batch has no successor, so the durability mark decides (mark.ts).
+ *
+ * The durability mark is a separate file that records how far the log is durable, so that truncation is detected. The
+ * origin is the log's first segment after compaction; earlier ones are released. A seal record ends a full segment.
+ * Each batch is written by one flush.
  */
 import { assert, ok, present, t, type Result, type Translations } from '#core/base'
 import type { Disk, RecoveredRecord } from '../ports'
@@ -145,9 +149,10 @@ function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan)
     offset = next
   }
   const dirtyTo = nonZeroEnd(file, offset)
-  const bad = scan.ended ? scan.batch + 1 : scan.batch
-  const later = firstLaterBatch(disk, file, sequence, offset, dirtyTo, bad)
-  if (later !== undefined) return t`the record at ${offset} is not valid, but a later flush at ${later} is`
+  const expectedBatch = scan.ended ? scan.batch + 1 : scan.batch
+  const laterBatchOffset = firstLaterBatch(disk, file, sequence, offset, dirtyTo, expectedBatch)
+  if (laterBatchOffset !== undefined)
+    return t`the record at ${offset} is not valid, but a later flush at ${laterBatchOffset} is`
   return { offset, sealed: false, dirtyTo }
 }
 

@@ -1,4 +1,9 @@
-/** Log compaction: deletes released segments in the background, after the log's new origin is durable. */
+/**
+ * Log compaction: deletes released segments in the background, after the log's new origin is durable.
+ *
+ * The origin is the log's first segment after compaction; earlier ones are released. It is stored with the number of
+ * that segment's first batch (group commit), from `firstBatches`.
+ */
 import type { Disk } from '../ports'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { segmentName, type Segments } from './segment'

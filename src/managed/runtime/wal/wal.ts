@@ -2,6 +2,9 @@
  * The write-ahead log, with group commit. Appends are encoded in memory immediately, and flushed at the end of the
  * event loop turn. During a flush, later appends collect in the next batch. One flush runs at a time, so batches become
  * durable in order.
+ *
+ * The log is a sequence of preallocated segment files. A seal record ends a full one. The durability mark is a separate
+ * file that records how far the log is durable, so that truncation is detected.
  */
 import { assert, present, t, TextError, type Failure, type Result, type Text } from '#core/base'
 import type { Disk, LogRecord, RecordLocation, Storage, StorageFailureCode } from '../ports'
@@ -73,7 +76,9 @@ export class Wal implements Storage {
   /** Preallocating the next segment failed. That is not fatal while the current one has room. */
   private earlyFailed = false
   private failure: Failure<StorageFailureCode> | null = null
+  /** The callback of `close`; null until that is called. */
   private closing: (() => void) | null = null
+  /** Deletes compacted segments in the background. */
   private readonly releases: Releases
   private spareBuffers: Uint8Array[] = []
   private flushes = 0
@@ -225,12 +230,10 @@ export class Wal implements Storage {
 
   private appendRecord(record: LogRecord): RecordLocation {
     const bytes = recordBytes(record.payload.length)
-    assert(
-      bytes <= WAL_LIMITS.recordBytesMax && bytes <= this.recordBytesMax(),
-      'a record is no larger than a segment takes',
-    )
+    assert(bytes <= WAL_LIMITS.recordBytesMax && bytes <= this.recordBytesMax(), 'a record fits in a segment')
     let batch = this.currentBatch()
     const segmentBytes = this.segments.get(this.tailSegment)?.bytes ?? this.options.segmentBytes
+    // Leave space for the seal, which is a bare header.
     if (this.tailOffset + bytes + RECORD_HEADER_BYTES > segmentBytes) {
       batch.seal()
       this.tailSegment += 1

@@ -6,17 +6,23 @@
  * It may still lack writes made in another group, if it has not yet learned that the slot moved away, or moved away and
  * back. So a slot that the session wrote elsewhere is read at the level `strong`. This does not use the shard table, so
  * a stale table cannot break it.
+ *
+ * A request's `demand` is its consistency level, with the position that its session has seen. A reply's `standing` is
+ * the position and staleness of the state that served it. A lineage names a group's history between forced recoveries;
+ * positions are comparable only within one.
  */
 import type { ConsistencyRequirement, Position, Freshness } from '../../machine'
 import { CONFIGURATION_GROUP } from '../procedure'
 
 const LINEAGE = 'shards'
+/** A vector entry `group <id> <lineage>` holds a log index. */
 const GROUP = /^group (\d+) (.*)$/s
-const MARK = /^slot (\d+) in (\d+)$/
+/** A vector entry `slot <slot> in <group>` is a marker. Only its presence matters. */
+const MARKER = /^slot (\d+) in (\d+)$/
 
-const namesOf = (position: Position | null): ReadonlyMap<string, number> =>
+const vectorOf = (position: Position | null): ReadonlyMap<string, number> =>
   position !== null && 'vector' in position ? position.vector : new Map()
-const markOf = (slot: number, group: number): [string, number] => [`slot ${slot} in ${group}`, 1]
+const markerOf = (slot: number, group: number): [string, number] => [`slot ${slot} in ${group}`, 1]
 
 /**
  * Returns the position in each group. If a group appears with two lineages (histories), the first wins, so that the
@@ -24,7 +30,7 @@ const markOf = (slot: number, group: number): [string, number] => [`slot ${slot}
  */
 export function groupPositions(position: Position | null): ReadonlyMap<number, Position> {
   const positions = new Map<number, Position>()
-  for (const [name, index] of namesOf(position)) {
+  for (const [name, index] of vectorOf(position)) {
     const [, group, lineage] = GROUP.exec(name) ?? []
     if (lineage !== undefined && !positions.has(Number(group))) positions.set(Number(group), { lineage, index })
   }
@@ -35,8 +41,8 @@ export function groupPositions(position: Position | null): ReadonlyMap<number, P
 export function writtenElsewhere(demand: ConsistencyRequirement | undefined, group: number): ReadonlySet<number> {
   const slots = new Set<number>()
   if (demand?.level !== 'read-your-writes') return slots
-  for (const name of namesOf(demand.after).keys()) {
-    const [, slot, home] = MARK.exec(name) ?? []
+  for (const name of vectorOf(demand.after).keys()) {
+    const [, slot, home] = MARKER.exec(name) ?? []
     if (home !== undefined && Number(home) !== group) slots.add(Number(slot))
   }
   return slots
@@ -65,7 +71,7 @@ export function standingOf(
     if (standing === undefined || !('index' in standing.position)) return undefined
     const name = `group ${group} ${standing.position.lineage}`
     vector.set(name, Math.max(standing.position.index, vector.get(name) ?? 0))
-    if (written !== null) vector.set(...markOf(written, group))
+    if (written !== null) vector.set(...markerOf(written, group))
     ageMs = Math.max(ageMs, standing.ageMs ?? Infinity)
   }
   return { position: { lineage: LINEAGE, vector }, ageMs: Number.isFinite(ageMs) ? ageMs : null }
@@ -77,5 +83,6 @@ export function standingOf(
  */
 export const positionAfterWriting = (slots: readonly number[]): Position => ({
   lineage: LINEAGE,
-  vector: new Map(slots.map((slot) => markOf(slot, CONFIGURATION_GROUP))),
+  // The configuration group owns no slots, so these count as written elsewhere for every data group.
+  vector: new Map(slots.map((slot) => markerOf(slot, CONFIGURATION_GROUP))),
 })

@@ -1,6 +1,11 @@
 /**
  * The client of a sharded cluster. It routes each request to the group that owns the key's slot, follows redirects, and
  * retries with backoff. Any number of its procedures may run concurrently.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. A group replies `moved` for a key that it does
+ * not own, and `locked` for one that a prepared transaction holds. A request's `demand` is its consistency level, with
+ * the position that its session has seen. A reply's `standing` is the position and staleness of the state that served
+ * it. A `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import { encodeQuery, keysOf, type Query, type SingleOperation, type Transaction } from '../../statemachine'
@@ -41,7 +46,9 @@ export class Router {
   readonly #cache: RoutingCache
   readonly #writes: Writes
   readonly #times: CommitTimes
+  /** Commit and abort decisions that are yet to be sent. They go out before other requests, to release locks. */
   readonly #resolves: ResolutionQueue
+  /** The groups that left a prepare unanswered, and have not responded since. */
   readonly #silent = new Set<number>()
 
   constructor(env: Environment, times: Partial<CommitTimes> = {}) {
@@ -57,6 +64,7 @@ export class Router {
     return this.#cache.table
   }
 
+  /** Returns the shard table, or a failure. Only the failure has a `kind`. */
   table(untilMs: number): Procedure<ShardTable | Failed> {
     return this.#cache.current(untilMs)
   }
@@ -107,6 +115,7 @@ export class Router {
     return this.#writes.close(withinMs)
   }
 
+  /** The routing interface that transactions and sagas use. */
   #routes(first: ShardTable): Routes {
     const cache = this.#cache
     return {
@@ -157,6 +166,7 @@ export class Router {
       const group = slot === null ? CONFIGURATION_GROUP : cache.ownerOf(slot)
       const withinMs = backoff(ROUTER_LIMITS.tryMs, timeouts, untilMs - env.nowMs())
       this.#resolves.send(group)
+      // This group's log position says nothing about the session's writes to the slot in another group.
       const isStrong =
         slot !== null && options.demand !== undefined && writtenElsewhere(options.demand, group).has(slot)
       const outcome =

@@ -1,6 +1,9 @@
 /**
  * A client's routing cache: the newest shard table that it has seen, and the redirects received since. Stale entries
  * are safe, because only a slot's owner serves it.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. `look` is a local, possibly stale read. A
+ * `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import { sendRequest, CONFIGURATION_GROUP, pause, type Procedure, type Environment } from '../procedure'
@@ -12,6 +15,7 @@ export class RoutingCache {
   /** Null until the first successful fetch. */
   table: ShardTable | null = null
   readonly #env: Environment
+  /** By slot: the group that the latest redirect named. */
   readonly #hints = new Map<number, number>()
   #fetchedMs = -Infinity
 
@@ -54,6 +58,7 @@ export class RoutingCache {
     yield* this.refresh(hint === null ? ROUTER_LIMITS.pauseMsMax : ROUTER_LIMITS.refreshMs)
   }
 
+  /** Fetches the table, and adopts it if it is newer. Returns null on success. */
   *#fetch(withinMs: number): Procedure<Failed | null> {
     this.#fetchedMs = this.#env.nowMs()
     const response = yield* sendRequest({ group: CONFIGURATION_GROUP, kind: 'look', payload: TABLE_QUERY }, withinMs)

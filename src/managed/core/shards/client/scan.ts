@@ -1,6 +1,11 @@
 /**
  * A scatter-gather scan over all groups. Each group responds at a different time, and reports which slots it owned
  * then. Every slot is taken from exactly one response, so a slot that moves meanwhile is neither missed nor duplicated.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. A request's `demand` is its consistency level,
+ * with the position that its session has seen. A reply's `standing` is the position and staleness of the state that
+ * served it. `by` lists the members that replied. A `Procedure` is a coroutine that yields to wait for replies and
+ * timers.
  */
 import type { ShardTable } from '#core/observation'
 import type { Pair, Query } from '../../statemachine'
@@ -43,6 +48,7 @@ interface GroupPage extends Pick<Answered, 'kind' | 'by' | 'standing'> {
  */
 type Awaited = Map<string, readonly string[]>
 
+/** Reads one group's page. `excluded`: slots that this response must not count for. */
 function* scanGroup(
   query: ScanQuery,
   attempt: Attempt,
@@ -76,46 +82,50 @@ function* scanGroup(
 }
 
 /** Returns the pairs up to the first key after which some group has more, and that key. */
-function merged(parts: readonly GroupPage[]): { readonly pairs: readonly Pair[]; readonly until: string | null } {
-  const [until = null] = parts.flatMap((part) => part.until ?? []).sort()
-  const pairs = parts.flatMap((part) => {
-    const slots = new Set(part.slots)
-    return part.pairs.filter(({ key }) => slots.has(slotOf(key)) && (until === null || key <= until))
+function mergePages(pages: readonly GroupPage[]): { readonly pairs: readonly Pair[]; readonly until: string | null } {
+  const [until = null] = pages.flatMap((page) => page.until ?? []).sort()
+  const pairs = pages.flatMap((page) => {
+    const slots = new Set(page.slots)
+    return page.pairs.filter(({ key }) => slots.has(slotOf(key)) && (until === null || key <= until))
   })
   return { pairs: pairs.sort((one, other) => (one.key < other.key ? -1 : 1)), until }
 }
 
 /** Returns the groups that may own the slots: the target of a move owns them before the table says so. */
-function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: boolean): readonly number[] {
-  const moving = isFirst
+function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirstTry: boolean): readonly number[] {
+  const moving = isFirstTry
     ? []
     : table.moves.filter((move) => isUnfinished(move) && slotsIn(move.slots).some((slot) => slots.has(slot)))
   return [...new Set([...[...slots].map((slot) => ownerOf(table, slot)), ...moving.map(({ to }) => to)])]
 }
 
-/** Queries groups until every slot is covered, or the deadline passes. */
+/**
+ * Queries groups until every slot is covered, or the deadline passes. Returns their pages, and on failure the groups
+ * that did not respond (`silent`).
+ */
 function* gather(
   query: ScanQuery,
   options: RequestOptions,
   cache: RoutingCache,
   env: Environment,
 ): Procedure<{
-  readonly parts: readonly GroupPage[]
+  readonly pages: readonly GroupPage[]
   readonly failure: Failed | null
   readonly silent: readonly number[]
 }> {
   const missing = new Set(Array.from({ length: SLOTS }, (_, slot) => slot))
-  const parts: GroupPage[] = []
+  const pages: GroupPage[] = []
   const awaited: Awaited = new Map()
   for (let tries = 0; ; tries++) {
     const table = yield* cache.current(options.untilMs)
-    if ('kind' in table) return { parts, failure: table, silent: [] }
+    if ('kind' in table) return { pages, failure: table, silent: [] }
     const groups = candidates(table, missing, tries === 0)
     const leftMs = options.untilMs - env.nowMs()
     const withinMs = Math.min(
       backoff(ROUTER_LIMITS.tryMs, tries),
       tries === 0 ? leftMs : Math.max(leftMs, ROUTER_LIMITS.tryMs),
     )
+    // Read-your-writes cannot cover a slot that the session wrote in another group, so retry it as `strong`.
     const isStrong =
       tries > 0 &&
       options.demand?.level === 'read-your-writes' &&
@@ -136,22 +146,26 @@ function* gather(
     )
     for (const response of responses) {
       const slots = response.kind === 'answered' ? response.slots.filter((slot) => missing.delete(slot)) : []
-      if (response.kind === 'answered' && slots.length > 0) parts.push({ ...response, slots })
+      if (response.kind === 'answered' && slots.length > 0) pages.push({ ...response, slots })
     }
-    if (missing.size === 0) return { parts, failure: null, silent: [] }
+    if (missing.size === 0) return { pages, failure: null, silent: [] }
     const failures = responses.filter((response) => response.kind === 'failed')
-    const final = failures.find((each) => isFinal(each, options) && each.code !== 'no-data')
-    if (final !== undefined) return { parts, failure: final, silent: [] }
+    const finalFailure = failures.find((each) => isFinal(each, options) && each.code !== 'no-data')
+    if (finalFailure !== undefined) return { pages, failure: finalFailure, silent: [] }
     if (env.nowMs() >= options.untilMs || (failures.length > 0 && failures.every((each) => isFinal(each, options)))) {
       const lock = failures.find(({ code }) => code === 'locked')
-      if (lock !== undefined) return { parts, failure: lock, silent: [] }
+      if (lock !== undefined) return { pages, failure: lock, silent: [] }
       const silent = groups.filter((_, at) => responses[at]?.kind === 'failed')
-      const [why = failed('no-leader', 'The slots are being handed over.')] = failures
-      const who =
+      const [cause = failed('no-leader', 'The slots are being handed over.')] = failures
+      const summary =
         silent.length === 0
           ? 'No group answered'
           : `${silent.length === 1 ? 'Group' : 'Groups'} ${silent.join(', ')} did not answer`
-      return { parts, failure: failed(why.code, `${who} for ${missing.size} of 1,024 slots. ${why.message}`), silent }
+      return {
+        pages,
+        failure: failed(cause.code, `${summary} for ${missing.size} of 1,024 slots. ${cause.message}`),
+        silent,
+      }
     }
     yield* pause(pauseMs(tries, ROUTER_LIMITS.pauseMsMax))
     yield* cache.refresh()
@@ -165,22 +179,22 @@ export function* scanAll(
   env: Environment,
 ): Procedure<RoutedResult> {
   for (let { from } = query; ;) {
-    const { parts, failure, silent } = yield* gather({ ...query, from }, options, cache, env)
-    const { pairs, until } = merged(parts)
+    const { pages, failure, silent } = yield* gather({ ...query, from }, options, cache, env)
+    const { pairs, until } = mergePages(pages)
     const page = {
       kind: 'pairs',
       pairs: pairs.slice(0, query.limit),
       more: until !== null || pairs.length > query.limit,
     } as const
     if (failure !== null)
-      return silent.length > 0 && parts.length > 0 ? { ...failure, partial: { page, silent } } : failure
+      return silent.length > 0 && pages.length > 0 ? { ...failure, partial: { page, silent } } : failure
     if (pairs.length > 0 || until === null || query.limit === 0)
       return {
         kind: 'answered',
         reply: page,
         group: null,
-        by: [...new Set(parts.flatMap(({ by }) => by))],
-        standing: standingOf(parts),
+        by: [...new Set(pages.flatMap(({ by }) => by))],
+        standing: standingOf(pages),
       }
     // The whole page belonged to slots that another response covers, so fetch the next.
     from = `${until}\0`

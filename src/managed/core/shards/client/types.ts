@@ -1,4 +1,9 @@
-/** The shard router's limits, request options and results. */
+/**
+ * The shard router's limits, request options and results.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. A group replies `moved` for a key that it does
+ * not own, and `locked` for one that a prepared transaction holds.
+ */
 import type { ConsistencyRequirement, Freshness } from '../../machine'
 import type { Reply } from '../../statemachine'
 import { backoff } from '#core/base'
@@ -23,7 +28,7 @@ export const ROUTER_LIMITS = {
   quickTriesMax: 20,
   /** A session that was idle for longer is left to expire. Members end sessions after twice this time. */
   sessionIdleMsMax: 15_000,
-  /** The maximum number of attempts to open a session when the group replies `open-after`. */
+  /** The maximum number of attempts to open a session when the group asks for a retry (`open-after`). */
   opensMax: 3,
 } as const
 
@@ -45,7 +50,9 @@ export interface Answered {
   readonly reply: Reply
   /** The group that answered. Null for a scan. */
   readonly group: number | null
+  /** The members that replied. */
   readonly by: readonly string[]
+  /** The position and staleness of the state that replied, if the request named a consistency level. */
   readonly standing?: Freshness | undefined
 }
 
@@ -71,6 +78,7 @@ export const locked = (transaction: string): Failed => ({
 
 /** Errors that a retry would not fix. */
 const FINAL = new Set(['too-large', 'closed', 'refused', 'malformed', 'other-lineage', 'level-refused'])
+/** True if the request must not be retried. One pinned to a member cannot go elsewhere. */
 export const isFinal = ({ code }: Failed, { member }: RequestOptions): boolean =>
   FINAL.has(code) || (member !== undefined && (code === 'not-leader' || code === 'no-data'))
 

@@ -2,6 +2,10 @@
  * Sends a write to one group, where it takes effect at most once, and pools the sessions for that. An unanswered write
  * is retried at the same group until the deadline: only that group's own reply, which may be `moved`, can prove that it
  * did not apply the write.
+ *
+ * The query `place` reads a logical session clock. New sessions and sessionless writes are dated with it (`after`), so
+ * that very late duplicates can be rejected. A request's `demand` is its consistency level, with the position that its
+ * session has seen. A `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
@@ -132,6 +136,10 @@ export class Writes {
     yield* all(closing)
   }
 
+  /**
+   * Proposes a command, and resends it if the outcome is unknown. After an unanswered copy, a rejection by the session
+   * no longer proves that the write had no effect.
+   */
   *#propose(payload: Uint8Array, attempt: Attempt): Procedure<RoutedResult> {
     const request = requestOf(attempt, 'propose', payload)
     const first = yield* sendRequest(request, attempt.withinMs)
@@ -173,11 +181,11 @@ export class Writes {
   }
 
   #newId(): string {
-    const half = (): string =>
+    const randomHex32 = (): string =>
       this.#env.random
         .integer(0, 2 ** 32)
         .toString(16)
         .padStart(8, '0')
-    return half() + half()
+    return randomHex32() + randomHex32()
   }
 }

@@ -1,4 +1,12 @@
-/** The remote calls of a slot move. Each makes one attempt, and returns null if the group does not respond. */
+/**
+ * The remote calls of a slot move. Each makes one attempt, and returns null if the group does not respond.
+ *
+ * A move copies hash slots from a source group to a target in batches (pages). The source then freezes (stops serving
+ * them), and the target takes over. To roll back, the target refuses the slots and the source thaws. A step is a
+ * command in one group's log, and replies with that group's status. A group's version rises with each change of its
+ * slots; the higher of its own and the shard table's wins. A `Procedure` is a coroutine that yields to wait for replies
+ * and timers.
+ */
 import type { Move, ShardTable } from '#core/observation'
 import { sendRequest, CONFIGURATION_GROUP, type GroupRequest, type Procedure } from '../procedure'
 import { covers } from '#core/observation/slots'
@@ -23,9 +31,9 @@ const CALL_TIMEOUT_MS = 2_000
 export type Route = Pick<Move, 'id' | 'slots' | 'from' | 'to'>
 
 export class MoveCalls {
-  readonly #onResponse: (group: number, isSilent: boolean) => void
+  readonly #onResponse: (group: number, isUnresponsive: boolean) => void
 
-  constructor(onResponse: (group: number, isSilent: boolean) => void = () => undefined) {
+  constructor(onResponse: (group: number, isUnresponsive: boolean) => void = () => undefined) {
     this.#onResponse = onResponse
   }
 
@@ -35,7 +43,7 @@ export class MoveCalls {
     return response.kind === 'answered' ? response.reply : null
   }
 
-  /** The caller learns the outcome from the table. */
+  /** Proposes a change of the shard table. The caller learns the outcome from the table. */
   *change(change: TableChange): Procedure<void> {
     yield* this.#call(CONFIGURATION_GROUP, 'propose', encodeTableChange(change))
   }
@@ -50,7 +58,7 @@ export class MoveCalls {
     return reply && decodeStatus(reply)
   }
 
-  /** Also returns null if the group is not the source of that move. */
+  /** Reads the next batch of entries from the source. Also null if the group is not the source of that move. */
   *page(group: number, request: PageRequest): Procedure<Page | null> {
     const reply = yield* this.#call(group, 'read', encodePageRequest(request))
     return reply && decodePage(reply)
@@ -66,8 +74,8 @@ export class MoveCalls {
   }
 
   /** Makes the group delete, in batches, the entries of slots that it does not own. */
-  *deleteLeftovers(group: number, known: ShardStatus | null): Procedure<ShardStatus | null> {
-    let status = known
+  *deleteLeftovers(group: number, lastStatus: ShardStatus | null): Procedure<ShardStatus | null> {
+    let status = lastStatus
     while (status?.hasLeftovers === true) status = yield* this.step(group, { kind: 'forget' })
     return status
   }

@@ -2,6 +2,14 @@
  * Drives one live move of slots between groups: copy them, catch up with concurrent writes, freeze the source, and hand
  * over. It runs on the leader of the configuration group. All progress is in the table and the two groups, so a new
  * leader can resume at any point. See docs/internals/protocols/shards.md.
+ *
+ * Keys hash to slots, and the shard table assigns each slot to a group. A page is one batch of copied entries, and the
+ * dirty set holds those written during the copy. A frozen source no longer serves the slots. A step is a command in the
+ * source's or target's log. A `Procedure` is a coroutine that yields to wait for replies and timers.
+ *
+ * In the table a move goes from `waiting` through `moving` and `ending` (the source cleans up) to `done`, or through
+ * `taking-back` (rollback) to `taken-back`. It fails with `no-space`, `too-fast` (writes outpace the copy), `differs`
+ * (checksum mismatch) or `group-lost` (a group has lost its state of the move).
  */
 import type { Move, MoveFailure, MoveProgress, ShardTable } from '#core/observation'
 import { nextBackoff } from '#core/base'
@@ -52,22 +60,24 @@ export class Mover {
   readonly #calls = new MoveCalls((group, isSilent) => {
     this.#recordResponse(group, isSilent)
   })
-  readonly #silent = new Set<number>()
+  readonly #unresponsiveGroups = new Set<number>()
   #progress: MoveProgress
-  #holder: string | null = null
+  /** The in-doubt transaction whose locks block the freeze; null if there is none. */
+  #blocker: string | null = null
   /** The target's last reported status of the move. */
   #targetStatus: MoveStatus | null = null
   #isFrozen = false
-  readonly #size: PageSize
+  readonly #pageSize: PageSize
   /** Retained across attempts, because some calls time out under heavy writes. */
   #catchUpState: CatchUp
+  /** Bytes copied since the last check of disk space. */
   #uncheckedBytes = 0
 
   constructor(host: MoveHost, move: Move) {
     this.move = move
     this.#host = host
     this.#limits = { ...MOVE_LIMITS, ...host.limits }
-    this.#size = new PageSize(this.#limits)
+    this.#pageSize = new PageSize(this.#limits)
     this.#catchUpState = new CatchUp(this.#limits)
     this.#progress = { id: move.id, copiedBytes: 0, totalBytes: 0, waitsFor: null }
   }
@@ -77,14 +87,14 @@ export class Mover {
   }
 
   #recordResponse(group: number, isSilent: boolean): void {
-    if (isSilent) this.#silent.add(group)
-    else this.#silent.delete(group)
+    if (isSilent) this.#unresponsiveGroups.add(group)
+    else this.#unresponsiveGroups.delete(group)
     this.#report()
   }
 
   #report(change: Partial<MoveProgress> = {}): void {
-    const [group] = this.#silent
-    const transaction = this.#holder
+    const [group] = this.#unresponsiveGroups
+    const transaction = this.#blocker
     const progress = {
       ...this.#progress,
       ...change,
@@ -102,14 +112,14 @@ export class Mover {
 
   *#nextState(): Procedure<{ readonly state: Move['state']; readonly failure?: MoveFailure } | null> {
     const { from, to } = this.move
-    this.#holder = null
+    this.#blocker = null
     switch (this.#state) {
       case 'waiting':
         return { state: 'moving' }
       case 'moving': {
         const result =
           (yield* this.#transfer()) ??
-          (this.#silent.has(to) && !(yield* this.#host.hasSpace(to, 0)) ? 'no-space' : null)
+          (this.#unresponsiveGroups.has(to) && !(yield* this.#host.hasSpace(to, 0)) ? 'no-space' : null)
         return result && (result === 'arrived' ? { state: 'ending' } : { state: 'taking-back', failure: result })
       }
       case 'ending':
@@ -127,6 +137,7 @@ export class Mover {
     }
   }
 
+  /** Brings both groups up to date with the table (`settle`), starts the move at each, and copies the slots. */
   *#transfer(): Procedure<MoveResult> {
     const { id, slots, from, to } = this.move
     const table = this.#host.table()
@@ -141,22 +152,22 @@ export class Mover {
       return null
     if (!(yield* this.#calls.deleteLeftovers(to, target))) return null
 
-    const ended = yield* this.#receive()
-    if (ended !== 'open') return ended
-    const sending = yield* this.#calls.step(from, {
+    const targetResult = yield* this.#startTarget()
+    if (targetResult !== 'open') return targetResult
+    const sourceStatus = yield* this.#calls.step(from, {
       kind: 'send',
       id,
       version: groupOf(table, from)?.version ?? 0,
       slots,
       peer: to,
     })
-    const stopped = this.#readSource(sending)
-    if (stopped !== 'open') return stopped
+    const sourceResult = this.#handleSourceStatus(sourceStatus)
+    if (sourceResult !== 'open') return sourceResult
     return (yield* this.#hasSpace()) ? yield* this.#copyAndFreeze() : 'no-space'
   }
 
-  /** The step changes nothing when it is repeated, so it also measures how long a commit takes. */
-  *#receive(): Procedure<MoveResult | 'open'> {
+  /** Starts the move at the target. Repeating the step changes nothing, so it also measures commit latency. */
+  *#startTarget(): Procedure<MoveResult | 'open'> {
     const { id, slots, from, to } = this.move
     if (this.#state !== 'moving') return null
     const begunAtMs = yield* now()
@@ -167,11 +178,11 @@ export class Mover {
       slots,
       peer: from,
     })
-    this.#size.stepMs = (yield* now()) - begunAtMs
-    return this.#readTarget(status)
+    this.#pageSize.stepMs = (yield* now()) - begunAtMs
+    return this.#handleTargetStatus(status)
   }
 
-  #readTarget(status: ShardStatus | null): MoveResult | 'open' {
+  #handleTargetStatus(status: ShardStatus | null): MoveResult | 'open' {
     if (status === null) return null
     if (covers(status.slots, this.move.slots)) return 'arrived'
     if (status.move?.id !== this.move.id) return 'group-lost'
@@ -180,7 +191,7 @@ export class Mover {
     return status.move.phase === 'differs' ? 'differs' : 'open'
   }
 
-  #readSource(status: ShardStatus | null): MoveResult | 'open' {
+  #handleSourceStatus(status: ShardStatus | null): MoveResult | 'open' {
     if (status === null) return null
     if (status.move?.id !== this.move.id) return 'group-lost'
     this.#isFrozen = status.move.phase === 'frozen'
@@ -197,9 +208,10 @@ export class Mover {
     )
   }
 
+  /** Checks that the copy keeps up with writes, and that the target still has disk space. */
   *#check(): Procedure<MoveResult | 'open'> {
     const status = yield* this.#calls.status(this.move.from)
-    const source = this.#readSource(status)
+    const source = this.#handleSourceStatus(status)
     if (source !== 'open') return source
     this.#catchUpState.check(status?.move?.dirtyBytes ?? 0)
     return (yield* this.#hasSpace()) ? 'open' : 'no-space'
@@ -217,12 +229,13 @@ export class Mover {
       const copied = yield* this.#catchUp()
       if (copied !== 'open') return copied
       const source =
-        this.#holder === null ? yield* this.#calls.step(from, { kind: 'freeze', id }) : yield* this.#calls.status(from)
-      const stopped = this.#readSource(source)
-      if (stopped !== 'open') return stopped
+        this.#blocker === null ? yield* this.#calls.step(from, { kind: 'freeze', id }) : yield* this.#calls.status(from)
+      const sourceResult = this.#handleSourceStatus(source)
+      if (sourceResult !== 'open') return sourceResult
       const holder = source?.move?.holder ?? null
-      if (holder === null || this.#holder !== null) {
-        if (holder === null || holder !== this.#holder) this.#holder = null
+      // Either nothing blocks the freeze, or this is a poll for the end of an in-doubt transaction.
+      if (holder === null || this.#blocker !== null) {
+        if (holder === null || holder !== this.#blocker) this.#blocker = null
         else yield* pause(this.#limits.inDoubtPauseMs)
         continue
       }
@@ -234,7 +247,7 @@ export class Mover {
       const reopened = yield* this.#calls.step(from, { kind: 'reopen', id })
       if (reopened === null) return null
       // A different holder means that transactions are slow but not stuck, so close again for longer.
-      this.#holder = reopened.move?.holder === holder ? holder : null
+      this.#blocker = reopened.move?.holder === holder ? holder : null
     }
   }
 
@@ -243,8 +256,9 @@ export class Mover {
     while (this.#isFrozen || !this.#catchUpState.hasFailed) {
       const page = yield* this.#copyPage()
       if (page === null || typeof page === 'string') return page
+      // Only a frozen source sends a checksum (`total`).
       if (page.isLast) this.#isFrozen = page.total !== null
-      if (this.#isFrozen || !this.#catchUpState.copied(page, this.#size.bytes)) continue
+      if (this.#isFrozen || !this.#catchUpState.copied(page, this.#pageSize.bytes)) continue
       this.#catchUpState = new CatchUp(this.#limits)
       return 'open'
     }
@@ -253,13 +267,13 @@ export class Mover {
 
   *#copyPage(): Procedure<Page | MoveResult> {
     const { id, from, to } = this.move
-    const [copy, size] = [this.#targetStatus, this.#size]
-    if (this.#state !== 'moving' || copy === null) return null
+    const [targetStatus, size] = [this.#targetStatus, this.#pageSize]
+    if (this.#state !== 'moving' || targetStatus === null) return null
     const checked = this.#uncheckedBytes >= this.#limits.spaceCheckBytes ? yield* this.#check() : 'open'
     if (checked !== 'open') return checked
     const page = yield* this.#calls.page(from, {
       id,
-      cursor: copy.cursor,
+      cursor: targetStatus.cursor,
       bytesMax: this.#isFrozen || this.#catchUpState.isFallingBehind ? size.urgentBytes : size.bytes,
     })
     if (page === null) {
@@ -267,16 +281,17 @@ export class Mover {
       return null
     }
     // The source has lost changes that the target has: a forced recovery reset it to an older state.
-    if (page.readAt < copy.readAt) return 'group-lost'
+    if (page.readAt < targetStatus.readAt) return 'group-lost'
 
     const sentAtMs = yield* now()
-    const loaded = this.#readTarget(yield* this.#calls.step(to, { kind: 'load', id, page }))
+    const loaded = this.#handleTargetStatus(yield* this.#calls.step(to, { kind: 'load', id, page }))
     const tookMs = (yield* now()) - sentAtMs
     if (loaded === null) size.timedOut()
     if (loaded !== 'open') return loaded
     this.#uncheckedBytes += bytesOf(page)
-    const measured = !this.#isFrozen && size.isSuspect(tookMs) ? yield* this.#receive() : 'open'
+    // A slow small page may mean that all commits are slow, so measure the baseline again.
+    const remeasureResult = !this.#isFrozen && size.isSuspect(tookMs) ? yield* this.#startTarget() : 'open'
     size.loaded(tookMs)
-    return measured === 'open' ? page : measured
+    return remeasureResult === 'open' ? page : remeasureResult
   }
 }

@@ -1,6 +1,12 @@
 /**
  * The replicated record of which slots a group owns, and of its role in at most one move. It applies the steps of
  * steps.ts. A step that does not match the current state is ignored, so late and duplicate steps are safe.
+ *
+ * A move copies hash slots from a source group to a target in batches (pages). The source then freezes (stops serving
+ * them), and the target takes over. To roll back, the target refuses the slots and the source thaws. The source's
+ * phases are `sending`, `closing` (no new transactions), `frozen` and `overrun` (too many concurrent writes); the
+ * target's are `receiving` and `differs` (checksum mismatch). A group's version rises with each change of its slots;
+ * the higher of its own and the shard table's wins. `addTo` contributes to the state hash that replicas compare.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 import type { ShardObservation, SlotRanges } from '#core/observation'
@@ -30,7 +36,9 @@ interface ActiveMove {
   readonly id: number
   readonly ranges: SlotRanges
   readonly slots: ReadonlySet<number>
+  /** The other group of the move. */
   readonly peer: number
+  /** This group's role in the move, with its state. */
   readonly side: MoveSource | MoveTarget
 }
 
@@ -88,6 +96,7 @@ export class Ownership {
     return this.#hints.get(slot)?.group
   }
 
+  /** The redirect for a slot that is not owned here. Group 0 means that the owner is unknown. */
   moved(slot: number): Reply {
     return { kind: 'moved', group: 0, version: 0, ...this.#hints.get(slot) }
   }
@@ -147,6 +156,7 @@ export class Ownership {
     if (kind === 'receive') this.#pointToPeer(move)
   }
 
+  /** Applies a page at the target, which owns the slots once the copy is complete and verified. */
   #loadPage({ side, slots }: ActiveMove, page: Page): void {
     if (side instanceof MoveTarget && side.apply(page))
       this.#settle(this.#version + 1, rangesOf([...this.#owned, ...slots]))
@@ -161,6 +171,7 @@ export class Ownership {
     this.#pointToPeer(move)
   }
 
+  /** Aborts the move at the source. Frozen slots return only if the target has refused them, or both could own them. */
   #thaw(id: number, move: ActiveMove | null, isRefused: boolean): void {
     if (move?.side.phase === 'frozen') {
       if (!isRefused) return
@@ -175,6 +186,7 @@ export class Ownership {
     if (isActive) this.#move = null
   }
 
+  /** Adopts a newer slot assignment, which ends any move. */
   #settle(version: number, slots: SlotRanges): void {
     if (version <= this.#version) return
     this.#version = version
@@ -194,6 +206,7 @@ export class Ownership {
     this.#bytes = null
   }
 
+  /** A slot that still has data here, but is neither owned nor moving; null if there is none. */
   #leftover(): number | null {
     return this.#index.find((slot) => !this.owns(slot) && this.#move?.slots.has(slot) !== true)
   }

@@ -1,6 +1,10 @@
 /**
  * Flow control for a slot move: adapts the page size to latency, and detects whether the copy is catching up with
  * concurrent writes.
+ *
+ * A move copies entries from a source group to a target in batches (pages). Entries written meanwhile are dirty, and
+ * are copied again. Once few are left, the source freezes: it stops serving the slots. A step is one command in the
+ * target's log. The source numbers its changes; a page's `readAt` is the latest number when it was read.
  */
 import { SLOTS } from '#core/observation/slots'
 import { changeAt } from './source'
@@ -55,6 +59,7 @@ export class PageSize {
     return this.bytes <= 4 * this.#limits.pageBytesMin && tookMs > this.stepMs + this.#limits.pageDelayMs
   }
 
+  /** Adapts the size to how long the target took to commit a page. */
   loaded(tookMs: number): void {
     const { pageDelayMs, pageBytesMax } = this.#limits
     this.stepMs = Math.min(this.stepMs, tookMs)
@@ -79,13 +84,14 @@ export class PageSize {
  */
 export class CatchUp {
   readonly #limits: PaceLimits
+  /** The change number at which this round ends (-1 in the first), and the bytes that it has copied. */
   #round = { until: -1, bytes: 0 }
-  #lastBytes = Infinity
+  #previousRoundBytes = Infinity
   /** Stalled rounds count from zero again after a round of half this size. */
-  #markBytes = Infinity
+  #referenceRoundBytes = Infinity
   #stalledRounds = 0
   /** The source's dirty bytes when the copy last kept up, and the bytes copied since. */
-  #since: { readonly dirtyBytes: number; copiedBytes: number } | null = null
+  #baseline: { readonly dirtyBytes: number; copiedBytes: number } | null = null
   /** Changes at the source minus entries copied, since the last check. */
   #surplus = 0
   #readAt: number | null = null
@@ -104,7 +110,7 @@ export class CatchUp {
   }
 
   setBaseline(dirtyBytes: number): void {
-    this.#since ??= { dirtyBytes, copiedBytes: 0 }
+    this.#baseline ??= { dirtyBytes, copiedBytes: 0 }
   }
 
   /**
@@ -114,10 +120,12 @@ export class CatchUp {
    */
   check(dirtyBytes: number): void {
     const isLosing =
-      this.#since !== null && dirtyBytes - this.#since.dirtyBytes > this.#since.copiedBytes && this.#surplus > 0
+      this.#baseline !== null &&
+      dirtyBytes - this.#baseline.dirtyBytes > this.#baseline.copiedBytes &&
+      this.#surplus > 0
     this.#losingChecks = isLosing ? this.#losingChecks + 1 : 0
     this.#surplus = 0
-    if (!isLosing) this.#since = { dirtyBytes, copiedBytes: 0 }
+    if (!isLosing) this.#baseline = { dirtyBytes, copiedBytes: 0 }
   }
 
   /** Accounts for a copied page. Returns true if few enough changes are left to freeze the source. */
@@ -125,16 +133,17 @@ export class CatchUp {
     const { fewBytes } = this.#limits
     const { until } = this.#round
     const bytes = (this.#round.bytes += bytesOf(page))
-    if (this.#since) this.#since.copiedBytes += bytesOf(page)
+    if (this.#baseline) this.#baseline.copiedBytes += bytesOf(page)
     this.#surplus += page.readAt - (this.#readAt ?? page.readAt) - page.entries.length
     this.#readAt = page.readAt
+    // The round continues while the cursor is in the slots, or in the dirty set before the round's end.
     if (page.to.slot < SLOTS || (!page.isLast && changeAt(page.to) < until)) return false
-    const hasShrunk = bytes < 0.9 * this.#lastBytes
+    const hasShrunk = bytes < 0.9 * this.#previousRoundBytes
     if (page.isLast && bytes <= fewBytes && (bytes <= pageBytes || !hasShrunk)) return true
     this.#round = { until: page.readAt, bytes: 0 }
     if (until < 0) return false
-    this.#lastBytes = bytes
-    if (2 * bytes < this.#markBytes) [this.#markBytes, this.#stalledRounds] = [bytes, 0]
+    this.#previousRoundBytes = bytes
+    if (2 * bytes < this.#referenceRoundBytes) [this.#referenceRoundBytes, this.#stalledRounds] = [bytes, 0]
     else if (!hasShrunk) this.#stalledRounds += bytes > 4 * fewBytes ? 2 : 1
     return false
   }

@@ -1,6 +1,9 @@
 /**
  * Executes the shard table's rebalancing plan: runs its moves one at a time in id order, then drops the groups that are
  * being removed.
+ *
+ * A move transfers hash slots between two groups. A `Procedure` is a coroutine that yields to wait for replies and
+ * timers.
  */
 import { pause, type Procedure } from '../procedure'
 import { isPlanRunning } from '../table'
@@ -27,6 +30,7 @@ export function* executePlan(host: MoveHost): Procedure<void> {
   host.report(null)
 }
 
+/** Brings a leaving group up to date with the table, and drops it once it has no slots, transactions or sagas. */
 function* dropLeaving(host: MoveHost): Procedure<void> {
   const calls = new MoveCalls()
   const group = host.table().groups.find(({ isLeaving }) => isLeaving)?.id ?? 0

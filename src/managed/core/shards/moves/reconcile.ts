@@ -1,6 +1,12 @@
 /**
  * A data group's leader reconciles its slots with the shard table, and completes stalled moves. So the slots recover
  * even if the configuration group is down or this group missed a step.
+ *
+ * A move copies hash slots from a source group to a target in batches (pages). The source then freezes (stops serving
+ * them), and the target takes over. To roll back, the target refuses the slots and the source thaws. Before the freeze,
+ * a `closing` source admits no new transactions. Leftovers are data of slots that a group no longer owns. A group's
+ * version rises with each change of its slots; the higher of its own and the shard table's wins. A `Procedure` is a
+ * coroutine that yields to wait for replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import { pause, type Procedure } from '../procedure'
@@ -16,6 +22,7 @@ const RETRY_MS = 100
 interface LocalShard {
   readonly group: number
   status(): ShardStatus
+  /** The other group of the slot's last move, if the slot is not owned here. */
   peerOf(slot: number): number | undefined
 }
 
@@ -59,6 +66,7 @@ export function* reconcileShard(shard: LocalShard, table: () => ShardTable): Pro
     yield* pause(TAKEOVER_AFTER_MS)
     if (isBehind()) continue
     const status = shard.status()
+    // A move has stalled if its phase did not change during the pause.
     const move = status.move?.id === before?.id && status.move?.phase === before?.phase ? status.move : null
     if (move?.phase === 'closing') yield* calls.step(group, { kind: 'reopen', id: move.id })
     if (move?.phase === 'frozen')
@@ -78,6 +86,7 @@ function* finishHandOver(calls: MoveCalls, route: Route): Procedure<void> {
   while (target?.move?.id === id && target.move.phase === 'receiving') {
     const page = yield* calls.page(from, { id, cursor: target.move.cursor, bytesMax: PAGE_BYTES_MAX })
     if (page === null) return
+    // Give up if the source's change counter went backwards, or it is no longer frozen and sends no checksum.
     if (page.readAt < target.move.readAt || (page.isLast && page.total === null)) break
     target = yield* calls.step(to, { kind: 'load', id, page })
   }

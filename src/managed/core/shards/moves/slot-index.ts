@@ -1,6 +1,9 @@
 /**
  * Indexes a group's data by slot, for moves. Each slot has its sorted entry names (see names.ts), their count and size,
  * and the sum of their digests. Every write updates the index incrementally.
+ *
+ * An entry is a key-value pair, a counter, one queue item or one set element. An `Address` identifies it, and its name
+ * is that address as a sortable string. A digest is a 64-bit hash in two words, `a` and `b`.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import {
@@ -29,6 +32,7 @@ class Slot {
   bytes = 0
 }
 
+/** The digest and size of one entry. */
 interface Measure extends Digest {
   readonly bytes: number
 }
@@ -67,6 +71,7 @@ export class SlotIndex {
     }
   }
 
+  /** Executes a write, and updates the index for the entry that it changes. */
   track<Reply>(write: Write, execute: () => Reply): Reply {
     this.#objects.queues.numberedAfter = this.#lastItem
     return this.#change(this.#addressOf(write), execute)
@@ -103,6 +108,7 @@ export class SlotIndex {
     return reply
   }
 
+  /** Replaces an entry's contribution to slot `at`. Null means that the entry is absent. */
   #account(at: number, name: string, before: Measure | null, after: Measure | null): void {
     const slot = (this.#slots[at] ??= new Slot())
     if (before) slot.sum.subtract(before)

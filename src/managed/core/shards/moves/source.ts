@@ -1,6 +1,10 @@
 /**
  * The source's side of a slot move. It tracks which entries change during the copy (the dirty set), and produces pages:
  * first the unchanged entries, then the dirty ones in order of their last change.
+ *
+ * An entry is a pair, a counter, a queue item or a set element, identified by a sortable name. A page is a batch of
+ * entries. A cursor walks the slots, and then the dirty set as the pseudo-slot `SLOTS`. `addTo` contributes to the
+ * state hash that replicas compare.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { Fingerprint, FingerprintSum, OrderedKeys } from '../../statemachine'
@@ -18,6 +22,10 @@ export const changeAt = ({ position }: Cursor): number => parseInt(position.slic
 const digestOf = (dirtyKey: string): Fingerprint => new Fingerprint().text(dirtyKey).finish()
 
 export class MoveSource {
+  /**
+   * `closing`: no new transactions may lock the slots. `frozen`: they are no longer served, so the last page carries
+   * their checksum (`total`). `overrun`: the dirty set grew too large, and the move has failed.
+   */
   phase: 'sending' | 'closing' | 'frozen' | 'overrun' = 'sending'
   /** The total size of the dirty entries' names and values. */
   dirtyBytes = 0
@@ -64,8 +72,8 @@ export class MoveSource {
   }
 
   /**
-   * A dirty entry is sent only from the dirty set. Otherwise a new queue item could overtake an earlier one that the
-   * cursor had already passed.
+   * Yields the entries left to copy, each with its cursor position. A dirty entry is sent only from the dirty set.
+   * Otherwise a new queue item could overtake an earlier one that the cursor had already passed.
    */
   *#entriesFrom(from: Cursor): Generator<{ readonly slot: number; readonly position: string; readonly name: string }> {
     const positionIn = (slot: number): string => (slot === from.slot ? from.position : '')

@@ -1,6 +1,10 @@
 /**
  * The steps of a slot move, which are commands in the logs of its source and target groups, with their replies and
  * encoding. Any step may arrive late or twice. Decoding never throws.
+ *
+ * A move copies hash slots from a source group to a target in batches (pages). The source then freezes (stops serving
+ * them), and the target takes over. To roll back, the target refuses the slots and the source thaws. A group's version
+ * rises with each change of its slots; the higher of its own and the shard table's wins.
  */
 import { ByteWriter, readWhole, type ByteReader } from '#core/base'
 import type { SlotRanges } from '#core/observation'

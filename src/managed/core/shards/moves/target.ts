@@ -1,6 +1,9 @@
 /**
  * The target's side of a slot move. It applies each page once and in order, ignoring late and duplicate ones, and
  * finally verifies the copy against the source's checksum.
+ *
+ * A page is a batch of entries between two cursors. The last one carries the checksum (`total`), once the source is
+ * frozen and accepts no more writes. `addTo` contributes to the state hash that replicas compare.
  */
 import { ByteWriter, type ByteReader } from '#core/base'
 import { VALUE_BYTES_MAX, type Fingerprint } from '../../statemachine'
@@ -17,8 +20,10 @@ const totalsMatch = (one: Total, other: Total): boolean =>
   one.count === other.count && one.a === other.a && one.b === other.b
 
 export class MoveTarget {
+  /** `differs`: the checksum did not match, and the move has failed. */
   phase: 'receiving' | 'differs' = 'receiving'
   cursor: Cursor = START
+  /** The source's change counter when it read the last applied page. */
   readAt = 0
   readonly #slots: ReadonlySet<number>
   readonly #index: SlotIndex
@@ -39,6 +44,7 @@ export class MoveTarget {
       const address = addressOf(entry.name)
       const value = entry.value && at === 0 ? new ByteWriter().raw(earlier).raw(entry.value).bytes : entry.value
       if (!this.#slots.has(slotOf(address.key)) || (value?.length ?? 0) > PIECES_BYTES_MAX) continue
+      // A cursor with an offset points into a value, which the next page continues.
       if (page.to.offset > 0) this.#pieces = new Uint8Array(value ?? EMPTY)
       else this.#index.put(address, value)
     }

@@ -1,6 +1,13 @@
 /**
  * Drives a saga, on the leader of its coordinating group. For each step or compensation it logs an attempt, sends it
  * until the result is known, and logs the result.
+ *
+ * These are the commands `saga-try`, `saga-step` and `saga-note`. The executing group stores each result as a receipt,
+ * so a resent attempt applies once. The ledger is a group's replicated state of transactions and sagas. A group's
+ * `vote` is `transacted` (success), `unmet` (a failed precondition or limit), `moved` (it does not own a key) or
+ * `locked`. `silent` means no response, and `askMs` is the request timeout. Each id holds a serial from its
+ * coordinator. A participant replies `too-late` to one that it may already have resolved, with the lowest serial that
+ * it accepts (`floor`). A `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import type { SagaSummary } from '#core/observation'
 import type { Transaction } from '../../statemachine'
@@ -28,17 +35,22 @@ const NO_EFFECT: AttemptResult = { isDone: false, failure: null, movedTo: 0, flo
 /** Runs until the saga has finished. A failing compensation (`undo`) is retried forever. */
 export function* driveSaga(id: string, leader: LedgerLeader): Procedure<void> {
   const { random } = yield* currentEnvironment()
-  const { times, group: home } = leader.watch
-  const logged = (): RunningSaga | undefined => leader.ledger().sagas.running.get(id)
-  let last = NO_EFFECT
+  const { times, group: coordinator } = leader.watch
+  const currentRecord = (): RunningSaga | undefined => leader.ledger().sagas.running.get(id)
+  let lastResult = NO_EFFECT
   let retries = 0
-  for (let running = logged(); running !== undefined; running = logged()) {
+  for (let running = currentRecord(); running !== undefined; running = currentRecord()) {
     const { attempt } = running
     const transaction = nextTransaction(running) as Transaction
     if (attempt === null) {
-      const group = last.movedTo || ownerOf(leader.table(), slotOfStep(transaction))
-      yield* send(home, { kind: 'saga-try', id, group, nonce: randomNonce(random), floor: last.floor }, times.askMs)
-      if (logged() !== running) continue
+      const group = lastResult.movedTo || ownerOf(leader.table(), slotOfStep(transaction))
+      yield* send(
+        coordinator,
+        { kind: 'saga-try', id, group, nonce: randomNonce(random), floor: lastResult.floor },
+        times.askMs,
+      )
+      // Records are immutable, so a different object means that the command was applied.
+      if (currentRecord() !== running) continue
     } else {
       const response = yield* send(
         attempt.group,
@@ -50,16 +62,16 @@ export function* driveSaga(id: string, leader: LedgerLeader): Procedure<void> {
         response.kind === 'silent' && (yield* isGroupRemoved(attempt.group, leader))
           ? NO_EFFECT
           : resultOf(response, running.failure !== null)
-      if (logged() !== undefined)
+      if (currentRecord() !== undefined)
         leader.watch.waits.set(id, result === null ? blockerIn(response, attempt.group) : null)
       if (result !== null) {
-        last = result
+        lastResult = result
         yield* send(
-          home,
+          coordinator,
           { kind: 'saga-note', id, attempt: attempt.id, isDone: result.isDone, failure: result.failure },
           times.askMs,
         )
-        if (logged() !== running && (result.isDone || result.failure !== null)) {
+        if (currentRecord() !== running && (result.isDone || result.failure !== null)) {
           retries = 0
           continue
         }
@@ -80,6 +92,7 @@ function resultOf(response: LedgerResponse, isUndo: boolean): AttemptResult | nu
   return reply.kind === 'unmet' && !isUndo ? { ...NO_EFFECT, failure: { why: reply.why, key: reply.key } } : null
 }
 
+/** What an unresolved attempt waits for, for display: a transaction's lock, a key's precondition, or a group. */
 function blockerIn(response: LedgerResponse, group: number): SagaSummary['waitsFor'] {
   const reply = response.kind === 'vote' ? response.reply : null
   if (reply?.kind === 'locked') return { transaction: reply.transaction }

@@ -1,4 +1,9 @@
-/** The replicated log of the sagas that a group coordinates. */
+/**
+ * The replicated log of the sagas that a group coordinates.
+ *
+ * Each step has a transaction (`do`) and a compensation (`undo`). `done` counts the steps in effect: it rises until a
+ * step fails, and then falls as they are compensated. Sagas get consecutive serials.
+ */
 import { REPORTED_TRANSACTION_LIMITS } from '#core/observation'
 import type { Transaction } from '../../statemachine'
 import { checked, fields, NUMBER, orNull, TEXT } from '../transactions/codec'
@@ -61,6 +66,7 @@ export class SagaLog {
    * A `saga-begin` whose `after` is below this serial may duplicate one that was rejected, or whose saga was evicted.
    */
   readonly #floor = new HighWaterMark()
+  /** The state that is included in snapshots and in the state hash. */
   readonly parts = [this.running, this.finished, this.#nextSerial, this.#floor]
   readonly #limits: LedgerLimits
 
@@ -68,6 +74,7 @@ export class SagaLog {
     this.#limits = limits
   }
 
+  /** The next serial. A client reads it first and passes it to `begin` as `after`, which dates its request. */
   get place(): number {
     return this.#nextSerial.value
   }

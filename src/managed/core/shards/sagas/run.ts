@@ -1,6 +1,10 @@
 /**
  * The client's side of a saga: it starts the saga once, and polls until it finishes. The saga does not depend on the
  * client.
+ *
+ * The group that owns the first key coordinates. The client reads that group's next saga serial (`saga-place`), and
+ * dates its `saga-begin` with it, so that a late duplicate is rejected (`too-late`). `silent` means no response. A
+ * `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import { keysOf } from '../../statemachine'
 import { nextBackoff } from '#core/base'
@@ -42,13 +46,14 @@ function* attempt(
   const group = routes.groupOf(key)
   const serial = yield* send(group, { kind: 'saga-place' }, Math.min(leftMs(), times.askMs))
   if (serial.kind !== 'place') return retry(yield* handleFailure(serial, group, key, routes))
-  const id = `saga-${[randomNonce(env.random), randomNonce(env.random)].map((half) => half.toString(16).padStart(8, '0')).join('')}`
-  const begun = yield* send(group, { kind: 'saga-begin', id, after: serial.place, saga }, leftMs())
-  if (begun.kind === 'done') return yield* awaitOutcome(id, group, routes, untilMs, onProgress)
-  const isInDoubt = begun.mayHaveActed && (begun.kind === 'silent' || begun.kind === 'too-late')
+  const id = `saga-${[randomNonce(env.random), randomNonce(env.random)].map((nonce) => nonce.toString(16).padStart(8, '0')).join('')}`
+  const beginResponse = yield* send(group, { kind: 'saga-begin', id, after: serial.place, saga }, leftMs())
+  if (beginResponse.kind === 'done') return yield* awaitOutcome(id, group, routes, untilMs, onProgress)
+  // An unanswered copy of the request may have started the saga, so a retry could run it twice.
+  const isInDoubt = beginResponse.mayHaveActed && (beginResponse.kind === 'silent' || beginResponse.kind === 'too-late')
   return isInDoubt
     ? { kind: 'unknown', id, message: `Group ${group} has not said whether it began ${id}.` }
-    : retry(yield* handleFailure(begun, group, key, routes))
+    : retry(yield* handleFailure(beginResponse, group, key, routes))
 }
 
 function* awaitOutcome(

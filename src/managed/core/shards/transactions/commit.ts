@@ -2,6 +2,11 @@
  * The client's side of a transaction. If one group owns all keys, it is one log entry. Otherwise the client drives
  * two-phase or three-phase commit: begin at the coordinator group, prepare at all participants, then log the decision
  * at the coordinator. See docs/internals/protocols/transactions.md.
+ *
+ * A group's `vote` is `transacted` (success), `unmet` (a failed precondition or limit), `moved` (it does not own a key)
+ * or `locked`. `silent` means no response, and `askMs` is the request timeout. Each id holds a serial from its
+ * coordinator. A participant replies `too-late` to one that it may already have resolved, with the lowest serial that
+ * it accepts (`floor`). A `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import { keysOf, type Reply, type Transaction } from '../../statemachine'
 import { all, currentEnvironment, type Procedure, type Environment } from '../procedure'
@@ -25,6 +30,7 @@ export type TransactionOutcome =
 
 type Attempt = Procedure<TransactionOutcome | Retry<TransactionOutcome>>
 
+/** The share of a transaction whose keys one group owns. */
 interface Part {
   readonly group: number
   readonly transaction: Transaction
@@ -78,6 +84,7 @@ class Commit {
     this.#times = routes.times
   }
 
+  /** A request's timeout: the time to the deadline, but at least `graceMs`, capped at `atMostMs`. */
   #leftMs(atMostMs = Infinity): number {
     return Math.min(atMostMs, Math.max(this.#untilMs - this.#env.nowMs(), this.#times.graceMs))
   }
@@ -101,13 +108,15 @@ class Commit {
       nonce: randomNonce(this.#env.random),
       floor: this.#floors.get(coordinator) ?? 0,
     } as const
+    // `resolves` queues the decisions of earlier transactions. Those for the participants travel with the prepares.
     this.#routes.resolves.send(coordinator)
-    const begun = yield* this.#routes.resolves.holdDuring(
+    const beginResponse = yield* this.#routes.resolves.holdDuring(
       groups,
       send(coordinator, begin, this.#leftMs(this.#times.askMs)),
     )
-    if (begun.kind !== 'begun') return retry(yield* handleFailure(begun, coordinator, key, this.#routes))
-    const { id } = begun
+    if (beginResponse.kind !== 'begun')
+      return retry(yield* handleFailure(beginResponse, coordinator, key, this.#routes))
+    const { id } = beginResponse
     const votes = yield* all(
       parts.map(({ group, transaction: part }) =>
         send(group, { kind: 'prepare', id, groups, part }, this.#leftMs(this.#times.abortAfterMs)),
@@ -160,7 +169,7 @@ class Commit {
     if (reply.kind === 'transacted') return { kind: 'committed', id: null, values: reply.values, groups: [part.group] }
     if (reply.kind === 'unmet') return reply
     if (reply.kind === 'locked' || reply.kind === 'moved')
-      return retry(yield* this.#refused(part, { kind: 'vote', reply, mayHaveActed: false }))
+      return retry(yield* this.#handleRejection(part, { kind: 'vote', reply, mayHaveActed: false }))
     return { kind: 'failed', code: 'refused', message: `Group ${part.group} answered ${reply.kind}.` }
   }
 
@@ -174,6 +183,7 @@ class Commit {
     return outcome
   }
 
+  /** Aborts after a missing or negative vote. A failed precondition is final; other causes allow a retry. */
   *#abort(id: string, coordinator: number, parts: readonly Part[], votes: readonly LedgerResponse[]): Attempt {
     const outcome = yield* this.#decide(
       id,
@@ -182,17 +192,18 @@ class Commit {
       'abort',
     )
     const unmet = votes.map(replyIn).filter((reply) => reply?.kind === 'unmet')
-    const final = unmet.find(({ why }) => why === 'mismatch') ?? unmet[0]
-    if (final) return final
+    const finalRejection = unmet.find(({ why }) => why === 'mismatch') ?? unmet[0]
+    if (finalRejection) return finalRejection
     const refusals: TransactionOutcome[] = []
     for (const [at, vote] of votes.entries())
-      if (!isYes(vote)) refusals.push(yield* this.#refused(parts[at] as Part, vote))
+      if (!isYes(vote)) refusals.push(yield* this.#handleRejection(parts[at] as Part, vote))
     const locked = refusals.find(({ kind }) => kind === 'locked')
     if (outcome === null) return locked ?? inDoubt(id, coordinator)
     return retry(locked ?? (refusals[0] as TransactionOutcome))
   }
 
-  *#refused({ group, keys }: Part, response: LedgerResponse): Procedure<TransactionOutcome> {
+  /** Converts a rejection to an outcome. `moved` does not say which key moved, so it asks for all their owners. */
+  *#handleRejection({ group, keys }: Part, response: LedgerResponse): Procedure<TransactionOutcome> {
     const reply = replyIn(response)
     if (reply?.kind === 'locked') return { kind: 'locked', id: reply.transaction }
     if (reply?.kind !== 'moved' || keys.length === 1)

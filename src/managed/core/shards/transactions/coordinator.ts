@@ -1,6 +1,8 @@
 /**
  * The coordinator's replicated state in two-phase commit: it allocates transaction ids and records decisions. Attempts
  * of saga steps use the same records.
+ *
+ * An id holds the group, a serial and a random nonce. `floor` is the lowest serial that the participants still accept.
  */
 import { fields, FLAG, orNull } from './codec'
 import type { LedgerLimits } from './limits'
@@ -23,6 +25,7 @@ export class Coordinator {
   /** Recent outcomes, for a client whose `decide` is handled after the record was dropped. */
   readonly #ended = new Records(OUTCOME)
   readonly #nextSerial = new HighWaterMark()
+  /** The state that is included in snapshots and in the state hash. */
   readonly parts = [this.records, this.#ended, this.#nextSerial]
   readonly #group: number
   readonly #limits: LedgerLimits
@@ -52,6 +55,7 @@ export class Coordinator {
     if (record !== undefined && record.outcome === null) this.records.set(id, { ...record, outcome })
   }
 
+  /** Drops a decided record once no participant needs it, and retains only its outcome. */
   forget(id: string): void {
     const outcome = this.records.get(id)?.outcome ?? null
     if (outcome === null) return
@@ -60,6 +64,7 @@ export class Coordinator {
     this.#ended.trim(this.#limits.outcomesMax)
   }
 
+  /** The decision, `open` if there is none yet, or `forgotten` for an unknown id. */
   stageOf(id: string): Stage {
     const record = this.records.get(id)
     return record ? (record.outcome ?? 'open') : (this.#ended.get(id) ?? 'forgotten')

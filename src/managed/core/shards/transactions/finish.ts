@@ -2,6 +2,11 @@
  * Background work of a data group's leader: it aborts overdue transactions, delivers decisions to participants,
  * resolves in-doubt transactions, and drives sagas. It starts no transactions, and a new leader resumes from the
  * replicated state.
+ *
+ * The ledger is a group's replicated state of transactions and sagas. A receipt is a participant's stored result of a
+ * saga step. A stage is what a group knows of a transaction: `open` (undecided), `pre-committed`, the decision, or
+ * `forgotten` (unknown id). `askMs` is the request timeout, and `againMs` the pause before a retry. A `Procedure` is a
+ * coroutine that yields to wait for replies and timers.
  */
 import { all, currentEnvironment, pause, run, type Procedure, type Environment } from '../procedure'
 import { driveSaga } from '../sagas/drive'
@@ -41,8 +46,10 @@ class Finisher {
   readonly #env: Environment
   readonly #group: number
   readonly #times: CommitTimes
-  readonly #coordinated = new Ages()
-  readonly #held = new Ages()
+  /** How long each undecided transaction of this coordinator has been pending. */
+  readonly #coordinatorAges = new Ages()
+  /** How long this participant has held each prepared transaction or receipt. */
+  readonly #participantAges = new Ages()
   /** By decided transaction: the groups that no longer need its outcome. */
   readonly #notified = new Map<string, Set<number>>()
   /** The names of the tasks in flight. Tasks are per group, so an unreachable group delays no other. */
@@ -77,12 +84,12 @@ class Finisher {
   #decideOverdue(nowMs: number): void {
     const ledger = this.#leader.ledger()
     const open = ledger.coordinator.records.all().filter(([, { outcome, isStep }]) => outcome === null && !isStep)
-    this.#coordinated.update(
+    this.#coordinatorAges.update(
       open.map(([id]) => id),
       nowMs,
     )
     const overdue = open
-      .filter(([id]) => this.#coordinated.ageMs(id, nowMs) >= this.#times.abortAfterMs)
+      .filter(([id]) => this.#coordinatorAges.ageMs(id, nowMs) >= this.#times.abortAfterMs)
       .slice(0, TERMINATING_MAX)
     for (const [id, { groups }] of overdue) this.#start(`decide ${id}`, () => this.#decide(id, groups))
   }
@@ -128,17 +135,17 @@ class Finisher {
       isThreePhase,
     } = this.#leader.ledger()
     const ids = [...prepared.ids(), ...receipts.ids()]
-    this.#held.update(ids, nowMs)
+    this.#participantAges.update(ids, nowMs)
     const inDoubt = new Map<number, string[]>()
     for (const id of ids)
-      if (this.#held.ageMs(id, nowMs) >= this.#times.doubtAfterMs && !(isThreePhase && prepared.get(id)))
+      if (this.#participantAges.ageMs(id, nowMs) >= this.#times.doubtAfterMs && !(isThreePhase && prepared.get(id)))
         push(inDoubt, coordinatorOf(id), id)
     for (const [coordinator, queried] of inDoubt)
       this.#start(`ask ${coordinator}`, () => this.#queryCoordinator(coordinator, queried.slice(0, BATCH_MAX)))
     if (!isThreePhase) return
     const overdue = prepared
       .all()
-      .filter(([id]) => this.#held.ageMs(id, nowMs) >= this.#times.abortAfterMs)
+      .filter(([id]) => this.#participantAges.ageMs(id, nowMs) >= this.#times.abortAfterMs)
       .slice(0, TERMINATING_MAX)
     for (const [id, { groups }] of overdue) this.#start(`end ${id}`, () => this.#terminate(id, groups))
   }
@@ -149,10 +156,10 @@ class Finisher {
    */
   *#queryCoordinator(coordinator: number, ids: readonly string[]): Procedure<void> {
     const response = yield* send(coordinator, { kind: 'outcomes', ids }, this.#times.askMs)
-    const ifSilent =
+    const defaultStage =
       response.kind !== 'stages' && (yield* isGroupRemoved(coordinator, this.#leader)) ? 'forgotten' : 'open'
     const resolutions = ids.flatMap((id, at): Resolution[] => {
-      const stage = (response.kind === 'stages' ? response.stages[at] : undefined) ?? ifSilent
+      const stage = (response.kind === 'stages' ? response.stages[at] : undefined) ?? defaultStage
       return stage === 'open' ? [] : [{ id, outcome: stage === 'commit' ? 'commit' : 'abort' }]
     })
     if (resolutions.length > 0) yield* send(this.#group, { kind: 'resolve', resolutions }, this.#times.askMs)
@@ -186,6 +193,10 @@ class Finisher {
       : 'commit'
   }
 
+  /**
+   * Sends a termination command, and returns each group's stage, or null without a response. `seal` blocks the client's
+   * further prepares and pre-commits; `pass-on` pre-commits in spite of that.
+   */
   *#stagesAfter(kind: 'seal' | 'pass-on', id: string, groups: readonly number[]): Procedure<readonly (Stage | null)[]> {
     return (yield* all(groups.map((group) => send(group, { kind, id }, this.#times.askMs)))).map(stageIn)
   }

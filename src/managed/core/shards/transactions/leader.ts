@@ -1,4 +1,9 @@
-/** The context of the background procedures with which a data group's leader finishes transactions and sagas. */
+/**
+ * The context of the background procedures with which a data group's leader finishes transactions and sagas.
+ *
+ * The ledger is a group's replicated state of transactions and sagas. A `Procedure` is a coroutine that yields to wait
+ * for replies and timers.
+ */
 import type { ShardTable } from '#core/observation'
 import { sendRequest, CONFIGURATION_GROUP, type Procedure } from '../procedure'
 import { groupOf } from '../table'
@@ -17,6 +22,7 @@ export interface LedgerLeader {
 /** True if the group was removed, or never existed. False also if that cannot be found out. */
 export function* isGroupRemoved(group: number, leader: LedgerLeader): Procedure<boolean> {
   const known = leader.table()
+  // Ids are never reused, so the local shard table suffices for one that it has already allocated.
   if (group < known.nextGroupId) return groupOf(known, group) === undefined
   const response = yield* sendRequest(
     { group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY },

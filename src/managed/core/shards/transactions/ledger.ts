@@ -1,6 +1,11 @@
 /**
  * The ledger is the part of a data group's replicated state that handles transactions and sagas. It dispatches their
  * steps to the coordinator, the participant and the saga log. It is deterministic, and has no access to time.
+ *
+ * A part is the share of a transaction that one group owns, and a receipt is the stored result of a saga step. A stage
+ * is what a group knows of a transaction's outcome. `seal` and `pass-on` belong to three-phase termination. `saga-try`
+ * opens an attempt of a step, `saga-step` executes it, and `saga-note` logs its result; `saga-place` reads the next
+ * saga serial. `addTo` contributes to the state hash that replicas compare.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { keysOf, type Fingerprint } from '../../statemachine'
@@ -46,7 +51,7 @@ export class Ledger implements Persistent {
   readonly sagas: SagaLog
   readonly #group: number
   readonly #host: LedgerHost
-  readonly #parts: readonly Persistent[]
+  readonly #components: readonly Persistent[]
 
   constructor(group: number, host: LedgerHost, overrides: Partial<LedgerLimits> = {}) {
     const limits = { ...LEDGER_LIMITS, ...overrides }
@@ -55,7 +60,7 @@ export class Ledger implements Persistent {
     this.coordinator = new Coordinator(group, limits)
     this.participant = new Participant(host, limits)
     this.sagas = new SagaLog(limits)
-    this.#parts = [...this.coordinator.parts, ...this.participant.parts, ...this.sagas.parts]
+    this.#components = [...this.coordinator.parts, ...this.participant.parts, ...this.sagas.parts]
   }
 
   /** While this is true the leader runs `finishWork`, and the group must not be dropped. */
@@ -74,10 +79,11 @@ export class Ledger implements Persistent {
   }
 
   /** Returns the id of a prepared transaction that holds keys of these slots, or null. */
-  holderOfSlots(isAmong: (slot: number) => boolean): string | null {
+  holderOfSlots(includesSlot: (slot: number) => boolean): string | null {
     return (
-      this.participant.prepared.all().find(([, { part }]) => keysOf(part).some((key) => isAmong(slotOf(key))))?.[0] ??
-      null
+      this.participant.prepared
+        .all()
+        .find(([, { part }]) => keysOf(part).some((key) => includesSlot(slotOf(key))))?.[0] ?? null
     )
   }
 
@@ -123,6 +129,7 @@ export class Ledger implements Persistent {
       case 'saga-step':
         return participant.step(request.attempt, request.transaction, request.isUndo)
       case 'saga-note':
+        // Deciding the attempt lets its participant drop the receipt.
         if (sagas.recordResult(request.id, request.attempt, request.isDone, request.failure))
           this.#decide(request.attempt, 'commit')
         return DONE
@@ -131,7 +138,10 @@ export class Ledger implements Persistent {
     }
   }
 
-  /** A group coordinates only work whose first key it owns, so a group without slots accepts no new work. */
+  /**
+   * Returns a redirect unless the group owns the keys. A group coordinates only work whose first key it owns, so one
+   * without slots accepts no new work.
+   */
   #moved(keys: readonly string[]): LedgerReply | null {
     const reply = this.#host.refusal(keys)
     return reply && { kind: 'vote', reply }
@@ -181,9 +191,10 @@ export class Ledger implements Persistent {
     return refusal?.kind === 'moved' ? refusal.group : this.#group
   }
 
+  /** Lists one page of prepared transactions and running sagas, from id `from` on. */
   #unfinished(from: string): LedgerReply {
     const listed = [
-      ...this.participant.prepared.all().map(([id, held]) => preparedKeysOf(id, held)),
+      ...this.participant.prepared.all().map(([id, record]) => preparedKeysOf(id, record)),
       ...this.sagas.running.all().map(([id, running]) => summaryOf(id, running)),
     ]
       .filter(({ id }) => id >= from)
@@ -204,16 +215,16 @@ export class Ledger implements Persistent {
   }
 
   save(out: ByteWriter): void {
-    for (const each of this.#parts) each.save(out)
+    for (const each of this.#components) each.save(out)
   }
 
   /** Loads a snapshot. The ledger must be empty. */
   load(reader: ByteReader): void {
-    for (const each of this.#parts) each.load(reader)
+    for (const each of this.#components) each.load(reader)
     for (const [id, { part }] of this.participant.prepared.all()) this.participant.locks.lock(id, part)
   }
 
   addTo(digest: Fingerprint): void {
-    for (const each of this.#parts) each.addTo(digest)
+    for (const each of this.#components) each.addTo(digest)
   }
 }

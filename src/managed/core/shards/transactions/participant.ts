@@ -1,6 +1,11 @@
 /**
  * The participant's replicated state in two-phase and three-phase commit: it votes, holds locks while prepared, and
  * applies the decision. It also executes saga steps.
+ *
+ * A `part` is the share of a transaction whose keys this group owns. The reply `transacted` is a yes vote; `unmet` (a
+ * failed precondition or limit), `moved` and `locked` are no votes. Each id holds a serial from its coordinator. A
+ * participant replies `too-late` to one that it may already have resolved, with the lowest serial that it accepts
+ * (`floor`).
  */
 import type { ShardTable } from '#core/observation'
 import { keysOf, type TransactionResult, type Reply, type Transaction } from '../../statemachine'
@@ -42,11 +47,13 @@ export class Participant {
    * them.
    */
   readonly receipts = new Records(REPLY)
+  /** Recent decisions, to reject late duplicates. */
   readonly #resolved = new Records(OUTCOME)
   /**
    * By coordinator: the lowest serial accepted. It is above every commit evicted from `#resolved`, so none can repeat.
    */
   readonly #floors = new Records(NUMBER)
+  /** The state that is included in snapshots and in the state hash. */
   readonly parts = [this.prepared, this.receipts, this.#resolved, this.#floors]
   readonly locks = new KeyLocks()
   readonly #host: LedgerHost
@@ -58,8 +65,8 @@ export class Participant {
   }
 
   prepare(id: string, groups: readonly number[], part: Transaction): LedgerReply {
-    const held = this.prepared.get(id)
-    if (held) return vote(this.#host.dryRun(held.part))
+    const record = this.prepared.get(id)
+    if (record) return vote(this.#host.dryRun(record.part))
     if (this.#isResolved(id)) return this.#tooLate(id)
     const keys = keysOf(part)
     const reply = this.#host.refusal(keys) ?? this.#locked(part) ?? this.#host.dryRun(part)
@@ -74,12 +81,12 @@ export class Participant {
 
   /** Applies a decision: commits or discards the prepared writes and unlocks, or drops a saga step's receipt. */
   resolve(id: string, outcome: Outcome): void {
-    const held = this.prepared.get(id)
-    if (held) {
+    const record = this.prepared.get(id)
+    if (record) {
       this.prepared.delete(id)
-      this.locks.unlock(id, held.part)
+      this.locks.unlock(id, record.part)
       // Only a forced recovery can remove a slot while a transaction is prepared on it.
-      const write = held.part.write.filter(({ key }) => this.#host.refusal([key]) === null)
+      const write = record.part.write.filter(({ key }) => this.#host.refusal([key]) === null)
       if (outcome === 'commit') this.#host.transact({ expect: [], read: [], write })
       this.#remember(id, outcome)
     } else if (this.receipts.delete(id)) this.#remember(id, 'commit')
@@ -87,9 +94,10 @@ export class Participant {
     else if (outcome === 'abort' && !this.#isResolved(id)) this.#remember(id, outcome)
   }
 
+  /** `isForwarded`: it comes from the termination protocol, not the client, so it applies even when sealed. */
   preCommit(id: string, isForwarded: boolean): Stage {
-    const held = this.prepared.get(id)
-    if (held && (isForwarded || !held.isSealed)) this.prepared.set(id, { ...held, isPreCommitted: true })
+    const record = this.prepared.get(id)
+    if (record && (isForwarded || !record.isSealed)) this.prepared.set(id, { ...record, isPreCommitted: true })
     return this.stageOf(id)
   }
 
@@ -98,15 +106,16 @@ export class Participant {
    * aborts.
    */
   seal(id: string): Stage {
-    const held = this.prepared.get(id)
-    if (held) this.prepared.set(id, { ...held, isSealed: true })
+    const record = this.prepared.get(id)
+    if (record) this.prepared.set(id, { ...record, isSealed: true })
     else if (!this.#isResolved(id)) this.#remember(id, 'abort')
     return this.stageOf(id)
   }
 
+  /** What this group knows of a transaction. `open`: prepared. `forgotten`: the id is unknown. */
   stageOf(id: string): Stage {
-    const held = this.prepared.get(id)
-    if (held) return held.isPreCommitted ? 'pre-committed' : 'open'
+    const record = this.prepared.get(id)
+    if (record) return record.isPreCommitted ? 'pre-committed' : 'open'
     return this.#resolved.get(id) ?? 'forgotten'
   }
 
@@ -123,6 +132,7 @@ export class Participant {
       this.#host.refusal(keysOf(transaction)) ??
       this.#locked(transaction) ??
       this.#host.transact({ ...transaction, read: [] })
+    // A lock is temporary, and a compensation must be retried until it succeeds.
     const isFinal = reply.kind !== 'locked' && !(isUndo && reply.kind === 'unmet')
     if (isFinal) this.receipts.set(attempt, reply)
     return vote(reply)
@@ -147,12 +157,12 @@ export class Participant {
 
   #remember(id: string, outcome: Outcome): void {
     this.#resolved.set(id, outcome)
-    for (const [dropped, was] of this.#resolved.trim(this.#limits.outcomesMax)) {
+    for (const [evictedId, evictedOutcome] of this.#resolved.trim(this.#limits.outcomesMax)) {
       // A late prepare of an aborted transaction cannot commit: the leader queries the coordinator, and aborts it.
-      if (was === 'abort') continue
+      if (evictedOutcome === 'abort') continue
       const [coordinator, floor] = [
-        String(coordinatorOf(dropped)),
-        Math.max(this.#floorOf(dropped), serialOf(dropped) + 1),
+        String(coordinatorOf(evictedId)),
+        Math.max(this.#floorOf(evictedId), serialOf(evictedId) + 1),
       ]
       this.#floors.delete(coordinator)
       this.#floors.set(coordinator, floor)

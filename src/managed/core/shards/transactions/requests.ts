@@ -1,6 +1,10 @@
 /**
  * The commands, queries and replies of transactions and sagas, and their encoding. Every command may arrive late or
  * twice. Decoding never throws.
+ *
+ * The ledger is a group's replicated state of transactions and sagas. A commit runs `begin` at the coordinator,
+ * `prepare` at each participant, `decide` at the coordinator, `resolve` (apply the decision) at each participant, and
+ * `forget` (drop the record) at the coordinator.
  */
 import { ByteWriter, type Random } from '#core/base'
 import { decodeReply, encodeReply, TRANSACTION_LIMITS, type Reply, type Transaction } from '../../statemachine'
@@ -127,6 +131,7 @@ export type LedgerReply =
   | { readonly kind: 'stages'; readonly stages: readonly Stage[] }
   /** 0 for a key whose owner the group does not know. */
   | { readonly kind: 'owners'; readonly groups: readonly number[] }
+  /** The reply to `saga-place`: the group's next saga serial. */
   | { readonly kind: 'place'; readonly place: number }
   /** Null if the group does not know the saga. */
   | { readonly kind: 'saga'; readonly saga: SagaSummary | null }

@@ -1,4 +1,10 @@
-/** The router interface that a client's transactions and sagas use, and their retry loop. */
+/**
+ * The router interface that a client's transactions and sagas use, and their retry loop.
+ *
+ * A group replies `moved` for a key that it does not own, and `locked` for one that a prepared transaction holds.
+ * `silent` means no response, and `vote` wraps a state machine's reply. A `Procedure` is a coroutine that yields to
+ * wait for replies and timers.
+ */
 import type { ShardTable } from '#core/observation'
 import type { Reply, SingleOperation } from '../../statemachine'
 import { nextBackoff } from '#core/base'
@@ -34,6 +40,7 @@ export interface Routes {
   >
   /** The groups that left a `prepare` of this client unanswered, and have not answered since. */
   readonly silent: Set<number>
+  /** Commit and abort decisions that are yet to be sent to participants. */
   readonly resolves: ResolutionQueue
   readonly times: CommitTimes
 }

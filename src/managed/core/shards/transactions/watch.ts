@@ -1,6 +1,9 @@
 /**
  * Tracks how long a group's transactions and sagas have been pending, on one member's monotonic clock, and reports them
  * in its observation. None of this is replicated.
+ *
+ * The ledger is a group's replicated state of transactions and sagas. An observation is a member's status report to the
+ * console. A saga's `done` counts the steps in effect; after a failure it is `turning-back` (compensating).
  */
 import {
   REPORTED_TRANSACTION_LIMITS,
@@ -60,9 +63,11 @@ export class TransactionWatch {
   readonly waits = new Map<string, SagaBrief['waitsFor']>()
   readonly #prepared = new Ages()
   readonly #sagas = new Ages()
+  /** How long each finished saga ran. */
   #ranMs = new Map<string, number>()
   /** The ids that the last observation counted as in doubt. */
   #inDoubt: readonly string[] = []
+  /** How long the last resolved in-doubt transaction was prepared; null before the first. */
   #lastWaitedMs: number | null = null
 
   constructor(group: number, times: Partial<CommitTimes> = {}) {
@@ -73,13 +78,13 @@ export class TransactionWatch {
   /** Records what has started and ended. More frequent calls give more exact durations. */
   note({ participant, sagas }: Ledger, nowMs: number): void {
     const prepared = participant.prepared.ids()
-    const ended = this.#prepared.update(prepared, nowMs)
-    for (const id of this.#inDoubt) this.#lastWaitedMs = ended.get(id) ?? this.#lastWaitedMs
+    const preparedDurations = this.#prepared.update(prepared, nowMs)
+    for (const id of this.#inDoubt) this.#lastWaitedMs = preparedDurations.get(id) ?? this.#lastWaitedMs
     this.#inDoubt = prepared.filter((id) => this.#prepared.ageMs(id, nowMs) >= this.times.doubtAfterMs)
-    const ran = this.#sagas.update(sagas.running.ids(), nowMs)
-    for (const id of ran.keys()) this.waits.delete(id)
-    if (ran.size > 0)
-      this.#ranMs = new Map([...this.#ranMs, ...ran].filter(([id]) => sagas.finished.get(id) !== undefined))
+    const sagaDurations = this.#sagas.update(sagas.running.ids(), nowMs)
+    for (const id of sagaDurations.keys()) this.waits.delete(id)
+    if (sagaDurations.size > 0)
+      this.#ranMs = new Map([...this.#ranMs, ...sagaDurations].filter(([id]) => sagas.finished.get(id) !== undefined))
   }
 
   observe(
@@ -93,8 +98,8 @@ export class TransactionWatch {
     const prepared = ledger.participant.prepared
       .all()
       .filter(([id]) => oldest.has(id))
-      .map(([id, held]) => {
-        const { keys, ...rest } = preparedKeysOf(id, held)
+      .map(([id, record]) => {
+        const { keys, ...rest } = preparedKeysOf(id, record)
         return {
           ...rest,
           keys: reportedKeys(keys),

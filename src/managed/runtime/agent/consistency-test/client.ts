@@ -1,6 +1,9 @@
 /**
  * One client of the key-value consistency test: a session that moves between members, with one request in flight. It
  * records each request with Jepsen's outcomes: `ok`, `fail`, or `info` for unknown.
+ *
+ * The plan holds the test's parameters: `holders` are the members that store data, `patienceMs` is the read timeout,
+ * and `keepsSiblings` means that concurrent writes are all retained, as in Dynamo.
  */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -1,6 +1,9 @@
 /**
  * Checks the history of a key-value consistency test, and builds its report: the verdict, and a counterexample
  * (`smallest`) or a sample. The verdicts `kept` and `broken` mean that the consistency level held or was violated.
+ *
+ * As in Jepsen, `f` is an operation's function. The report also has a text timeline (`drawing`), and the verdicts at
+ * the `weaker` levels.
  */
 import {
   levelsBelow,
@@ -52,18 +55,19 @@ function sampleOf({ operations }: History): readonly Operation[] {
     : []
 }
 
-/** `silent`: members that served no read even after all faults were healed. */
+/** `unresponsive`: members that served no read even after all faults were healed. */
 export function findingOf(
   recording: Recording,
   { prefix, settings: { consistency } }: ConsistencyTestPlan,
-  silent: readonly string[],
+  unresponsive: readonly string[],
 ): { finding: ConsistencyTestFinding; smallest: readonly Operation[] } {
   const shortKey = ({ key }: Operation): string => valuesIn(key).join().replace(prefix, '')
   const history = { operations: recording.history().operations.map((each) => ({ ...each, key: shortKey(each) })) }
   const { verdict, check, sentence, evidence } = checkLevel(history, consistency)
   const smallest = withWrites(evidence, history)
   const shown = smallest.slice(-CONSISTENCY_TEST_LIMITS.shownMax)
-  const wrong =
+  // The operation to highlight: the read that completed last, or else the last operation.
+  const culprit =
     shown
       .filter(({ f }) => f === 'get')
       .sort((one, other) => one.completed - other.completed)
@@ -79,7 +83,7 @@ export function findingOf(
     by: recording.by(each),
     fromMs: (each.invokedAt ?? 0) / NS_PER_MS,
     untilMs: (each.completedAt ?? 0) / NS_PER_MS,
-    isWrong: each === wrong,
+    isWrong: each === culprit,
   })
   const sample = withWrites(sampleOf(history), history).slice(-CONSISTENCY_TEST_LIMITS.shownMax)
   const finding: ConsistencyTestFinding = {
@@ -89,11 +93,11 @@ export function findingOf(
     smallest: shown.map(requestOf),
     sample: [],
     weaker: [],
-    drawing: timeline(shown, wrong, LIMITS.columns).slice(-CONSISTENCY_TEST_LIMITS.shownMax),
+    drawing: timeline(shown, culprit, LIMITS.columns).slice(-CONSISTENCY_TEST_LIMITS.shownMax),
   }
   const undecidedReason = [
     sample.length === 0 && t`No write was completed.`,
-    silent.length > 0 && t`${silent.join(', ')} answered no read after the faults were undone.`,
+    unresponsive.length > 0 && t`${unresponsive.join(', ')} answered no read after the faults were undone.`,
     verdict === 'inconclusive' &&
       recording.lacksFinalReads &&
       consistency !== 'strong' &&

@@ -48,6 +48,7 @@ interface Verdict {
 export interface Model {
   /** Returns false if the cluster did not answer. */
   prepare(): Promise<boolean>
+  /** Runs and records one random transaction. */
   step(client: number): Promise<void>
   /** Starts or resumes the final reads. Returns false if one failed. */
   readAll(): Promise<boolean>
@@ -55,6 +56,7 @@ export interface Model {
   check(history: History): Verdict
 }
 
+/** Maps outcomes to Jepsen's completion types. `unmet` is a failed precondition. */
 const COMPLETIONS = { committed: 'ok', unknown: 'info', unmet: 'fail', locked: 'fail', failed: 'fail' } as const
 const textOf = (value: Uint8Array | null | undefined): string | null => (value ? Buffer.from(value).toString() : null)
 /** An unexpected value stays a string, so that the checker sees it. */
@@ -101,6 +103,7 @@ export function listAppend({ prefix, settings }: ConsistencyTestPlan, send: Send
       for (const slot of pickDistinct(randomInt(LIMITS.keysPerTransactionMax) + 1, active.length).flatMap(
         (at) => active[at] ?? [],
       )) {
+        // 0: read the key. 1: read and append. 2: append.
         const use = isReader ? 0 : randomInt(3)
         if (use < 2) read.push(slot.key)
         if (use > 0) appends.push([slot.key, ++elements])

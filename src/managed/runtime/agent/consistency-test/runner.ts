@@ -1,6 +1,9 @@
 /**
  * Runs the clients of a Jepsen-style consistency test: load until the console ends it, final reads, deletion of the
  * test's keys, and the check of the history. The console injects the faults.
+ *
+ * The plan holds the test's parameters: `holders` are the members that store data, `patienceMs` is the read timeout,
+ * and `keepsSiblings` means that concurrent writes are all retained, as in Dynamo.
  */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -114,16 +117,16 @@ export class ConsistencyTestRunner {
         .slice(0, plan.settings.clients)
         .map((client) => this.load(client.number, (nowMs, isFirst) => this.keyValueStep(client, nowMs, isFirst))),
     )
-    const touched = recording
+    const writtenKeys = recording
       .history()
       .operations.flatMap(({ f, outcome, key }) =>
         f === 'put' && outcome !== 'fail' && typeof key === 'string' ? [key] : [],
       )
-    const keys = [...new Set(touched)]
-    const silent = await this.finalReads(clients, keys)
+    const keys = [...new Set(writtenKeys)]
+    const unresponsive = await this.finalReads(clients, keys)
     return {
       keysLeft: await this.removeKeys(keys),
-      check: () => findingOf(recording, plan, this.endState === 'whole' ? silent : []),
+      check: () => findingOf(recording, plan, this.endState === 'whole' ? unresponsive : []),
     }
   }
 
@@ -196,6 +199,7 @@ export class ConsistencyTestRunner {
     const key = `${prefix}k${Math.floor(nowMs / keyEveryMs) + randomInt(LIMITS.keysAtOnce)}`
     // Some clients rarely write: they go on reading while the others wait for a leader.
     const writes = isFirst || Math.random() < (client.number % 4 === 3 ? 0.05 : 0.45)
+    // At `strong`, every fourth client tries to catch a deposed leader serving a stale read.
     const leader = consistency === 'strong' && client.number % 4 === 2 ? this.cluster.leader(key) : null
     if (leader === null) await (writes ? client.put(key) : client.get(key))
     else await client.provokeStaleRead(key, leader)
@@ -209,10 +213,10 @@ export class ConsistencyTestRunner {
   private async finalReads(clients: readonly TestClient[], keys: readonly string[]): Promise<readonly string[]> {
     const { holders, keepsSiblings } = this.plan
     const sinceMs = this.elapsedMs()
-    const silent = new Set<string>()
+    const unresponsive = new Set<string>()
     const converges = async (key: string): Promise<boolean> => {
       while (!this.isAborted()) {
-        const members = replicasOf(this.cluster, this.plan, key).filter((each) => !silent.has(each))
+        const members = replicasOf(this.cluster, this.plan, key).filter((each) => !unresponsive.has(each))
         if (members.length === 0) break
         const isLastRound = this.elapsedMs() - sinceMs > LIMITS.waitMs[this.endState]
         const read = await Promise.all(
@@ -223,17 +227,18 @@ export class ConsistencyTestRunner {
         else if (!read.includes(null)) return false
         else
           for (const [at, member] of members.entries())
-            if (read.some((values, client) => values === null && client % members.length === at)) silent.add(member)
+            if (read.some((values, client) => values === null && client % members.length === at))
+              unresponsive.add(member)
       }
       return false
     }
     for (const key of keys) {
       const isConverged = await converges(key)
       // Partitioned members need not converge, and an unresponsive one may hold a sibling.
-      const isFinal = silent.size === 0 ? isConverged || this.endState === 'whole' : isConverged && !keepsSiblings
+      const isFinal = unresponsive.size === 0 ? isConverged || this.endState === 'whole' : isConverged && !keepsSiblings
       if (!isFinal) this.recording.markNotFinal(clients.length, key, keepsSiblings)
     }
-    return holders.filter((each) => silent.has(each))
+    return holders.filter((each) => unresponsive.has(each))
   }
 
   /**
