@@ -1,6 +1,6 @@
 /** Service discovery: the names of clusters and services, their answers, and how those are published. */
 import * as v from 'valibot'
-import { english, fail, ok, parseDuration, t, type Result } from '#core/base'
+import { fail, ok, parseDuration, t, type Result } from '#core/base'
 import { SERVICE_ROLES, type Answer, type LagLimit, type ServiceRole } from '#core/observe'
 import { call, stream, visibleEntries } from './define'
 import { clusterId, groupId, PORT_MAX, timeMs } from './fields'
@@ -16,9 +16,8 @@ export const SERVICE_INSTANCES_MAX = 256
 
 /** One DNS label. It is also safe in a path, a tag and a proxy's configuration. */
 export const DNS_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i
-export const LABEL_TEXT = t`Use 1 to 63 of the letters a-z, digits and inner hyphens.`
-export const LABEL_RULE = english(LABEL_TEXT)
-const label = marked(v.pipe(v.string(), v.regex(DNS_LABEL, saying(LABEL_TEXT)), v.toLowerCase()), 'audited')
+export const LABEL_RULE = t`Use 1 to 63 of the letters a-z, digits and inner hyphens.`
+const label = marked(v.pipe(v.string(), v.regex(DNS_LABEL, saying(LABEL_RULE)), v.toLowerCase()), 'audited')
 export const serviceName = label
 export const isServiceRole = (text: string): text is ServiceRole => SERVICE_ROLES.some((each) => each === text)
 export const serviceTag = v.pipe(
@@ -215,11 +214,10 @@ export interface InstanceStatus extends Instance {
   readonly enabled?: boolean
 }
 
-export const LISTEN_TEXT = t`Give a port, or an IP address and a port, such as 127.0.0.1:8600.`
-export const LISTEN_RULE = english(LISTEN_TEXT)
+export const LISTEN_RULE = t`Give a port, or an IP address and a port, such as 127.0.0.1:8600.`
 const listenSchema = marked(
   v.object({
-    host: v.pipe(v.string(), v.check(isIpAddress, saying(LISTEN_TEXT))),
+    host: v.pipe(v.string(), v.check(isIpAddress, saying(LISTEN_RULE))),
     port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(PORT_MAX)),
   }),
   'audited',
@@ -230,7 +228,7 @@ export function parseListenAddress(text: string): Result<HostPort, 'invalid-inpu
   const parsed = parseHostPort(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text.replace(/^localhost:/, '127.0.0.1:'))
   return v.is(listenSchema, parsed)
     ? ok(parsed)
-    : fail('invalid-input', t`The listen address is not valid.`, LISTEN_TEXT)
+    : fail('invalid-input', t`The listen address is not valid.`, LISTEN_RULE)
 }
 
 export const CONSUL_NODE = 'quorate'

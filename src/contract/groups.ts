@@ -1,6 +1,6 @@
 /** The groups of a multi-group cluster. A view holds only the worst ones; these calls return the others. */
 import * as v from 'valibot'
-import { fail, ok, type Result } from '#core/base'
+import { fail, listed, ok, t, type Result } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import {
   derive,
@@ -79,9 +79,9 @@ export function deriveView(
   const [similar, any] = [matchingIds(name, NAMES_HINTED_MAX), matchingIds('', NAMES_HINTED_MAX)]
   const hint =
     similar.length > 0
-      ? `Did you mean ${similar.join(', ')}?`
+      ? t`Did you mean ${listed(similar)}?`
       : any.length > 0
-        ? `Its groups include ${any.join(', ')}.`
-        : 'It has a single group. Do not specify one.'
-  return fail('not-found', `The cluster has no group called ${name}.`, hint)
+        ? t`Its groups include ${listed(any)}.`
+        : t`It has a single group. Do not specify one.`
+  return fail('not-found', t`The cluster has no group called ${name}.`, hint)
 }

@@ -1,3 +1,4 @@
+import type { Text, Translations } from '#core/base'
 import type { Condition } from '#core/observe'
 import type { Settings } from './system'
 
@@ -30,6 +31,7 @@ export type ToHost =
       readonly title: string
       readonly body: string
       readonly clusterId: string | null
+      readonly localized?: { readonly body?: Translations }
       readonly incidentId?: string
       readonly critical: boolean
     }
@@ -63,7 +65,7 @@ export type FromHost =
   | { readonly kind: 'client' }
   /** Carries one MessagePort to the agent, for ToAgent and FromAgent. */
   | { readonly kind: 'forked'; readonly id: number; readonly pid: number }
-  | { readonly kind: 'fork-failed'; readonly id: number; readonly message: string }
+  | { readonly kind: 'fork-failed'; readonly id: number; readonly message: Text }
   | { readonly kind: 'agent-exit'; readonly id: number; readonly exitCode: number }
   /** Null: the system has no usable secret store, so the secret must stay in memory. */
   | { readonly kind: 'sealed'; readonly id: number; readonly sealed: string | null }

@@ -1,6 +1,6 @@
 /** Managed clusters of real processes: their lifecycle and active faults. */
 import * as v from 'valibot'
-import type { Failure, Localized } from '#core/base'
+import { t, type Failure, type Localized } from '#core/base'
 import {
   MEMBER_KINDS,
   PROTOCOL_NAMES,
@@ -15,6 +15,7 @@ import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
 import { asOperation, call, INJECTS_FAULTS, NEEDS_NO_APPROVAL, stream, withoutOperation } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
+import { saying } from './issues'
 import { CANCELLABLE_OPERATIONS, CHANGE_CALL, type Operation } from './managed-change'
 import { marked } from './marks'
 import { BOOTSTRAP_ERROR_CODES, SSH_ERROR_CODES, SSH_REJECTED_CODES } from './ssh-connection'
@@ -261,11 +262,11 @@ const newClusterSchema = v.pipe(
   }),
   v.check(
     ({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes),
-    'The protocol does not support this number of nodes.',
+    saying(t`The protocol does not support this number of nodes.`),
   ),
   v.check(
     ({ protocol, options }) => options === undefined || protocolHasOptions(protocol ?? 'raft', options),
-    'The protocol does not support these options.',
+    saying(t`The protocol does not support these options.`),
   ),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>

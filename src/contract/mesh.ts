@@ -1,23 +1,22 @@
 /** The service mesh: mutual TLS between routes, and the rules for who may call whom. */
 import * as v from 'valibot'
-import { english, t } from '#core/base'
+import { t } from '#core/base'
 import { ANY_IDENTITY, type MeshRule, type Verdict } from '#core/mesh'
 import { call, notForwarded } from './define'
-import { LABEL_TEXT, serviceName } from './discovery'
+import { LABEL_RULE, serviceName } from './discovery'
 import { saying } from './issues'
 import { marked } from './marks'
 import { ROUTE_LIMITS } from './routes'
 
 export const MESH_RULES_MAX = 1_000
-const RULE_END_TEXT = t`${LABEL_TEXT} A * stands for every identity.`
-export const RULE_END_RULE = english(RULE_END_TEXT)
+export const RULE_END_RULE = t`${LABEL_RULE} A * stands for every identity.`
 
 export const isIdentity = (text: string): boolean => v.is(serviceName, text)
 export const isRuleEnd = (text: string): boolean => text === ANY_IDENTITY || isIdentity(text)
 
 /** The caller or the callee of a rule. */
 export const ruleEnd = marked(
-  v.pipe(v.string(saying(RULE_END_TEXT)), v.check(isRuleEnd, saying(RULE_END_TEXT)), v.toLowerCase()),
+  v.pipe(v.string(saying(RULE_END_RULE)), v.check(isRuleEnd, saying(RULE_END_RULE)), v.toLowerCase()),
   'audited',
 )
 const pair = { from: ruleEnd, to: ruleEnd }

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Severity } from '#core/observe'
 import { call, visibleEntries } from './define'
-import type { Language, Localized, Translations } from '#core/base'
+import { asTranslations, type Language, type Localized, type Translations } from '#core/base'
 import { clusterId } from './fields'
 
 export type FindingArea =
@@ -166,7 +166,10 @@ export const sentenceOf = ({ title, consequence }: Finding, language: Language):
     .trim()
 
 export const remedyOf = ({ fix, remedy }: Finding): Remedy =>
-  remedy ?? { hasCommand: /^(?!#|--)./m.test(fix), text: { en: fix, 'zh-CN': fix } }
+  remedy ?? { hasCommand: /^(?!#|--)./m.test(fix), text: asTranslations(fix) }
+
+/** The `grant` of what can only be read on the member's host. */
+export const HOST_ACCESS_GRANT = 'quorate cluster service CLUSTER --detect'
 
 export const SEVERITY_ORDER: readonly Severity[] = ['critical', 'warning', 'info']
 

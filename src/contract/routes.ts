@@ -1,9 +1,9 @@
 /** Routes: ports of HAProxy that lead to the members of a cluster, or the instances of a service, that qualify. */
 import * as v from 'valibot'
-import { english, t, type Failure, type Text } from '#core/base'
+import { t, type Failure, type Text } from '#core/base'
 import { SERVICE_ROLES, type LocalizedMessage } from '#core/observe'
 import { call, notForwarded, visibleEntries, visibleItem } from './define'
-import { LISTEN_TEXT, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
+import { LISTEN_RULE, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
 import { clusterId, groupId, timeMs } from './fields'
 import { saying } from './issues'
 import { formatAddress } from './loopback'
@@ -16,10 +16,9 @@ export const ROUTE_LIMITS = {
   changeTimeoutMs: 90_000,
 } as const
 
-const ROUTE_NAME_TEXT = t`A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.`
-export const ROUTE_NAME_RULE = english(ROUTE_NAME_TEXT)
+export const ROUTE_NAME_RULE = t`A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.`
 export const routeName = marked(
-  v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, saying(ROUTE_NAME_TEXT))),
+  v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, saying(ROUTE_NAME_RULE))),
   'audited',
 )
 export const isRouteName = (text: string): boolean => v.is(routeName, text)
@@ -33,8 +32,8 @@ export function parseListen(text: string): string | null {
 const listenAddress = marked(
   v.pipe(
     v.string(),
-    v.maxLength(64, saying(LISTEN_TEXT)),
-    v.check((text) => parseListen(text) !== null, saying(LISTEN_TEXT)),
+    v.maxLength(64, saying(LISTEN_RULE)),
+    v.check((text) => parseListen(text) !== null, saying(LISTEN_RULE)),
     v.transform((text) => parseListen(text) ?? text),
   ),
   'audited',

@@ -1,6 +1,6 @@
 /** The console itself: its version, status and settings. */
 import * as v from 'valibot'
-import { english, t } from '#core/base'
+import { t } from '#core/base'
 import { call, notForwarded, stream } from './define'
 import { memberPort } from './fields'
 import { parseSize } from './functions'
@@ -54,8 +54,7 @@ export const NODE_FILE = /^((\/|[A-Za-z]:\\)\P{Cc}{1,4000})?$/u
 
 /** A smaller size is a forgotten unit. */
 export const isHistorySize = (text: string): boolean => text === '' || (parseSize(text) ?? 0) >= 1024 ** 2
-export const HISTORY_SIZE_TEXT = t`Give a size of at least 1M, such as 500M or 20G.`
-export const HISTORY_SIZE_RULE = english(HISTORY_SIZE_TEXT)
+export const HISTORY_SIZE_RULE = t`Give a size of at least 1M, such as 500M or 20G.`
 
 export const settingsSchema = v.object({
   theme: marked(v.picklist(['system', 'light', 'dark']), 'audited'),
@@ -64,7 +63,7 @@ export const settingsSchema = v.object({
   retentionDays: marked(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(730)), 'audited'),
   /** Above this size, the oldest metrics are dropped. Empty: no limit. */
   historySize: v.optional(
-    marked(v.pipe(v.string(), v.maxLength(32), v.check(isHistorySize, saying(HISTORY_SIZE_TEXT))), 'audited'),
+    marked(v.pipe(v.string(), v.maxLength(32), v.check(isHistorySize, saying(HISTORY_SIZE_RULE))), 'audited'),
     '',
   ),
   pollIntervalMs: marked(v.pipe(v.number(), v.integer(), v.minValue(200), v.maxValue(60_000)), 'audited'),

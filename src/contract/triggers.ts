@@ -1,5 +1,5 @@
 /** What can trigger a function. */
-import { t, type Translations } from '#core/base'
+import { bySurface, t, type Translations } from '#core/base'
 
 export interface TriggerDescription {
   readonly text: Translations
@@ -39,7 +39,12 @@ export const TRIGGERS = {
   'operation.ended': trigger(t`An operation has ended; it does not wait for this`, 'operation-ended'),
   'route.changed': trigger(t`A route or a name leads to other members`, 'route-moved', 'route-emptied', 'name-moved'),
   schedule: trigger(t`A time of its cron schedule`),
-  http: trigger(t`A call through the HTTP API, or \`quorate function call\``),
+  http: trigger(
+    bySurface(
+      t`A call through the HTTP API, or \`quorate function call\``,
+      t`A call through the HTTP API, or from the command line`,
+    ),
+  ),
 } as const
 export type Trigger = keyof typeof TRIGGERS
 export const TRIGGER_NAMES = Object.keys(TRIGGERS) as Trigger[]

@@ -15,7 +15,7 @@ import {
 import fs from 'node:fs'
 import path from 'node:path'
 import tls from 'node:tls'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { issueCertificate, newKeyPair } from './certificate'
 import { keyExchangeOptions } from './key-exchange'
 
@@ -136,7 +136,7 @@ const pem = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem
 /** A failure never includes the underlying error's text, which may contain part of the key. */
 export function readCredentials(file: string): Result<Credentials, 'bad-key'> {
   try {
-    if (fs.statSync(file).size > FILE_BYTES_MAX) return fail('bad-key', 'its credentials file is too large.')
+    if (fs.statSync(file).size > FILE_BYTES_MAX) return fail('bad-key', t`its credentials file is too large.`)
     return parseCredentials(fs.readFileSync(file, 'utf8'), () =>
       fs.readFileSync(path.join(path.dirname(file), KEY_FILE), 'utf8'),
     )
@@ -144,8 +144,8 @@ export function readCredentials(file: string): Result<Credentials, 'bad-key'> {
     return fail(
       'bad-key',
       (error as NodeJS.ErrnoException).code === 'ENOENT'
-        ? 'its credentials file is missing.'
-        : 'its credentials file cannot be read.',
+        ? t`its credentials file is missing.`
+        : t`its credentials file cannot be read.`,
     )
   }
 }
@@ -179,12 +179,12 @@ function parseFile(content: string): ParsedFile | null {
 /** @param readKeyFile reads the separate key file, if `content` has no private key */
 export function parseCredentials(content: string, readKeyFile?: () => string): Result<Credentials, 'bad-key'> {
   const found = parseFile(content)
-  if (found === null) return fail('bad-key', 'its credentials file does not hold what is expected.')
+  if (found === null) return fail('bad-key', t`its credentials file does not hold what is expected.`)
   const { certificate, authority, privateKey: embeddedKey, ...holder } = found
   try {
     const key = embeddedKey ?? readKeyFile?.() ?? ''
     const privateKey = createPrivateKey(key)
-    if (!certificate.checkPrivateKey(privateKey)) return fail('bad-key', 'its key does not belong to its certificate.')
+    if (!certificate.checkPrivateKey(privateKey)) return fail('bad-key', t`its key does not belong to its certificate.`)
     const context = tls.createSecureContext({
       key,
       cert: certificate.toString(),
@@ -194,6 +194,6 @@ export function parseCredentials(content: string, readKeyFile?: () => string): R
     })
     return ok({ ...holder, privateKey, certificate, authorityKey: authority.publicKey, context })
   } catch {
-    return fail('bad-key', 'its key is missing or cannot be used.')
+    return fail('bad-key', t`its key is missing or cannot be used.`)
   }
 }

@@ -63,10 +63,17 @@ describe('the catalogues', () => {
     expect([...catalogues.keys()].filter((file) => !loaded.includes(file))).toEqual([])
   })
 
-  it('load on demand, except in a console', () =>
+  it('load on demand, except in processes and chunks of their own', () =>
     expect(
       filesWith(/^import .*\/(chinese|zh-CN(\.json)?)'/m).filter((name) => !/\/(chinese|zh-CN)\.ts$/.test(name)),
-    ).toEqual(['src/main/console/service.ts']))
+    ).toEqual([
+      'src/main/console/hosts/remote/main.ts',
+      'src/main/console/service.ts',
+      'src/managed/runtime/agent/main.ts',
+      // The theory's worker, and the pages that send it scenarios in every language.
+      'src/renderer/src/composables/simulation/trials.ts',
+      'src/renderer/src/features/theory/useTheoryMessages.ts',
+    ]))
 })
 
 describe('the source', () => {
@@ -74,10 +81,11 @@ describe('the source', () => {
   const PARSERS = [
     /^src\/core\/base\/(durations|times|redact\/message)\.ts$/,
     /^src\/main\/cli\/anomalies\//,
+    /\/receivers\/services\.ts$/,
     /\/drivers\/postgres\/(causes|logs)\.ts$/,
   ]
-  /** The window never shows their failures. */
-  const TERMINAL_ONLY = /^src\/main\/(cli|public-json|serve(?!\/auth))\//
+  /** The window never shows their failures. Of a failed sign-in, it reads only the code. */
+  const TERMINAL_ONLY = /^src\/main\/(cli|public-json|serve|console\/(archive|command-socket))[/.]/
 
   it('has no Chinese prose', () =>
     expect(filesWith(/\p{Script=Han}/u).filter((name) => !PARSERS.some((each) => each.test(name)))).toEqual([]))
@@ -109,7 +117,8 @@ describe('the source', () => {
   })
 
   it('names a command or a flag only in the terminal’s wording, unless the window has no way', () => {
-    const own = /(?<![\w-])quorate (?!serve\b|restore|config check)[a-z]|--(accept-loss|max-pause|waive|to)(?![\w-])/
+    const own =
+      /(?<![\w-])quorate (?!command\b|serve\b|restore|config check)[a-z]|--(accept-loss|max-pause|waive|to)(?![\w-])/
     const named: string[] = []
     for (const { name, program } of modulesWith(own)) {
       let terminalEnd = 0

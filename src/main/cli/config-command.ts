@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
 import { HISTORY_SIZE_RULE, isHistorySize } from '#contract/system'
-import { ok } from '#core/base'
+import { english, ok } from '#core/base'
 import { historyCommand, withHistory } from './alerts/history-access'
 import { EXIT } from './exit-codes'
 import { jsonOption } from './flags'
@@ -38,7 +38,7 @@ async function check(file: string, environment: NodeJS.ProcessEnv): Promise<Outc
 
 function parseHistorySize(text: string): string {
   if (text === 'none') return ''
-  if (text === '' || !isHistorySize(text)) throw new InvalidArgumentError(HISTORY_SIZE_RULE)
+  if (text === '' || !isHistorySize(text)) throw new InvalidArgumentError(english(HISTORY_SIZE_RULE))
   return text
 }
 

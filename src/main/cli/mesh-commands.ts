@@ -3,7 +3,7 @@ import { InvalidArgumentError, type Command } from 'commander'
 import { LABEL_RULE } from '#contract/discovery'
 import { isIdentity, isRuleEnd, RULE_END_RULE, type MeshStatus, type RuleChange } from '#contract/mesh'
 import { ROUTE_LIMITS } from '#contract/routes'
-import { ok, type Result } from '#core/base'
+import { english, ok, type Result } from '#core/base'
 import type { ConsoleClient } from '#wire/client'
 import { localTime } from './alerts/history-access'
 import { formatColumns } from './columns'
@@ -27,12 +27,12 @@ Examples:
 
 export function parseIdentity(text: string): string {
   if (isIdentity(text)) return text.toLowerCase()
-  throw new InvalidArgumentError(LABEL_RULE)
+  throw new InvalidArgumentError(english(LABEL_RULE))
 }
 
 function parseEnd(text: string): string {
   if (isRuleEnd(text)) return text.toLowerCase()
-  throw new InvalidArgumentError(RULE_END_RULE)
+  throw new InvalidArgumentError(english(RULE_END_RULE))
 }
 
 function describe({ identities, rules, calls }: MeshStatus): string {

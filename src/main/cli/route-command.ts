@@ -13,7 +13,7 @@ import {
   type RouteStatus,
   type RouteTarget,
 } from '#contract/routes'
-import { fail, ok, oneLine, type Result } from '#core/base'
+import { english, fail, ok, oneLine, type Result } from '#core/base'
 import { SERVICE_ROLES } from '#core/observe'
 import type { ConsoleClient } from '#wire/client'
 import { formatInEnglish } from '#console/engines/messages'
@@ -192,13 +192,13 @@ const remove =
 
 function parseName(text: string): string {
   if (isRouteName(text)) return text
-  throw new InvalidArgumentError(ROUTE_NAME_RULE)
+  throw new InvalidArgumentError(english(ROUTE_NAME_RULE))
 }
 
 function parseAddress(text: string): string {
   const listen = parseListen(text)
   if (listen !== null) return listen
-  throw new InvalidArgumentError(LISTEN_RULE)
+  throw new InvalidArgumentError(english(LISTEN_RULE))
 }
 
 function parseLag(text: string): string {

@@ -1,6 +1,6 @@
 /** The section `discovery`. */
 import * as v from 'valibot'
-import { CONSUL_NODE, httpUrl, LISTEN_TEXT, parseListenAddress, serviceName } from '#contract/discovery'
+import { CONSUL_NODE, httpUrl, LISTEN_RULE, parseListenAddress, serviceName } from '#contract/discovery'
 import { messageWithHint } from '#contract/failure'
 import { saying } from '#contract/issues'
 import { formatAddress, isTokenText } from '#contract/loopback'
@@ -13,7 +13,7 @@ const orError = <Value>(parsed: Result<Value>): Value | Error =>
   parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))
 
 const listen = v.pipe(
-  v.union([v.string(), v.number()], saying(LISTEN_TEXT)),
+  v.union([v.string(), v.number()], saying(LISTEN_RULE)),
   converting((given: string | number) => orError(parseListenAddress(String(given)))),
 )
 

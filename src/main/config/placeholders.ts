@@ -1,4 +1,5 @@
 /** Finds what was meant to be substituted, as Compose or a template would, and would be taken literally. */
+import { joined, t } from '#core/base'
 import type { Finding, KeyPath } from './mistakes'
 
 const VARIABLE = /\$\{[A-Za-z_][^{}]{0,200}\}/
@@ -19,10 +20,11 @@ export function* placeholdersIn(value: unknown, path: KeyPath = []): Iterable<Fi
   )
     yield {
       path,
-      message: `Variables are not substituted. ${
+      message: joined(
+        t`Variables are not substituted.`,
         key === 'url' && (path[0] === 'receivers' || path[0] === 'heartbeat')
-          ? 'Put the whole URL into one, and give its name as urlEnv.'
-          : 'Write the value itself. A secret has a key for its variable, such as passwordEnv.'
-      }`,
+          ? t`Put the whole URL into one, and give its name as urlEnv.`
+          : t`Write the value itself. A secret has a key for its variable, such as passwordEnv.`,
+      ),
     }
 }

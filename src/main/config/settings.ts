@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { messageWithHint } from '#contract/failure'
 import { saying } from '#contract/issues'
-import { HISTORY_SIZE_TEXT, isHistorySize, settingsSchema } from '#contract/system'
+import { HISTORY_SIZE_RULE, isHistorySize, settingsSchema } from '#contract/system'
 import { marked } from '#contract/marks'
 import { TextError, UNIT_MS } from '#core/base'
 import { postQuantumFailure } from '#trust/key-exchange'
@@ -20,9 +20,9 @@ export const settingsSection = v.pipe(
     ),
     historySize: optional(
       v.pipe(
-        marked(v.union([v.string(), v.number()], saying(HISTORY_SIZE_TEXT)), 'audited'),
+        marked(v.union([v.string(), v.number()], saying(HISTORY_SIZE_RULE)), 'audited'),
         converting((size: string | number) =>
-          isHistorySize(String(size)) ? String(size) : new TextError(HISTORY_SIZE_TEXT),
+          isHistorySize(String(size)) ? String(size) : new TextError(HISTORY_SIZE_RULE),
         ),
       ),
       'The size of the history, such as 20G, above which its oldest metrics are deleted. Default: no limit.',

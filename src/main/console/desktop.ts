@@ -3,6 +3,7 @@
  * open the system's secret store. Uses structural types only and imports nothing from Electron.
  */
 import * as v from 'valibot'
+import { translationsSchema } from '#contract/texts'
 import { fail, ok, t, type Result } from '#core/base'
 import type { FromHost, ToHost } from '#contract/host'
 import type { SecretStore } from '#contract/ports'
@@ -36,7 +37,7 @@ const fromHostSchema = v.variant('kind', [
   }),
   v.object({ kind: v.literal('client') }),
   v.object({ kind: v.literal('forked'), id, pid: id }),
-  v.object({ kind: v.literal('fork-failed'), id, message: v.string() }),
+  v.object({ kind: v.literal('fork-failed'), id, message: v.union([v.string(), translationsSchema]) }),
   v.object({ kind: v.literal('agent-exit'), id, exitCode: v.number() }),
   v.object({ kind: v.literal('sealed'), id, sealed: v.nullable(v.string()) }),
   v.object({ kind: v.literal('unsealed'), id, text: v.nullable(v.string()) }),

@@ -40,6 +40,7 @@ import {
   COMMAND_HOLDER,
   openDataDirectory,
   READ_ONLY_HOLDER,
+  WINDOW_HOLDER,
   UnreadableFile,
   type DataDirectory,
   type DataDirectoryCode,
@@ -203,7 +204,7 @@ export async function createConsole(
     options.mode === 'history'
       ? READ_ONLY_HOLDER
       : options.transport === 'desktop'
-        ? 'the Quorate window'
+        ? WINDOW_HOLDER
         : runsForCommand(options.mode)
           ? COMMAND_HOLDER
           : 'quorate serve'

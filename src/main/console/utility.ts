@@ -2,8 +2,10 @@
  * Runs the console service as an Electron utility process. The desktop's first message configures it. It stops on
  * request, or when the desktop exits.
  */
+import { messageWithHint } from '#contract/failure'
 import type { FromHost } from '#contract/host'
 import type { Log } from '#contract/ports'
+import { localize } from '#core/base'
 import { portChannel } from '#wire/channel'
 import { useSystemProxy } from '#main/outgoing'
 import { output } from '#main/terminal/output'
@@ -78,7 +80,7 @@ async function open(configuration: Configuration, desktop: Desktop): Promise<Con
   desktop.post({
     kind: 'notify',
     title: 'Quorate cannot start',
-    body: `${message} ${hint}`,
+    ...localize({ body: messageWithHint(opened.error) }),
     clusterId: null,
     critical: true,
   })

@@ -6,6 +6,7 @@ import path from 'node:path'
 import { MessageChannelMain, utilityProcess } from 'electron'
 import type { MessagePortMain, UtilityProcess } from 'electron'
 import type { FromHost, HostToAgent } from '#contract/host'
+import { t } from '#core/base'
 import { childEnvironment } from './environment'
 import type { ErrorLog } from './error-log'
 
@@ -25,7 +26,7 @@ export class Agents {
 
   fork(id: number, name: string, post: PostToConsole): void {
     if (this.#running.size >= AGENTS_MAX) {
-      post({ kind: 'fork-failed', id, message: `No more than ${AGENTS_MAX} node processes run at the same time.` })
+      post({ kind: 'fork-failed', id, message: t`No more than ${AGENTS_MAX} node processes run at the same time.` })
       return
     }
     const { port1, port2 } = new MessageChannelMain()

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { app, dialog, Menu, nativeTheme, session } from 'electron'
 import type { BrowserWindow, MessageBoxOptions } from 'electron'
 import type { Appearance, Badge } from '#contract/host'
+import { forWindow, inLanguage } from '#core/base'
 import { nativeBinding } from '../installed'
 import { bindDesktop } from './ipc'
 import { desktopCalls } from './calls'
@@ -79,8 +80,10 @@ export class Desktop {
         appearance: (appearance) => this.#setAppearance(appearance),
         confirmCommand: (...args) => this.#confirmCommand(...args),
         onFatalExit: (reason) =>
-          void this.#promptRestart(this.#messages.consoleGone, reason ?? this.#messages.consoleGoneDetail, () =>
-            this.#console.start(),
+          void this.#promptRestart(
+            this.#messages.consoleGone,
+            inLanguage(forWindow(reason ?? this.#messages.consoleGoneDetail), this.#messages.language),
+            () => this.#console.start(),
           ),
       },
       settings.log,

@@ -7,6 +7,7 @@ import { MessageChannelMain, session, utilityProcess } from 'electron'
 import type { MessagePortMain, UtilityProcess, WebContents } from 'electron'
 import type { Appearance, Badge, Duties, FromHost, ToHost } from '#contract/host'
 import { DESKTOP_CHANNELS } from '#contract/desktop-api'
+import { english, textOf, type Text } from '#core/base'
 import { Agents } from './agents'
 import { childEnvironment } from './environment'
 import type { ErrorLog } from './error-log'
@@ -33,7 +34,7 @@ export interface ConsoleEvents {
   appearance(appearance: Appearance): void
   confirmCommand(line: string, host?: string, purpose?: 'function' | 'secret'): Promise<boolean>
   /** The service could not start or exited repeatedly, and is no longer restarted. */
-  onFatalExit(reason: string | null): void
+  onFatalExit(reason: Text | null): void
 }
 
 export class ConsoleProcess {
@@ -45,7 +46,7 @@ export class ConsoleProcess {
   #agents: Agents
   #ready = false
   /** The error that the service reported before it was ready. */
-  #startupError: string | null = null
+  #startupError: Text | null = null
   #stopping = false
   #waiting: WebContents[] = []
   #onStopped: (() => void) | null = null
@@ -112,7 +113,7 @@ export class ConsoleProcess {
         break
       case 'notify':
         if (this.#ready) this.#events.notify(message)
-        else this.#startupError = message.body
+        else this.#startupError = textOf(message, 'body')
         break
       case 'badge':
         this.#events.badge(message)
@@ -143,7 +144,7 @@ export class ConsoleProcess {
     this.#events.badge(null)
     this.#log.write(
       'the console service ended',
-      `exit code ${exitCode}${this.#startupError === null ? '' : `, ${this.#startupError}`}`,
+      `exit code ${exitCode}${this.#startupError === null ? '' : `, ${english(this.#startupError)}`}`,
     )
     // A reported startup error would recur, so the service is not restarted after one.
     const mayStart = (this.#ready || this.#startupError === null) && this.#restarts.allows(performance.now())

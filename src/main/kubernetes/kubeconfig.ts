@@ -100,7 +100,7 @@ const invalid = (message: Text, hint: Text = t`Correct the kubeconfig; \`kubectl
 
 /** Returns null for a missing file. No message quotes the content, which holds secrets. */
 async function readConfigFile(file: string): Promise<Read<ConfigFile | null>> {
-  const read = await readTextFile(file, { ...FILE_OPTIONS, name: `The kubeconfig ${file}` })
+  const read = await readTextFile(file, { ...FILE_OPTIONS, name: t`The kubeconfig ${file}` })
   if (!read.ok) return read.error.code === 'not-found' ? ok(null) : invalid(textOf(read.error, 'message'))
   const { value: content, problems, lines, offsetOf } = await (await import('../text-file/yaml')).readYaml(read.value)
   if (content === undefined) {
@@ -200,10 +200,10 @@ function findEntry<Entry extends { readonly name: string }>(
 }
 
 /** Inline data takes precedence. A path is relative to the kubeconfig that names it. */
-async function readSetting(what: string, base64: string, file: string, configFile: string): Promise<Read<string>> {
+async function readSetting(what: Text, base64: string, file: string, configFile: string): Promise<Read<string>> {
   if (base64 !== '' || file === '') return ok(Buffer.from(base64, 'base64').toString())
   const full = path.resolve(path.dirname(configFile), file)
-  const read = await readTextFile(full, { ...FILE_OPTIONS, name: `The ${what} ${full}` })
+  const read = await readTextFile(full, { ...FILE_OPTIONS, name: t.context('file')`The ${what} ${full}` })
   return read.ok
     ? read
     : invalid(textOf(read.error, 'message'), t`Check that the file exists, and that this user may read it.`)
@@ -250,14 +250,14 @@ export async function resolveContext(config: Kubeconfig, given: string): Promise
   const userFile = userEntry?.source.file ?? ''
   const settings = await Promise.all([
     readSetting(
-      'certificate authority',
+      t`certificate authority`,
       cluster['certificate-authority-data'],
       cluster['certificate-authority'],
       clusterEntry.source.file,
     ),
-    readSetting('client certificate', user['client-certificate-data'], user['client-certificate'], userFile),
-    readSetting('client key', user['client-key-data'], user['client-key'], userFile),
-    readSetting('token file', '', user.tokenFile, userFile),
+    readSetting(t`client certificate`, user['client-certificate-data'], user['client-certificate'], userFile),
+    readSetting(t`client key`, user['client-key-data'], user['client-key'], userFile),
+    readSetting(t`token file`, '', user.tokenFile, userFile),
   ])
   const failed = settings.find((each) => !each.ok)
   if (failed?.ok === false) return failed

@@ -8,7 +8,7 @@ import { decodeText, fail, ok, t, type DecodeOptions, type Result, type Text } f
 export interface ReadOptions extends DecodeOptions {
   readonly bytesMax: number
   /** The subject of a failure's sentence. Defaults to the path. */
-  readonly name?: string
+  readonly name?: Text
   /** If given, `-` and /dev/stdin mean this stream. */
   readonly standardInput?: () => Readable
   /** Fails instead of waiting for a pipe or a device. */
@@ -25,9 +25,9 @@ const REASONS: Readonly<Record<string, Text>> = { EACCES: t`permission denied`, 
 const formatSize = (bytes: number): string =>
   bytes >= KIB * KIB ? `${String(bytes / KIB / KIB)} MiB` : `${String(bytes / KIB)} KiB`
 
-/** The subject of a sentence about the file. */
-export const nameOf = (file: string, { name, standardInput }: Pick<ReadOptions, 'name' | 'standardInput'>): string =>
-  name ?? (standardInput && file === '-' ? 'Standard input' : file)
+/** The default subject of a sentence about the file. */
+export const nameOf = (file: string, { standardInput }: Pick<ReadOptions, 'standardInput'>): string =>
+  standardInput && file === '-' ? 'Standard input' : file
 
 /** A blocking read of a pipe cannot be cancelled, and would keep the process from exiting. */
 const openPipe = (file: string): Readable =>
@@ -35,10 +35,10 @@ const openPipe = (file: string): Readable =>
     ? new Socket({ fd: openSync(file, constants.O_RDONLY | constants.O_NONBLOCK), writable: false })
     : createReadStream(file)
 
-const sizeFailure = (name: string, bytesMax: number): Result<never, ReadCode> =>
+const sizeFailure = (name: Text, bytesMax: number): Result<never, ReadCode> =>
   fail('too-large', t`${name} is larger than the limit of ${formatSize(bytesMax)}.`)
 
-function readFailure(name: string, error: unknown): Result<never, ReadCode> {
+function readFailure(name: Text, error: unknown): Result<never, ReadCode> {
   const { code = 'unknown error' } = error as NodeJS.ErrnoException
   if (code === 'ENOENT' || code === 'ENOTDIR') return fail('not-found', t`${name} cannot be read: it does not exist.`)
   return fail('read-failed', t`${name} cannot be read: ${REASONS[code] ?? code}.`)
@@ -47,7 +47,7 @@ function readFailure(name: string, error: unknown): Result<never, ReadCode> {
 /** A regular file that is too large is not opened; a stream is read only up to the limit. */
 export async function readBytes(file: string, options: ReadOptions): Promise<Result<Buffer, ReadCode>> {
   const { bytesMax, standardInput, isRegular = false, signal } = options
-  const name = nameOf(file, options)
+  const name = options.name ?? nameOf(file, options)
   const tooLarge = sizeFailure(name, bytesMax)
   try {
     let stream = STANDARD_INPUT.includes(file) ? standardInput?.() : undefined
@@ -74,7 +74,7 @@ export async function readBytes(file: string, options: ReadOptions): Promise<Res
 /** Returns the text of a file, as `decodeText` decodes it. */
 export async function readTextFile(file: string, options: ReadOptions): Promise<Result<string, ReadCode | 'not-text'>> {
   const bytes = await readBytes(file, options)
-  return bytes.ok ? decodeText(bytes.value, nameOf(file, options), options) : bytes
+  return bytes.ok ? decodeText(bytes.value, options.name ?? nameOf(file, options), options) : bytes
 }
 
 /** For the many small files that a configuration refers to, which a schema reads while it validates. */

@@ -5,8 +5,8 @@ import { isOperationInProgress, type Operation } from '#contract/managed-change'
 import type { Fault, ManagedNode } from '#contract/managed'
 import type { Run } from '#contract/plans'
 import type { RecoveryLosses } from '#contract/shards'
-import { localize, t, textOf, type Text } from '#core/base'
-import type { ClusterDerivation, ClusterEvent } from '#core/observe'
+import { t, textOf, type Text } from '#core/base'
+import { message, type ClusterDerivation, type ClusterEvent } from '#core/observe'
 import { CONFIGURATION_GROUP } from '#managed'
 
 export interface CompletedSwitchover {
@@ -35,8 +35,7 @@ export function consoleEvent(
   values: Parameters = {},
 ): NewEvent {
   const { atMs, clusterId, nodeId = null, severity = 'info' } = context
-  const { localized, ...parameters } = localize(values)
-  return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters, ...(localized && { localized }) } }
+  return { atMs, clusterId, nodeId, kind, severity, sentence: message(key, values) }
 }
 
 /** Events that are expected during any switchover. */
@@ -125,15 +124,16 @@ export function nodeExitEvent(
   after: ManagedNode,
   context: EventContext,
 ): NewEvent | null {
+  const reason = textOf(after, 'reason')
   const isBroken = after.state === 'failed' || after.state === 'damaged'
-  if (!before || before.state === after.state || !(isBroken || after.state === 'killed') || after.reason === undefined)
+  if (!before || before.state === after.state || !(isBroken || after.state === 'killed') || reason === undefined)
     return null
   const severity = isBroken ? 'critical' : 'warning'
   return consoleEvent(
     'fault-node-ended',
     'event.node-ended',
     { ...context, nodeId: after.nodeId, severity },
-    { name: after.nodeId, reason: after.reason },
+    { name: after.nodeId, reason },
   )
 }
 

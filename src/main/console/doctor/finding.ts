@@ -1,6 +1,7 @@
 import type { Finding } from '#contract/doctor'
 import { DOCTOR_MESSAGES } from '#contract/doctor-messages'
-import { localize, type Text } from '#core/base'
+import type { Text } from '#core/base'
+import { message } from '#core/observe'
 
 /** The remedy is the message `KEY.remedy`, if there is one. */
 export const finding = (
@@ -10,8 +11,7 @@ export const finding = (
   values: Readonly<Record<string, Text | number>> = {},
   subject: string | null = null,
 ): Finding => {
-  const { localized, ...parameters } = localize(values)
-  const sentence = { key, parameters, ...(localized && { localized }) }
+  const sentence = message(key, values)
   const remedy = `${key}.remedy` in DOCTOR_MESSAGES ? { ...sentence, key: `${key}.remedy` } : null
   return { check, subject, status, sentence, remedy }
 }

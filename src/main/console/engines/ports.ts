@@ -39,7 +39,7 @@ export interface Tunnel {
 export interface TunnelFailure extends Failure<ConnectionErrorCode> {
   /** The SSH host or API server responds, but the member behind it does not. */
   readonly isBehindHost: boolean
-  /** Nothing runs at the member's address. Default: whether the message says that the connection was refused. */
+  /** Nothing runs at the member's address. Default: whether the SSH server's reason says so. */
   readonly isRefused?: boolean
 }
 export interface RouteFailure extends Failure<ConnectionErrorCode> {

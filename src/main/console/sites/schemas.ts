@@ -14,7 +14,7 @@ const list = <Item extends v.GenericSchema>(item: Item, itemsMax: number) =>
 const number = v.pipe(v.number(), v.finite())
 const id = text(2_048)
 
-const wording = v.object({ en: text(8_192), 'zh-CN': text(8_192) })
+const wording = v.object(v.entriesFromList(['en', 'zh-CN'], text(8_192)))
 const translations = v.object({ ...wording.entries, window: v.exactOptional(wording) })
 const plainMessage = v.object({
   key: text(256),

@@ -5,8 +5,8 @@ import { diagnosisSchema } from '#contract/diagnosis'
 import { writesOnHostSchema } from '#contract/lost-writes'
 import type { ConsoleMessageKey } from '#contract/console-messages'
 import { translationsSchema } from '#contract/texts'
-import { localize, type Text } from '#core/base'
-import type { LocalizedMessage } from '#core/observe'
+import type { Text } from '#core/base'
+import { message, type LocalizedMessage } from '#core/observe'
 import { INCIDENT_LIMITS } from './limits'
 
 /**
@@ -171,10 +171,7 @@ export type IncidentDiagnosis = IncidentRecord['head']
 export const incidentMessage = (
   key: ConsoleMessageKey,
   values: Readonly<Record<string, Text | number>> = {},
-): LocalizedMessage => {
-  const { localized, ...parameters } = localize(values)
-  return { key, parameters, ...(localized && { localized }) }
-}
+): LocalizedMessage => message(key, values)
 
 export const createDraftRecord = (
   id: string,

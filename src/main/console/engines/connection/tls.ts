@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
 import type { Target, Verification } from '#contract/engines'
-import { english, fail, ok, t, textOf, type Result, type Text } from '#core/base'
+import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { readTextFile } from '#main/text-file'
 import { withAuthorities } from '#main/outgoing'
 import { PEM_BYTES_MAX } from '../limits'
@@ -44,7 +44,7 @@ async function readPem(what: Text, textOrPath: string): Promise<PemResult<string
   if (isPemText(textOrPath)) return ok(unindented(textOrPath))
   const name = t`The ${what} file ${textOrPath}`
   // Text around the PEM blocks may be in any encoding.
-  const text = await readTextFile(textOrPath, { bytesMax: PEM_BYTES_MAX, name: english(name), isLenient: true })
+  const text = await readTextFile(textOrPath, { bytesMax: PEM_BYTES_MAX, name, isLenient: true })
   if (!text.ok)
     return fail(
       'bad-certificate',

@@ -4,6 +4,7 @@
  */
 import { isValiError } from 'valibot'
 import { isSocketFile } from '#contract/engines'
+import { issueText } from '#contract/issues'
 import { errorText, mapText, t } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type {
@@ -69,8 +70,10 @@ function toConnectionError(
     return fromTlsError(endpoint, error, access.tls, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
     return badResponseError(endpoint, spec, t`the connection closed before the response was complete`)
-  const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined
-  const reason = path === undefined ? errorText(error) : `${path}: ${error.message}`
+  const issue = isValiError(error) ? error.issues[0] : undefined
+  const path = issue?.path?.map(({ key }) => String(key)).join('.')
+  const cause = issue ? issueText(issue) : errorText(error)
+  const reason = path === undefined ? cause : t`${path}: ${cause}`
   return badResponseError(
     endpoint,
     spec,

@@ -1,13 +1,13 @@
 /** What a driver supplies for readiness: how to read a member, and its checks as data. */
 import { t, type Translations } from '#core/base'
-import type { Failover, Finding, FindingArea } from '#contract/readiness'
+import { HOST_ACCESS_GRANT, type Failover, type Finding, type FindingArea } from '#contract/readiness'
 import type { NodeObservation } from '#core/observation'
 import type { Severity } from '#core/observe'
 import type { Fix } from './fix'
 import { identityOf, type Gap, type Sheet } from './sheet'
 
 export { linesOf, onCommandLine, onEach, RESTART, type Fix, type Line } from './fix'
-export { identityOf, reasonOf, reasonTextOf, Sheet, type Gap, type Setting } from './sheet'
+export { identityOf, reasonOf, Sheet, type Gap, type Setting } from './sheet'
 
 /** A member as checks see it. */
 export interface Member {
@@ -102,7 +102,7 @@ export interface ReadinessRules {
 export const SAVED_FILES: Omit<Gap, 'reason'> = {
   code: 'saved-settings',
   title: t`Saved settings`,
-  grant: 'quorate cluster service CLUSTER --detect',
+  grant: HOST_ACCESS_GRANT,
 }
 export const ALL_SETTINGS = { code: 'settings', title: t`Settings`, isUnread: true } as const
 

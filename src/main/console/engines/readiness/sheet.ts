@@ -1,7 +1,6 @@
 /** What was read from one member. Secrets are redacted as they are entered. */
 import { createHmac, randomBytes } from 'node:crypto'
 import {
-  english,
   errorText,
   localize,
   mapText,
@@ -43,9 +42,8 @@ const DENIED = /denied|NOPERM|not authorized|reject|password|pg_hba|permission/i
 
 export const identityOf = ({ value, digest }: Setting): string => digest ?? value
 
-export const reasonTextOf = (error: unknown): Text =>
+export const reasonOf = (error: unknown): Text =>
   mapText(errorText(error), (each) => oneLine(redactMessage(each.slice(0, LIMITS.reason))))
-export const reasonOf = (error: unknown): string => english(reasonTextOf(error))
 
 /** A switch is no secret, whatever its name. */
 const shown = (name: string, raw: string): string =>
@@ -109,7 +107,7 @@ export class Sheet {
       if (denied === undefined) return await read()
       this.gaps.push(denied)
     } catch (error) {
-      this.gaps.push({ ...about, ...localize({ reason: reasonTextOf(error) }) })
+      this.gaps.push({ ...about, ...localize({ reason: reasonOf(error) }) })
     }
     return undefined
   }

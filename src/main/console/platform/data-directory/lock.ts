@@ -8,7 +8,7 @@ import { linkSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } fro
 import { hostname } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
-import type { Failure, Result } from '#core/base'
+import { bySurface, t, type Failure, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import { createBlockless, readBlockless, removeBlockless } from './blockless-file'
 import { errorCode, isDiskFull } from './durable-files'
@@ -21,6 +21,13 @@ const ATTEMPTS_MAX = 5
 export const READ_ONLY_HOLDER = 'a quorate command that reads the records'
 /** A long-running console waits for this holder too. Another command does not: it connects to the holder's console. */
 export const COMMAND_HOLDER = 'a quorate command'
+export const WINDOW_HOLDER = 'the Quorate window'
+/** By the value in the lock file, which other releases read too. */
+const HOLDER_NAMES = new Map([
+  [READ_ONLY_HOLDER, t`a quorate command that reads the records`],
+  [COMMAND_HOLDER, t`a quorate command`],
+  [WINDOW_HOLDER, t`the Quorate window`],
+])
 const READ_ONLY_WAIT_MS_MAX = 15_000
 /** A command may be waiting for unresponsive hosts, and for the commands connected to its console. */
 const COMMAND_WAIT_MS_MAX = 120_000
@@ -110,8 +117,8 @@ export async function acquireLock(
   }
   return fail(
     'in-use',
-    `The lock ${file} keeps changing its owner.`,
-    'Another Quorate is starting on the same data directory; wait for it.',
+    t`The lock ${file} keeps changing its owner.`,
+    t`Another Quorate is starting on the same data directory; wait for it.`,
   )
 }
 
@@ -207,11 +214,13 @@ function removeStale(file: string, staleText: string): void {
 }
 
 function inUse(directory: string, holder: Holder): { readonly ok: false; readonly error: Failure<'in-use'> } {
-  const where = isOnThisHost(holder) ? '' : ` on ${holder.host}`
+  const what = HOLDER_NAMES.get(holder.what) ?? holder.what
   return fail(
     'in-use',
-    `The data directory ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`,
-    'Use that one, stop it, or choose another directory with --data.',
+    isOnThisHost(holder)
+      ? t`The data directory ${directory} is in use by ${what} (process ${holder.pid}).`
+      : t`The data directory ${directory} is in use by ${what} (process ${holder.pid} on ${holder.host}).`,
+    bySurface('Use that one, stop it, or choose another directory with --data.', t`Use that one, or stop it.`),
   )
 }
 

@@ -3,17 +3,23 @@
  * for the next console.
  */
 import * as v from 'valibot'
+import { localizedSchema } from '#contract/texts'
+import { parametersOf } from '#core/observe'
 import type { OpenDocument } from '../data-directory'
 import type { Notices } from '.'
 
 const schema = v.array(
-  v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), v.number()])) }),
+  v.object({
+    key: v.string(),
+    parameters: v.record(v.string(), v.union([v.string(), v.number()])),
+    localized: localizedSchema,
+  }),
 )
 
 /** Raises the notices that commands have saved. Returns the function to call at shutdown. */
 export function restoreDeferredNotices(open: OpenDocument, notices: Notices, isCommand: boolean): () => void {
   const deferred = open('notices.json', schema, [])
-  for (const { key, parameters } of deferred.get()) notices.raise(key, 'warning', key, parameters)
+  for (const each of deferred.get()) notices.raise(each.key, 'warning', each.key, parametersOf(each))
   if (!isCommand && deferred.get().length > 0) deferred.set([])
   return () => {
     const messages = notices

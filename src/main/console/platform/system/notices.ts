@@ -6,8 +6,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import type { Log } from '#contract/ports'
 import { isFault, type SystemNotice } from '#contract/system'
-import { localize, type Text } from '#core/base'
-import { renderMessage } from '#core/observe'
+import type { Text } from '#core/base'
+import { message, renderMessage } from '#core/observe'
 import { createTopic } from '#wire/topic'
 
 /** Bounds memory in a console that runs for months. */
@@ -54,8 +54,7 @@ export function createNotices(nowMs: () => number, onChange: () => void, log?: L
       values: Readonly<Record<string, Text | number>> = {},
       dismissible: Dismissible = true,
     ): void => {
-      const { localized, ...parameters } = localize(values)
-      const [before, sentence] = [held.get(id), { key, parameters, ...(localized && { localized }) }]
+      const [before, sentence] = [held.get(id), message(key, values)]
       const notice = {
         id,
         atMs: before?.notice.atMs ?? nowMs(),

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ShieldCheck } from 'lucide-vue-next'
 import { isFinding, type OutlookItem } from '#contract/outlook'
-import { CHECK_TIMEOUT_MS, type ReviewedFinding } from '#contract/readiness'
+import { HOST_ACCESS_GRANT, CHECK_TIMEOUT_MS, type ReviewedFinding } from '#contract/readiness'
 import { REBALANCE_EVERY_MS, TUNING_TIMEOUT_MS, type TuningAction } from '#contract/tuning'
 import { textOf } from '#core/base'
 import BackupsCard from '../../components/backups/BackupsCard.vue'
@@ -209,7 +209,7 @@ function openPlan(action: TuningAction): void {
           :consequence="translate(textOf(gap, 'reason'))"
         >
           <p>{{ members.join(', ') || translate(textOf(gap, 'reason')) }}</p>
-          <p v-if="grant?.startsWith('quorate cluster service')">
+          <p v-if="grant === HOST_ACCESS_GRANT">
             <HostAccessButton size="s" variant="primary" :cluster-id="clusterId" @saved="read(true)" />
           </p>
           <CommandText v-else-if="grant" :command="grant" can-copy />

@@ -1,6 +1,6 @@
 /** Reads the leader election leases, and judges them over time. */
 import * as v from 'valibot'
-import { english, ok, t, type Text } from '#core/base'
+import { ok, t, type Text } from '#core/base'
 import type { GroupFacts, Reading } from '#core/observation'
 import type { ApiClient, Attempt } from '#main/kubernetes'
 
@@ -83,7 +83,7 @@ export async function listLeases(
       {
         // The leases of nodes are heartbeats, and there may be thousands.
         path: `/apis/coordination.k8s.io/v1/${scope}leases?fieldSelector=metadata.namespace!%3Dkube-node-lease&limit=${LIMITS.leases}${isCached ? '&resourceVersion=0' : ''}`,
-        privilege: english(ALL_LEASES),
+        privilege: ALL_LEASES,
         timeoutMs: LIMITS.timeoutMs,
       },
       listSchema,

@@ -2,7 +2,7 @@
  * One API server. When it is cut off from its storage, readiness takes seconds to fail and reads hang, so both run in
  * the background, and only the version decides whether it responds.
  */
-import { english, t, textOf, type Text } from '#core/base'
+import { t, textOf, type Text } from '#core/base'
 import type { MemberLocation } from '#core/observation'
 import type { ApiClient, Login } from '#main/kubernetes'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
@@ -126,7 +126,7 @@ export class ServerSession implements Session {
   }
 
   async #checkReadiness(): Promise<Readiness | null> {
-    const what = { path: '/readyz?verbose', privilege: english(READYZ), timeoutMs: READINESS_TIMEOUT_MS }
+    const what = { path: '/readyz?verbose', privilege: READYZ, timeoutMs: READINESS_TIMEOUT_MS }
     const { value: response, rttMs: tookMs } = await timed(() => this.#client.send(what))
     if (!response.ok) return { failure: t`/readyz does not respond`, tookMs }
     const { status, text } = response.value

@@ -35,11 +35,11 @@ const isRead = (name: string, { pipeline }: Document): boolean =>
 export const CODES = { unauthorized: 13, maxTimeExpired: 50, commandNotFound: 59 } as const
 
 /** The server has rejected a command. */
-export class CommandError extends Error {
+export class CommandError extends TextError {
   readonly serverCode: number
 
-  constructor({ code, errmsg = 'the command failed' }: Document) {
-    super(String(errmsg).replace(/\p{Cc}/gu, ' '))
+  constructor({ code, errmsg }: Document) {
+    super(errmsg === undefined ? t`the command failed` : String(errmsg).replace(/\p{Cc}/gu, ' '))
     this.serverCode = Number(code)
   }
 }

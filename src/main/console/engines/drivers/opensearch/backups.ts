@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { localize, t } from '#core/base'
 import { DriverError } from '../../connection/errors'
 import { backupFinding, type BackupsReading, type EngineBackups } from '../../backups'
-import { reasonTextOf } from '../../readiness'
+import { reasonOf } from '../../readiness'
 import type { Api } from './api'
 import { byName, line, listOf, request } from './responses'
 
@@ -25,7 +25,7 @@ const snapshotsIn = (repository: string) =>
   )
 
 function unread(error: unknown): Pick<BackupsReading, 'error' | 'localized' | 'unchecked'> {
-  const reason = reasonTextOf(error)
+  const reason = reasonOf(error)
   const grant = error instanceof DriverError && error.connectionError.code === 'no-rights' ? GRANT : null
   return {
     ...localize({ error: reason }),

@@ -3,6 +3,7 @@
  * as an invalid response.
  */
 import * as v from 'valibot'
+import { saying } from '#contract/issues'
 import { t, TextError } from '#core/base'
 import { knownOr, type Measured } from '#core/observation'
 import { joinHostPort } from '../../polling/membership'
@@ -94,7 +95,7 @@ export const parseInfo = (text: string): Fields =>
 
 /** Parses a flat array of alternating names and values. */
 export function parsePairs(reply: unknown): ReadonlyMap<string, string> {
-  const texts = v.parse(v.array(v.string('a text is missing')), parseList(reply))
+  const texts = v.parse(v.array(v.string(saying(t`a text is missing`))), parseList(reply))
   return new Map(
     texts.flatMap((name, at) =>
       at % 2 === 0 ? [[name, texts[at + 1]?.slice(0, VALUE_CHARACTERS_MAX) ?? ''] as const] : [],

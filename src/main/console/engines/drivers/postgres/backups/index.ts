@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { Unchecked } from '#contract/readiness'
 import { english, errorText, localize, t } from '#core/base'
 import type { BackupsReading, EngineBackups, Repository } from '#console/engines/backups'
-import { reasonTextOf } from '#console/engines/readiness'
+import { reasonOf } from '#console/engines/readiness'
 import type { PostgresControl } from '../operations/control'
 import { judgeArchiver, judgeRepository, type Primary } from './judge'
 import { readCatalogue } from './tools'
@@ -56,7 +56,7 @@ export const BACKUPS: EngineBackups<PostgresControl> = {
     const skipping =
       (code: string, title: Unchecked['title']) =>
       (error: unknown): null => {
-        const reason = reasonTextOf(error)
+        const reason = reasonOf(error)
         const grant = english(reason).includes('permission denied') ? 'GRANT pg_monitor TO quorate;' : null
         unchecked.push({ code, members: [], title, ...localize({ reason }), grant })
         return null
