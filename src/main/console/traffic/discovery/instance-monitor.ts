@@ -1,5 +1,6 @@
 /** The health of one instance, from its checks or heartbeats. */
 import type { Instance, InstanceStatus } from '#contract/discovery'
+import { t, type Text } from '#core/base'
 import { formatDuration } from '#core/observe'
 import type { Probe, ProbedCheck } from './probe'
 
@@ -12,7 +13,7 @@ export interface MonitorPorts {
 export class InstanceMonitor {
   instance: Instance
   health: InstanceStatus['health']
-  error: string | null = null
+  error: Text | null = null
   latencyMs: number | null = null
   readonly #ports: MonitorPorts
   readonly #stop = new AbortController()
@@ -50,7 +51,7 @@ export class InstanceMonitor {
 
   #expireIn(ms: number, ttlMs: number): void {
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.#set('failing', `no heartbeat for ${formatDuration(ttlMs)}`), ms).unref()
+    this.#timer = setTimeout(() => this.#set('failing', t`no heartbeat for ${formatDuration(ttlMs)}`), ms).unref()
   }
 
   /** The next check is scheduled after this one ends, so that those of a hung instance do not pile up. */
@@ -68,7 +69,7 @@ export class InstanceMonitor {
     this.#set(health, error ?? (health === 'failing' ? this.error : null))
   }
 
-  #set(health: InstanceStatus['health'], error: string | null): void {
+  #set(health: InstanceStatus['health'], error: Text | null): void {
     this.health = health
     this.error = error
     this.#ports.onResult()

@@ -1,11 +1,12 @@
 /** One TCP or HTTP check. It reads no response body, follows no redirect and uses no proxy. */
 import { parseHostPort, type ServiceCheck } from '#contract/discovery'
+import { t, type Text } from '#core/base'
 import { formatDuration } from '#core/observe'
 import { DeadlineError, openConnection, reasonOf, send } from '#main/outgoing'
 
 export type ProbedCheck = Extract<ServiceCheck, { kind: 'tcp' | 'http' }>
 /** Resolves with null if the check passes, else with the reason. It never rejects. */
-export type Probe = (check: ProbedCheck, signal: AbortSignal) => Promise<string | null>
+export type Probe = (check: ProbedCheck, signal: AbortSignal) => Promise<Text | null>
 
 export const probe: Probe = async (check, signal) => {
   const deadline = { timeoutMs: check.timeoutMs, signal }
@@ -19,6 +20,6 @@ export const probe: Probe = async (check, signal) => {
     return null
   } catch (error) {
     if (signal.aborted) return 'cancelled'
-    return error instanceof DeadlineError ? `no response within ${formatDuration(check.timeoutMs)}` : reasonOf(error)
+    return error instanceof DeadlineError ? t`no response within ${formatDuration(check.timeoutMs)}` : reasonOf(error)
   }
 }

@@ -8,8 +8,8 @@ import {
   type Instance,
   type InstanceStatus,
 } from '#contract/discovery'
-import { bySurface, fail, ok, t, type Result } from '#core/base'
-import { UNKNOWN_LAG, type Answer, type Candidate, type Endpoint, type LocalizedMessage } from '#core/observe'
+import { bySurface, english, fail, ok, t, type Result, type Text } from '#core/base'
+import { message, UNKNOWN_LAG, type Answer, type Candidate, type Endpoint, type LocalizedMessage } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import type { Collection, Controller } from '../../platform/resources'
 import { InstanceMonitor } from './instance-monitor'
@@ -41,10 +41,8 @@ export interface ServicePorts {
 }
 
 const byId = (one: Instance, other: Instance): number => instanceIdOf(one).localeCompare(instanceIdOf(other))
-const reason = (key: string, parameters: LocalizedMessage['parameters'] = {}): LocalizedMessage => ({
-  key: `resolve.${key}`,
-  parameters,
-})
+const reason = (key: string, values?: Readonly<Record<string, Text | number>>): LocalizedMessage =>
+  message(`resolve.${key}`, values)
 
 export const instanceEndpoint = (address: string, tags: readonly string[] = []): Endpoint => ({
   id: address,
@@ -223,7 +221,14 @@ export class Services {
     const { health = 'pending', error = null } = monitor ?? {}
     const isDeclared = this.#ports.services.isDeclared({ name, instances: [] })
     const shown = check.kind === 'http' ? { ...check, url: check.url.replace(/\?.*/, '?…') } : check
-    return { ...instance, check: shown, health, error, isDeclared, ...(!monitor && { enabled: false }) }
+    return {
+      ...instance,
+      check: shown,
+      health,
+      error: error && english(error),
+      isDeclared,
+      ...(!monitor && { enabled: false }),
+    }
   }
 
   #share(instance: Instance, sentAtMs: number | null): void {
