@@ -2,7 +2,7 @@
  * The real state machine, wrapped to count applied commands and report each one to the simulator. The count is part of
  * its snapshots. A tentatively executed command (PBFT) is counted and reported only once it is confirmed.
  */
-import { fail, type Result } from '#core/base'
+import { fail, t, type Result } from '#core/base'
 import { ReplicatedMachine, Revocable, type StateMachine, type TentativeExecution } from '../core/statemachine'
 
 const COUNT_BYTES = 6
@@ -101,7 +101,7 @@ export class CountedMachine implements StateMachine {
   }
 
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
-    if (snapshot.length < COUNT_BYTES) return fail('corrupt', 'The snapshot is too short.')
+    if (snapshot.length < COUNT_BYTES) return fail('corrupt', t`The snapshot is too short.`)
     const restored = this.#inner.restore(snapshot.subarray(COUNT_BYTES))
     if (!restored.ok) return restored
     this.order = 0

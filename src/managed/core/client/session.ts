@@ -6,7 +6,7 @@
  * renews itself, and considers itself lost after a TTL without a reply. That is conservative: the client counts from
  * when a request was sent, the cluster from when it was applied.
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { Failed } from '../shards'
 import { decodeReply, encodeCommand, type Operation, type Reply } from '../statemachine'
 import { CLIENT_LIMITS } from './limits'
@@ -87,7 +87,7 @@ export function openSession(
       else if (reply?.kind === 'done') done(ok(new Session(options, sentMs)))
       else if (outcome.kind === 'unknown') done(fail('no-leader', outcome.message))
       else if (outcome.kind === 'failed') done(fail(outcome.code, outcome.message))
-      else done(fail('refused', 'The node did not understand the request.'))
+      else done(fail('refused', t`The node did not understand the request.`))
     },
   })
 }

@@ -5,7 +5,7 @@
  *
  * The _driver_ is the runtime that feeds a machine its inputs and performs its disk and network I/O.
  */
-import { ByteReader, ByteWriter, fail, ok, present } from '#core/base'
+import { ByteReader, ByteWriter, fail, ok, present, t } from '#core/base'
 import type { Alarm, GroupObservation, ReportedMember } from '#core/observation'
 import type { Control, ControlOutcome } from './control'
 import type {
@@ -109,8 +109,8 @@ export class LeaderlessHost<Machine extends LeaderlessMachine = LeaderlessMachin
         if (!recovered.splice(0).every((record) => record.index === ++this.#written && this.store.replay(record))) {
           return fail(
             'corrupt',
-            `Record ${this.#written} of the log is missing or cannot be read.`,
-            'Rebuild this member from the others.',
+            t`Record ${this.#written} of the log is missing or cannot be read.`,
+            t`Rebuild this member from the others.`,
           )
         }
         this.#durable = this.#written

@@ -7,7 +7,7 @@
  * the views in which it may not vote yet. `isRefill` says that the replica has run before, so that an empty log means
  * data loss. The `note…` calls only record events for the simulator's invariant checks.
  */
-import { assert, fail, ok, toHex, type Result } from '#core/base'
+import { assert, fail, ok, t, toHex, type Result } from '#core/base'
 import type { MachineConfig, MachineRecovery, RecordLocation, RecoveredRecord, SnapshotHead } from '../machine'
 import { adoptMeta, countOwnCheckpoint } from './checkpoints'
 import { decodeFrame } from './codec'
@@ -27,7 +27,7 @@ import { PbftState } from './state'
 import type { PbftOptions } from './types'
 
 const corrupt = (what: string): Result<never, 'corrupt'> =>
-  fail('corrupt', what, 'Take this node out and let a fresh one take its place.')
+  fail('corrupt', what, t`Take this node out and let a fresh one take its place.`)
 
 export class PbftRecovery implements MachineRecovery<PbftMachine> {
   readonly #config: MachineConfig

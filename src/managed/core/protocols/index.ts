@@ -1,5 +1,5 @@
 /** The registry of protocol descriptions, and queries on their options, levels and sizes. It imports no machine. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import {
   LEVELS,
   withDefaults,
@@ -139,15 +139,15 @@ export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
   if (witnesses !== 0 && !hasConfigurationGroup(protocol)) {
     return fail(
       'invalid-input',
-      `A ${title} cluster is created without witnesses.`,
-      `Leave them out, or choose ${PROTOCOL_NAMES.filter(hasConfigurationGroup).join(' or ')}.`,
+      t`A ${title} cluster is created without witnesses.`,
+      t`Leave them out, or choose ${PROTOCOL_NAMES.filter(hasConfigurationGroup).join(' or ')}.`,
     )
   }
   if (!Number.isInteger(witnesses) || witnesses < 0 || witnesses > witnessesMax(shape)) {
     return fail(
       'invalid-input',
-      `A cluster of ${nodes} cannot have this number of witnesses.`,
-      `Set witnesses to a number from 0 to ${witnessesMax(shape)}.`,
+      t`A cluster of ${nodes} cannot have this number of witnesses.`,
+      t`Set witnesses to a number from 0 to ${witnessesMax(shape)}.`,
     )
   }
   const over = optionNames(protocol).find((name) => countsMembers(OPTIONS[name]) && Number(options[name]) > nodes)
@@ -155,8 +155,8 @@ export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
   const { notation } = OPTIONS[over]
   return fail(
     'invalid-input',
-    `A cluster of ${nodes} cannot ${notation} at ${String(options[over])} members.`,
-    `Set ${notation} to a number from 1 to ${nodes}.`,
+    t`A cluster of ${nodes} cannot ${notation} at ${String(options[over])} members.`,
+    t`Set ${notation} to a number from 1 to ${nodes}.`,
   )
 }
 

@@ -5,7 +5,7 @@
  * change) and its slot moves. table-changes.ts explains each change. Data groups are numbered from 1, so 0 encodes "no
  * group".
  */
-import { ByteWriter, fail, ok, readWhole, type ByteReader, type Result } from '#core/base'
+import { ByteWriter, fail, ok, readWhole, t, type ByteReader, type Result } from '#core/base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, TablePlan } from '#core/observation'
 import { CODES, readChoice, readRanges, readSerial } from './codes'
 import { NAME_CHARACTERS_MAX, NODES_MAX, type ShardNode } from './placement'
@@ -219,8 +219,8 @@ export const decodeTableChange = (bytes: Uint8Array): TableChange | null =>
 
 export const UNREADABLE_CHANGE = fail(
   'malformed',
-  'The change of the table could not be read.',
-  'Use the same version of Quorate everywhere.',
+  t`The change of the table could not be read.`,
+  t`Use the same version of Quorate everywhere.`,
 )
 
 export function encodeChanged(changed: Result<ShardTable, TableRefusal>): Uint8Array {

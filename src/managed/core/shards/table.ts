@@ -4,7 +4,7 @@
  * Keys hash to slots. A group's `founders` are its initial members, `members` its current ones, and `wanted` those that
  * it should have. A plan is an operator's latest change, with its slot moves. A leaving group is being removed.
  */
-import { fail, ok, utf8Encode, type Result } from '#core/base'
+import { fail, ok, t, utf8Encode, type Result } from '#core/base'
 import type { Move, ShardEntry, ShardTable } from '#core/observation'
 import { checkNodes, placeGroups, type ShardNode } from './placement'
 import { boundOf, isUnfinished, murmur3, rangesOf, SLOTS, slotsIn } from '#core/observation/slots'
@@ -90,7 +90,7 @@ export function firstTable(
   commit: ShardTable['commit'] = 'two-phase',
 ): Result<ShardTable, 'bad-group-count' | 'bad-nodes'> {
   if (!Number.isInteger(groupCount) || groupCount < 1 || groupCount > GROUPS_MAX) {
-    return fail('bad-group-count', `A cluster cannot have ${groupCount} shards.`, `Choose 1 to ${GROUPS_MAX} shards.`)
+    return fail('bad-group-count', t`A cluster cannot have ${groupCount} shards.`, t`Choose 1 to ${GROUPS_MAX} shards.`)
   }
   const checked = checkNodes(nodes)
   if (!checked.ok) return checked

@@ -7,7 +7,7 @@
  * duplicates can be rejected. A sharded cluster adds an `Extension`, which may intercept requests and has commands and
  * state of its own.
  */
-import { fail, ok, present, type Result } from '#core/base'
+import { fail, ok, present, t, type Result } from '#core/base'
 import { decodeCommand, type DecodedCommand } from './commands'
 import { Counters } from './counters'
 import type { Extension, Objects, Write } from './extension'
@@ -220,8 +220,8 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
     const corrupt = fail(
       'corrupt',
-      'The snapshot of the state cannot be read.',
-      'It is damaged, or of another version: take it from another member.',
+      t`The snapshot of the state cannot be read.`,
+      t`It is damaged, or of another version: take it from another member.`,
     )
     const reader = openSnapshot(snapshot)
     if (reader === null) return corrupt

@@ -2,7 +2,7 @@
  * Recovery at start: replays the log in order into the protocol machine and the snapshot store, then restores the state
  * machine from the newest snapshot.
  */
-import { AssertionError, fail, ok, type Result } from '#core/base'
+import { AssertionError, fail, ok, t, type Result } from '#core/base'
 import { MACHINE_RECORD_TYPE_MAX, type ProtocolMachine, type LeaderlessState } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
 import type { DriverLimits } from './limits'
@@ -15,7 +15,7 @@ export interface Recovered<Machine> {
   readonly stateMachine: StateMachine
 }
 
-const HINT = 'Rebuild this member from the others.'
+const HINT = t`Rebuild this member from the others.`
 
 export function recover<Machine extends ProtocolMachine>(
   options: DriverOptions<Machine>,
@@ -77,7 +77,7 @@ function restoreNewest(
     const state = store.state()
     const isRestored = state !== null && stateMachine.restore(state).ok
     if (!isRestored || stateMachine.hash() !== head.stateHash)
-      return fail('corrupt', `The snapshot of index ${head.index} is not the state that was written.`, HINT)
+      return fail('corrupt', t`The snapshot of index ${head.index} is not the state that was written.`, HINT)
   }
   onRestored?.(head.index)
   return ok()

@@ -7,7 +7,7 @@ import type { X509Certificate } from 'node:crypto'
 import fs from 'node:fs'
 import net from 'node:net'
 import tls from 'node:tls'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import {
   decodeHello,
   encodeWelcome,
@@ -85,16 +85,16 @@ export class Listener {
           resolve(
             fail(
               'port-in-use',
-              `Port ${port} on ${host} is in use by another program.`,
-              'Stop the program that listens there, or give the node another port.',
+              t`Port ${port} on ${host} is in use by another program.`,
+              t`Stop the program that listens there, or give the node another port.`,
             ),
           )
         } else {
           resolve(
             fail(
               'bad-start',
-              `Cannot listen on ${host}:${port} (${error.code ?? error.message}).`,
-              'Give an address of this machine and a port that is allowed.',
+              t`Cannot listen on ${host}:${port} (${error.code ?? error.message}).`,
+              t`Give an address of this machine and a port that is allowed.`,
             ),
           )
         }

@@ -8,7 +8,7 @@ import {
   verify,
   type KeyObject,
 } from 'node:crypto'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { Signer } from '../../core/machine'
 
 export const PUBLIC_KEY_BYTES = 32
@@ -56,19 +56,19 @@ export function openSigner(
   publicKeys: ReadonlyMap<string, Uint8Array>,
 ): Result<Signer, 'bad-key'> {
   if (seed.length !== SEED_BYTES)
-    return fail('bad-key', `The key of ${nodeId} has ${seed.length} bytes, not ${SEED_BYTES}.`)
+    return fail('bad-key', t`The key of ${nodeId} has ${seed.length} bytes, not ${SEED_BYTES}.`)
   const members = new Map<string, KeyObject>()
   for (const [id, raw] of publicKeys) {
     if (raw.length !== PUBLIC_KEY_BYTES)
-      return fail('bad-key', `The public key of ${id} has ${raw.length} bytes, not ${PUBLIC_KEY_BYTES}.`)
+      return fail('bad-key', t`The public key of ${id} has ${raw.length} bytes, not ${PUBLIC_KEY_BYTES}.`)
     members.set(id, publicKeyOf(raw))
   }
   const own = publicKeys.get(nodeId)
   if (own === undefined || !Buffer.from(publicKeyOfSeed(seed)).equals(own)) {
     return fail(
       'bad-key',
-      `The public key that the group has for ${nodeId} is not the one of its secret key.`,
-      'Give the node the key file that was made for it.',
+      t`The public key that the group has for ${nodeId} is not the one of its secret key.`,
+      t`Give the node the key file that was made for it.`,
     )
   }
   return ok(new Ed25519Signer(privateKeyOf(seed), members))

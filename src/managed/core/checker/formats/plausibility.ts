@@ -1,5 +1,5 @@
 /** Finds signs that a well-formed history does not say what its author meant, so that its verdict would mislead. */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import type { HistoryEvent } from '../history'
 import type { Value } from '../values'
 
@@ -71,7 +71,7 @@ export function checkPlausibility(events: readonly SourceEvent[]): Result<readon
   const misnamed =
     findMisnamed(events, 'value', VALUE_NAMES, needsValue) ??
     findMisnamed(events, 'key', KEY_NAMES, ({ type }) => type === 'invoke')
-  if (misnamed !== null) return fail('bad-history', misnamed, 'Rename the field.')
+  if (misnamed !== null) return fail('bad-history', misnamed, t`Rename the field.`)
   const isVacuous = !events.some(({ event }) => event.type === 'ok')
   return ok(
     [

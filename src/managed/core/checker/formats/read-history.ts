@@ -3,7 +3,7 @@
  * Nemesis operations are skipped. Jepsen's independent tests write each value as [key value]. Such pairs are split if
  * every value is one, and at least one is [key nil] or a cas of [key [from to]].
  */
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, t, type Result } from '#core/base'
 import { pairEvents, type EventType, type History, type HistoryEvent } from '../history'
 import { isList, formatValue, VALUE_DEPTH_MAX, type Value } from '../values'
 import { EdnMap, EdnTagged, readEdn, type Edn } from './edn'
@@ -72,7 +72,7 @@ function ednEvents(text: string): Read<RawEvent[]> {
     if (!Array.isArray(form) || depth > 0)
       return fail(
         'bad-history',
-        `Event ${String(raws.length + 1)}: expected a map, found ${formatValue(asValue(form))}.`,
+        t`Event ${String(raws.length + 1)}: expected a map, found ${formatValue(asValue(form))}.`,
       )
     for (const each of form as readonly Edn[]) {
       const added = add(each, depth + 1)
@@ -161,6 +161,6 @@ export function readHistory(text: string, format: HistoryFormat = formatOf(text)
   return fail(
     'bad-history',
     errorMessage(keyed[paired.at]?.line ?? 0, paired.expected),
-    'A completion belongs to the last open invocation of its process.',
+    t`A completion belongs to the last open invocation of its process.`,
   )
 }

@@ -5,7 +5,7 @@
  * The _driver_ is the runtime that performs a machine's I/O. A session's timestamp (`stamp`) is the highest hybrid
  * logical clock value that its client has seen, which its next write must exceed.
  */
-import { fail, ok, type ByteReader, type Result } from '#core/base'
+import { fail, ok, t, type ByteReader, type Result } from '#core/base'
 import { CLOCK_AHEAD_MS_MAX, type HybridClock } from '../../clock'
 import type { LogRecord, LeaderlessConfig, LeaderlessOutput } from '../../machine'
 import { ALARM_CODES } from '#core/observation'
@@ -42,7 +42,7 @@ export abstract class KeyStore {
     if (reader) this.member.replica.load(reader)
     return reader?.finished
       ? ok()
-      : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Rebuild this member from the others.')
+      : fail('corrupt', t`The snapshot of the keys cannot be read.`, t`Rebuild this member from the others.`)
   }
 
   hash(): string {

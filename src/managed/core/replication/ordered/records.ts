@@ -3,7 +3,7 @@
  *
  * An entry's `term` is its _epoch_: the number of the configuration in which it was appended.
  */
-import { ByteWriter, fail, ok, readWhole, type Result } from '#core/base'
+import { ByteWriter, fail, ok, readWhole, t, type Result } from '#core/base'
 import {
   ENTRIES_RECORD,
   readEntries,
@@ -58,7 +58,7 @@ export interface RecoveredState extends StoredLog {
 }
 
 const corrupt = (message: string): Result<never, 'corrupt'> =>
-  fail('corrupt', message, 'Replace this member: the others fill a new one.')
+  fail('corrupt', message, t`Replace this member: the others fill a new one.`)
 
 export class Recovery {
   readonly #locations: EntryLocations

@@ -1,5 +1,5 @@
 /** Parses a transaction from user-written JSON. Every error names the line and what was expected. */
-import { ByteWriter, fail, utf8Decode, utf8Encode, type Result } from '#core/base'
+import { ByteWriter, fail, t, utf8Decode, utf8Encode, type Result } from '#core/base'
 import {
   KEY_BYTES_MAX,
   keyCountOf,
@@ -126,7 +126,7 @@ export function transactionOf(json: Json): Transaction {
 
 export const readRequest = <Value>(text: string, read: (json: Json) => Value): Result<Value, 'invalid-input'> =>
   text.length > REQUEST_CHARACTERS_MAX
-    ? fail('invalid-input', 'The text is too large; expected less than 256 KiB.', SPLIT)
+    ? fail('invalid-input', t`The text is too large; expected less than 256 KiB.`, SPLIT)
     : readJson(text, read)
 
 export const parseTransaction = (text: string): Result<Transaction, 'invalid-input'> => readRequest(text, transactionOf)
