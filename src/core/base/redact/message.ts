@@ -10,6 +10,9 @@ const MARK = '\uFFFC'
 /** What follows an opening quote: up to the last quote, or to the end of a text that was cut. */
 const QUOTATION = String.raw`([^]*?)(?= ?["«»][^"«»…${MARK}]{0,120}$|$)`
 
+/** Chinese puts no space between these and a value. */
+const FULL_WIDTH = String.raw`“\u3000-\u9FFF\uFF00-\uFF65`
+
 const command = (_match: string, lead = '', words = ''): string => lead + redactCommand(words)
 const setting = (_match: string, lead = '', name = '', value = ''): string => lead + redactSetting(name, value)
 
@@ -44,7 +47,7 @@ const COMMANDS: readonly Rule[] = [
     command,
   ],
   [
-    new RegExp(String.raw`((?:command|program|Befehl|commande) ["»«] ?|["»«] ?(?=${COMMAND_START}))${QUOTATION}`),
+    new RegExp(String.raw`((?:command|program|Befehl|commande) ["»«] ?|["»«“] ?(?=${COMMAND_START}))${QUOTATION}`),
     command,
   ],
   [/\b(Command '?\[|Failed to execute \[|JVM arguments \[|ENV=|proctitle=|argc=\d+ a0=).*/g, '$1?'],
@@ -53,7 +56,7 @@ const COMMANDS: readonly Rule[] = [
   [/(`)([^`]+)(?=` (?:exited with|的退出码))/, command],
   [
     new RegExp(
-      String.raw`(^|[\s"'(\x60])((?:(?:[\w./-]*/)?${CLIENT}(?: [a-z]\S*)?|/[\w./-]+) --?[A-Za-z](?:\\\n|.)*?)(?=${OUTCOME}?$|\x60 )`,
+      String.raw`(^|[\s"'(\x60${FULL_WIDTH}])((?:(?:[\w./-]*/)?${CLIENT}(?: [a-z]\S*)?|/[\w./-]+) --?[A-Za-z](?:\\\n|.)*?)(?=${OUTCOME}?$|\x60 )`,
       'gm',
     ),
     command,
@@ -102,7 +105,7 @@ const STATEMENT_PART = anyOf(
   /where\s+[\w."`]+\s*(?:[=<>]|in\s*\(|like\s)|values\s*\(['"\d]/,
 )
 const STATEMENT = new RegExp(
-  String.raw`${STATEMENT_LEAD}|(?:^[ \t]*|: +|['"»«] ?)(?=${STATEMENT_START})|\b(?=${STATEMENT_PART})`,
+  String.raw`${STATEMENT_LEAD}|(?:^[ \t]*|: +|：|['"»«“] ?)(?=${STATEMENT_START})|\b(?=${STATEMENT_PART})`,
   'im',
 )
 
