@@ -1,7 +1,7 @@
 /** The documented JSON of alerts, incidents, plans and runs (docs/reference/json.md). */
 import { diagnosisMessages, quotedLines, rootCauseOf, type Diagnosis, type Evidence } from '#contract/diagnosis'
 import { entryText } from '#contract/logs'
-import type { Translations } from '#core/base'
+import { areTranslations, isTranslations } from '#core/base'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import { adviceKeysOf, titledMessagesOf, type Incident } from '#contract/incidents'
@@ -112,14 +112,13 @@ export function publicAnomaly({ atMs, clusterId, nodeId, sentence }: RecordedEve
   }
 }
 
-const isTranslations = (value: object): value is Translations => 'en' in value && 'zh-CN' in value
-
 /** Replaces each pair of translations by its English text. */
 export function inEnglish(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(inEnglish)
   if (isTranslations(value)) return value.en
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, inEnglish(each)]))
+  const fields = Object.entries(value).filter(([key, each]) => key !== 'localized' || !areTranslations(each))
+  return Object.fromEntries(fields.map(([key, each]) => [key, inEnglish(each)]))
 }
 
 export const publicRun = ({ plan, steps, ...run }: Run): unknown =>

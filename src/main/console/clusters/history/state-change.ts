@@ -10,6 +10,8 @@ const METRIC_FIELDS: ReadonlySet<string> = new Set([
   'extras',
   'hasObstacle',
   'kept',
+  // The English field beside it decides.
+  'localized',
   'lag',
   'lossShare',
   'messagesPerSecond',
