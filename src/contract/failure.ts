@@ -18,6 +18,8 @@ import { localizedSchema, translationsSchema } from './texts'
 const formSchema = v.object({
   /** One for each line of the message. `text` lacks the path, which is empty if no field is to blame. */
   mistakes: v.exactOptional(v.array(v.object({ path: v.string(), text: translationsSchema }))),
+  /** The line of a text field that is at fault, from 1. */
+  line: v.exactOptional(v.number()),
   /** The paths of the stored secrets that a new address would get. */
   movingSecrets: v.exactOptional(v.array(v.string())),
   /** The change is accepted once the spec sets this key to true. */

@@ -52,6 +52,8 @@ export type Risk = 'none' | 'pauses-writes' | 'can-lose-data'
 export interface Explanation {
   readonly message: Translations
   readonly advice?: Translations
+  /** Nothing failed: the run was cancelled. */
+  readonly isCancellation?: true
 }
 
 /** The verbs of all engines. */

@@ -38,9 +38,9 @@ export interface RunDetails {
 export function failureOf(run: Run, details: RunDetails): Failure | null {
   if (isRunning(run) || run.state === 'done') return null
   if (details.failure) return details.failure
-  const { message, advice } = run.failure ?? CANCELLED
+  const { message, advice, isCancellation } = run.failure ?? CANCELLED
   const isVetoed = run.plan.steps.some(({ onFailure }, i) => onFailure === 'stop' && run.steps[i] === 'failed')
-  const code = message.en === CANCELLED.message.en ? 'cancelled' : isVetoed ? 'vetoed' : 'wrong-state'
+  const code = isCancellation ? 'cancelled' : isVetoed ? 'vetoed' : 'wrong-state'
   return fail(code, message, advice).error
 }
 

@@ -199,7 +199,10 @@ export class Runner {
     const acting = await pending.remaining()
     pending.flush()
     const state = acting.length > 0 && reached !== 'halted' ? 'unknown' : reached
-    const failure = acting.length > 0 ? { ...cause, message: joined(cause?.message, pending.describe(acting)) } : cause
+    const failure =
+      acting.length > 0
+        ? { message: joined(cause?.message, pending.describe(acting)), ...(cause?.advice && { advice: cause.advice }) }
+        : cause
     const isLeft = state === 'halted' || state === 'unknown' || (state === 'failed' && recovery === 'undo')
     let missed: Explanation | undefined
     for (const [index, { participation }] of this.#procedure.steps.entries()) {

@@ -144,8 +144,12 @@ export class Session {
     return { message }
   }
 
-  redact({ message, advice }: Explanation): Explanation {
-    return { message: mapText(message, (wording) => this.#redact(wording)), ...(advice && { advice }) }
+  redact({ message, advice, isCancellation }: Explanation): Explanation {
+    return {
+      message: mapText(message, (wording) => this.#redact(wording)),
+      ...(advice && { advice }),
+      ...(isCancellation && { isCancellation }),
+    }
   }
 
   /** Closes the connection to one member, or all. The next use opens a new one. */

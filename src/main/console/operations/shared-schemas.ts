@@ -6,7 +6,11 @@ import { translationsSchema } from '#contract/texts'
 
 const DATE_MS_MAX = 8.64e15
 
-const explanation = v.object({ message: translationsSchema, advice: v.exactOptional(translationsSchema) })
+const explanation = v.object({
+  message: translationsSchema,
+  advice: v.exactOptional(translationsSchema),
+  isCancellation: v.exactOptional(v.literal(true)),
+})
 const dateMs = v.pipe(v.number(), v.minValue(0), v.maxValue(DATE_MS_MAX))
 const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 const count = v.nullable(v.number())

@@ -1,6 +1,5 @@
 export { transactAcross, type TransactionOutcome } from './commit'
 export { finishWork } from './finish'
-export { badLineOf } from './json'
 export type { LedgerLeader } from './leader'
 export { Ledger } from './ledger'
 export { COMMIT_TIMES, LEDGER_LIMITS, type CommitTimes, type LedgerLimits } from './limits'

@@ -18,18 +18,12 @@ const JSON_HINT = 'Correct the JSON at that line.'
 
 /** Thrown at the first parse error. `readJson` turns it into a failure. */
 export class BadLine extends Error {
-  readonly failure: Failure<'invalid-input'>
+  readonly failure: Failure<'invalid-input'> & { readonly form: { readonly line: number } }
 
   constructor(line: number, what: string, hint: string) {
     super(`Line ${line}: ${what}`)
-    this.failure = fail('invalid-input', this.message, hint).error
+    this.failure = { ...fail('invalid-input', this.message, hint).error, form: { line } }
   }
-}
-
-/** Returns the line that a `BadLine` failure points at; null for any other failure. */
-export function badLineOf({ message }: Failure): number | null {
-  const line = /^Line (\d+):/.exec(message)?.[1]
-  return line === undefined ? null : Number(line)
 }
 
 /** Returns the start of the text in quotes, with control characters escaped. */

@@ -17,7 +17,7 @@ export default {
       tolerance: 'Each group tolerates the loss of 1',
       commit: 'Commit',
       commits: { 'two-phase': 'Two-phase', 'three-phase': 'Three-phase' },
-      warning: THREE_PHASE_WARNING as string,
+      warning: THREE_PHASE_WARNING,
     },
     ring: {
       title: 'Slot ring',
@@ -80,7 +80,7 @@ export default {
       show: 'Show the plan',
     },
     plan: {
-      even: ALREADY_BALANCED_MESSAGE as string,
+      even: ALREADY_BALANCED_MESSAGE,
       titles: {
         add: 'Plan: add a group',
         remove: 'Plan: remove group {group}',

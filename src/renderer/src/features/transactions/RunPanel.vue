@@ -2,8 +2,7 @@
 /** Runs a transaction or a saga that the user writes, and shows its outcome. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Failure } from '#core/base'
-import { badLineOf } from '#managed/core/shards'
+import type { ResourceFailure } from '#contract/failure'
 import { useConsole, useFailureFormatter } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'
@@ -24,14 +23,14 @@ const drafts = ref<Record<typeof kind.value, { example: ExampleName; text: strin
 const draft = computed(() => drafts.value[kind.value])
 const lines = computed(() => draft.value.text.split('\n').length)
 const busy = ref(false)
-const failure = shallowRef<Failure | null>(null)
+const failure = shallowRef<ResourceFailure | null>(null)
 const lastResult = shallowRef<{
   key: string
   isWell: boolean
   words: Record<string, unknown>
   read: readonly { readonly key: string; readonly value: string | null }[]
 } | null>(null)
-const errorLine = computed(() => failure.value && badLineOf(failure.value))
+const errorLine = computed(() => failure.value?.form?.line ?? null)
 watch([kind, () => draft.value.text], () => (failure.value = lastResult.value = null))
 
 async function run(): Promise<void> {

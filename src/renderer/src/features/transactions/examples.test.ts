@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { badLineOf, parseSaga, parseTransaction } from '#managed/core/shards'
+import { parseSaga, parseTransaction } from '#managed/core/shards'
 import { EXAMPLES } from './examples'
 
 test.each(Object.entries(EXAMPLES))('the example %s is read as it stands', (_name, { kind, text }) => {
@@ -8,5 +8,5 @@ test.each(Object.entries(EXAMPLES))('the example %s is read as it stands', (_nam
 
 test.each([parseSaga, parseTransaction])('the editor finds the line of a syntax error', (parse) => {
   const parsed = parse('{\n\n  oops\n}')
-  expect(!parsed.ok && badLineOf(parsed.error)).toBe(3)
+  expect(!parsed.ok && parsed.error.form.line).toBe(3)
 })
