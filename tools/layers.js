@@ -211,7 +211,7 @@ export const LAYERS = [
   topRow('config'),
   topRow('doctor', ['better-sqlite3']),
   // The one client for outgoing HTTP and WebSockets.
-  row('src/main/outgoing', ['src/contract/loopback', 'src/main/text-file'], true, ['ws']),
+  row('src/main/outgoing', ['src/contract/loopback', 'src/core/base', 'src/main/text-file'], true, ['ws']),
   // What every HTTP port has.
   row('src/main/listening', ['src/trust'], true),
   // The one client of a server. The command line and sites use it.

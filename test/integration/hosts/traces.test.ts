@@ -39,7 +39,7 @@ describe.skipIf(!mayHaveHosts())('a host whose home folder runs no programs (noe
     }),
   )
   const inside = (script: string): string => hosts.inside('host1', script).trim()
-  const enter = async (connection: Connection, told: string[] = []) =>
+  const enter = async (connection: Connection, told: unknown[] = []) =>
     connectDaemon(
       connection,
       await readPrograms(path.dirname(built.agentEntry), 'test'),
@@ -69,7 +69,7 @@ describe.skipIf(!mayHaveHosts())('a host whose home folder runs no programs (noe
     inside(
       `mount -t tmpfs -o ${option} none ~; for each in $(which -a node); do mount --bind /dev/null "$(readlink -f "$each")"; done`,
     )
-    const told: string[] = []
+    const told: unknown[] = []
     expect(await enter(await connect(), told)).toMatchObject({
       error: { code, hint: expect.stringContaining(cure) as string },
     })

@@ -50,7 +50,7 @@ describe('a replica that lost its disk', () => {
       expect(votesSent).toBe(0)
       handOver()
       group.run(60)
-      expect(node.machine).toMatchObject({ isRefilling: false, isInView: true })
+      expect(node.machine).toMatchObject({ isRebuilding: false, isInView: true })
       // The group tolerates another failure again.
       group.node(id === 'n1' ? 'n2' : 'n1').crash()
       group.request('g', [id])
@@ -68,7 +68,7 @@ describe('a replica that lost its disk', () => {
     group.run(10)
     node.crash()
     node.restart()
-    expect(node.machine).toMatchObject({ isSilent: true, isRefilling: true })
+    expect(node.machine).toMatchObject({ isSilent: true, isRebuilding: true })
     handOver()
     node.crash()
     node.restart()

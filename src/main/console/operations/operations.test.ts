@@ -4,14 +4,15 @@ import path from 'node:path'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { isRunning, PLAN_LIFETIME_MS } from '#contract/plans'
+import { asTranslations } from '#core/base'
 import { derive, INITIAL_DERIVATION_STATE, thresholdsFor } from '#core/observe'
 import { expectedMembers, leader, NOW, responding } from '#core/observe/cluster.fixture'
 import { Operations } from '.'
 import { CommandTracker } from './command-tracker'
 import { NO_FLEET } from './gate/fleet.fixture'
-import { OperationError, text } from './verb'
+import { OperationError } from './verb'
 
-const t = (en) => text(en, en)
+const t = (en) => asTranslations(en)
 const CONTEXT = { caller: { name: 'tester' } }
 const folders = []
 afterEach(() => {

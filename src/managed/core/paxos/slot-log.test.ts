@@ -126,7 +126,7 @@ describe('slots', () => {
     log.trim(4)
     expect([log.first, log.chosen, log.durable, log.locations.oldest()]).toEqual([4, 6, 6, 3])
     expect(log.read(4, 6, 1_000_000).map(({ slot }) => slot)).toEqual([4, 5, 6])
-    expect(() => log.read(3, 6, 1_000_000)).toThrow('not trimmed')
+    expect(() => log.read(3, 6, 1_000_000)).toThrow('untrimmed')
   })
 
   it('are skipped by a snapshot, and what was accepted after it stays', () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { Metric, SeriesPoints } from '#contract/history'
 import type { TimeoutGuidance, TuningAction } from '#contract/tuning'
-import { ok } from '#core/base'
+import { asTranslations, ok } from '#core/base'
 import { skewOf, type LoadedGroup } from '#core/foresight'
 import { slotsIn } from '#core/observation/slots'
 import { openTuner } from './handlers'
 import { leaderAdvice } from './leader'
-import { Measurements, text } from './measurements'
+import { Measurements } from './measurements'
 import { Rebalancer, type RebalancerPorts } from './rebalancer'
 import { attachedTimeoutAdvice, managedTimeoutAdvice } from './timeout'
 
@@ -64,7 +64,7 @@ it('judges an attached cluster only as far as the round trips of the console all
     maxMs: 50_000,
     stepMs: 100,
     settings: (timeoutMs) => [`timeout=${timeoutMs}`],
-    text: text('', ''),
+    text: asTranslations(''),
     source: '',
   }
   const advise = (roundTripsMs: readonly number[], currentMs: number | null = null) =>
@@ -150,7 +150,7 @@ describe('automatic rebalancing', () => {
   })
   it('does nothing while it is off, held, or the cluster is unsettled', async () => {
     expect((await run(() => 1, {}, null)).steps).toEqual([])
-    expect((await run(() => 1, { whyHeld: () => text('', '') })).steps).toEqual([])
+    expect((await run(() => 1, { whyHeld: () => asTranslations('') })).steps).toEqual([])
     expect((await run(() => 1, { groupsOf: () => null })).steps).toEqual([])
   })
 })

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import { asTranslations } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { derive, CatchUp } from '#core/observe'
 import { expectedMembers, leader, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
-import { text, type ClusterSnapshot, type Context, type Procedure, type VerbRequest } from '../verb'
+import type { ClusterSnapshot, Context, Procedure, VerbRequest } from '../verb'
 import { restartVerb } from '.'
 import type { Switchover } from './hand-over'
 import { costOfStopping } from './readiness'
@@ -17,7 +18,7 @@ const HEALTHY = snapshot([responding('n1'), leader('n2'), responding('n3')])
 const DEGRADED = snapshot([responding('n1'), leader('n2'), unreachable('n3', 'refused')])
 const ALONE = snapshot([leader('n1', { voters: ['n1'] })])
 
-const WORDS = text('', '')
+const WORDS = asTranslations('')
 const SWITCHOVER: Switchover<unknown> = {
   plan: () => ({
     summary: WORDS,

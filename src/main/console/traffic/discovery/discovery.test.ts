@@ -193,7 +193,7 @@ describe('a service', () => {
     expect(await Promise.all([check('/endless'), check('/moved'), check('/hangs', 20)])).toEqual([
       null,
       'HTTP status 302',
-      'no response within 20 ms',
+      expect.objectContaining({ en: 'no response within 20 ms' }),
     ])
   })
 })
