@@ -63,7 +63,12 @@ it.each([
 ])('%s', (message, text) => {
   expect(parseTransaction(text)).toEqual({
     ok: false,
-    error: { code: 'invalid-input', message, hint: expect.any(String) as string },
+    error: {
+      code: 'invalid-input',
+      message,
+      hint: expect.any(String) as string,
+      form: { line: Number.parseInt(message.slice('Line '.length)) },
+    },
   })
 })
 
